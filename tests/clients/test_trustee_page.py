@@ -1,31 +1,31 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Trustees use `trustee.html` in real browsers, against a hosted election (RMT)."""
+# ruff: noqa: F811 - imported fixtures are named as arguments
 
 from __future__ import annotations
 
 import json
 import re
 from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
-from typing import Any
 
 import pytest
-from playwright.sync_api import Browser
 
-from evote import BallotBox, KeyPolicy
+from evote import BallotBox, Choice, KeyPolicy
 from evote.crypto.password_encryption import decrypt_with_password
 from evote.encoding import encode_base64url
 from evote.manifest import Contest
 from evote.record.key_share import KeyShareFile, KeyShareSecret
 from support import webdriver
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
+from support.all_question_kinds import CHOSEN, CONTESTS, LIST_B, OTHERS
 from support.browser_trustee import BrowserTrustee, ChromiumTab, WebDriverTab
-from support.hosted import CLOSES, CODE, OPENS, TRUSTEES, HostedElection, hosted_draft
+from support.hosted import CLOSES, CODE, GRACE_ENDS, OPENS, TRUSTEES, HostedElection, hosted_draft
 from support.node import ROOT
 from support.second_verifier import second_report
 from support.site_browser import SPILLING, browser  # noqa: F401 - fixture
+from support.trustee_page_fixtures import Visitor, hosted, serve, stack, visitor  # noqa: F401 - fixtures
 from support.trustee_tour import count, make_key_and_seal, vote
 
 pytestmark = pytest.mark.e2e
@@ -48,65 +48,6 @@ ERASE = """sessionStorage.clear();
 return new Promise((resolve) => (indexedDB.deleteDatabase("evote-trustee").onsuccess = () => resolve()));"""
 
 
-class Server:
-    """Serves one election at a fixed address, and keeps every request. `hosted` may be replaced by a copy."""
-
-    def __init__(self, hosted: HostedElection) -> None:
-        self.hosted, self.received = hosted, bytearray()
-        for trustee in TRUSTEES:
-            hosted.token(trustee)  # before any copy is made
-
-    async def __call__(self, scope: Any, receive: Any, send: Any) -> None:
-        async def recording() -> Any:
-            message = await receive()
-            self.received += message.get("body", b"")
-            return message
-
-        self.received += repr([scope.get(part) for part in ("path", "query_string", "headers")]).encode()
-        await self.hosted.app(scope, recording, send)
-
-
-@pytest.fixture
-def stack() -> Iterator[ExitStack]:
-    with ExitStack() as made:
-        yield made
-
-
-@pytest.fixture
-def serve(stack: ExitStack) -> Callable[[HostedElection], Server]:
-    def start(hosted: HostedElection) -> Server:
-        server = Server(hosted)
-        stack.enter_context(hosted.serve(server))
-        return server
-
-    return start
-
-
-@pytest.fixture
-def hosted(tmp_path: Path) -> HostedElection:
-    return HostedElection.create(tmp_path / "server")
-
-
-Visitor = Callable[..., BrowserTrustee]
-
-
-@pytest.fixture
-def visitor(browser: Browser, stack: ExitStack) -> Iterator[Visitor]:  # noqa: F811
-    """Open a trustee's link in a new browser profile. Afterwards, no page may have had an uncaught error."""
-    errors: list[object] = []
-
-    def start(hosted: HostedElection, trustee: str, *, address: str = "", **options: Any) -> BrowserTrustee:
-        context = stack.enter_context(browser.new_context(**{"locale": "en-GB", **options}))
-        context.on("weberror", lambda error: errors.append(error.error))
-        made = BrowserTrustee(ChromiumTab(context.new_page()), code=CODE, now=hosted.clock.now)
-        made.link = hosted.link(trustee)
-        made.open(address)
-        return made
-
-    yield start
-    assert not errors
-
-
 def decryption_shares(hosted: HostedElection, trustee: str) -> list[Path]:
     posted = (hosted.folder / "inbox" / trustee).glob("*.json")
     return [file for file in posted if json.loads(file.read_bytes())["type"] == "evote/share"]
@@ -125,7 +66,7 @@ def test_whole_election_takes_at_most_twelve_screens_and_leaks_no_secret(
     stack: ExitStack,
     serve: Callable,
     visitor: Visitor,
-    axe: Path,  # noqa: F811
+    axe: Path,
 ) -> None:
     """Two trustees use Chromium, one of them in French on a narrow screen, and one Firefox. Names hold markup."""
     contest = Contest.of_lists(MARKUP, {"Together": [MARKUP, "Second"], "Renewal": ["Third"]}, seats=1)
@@ -193,122 +134,6 @@ def secrets_of(hosted: HostedElection, trustee: str, code: str) -> Iterator[byte
         yield from (value.hex().lstrip("0").encode(), str(int.from_bytes(value)).encode())
 
 
-def test_key_meeting_goes_on_after_a_reload_at_each_screen(
-    hosted: HostedElection, serve: Callable, visitor: Visitor
-) -> None:
-    """RMT-4. Each reload ends an attempt, and nobody starts another but the chair."""
-    hosted.exchange.open_key_meeting()
-    serve(hosted)
-    alice, bruno, chloe = committee = [visitor(hosted, name) for name in TRUSTEES]
-
-    def compare_number() -> None:
-        for trustee in (bruno, chloe):
-            trustee.enter_number(alice.number())
-
-    def start_again() -> None:
-        attempt = hosted.exchange.status().attempt
-        bruno.open()
-        bruno.reaches("attempt-ended")
-        assert "Ask Alice Martin to press" in bruno.text()
-        assert hosted.exchange.status().attempt == attempt
-        alice.tab.page.get_by_text("Has somebody closed their page?").click()
-        alice.tab.page.get_by_role("button", name="Start again").click()
-        for trustee in committee:
-            trustee.reaches("join")
-
-    stages = [
-        lambda: [trustee.join() for trustee in committee] and bruno.reaches("number"),
-        lambda: compare_number() or [trustee.tick_names() for trustee in committee],
-        lambda: bruno.note_code() or bruno.reaches("custody"),
-    ]
-    bruno.reaches("join")
-    bruno.open()  # before joining, a reload costs nothing
-    for reached in range(1, len(stages) + 1):
-        for stage in stages[:reached]:
-            stage()
-        start_again()
-
-    for stage in stages:
-        stage()
-    bruno.write("code", bruno.code[::-1])
-    assert "does not open your key share" in bruno.attempt("custody")
-    bruno.press("show-code")
-    assert not bruno.count("[name=code]")
-    bruno.note_code()
-    assert bruno.code not in bruno.tab.page.content()
-    bruno.write("code", re.sub(r"\W", "", bruno.code).upper())
-    bruno.press("custody")
-    bruno.reads("Waiting for Alice Martin and Chloé Durand")
-    bruno.open()  # his signature is posted, so the key survives this
-    for trustee in (alice, chloe):
-        trustee.note_code()
-        trustee.prove_code()
-    bruno.reaches("attempt-ended")
-    bruno.unlock()
-    alice.reads("The key is ready")
-
-
-def test_another_number_ends_the_attempt_and_a_slip_does_not(
-    hosted: HostedElection, serve: Callable, visitor: Visitor
-) -> None:
-    """RMT-3, RMT-5."""
-    hosted.exchange.open_key_meeting()
-    serve(hosted)
-    alice, bruno, chloe = committee = [visitor(hosted, name) for name in TRUSTEES]
-    assert "Tick the box" in alice.attempt("join")
-    alice.join()
-    alice.reads("Waiting for Bruno Petit and Chloé Durand")
-    for trustee in (bruno, chloe):
-        trustee.join()
-    first = alice.number()
-    bruno.write("number", f"{(int(first[0]) + 1) % 10}{first[1:]}")
-    assert "A digit is wrong" in bruno.attempt("number")
-    assert first not in bruno.tab.page.content()
-    bruno.enter_number(first)
-    assert "Wait until you have heard" in bruno.attempt("make-key")
-    bruno.press("other-number")
-    for trustee in committee:
-        trustee.reaches("attempt-ended")
-
-    alice.press("restart")
-    for trustee in committee:
-        trustee.join()
-    chloe.enter_number(first if alice.number() != first else "000 000 000")
-    chloe.reaches("attempt-ended")
-    assert "not the number" in chloe.text()
-    assert not hosted.seat("alice").senders(hosted.exchange.status().attempt, "2")[0]
-
-
-def test_share_that_the_server_does_not_store_is_downloaded_and_chosen_again(
-    tmp_path: Path, stack: ExitStack, hosted: HostedElection, serve: Callable, visitor: Visitor
-) -> None:
-    """RMT-7. The other two seats are played in Python."""
-    hosted.exchange.open_key_meeting(store_shares=False)
-    server = serve(hosted)
-    others = stack.enter_context(ThreadPoolExecutor(1)).submit(hosted.join, "bruno", "chloe")
-    alice = visitor(hosted, "alice")
-    alice.join()
-    alice.tick_names()
-    alice.note_code()
-    alice.write("code", alice.code)
-    assert "Choose your share file" in alice.attempt("custody")
-    with alice.tab.page.expect_download() as download:
-        alice.tab.page.get_by_role("button", name="Download my share file").click()
-    download.value.save_as(file := tmp_path / "saved.json")
-    alice.tab.choose("[name=share]", file)
-    alice.prove_code()
-    others.result()
-    assert b"evote/key-share" not in server.received
-
-    alice.leave()
-    elsewhere = visitor(hosted, "alice")
-    elsewhere.code = alice.code
-    hosted.exchange.advance()
-    hosted.play("bruno", "chloe")
-    elsewhere.unlock(file)
-    elsewhere.until(lambda: not hosted.play("bruno", "chloe") and hosted.stage == "ready")
-
-
 def reload(trustee: BrowserTrustee) -> None:
     trustee.tab.page.reload()
     trustee.set_clock(trustee.now)
@@ -330,7 +155,10 @@ def open_second_tab(trustee: BrowserTrustee) -> None:
     first.tab.page.close()
 
 
-@pytest.mark.parametrize("interrupt", [reload, erase_storage, open_second_tab])
+@pytest.mark.parametrize(
+    "interrupt",
+    [erase_storage, *(pytest.param(one, marks=pytest.mark.exhaustive) for one in (reload, open_second_tab))],
+)
 def test_election_goes_on_after_an_interruption_at_each_screen_from_the_seal(
     hosted: HostedElection, serve: Callable, visitor: Visitor, interrupt: Callable
 ) -> None:
@@ -565,6 +393,11 @@ def test_saved_page_with_a_dealt_share_file_counts_and_destroys(
 
     hosted.exchange.revoke_token("alice")
     alice.reads("This link is no longer valid")
+    alice.tab.page.get_by_role("button", name="Use another link").click()
+    alice.tab.page.get_by_text("This link is no longer valid").wait_for(state="detached")
+    alice.link = hosted.link("chloe")
+    alice.paste_link()
+    alice.until(lambda: alice.text("#seat") == "Chloé Durand")
 
 
 def test_roll_is_checked_against_the_seal_and_no_foreign_script_runs(
@@ -589,3 +422,34 @@ def test_roll_is_checked_against_the_seal_and_no_foreign_script_runs(
         "new Worker(URL.createObjectURL(new Blob([''])))",
     ):
         assert alice.tab.run(f"try {{ {injection} }} catch (error) {{ return error.name }}") == "TypeError"
+
+
+def test_questions_are_described_in_the_seal_and_in_the_minutes(
+    tmp_path: Path, serve: Callable, visitor: Visitor
+) -> None:
+    """RMT-9: strike-outs, motions, a committee and grades."""
+    contests = [CONTESTS[name] for name in ("titulaires", "assemblee")]
+    hosted = HostedElection.create(tmp_path / "server", hosted_draft(contests=contests), voters=2)
+    serve(hosted.run_until("seal"))
+    alice = visitor(hosted, "alice")
+    alice.unlock()
+    alice.reaches("seal")
+    for question in (question for contest in contests for question in contest.questions):
+        assert all(option.name in alice.text() for option in question.options)
+    assert "They may strike out names." in alice.text()
+    assert "Majority: 2/3" in alice.text()
+    assert "undefined" not in alice.text()
+
+    alice.leave()
+    hosted.run_until("voting")
+    for contest, text in zip(contests, (CHOSEN["titulaires"], OTHERS["assemblee"]), strict=True):
+        hosted.cast([Choice.from_text(text, contest)] * 2, contest=contest.id)
+    hosted.at(GRACE_ENDS)
+    hosted.run_until("minutes")
+    alice.set_clock(hosted.clock.now)
+    alice.open()
+    alice.unlock()
+    alice.reaches("minutes")
+    assert re.search(rf"{LIST_B[0]}, struck out\s+2\s+{LIST_B[1]}, struck out\s+0", alice.text())
+    for outcome in ("Elected from ", "Elected: ", "The answer is: Oui", "Median grade: Bien"):
+        assert outcome in alice.text()

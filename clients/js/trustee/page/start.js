@@ -12,6 +12,8 @@ import { t } from "./words.js";
 
 /** @typedef {{ base: string, token: string }} Link */
 
+/** A fragment that makes the page ask for a link. */
+const OTHER_LINK = "#other";
 const NEVER = new AbortController().signal;
 /** Milliseconds for a page that is being reloaded to release its lock. */
 const HANDOVER = 1500;
@@ -21,16 +23,19 @@ export async function start(script) {
   const address = location.origin + location.pathname;
   const given = location.hash && address + location.hash;
   // The token leaves the address bar at once: the screen may be shared on the call.
-  history.replaceState(null, "", location.pathname);
-  addEventListener("hashchange", () => location.reload());
+  const hideToken = () => history.replaceState(null, "", location.pathname);
+  hideToken();
+  // Opening a link in this tab changes only the fragment. The same link again must not end a meeting.
+  addEventListener("hashchange", () => (address + location.hash === tabLink() ? hideToken() : location.reload()));
   offerLanguages(await cache.get("language"));
   fill(byId("seat"), t("Trustee's page", "Page du détenteur de clé"));
   fill(byId("foot"), small(t("Your activation code and your opened key share never leave this page. Nobody else ever needs your code.", "Votre code d'activation et votre fragment de clé ouvert ne quittent jamais cette page. Personne d'autre n'a besoin de votre code.")));
   if (top !== self || !navigator.locks || !crypto.subtle || !AbortSignal.any) return refuseBrowser();
 
   const kept = given || tabLink() || (await cache.get(`link/${address}`)) || "";
-  let link = readLink(kept) ?? (await askForLink(given ? t("The link that you opened is incomplete.", "Le lien que vous avez ouvert est incomplet.") : undefined));
-  byId("foot").append(button(t("Use another link", "Utiliser un autre lien"), () => location.replace("#other"), "link"));
+  const isCut = given && !given.endsWith(OTHER_LINK);
+  let link = readLink(kept) ?? (await askForLink(isCut ? t("The link that you opened is incomplete.", "Le lien que vous avez ouvert est incomplet.") : undefined));
+  byId("foot").append(button(t("Use another link", "Utiliser un autre lien"), () => location.replace(OTHER_LINK), "link"));
   const pool = new WorkerPool(workerMaker(script));
   for (;;) {
     const text = `${link.base}#${link.token}`;
