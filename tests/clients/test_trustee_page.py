@@ -41,7 +41,7 @@ STORED = """return (async () => {
     }
     database.close();
   }
-  const plain = (_, value) => (value instanceof Uint8Array ? String.fromCharCode(...value) : value);
+  const plain = (_, value) => (ArrayBuffer.isView(value) ? String.fromCharCode(...value) : value);
   return JSON.stringify(found, plain);
 })();"""
 ERASE = """sessionStorage.clear();
@@ -207,14 +207,17 @@ def test_election_goes_on_after_an_interruption_at_each_screen_from_the_seal(
 def test_second_box_is_refused_by_memory_and_then_by_its_fingerprint(
     tmp_path: Path, hosted: HostedElection, serve: Callable, visitor: Visitor
 ) -> None:
-    """RMT-11, SHR-5. The server and Bruno show Alice the box without its last ballot."""
+    """RMT-11, SHR-5. After her count, the server shows Alice a box with other ballots."""
     server = serve(hosted.run_until("voting"))
-    second = hosted.copy_to(tmp_path / "second").run_until("closing", votes=["together", "together"])
-    hosted.run_until("closing")
+    second = hosted.copy_to(tmp_path / "second").run_until("closing", votes=["renewal"] * 6)
+    hosted.run_until("closing", votes=["together"])
     alice = visitor(hosted, "alice")
     alice.unlock()
     first = alice.fingerprint()
-    count_with_bruno(hosted, alice)
+    hosted.play("bruno")
+    alice.compare([first, None])
+    alice.decrypt()
+    alice.reads("Your part of the decryption is sent")
 
     alice.leave()
     server.hosted = second
@@ -225,7 +228,7 @@ def test_second_box_is_refused_by_memory_and_then_by_its_fingerprint(
 
     erase_storage(alice)
     alice.unlock()
-    assert "Send your fingerprint" not in alice.attempt("compare")
+    assert "Paste the fingerprint from Bruno Petit" in alice.attempt("compare")
     alice.write("fingerprint", alice.fingerprint()[:39])
     assert "is not whole" in alice.attempt("compare")
     alice.compare([alice.fingerprint(), first])
@@ -234,7 +237,10 @@ def test_second_box_is_refused_by_memory_and_then_by_its_fingerprint(
     alice.open()
     alice.unlock()
     alice.reaches("different-box")
-    assert not decryption_shares(second, "alice")
+    assert not second.exchange.status().signers
+    alice.unfold("[value=paste-again]")
+    alice.press("paste-again")
+    alice.reaches("fingerprints")
 
 
 def test_page_does_not_decrypt_early_or_without_its_memory(

@@ -7,7 +7,7 @@ import { AttemptReplaced } from "../keys/index.js";
 import { NotDue, Unchecked } from "../verify/index.js";
 import { WorkerFailure } from "../workers.js";
 import { notice, p, small } from "./dom.js";
-import { Mistake, ask, pause, report, show, submit } from "./screen.js";
+import { Mistake, ask, conclude, pause, report, show, submit } from "./screen.js";
 import { moment, t } from "./words.js";
 
 /** @typedef {import("./words.js").Phrase} Phrase */
@@ -94,11 +94,15 @@ export async function sending(send) {
 export async function present(error, signal) {
   const { tone, text, detail } = explain(error);
   const told = notice(tone, text, detail && small(detail));
+  if (error instanceof NotDue) {
+    report(told);
+    return pause(signal, LATER);
+  }
   if (tone === "bad") {
     show("refused", t("Stop: this page refuses to go on", "Arrêtez : cette page refuse de continuer"), told, p(t("Tell all the other trustees now, by your own means, so that none of them signs or decrypts. Then ask the organiser to explain.", "Prévenez immédiatement tous les autres détenteurs, par vos propres moyens, pour qu'aucun ne signe ni ne déchiffre. Demandez ensuite des explications à l'organisateur.")));
-  } else {
-    report(told);
+    return ask(signal, undefined, [submit(t("Check again", "Vérifier de nouveau"), "retry", true)], () => {});
   }
-  if (error instanceof NotDue) return pause(signal, LATER);
-  await ask(signal, undefined, [submit(tone === "bad" ? t("Check again", "Vérifier de nouveau") : t("Try again", "Réessayer"), "retry", tone === "bad")], () => {});
+  report();
+  const part = conclude(told);
+  await ask(signal, undefined, [submit(t("Try again", "Réessayer"), "retry")], () => {}).finally(() => part.remove());
 }

@@ -81,6 +81,7 @@ export function conclude(...content) {
   const part = add(...content);
   part.tabIndex = -1;
   part.focus();
+  return part;
 }
 
 /** Replace the status, which screen readers announce. @param {Content[]} content */
