@@ -163,6 +163,15 @@ class SignedElection:
             box.propose_opening()
         self.signed(self.office.open_vote)
 
+    def hand_over_and_back(self) -> None:
+        office = self.office
+        office.hand_over()
+        with pytest.raises(StateError, match="handed over"):
+            office.suspend(reason="Too late")
+        office.take_back()
+        office.verify_continues(office.folder)
+        office.take_over()
+
     def amend(self, monkeypatch) -> None:
         office = self.office
         office.suspend(reason="A mistake")
@@ -251,6 +260,7 @@ def test_every_method_of_office_trustee_and_ballot_box_works_in_memory_without_i
         election.deal_and_seal()
         election.seal_again()
         election.open_vote()
+        election.hand_over_and_back()
         election.amend(monkeypatch)
         election.vote(loop)
         election.count()
