@@ -29,9 +29,9 @@ from benchmarks.browser import CLIENT, open_browser
 from benchmarks.key_candidates import candidate_batch
 from benchmarks.synthetic import BallotFactory
 
-from evote.board.record_folder import RecordFolder
+from evote import RecordFolder
 from evote.demo import machine
-from evote.record.keys import Drill
+from evote.record import Drill
 from support.simulator import World, audit_ballots, contest, draft, sealed_manifest
 
 ROOT = Path(__file__).resolve().parent.parent
