@@ -76,7 +76,7 @@ def test_verifier_passes_vectors_batch_tests_and_fuzzing() -> None:
 @pytest.mark.e2e
 def test_failing_reads_give_no_verdict_and_mutated_files_are_refused(mutations: int, monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_MUTATIONS", str(mutations))
-    assert run_node_tests("record") == 13
+    assert run_node_tests("record") == 16
 
 
 # Whole records
@@ -132,7 +132,6 @@ def test_honest_records_with_real_keys_give_pythons_sums_and_counts(selftest) ->
 
 
 LEFT_OUT = {
-    "moved-lists": "MAN-14 is a rule of the manifest that does not protect secrecy",
     **dict.fromkeys(
         (
             "other-seats",

@@ -34,7 +34,7 @@ async function contextOf(pool) {
   const source = { list: async () => (await fetch("/files")).json(), read };
   const saved = new Map();
   const memory = { get: async (key) => saved.get(key), set: async (key, value) => saved.set(key, value) };
-  return { source, memory, pool, keys: await sha256(await read("record/keys.json")) };
+  return { source, memory, storageKey: crypto.getRandomValues(new Uint8Array(32)), pool, keys: await sha256(await read("record/keys.json")) };
 }
 
 export const candidates = (parameters) => watch(async (pool) => ({ result: await candidateBatch(pool, parameters) }));

@@ -155,3 +155,11 @@ for (const rejected of sealed.rejected.filter(({ check }) => check === "DKG-9"))
     const { keys, circle } = changed(sealed, rejected);
     await assert.rejects(verifyCircle(readKeyRecord(canonicalBytes(keys)), canonicalBytes(circle)), { check: "DKG-9" });
   });
+
+test("the key of saved progress follows from the trustee's own secret", async () => {
+  const { given } = vectors("act-signatures").accepted[0];
+  const [one, again, other] = await Promise.all([given, given, { ...given, signing_seed: undefined }].map((each) => shareOf(each)));
+  assert.deepEqual(one.storageKey, again.storageKey);
+  assert.notDeepEqual(one.storageKey, other.storageKey);
+  assert.ok(!Object.hasOwn(structuredClone(one), "storageKey"));
+});

@@ -7,8 +7,9 @@ import { test } from "node:test";
 
 import { base64url, utf8, writeNumber } from "../../src/bytes.js";
 import { Unchecked, Wrong, previewBox, recordDecryption, verifyAdoption, verifyClosing } from "../../trustee/verify/index.js";
+import { followElection } from "../../trustee/verify/memory.js";
 import { WorkerPool } from "../../trustee/workers.js";
-import { ROOT, contextOf, json, mutate, readFolder, seeded } from "./support.js";
+import { ROOT, Storage, contextOf, json, mutate, readFolder, seeded, sha256 } from "./support.js";
 
 const FILES = readFolder(join(ROOT, "examples/record-eventful"), "record/");
 const BUNDLE = "record/ballots/000.p/26";
@@ -43,6 +44,38 @@ test("progress ends at the total, and the preview estimates only what is left", 
   assert.deepEqual(before, { fingerprint: closed.box.fingerprint, ballots, bytes: FILES.get(BUNDLE).length });
   assert.ok(seconds > 0);
   assert.deepEqual(await previewBox(first), { ...before, bytes: 0, seconds: 0 });
+});
+
+test("saved totals that another page has altered, moved or made are not decrypted", async () => {
+  const keyOf = (kind) => [...first.memory.values.keys()].find((key) => key.startsWith(`verify/${kind}/`));
+  const saved = first.memory.values.get(keyOf("ballots"));
+  const other = contextOf(FILES, { storageKey: sha256("another trustee") });
+  await verifyClosing(other);
+  const altered = saved.replace(/[0-9a-f]{200,}/, "5"); // a unit's product becomes a number of the writer's choice
+  for (const value of [altered, first.memory.values.get(keyOf("key")), other.memory.values.get(keyOf("ballots")), "null", "7"]) {
+    const context = fresh();
+    context.memory.values.set(keyOf("ballots"), value);
+    assert.deepEqual((await verifyClosing(context)).sums, closed.sums);
+    assert.ok(context.reads.includes(BUNDLE));
+  }
+});
+
+test("the ballots of one bundle are shared among all workers, and give the same sums", async () => {
+  const context = fresh(FILES, { pool: new WorkerPool(undefined, 4) });
+  assert.deepEqual((await verifyClosing(context)).sums, closed.sums);
+  const done = context.progress.filter(({ step }) => step === "ballots").map((update) => update.done);
+  assert.deepEqual([new Set(done).size, done[0], done.at(-1)], [5, 0, closed.box.contests[0].ballots]);
+  assert.deepEqual((await verifyClosing({ ...context, pool: new WorkerPool() })).sums, closed.sums);
+  assert.equal(context.reads.filter((name) => name === BUNDLE).length, 1);
+});
+
+test("a rehearsal, whose seal needs no signature, cannot void a real election", async () => {
+  const real = { keys: "1", id: "a", seal: "a", mode: "REAL", supersedes: [], opened: false };
+  const replacing = { ...real, keys: "2", id: "b", seal: "b", supersedes: ["a"] };
+  const memory = new Storage();
+  for (const election of [real, { ...replacing, mode: "TEST" }, real]) await followElection(memory, election);
+  await followElection(memory, { ...replacing, keys: "3", id: "c" });
+  await assert.rejects(followElection(memory, real), { check: "RMT-15" });
 });
 
 test("another share's key is refused", () =>

@@ -52,6 +52,7 @@ export function contextOf(files, changes = {}) {
       },
     },
     memory: new Storage(),
+    storageKey: sha256("one trustee"),
     pool: new WorkerPool(),
     keys: sha256(files.get("acts/proposed/keys.json") ?? files.get("record/keys.json") ?? ""),
     now: () => 4e9,

@@ -14,10 +14,11 @@ import { readNoteKey } from "../../src/notes.js";
 import { proveSelection, verifySelection } from "../../src/selection.js";
 import { boxFingerprint, signedDigest, verifyOpening, withdrawalOf } from "../../trustee/verify/acts.js";
 import { BallotParser } from "../../trustee/verify/ballot-parser.js";
-import { inBatches } from "../../trustee/verify/ballots.js";
+import { batchBytesFor, inDownloads } from "../../trustee/verify/ballots.js";
 import { batchHolds, verifyBundles, verifyProofs } from "../../trustee/verify/batch.js";
 import { verifyResult } from "../../trustee/verify/count.js";
 import { readCsv } from "../../trustee/verify/csv.js";
+import { verifyDrawing } from "../../trustee/verify/drawing.js";
 import { ServerFiles } from "../../trustee/verify/files.js";
 import { Unchecked, Wrong, verifyRollList } from "../../trustee/verify/index.js";
 import { countCosignatures, readLog } from "../../trustee/verify/log.js";
@@ -39,11 +40,12 @@ function verifyBallot(election, bytes) {
 
 /** Vector file -> what answers its cases, and which rules of its rejected cases that covers. */
 const ANSWERS = {
-  manifests: [/MAN-([2-6]|12|13)$|WGT/, async ({ manifest }) => {
+  manifests: [/MAN-([2-6]|12|13|14)$|WGT/, async ({ manifest }) => {
     const bits = Number(manifest.parameters.split("-")[1]);
     await verifyManifest(readDocument(canonicalBytes(manifest), MANIFEST), { bits, responseBits: bits / 2 + 384 });
     return {};
   }],
+  drawings: [/./, ({ drawing, subject }) => verifyDrawing(drawing, subject).then(() => ({}))],
   ballots: [/./, async ({ election, ballot }) => {
     const [{ squares }] = await verifyBallot(elections.get(election), canonicalBytes(ballot));
     return { square: squares[0] };
@@ -112,6 +114,12 @@ test("a manifest that would expose voters is refused", async () => {
   await assert.rejects(verifyManifest(striking, sizes), { check: "QST-5" });
 });
 
+test("a real election draws the order of its lists", async () => {
+  const real = { ...structuredClone(toy.manifest), mode: "REAL" };
+  for (const contest of real.contests) Object.assign(contest, { accept_small: true, drawing: [] });
+  await assert.rejects(verifyManifest(real, { bits: 3072, responseBits: 1920 }), { check: "MAN-14" });
+});
+
 // The batch
 
 const { n, square } = toy.key;
@@ -176,11 +184,14 @@ test("a shifted copy of a ballot is refused", async () => {
   await assert.rejects(verifyBallot(toy, canonicalBytes(ballot)), { check: "SEL-3" });
 });
 
-test("batches have at most about 16 MB, and every worker gets some", () => {
+test("batches have at most about 16 MB, and every worker gets as many", () => {
   const bundles = (count, size) => Array.from({ length: count }, () => ({ size }));
-  assert.deepEqual(new Set(inBatches(bundles(100, 4.2e6), 2).map((batch) => batch.length)), new Set([4]));
-  assert.equal(inBatches(bundles(8, 4.2e6), 8).length, 8);
-  assert.equal(inBatches(bundles(3, 40e6), 1).length, 3);
+  const lengths = (downloads) => new Set(downloads.map((download) => download.length));
+  assert.deepEqual(lengths(inDownloads(bundles(100, 4.2e6), batchBytesFor(420e6, 2))), new Set([4]));
+  assert.deepEqual(lengths(inDownloads(bundles(3, 40e6), batchBytesFor(120e6, 1))), new Set([1]));
+  const batches = (bytes, workers) => Math.round(bytes / batchBytesFor(bytes, workers));
+  assert.deepEqual([1, 2, 6, 16, 24].map((workers) => batches(33e6, workers)), [16, 16, 18, 16, 24]); // 2,000 ballots
+  assert.deepEqual([1, 8].map((workers) => batches(0.8e6, workers)), [1, 8]);
 });
 
 test("no mutation of a ballot is accepted, and the client's own check agrees on what is parsed", async () => {

@@ -57,6 +57,11 @@ export class KeyShare {
     this.#random = random;
   }
 
+  /** The secret key of the MAC on this trustee's saved progress (RMT-12). */
+  get storageKey() {
+    return this.#signingKey.derive("evote/v1/saved-work");
+  }
+
   /**
    * Sign a proposed act (ACT-8).
    *

@@ -112,7 +112,7 @@ export class Visit extends EventTarget {
   context(share, signal) {
     /** @param {import("../verify/index.js").Progress} progress */
     const onProgress = ({ step, done, total }) => signal.aborted || busy(checking(step, total), total > 1 ? done / total : undefined);
-    return { source: this.api.until(signal).source, memory, pool: this.pool, keys: share.keys.digest, signal, onProgress };
+    return { source: this.api.until(signal).source, memory, pool: this.pool, keys: share.keys.digest, storageKey: share.storageKey, signal, onProgress };
   }
 }
 

@@ -20,7 +20,7 @@ import { checking, ensure } from "./outcomes.js";
  * @typedef {object} BundleSummary
  * @property {string[]} squares For each ballot, the digest by which copies are found (BAL-4).
  * @property {{ unit: string, weights: number[], products: string[] }[]} units For each unit with ballots: the weight of
- *   each ballot, and for each ciphertext the weighted product, in hexadecimal.
+ *   each ballot, and for each ciphertext the weighted product, in hexadecimal. A unit recurs if the bundle was verified in parts.
  */
 
 const BATCH_EXPONENT_BYTES = 16;

@@ -7,8 +7,8 @@ import { questionsOf } from "../../src/questions.js";
 import { DECRYPTION_SHARE, readKeyRecord, verifyDecryptionShare } from "../keys/index.js";
 import { digestOf, mapBounded } from "./files.js";
 import { RESULT, isDistinct, isSame, total } from "./kinds.js";
-import { verifyOnce } from "./memory.js";
 import { checking, ensure } from "./outcomes.js";
+import { verifyOnce } from "./saved-work.js";
 import { belongsTo } from "./setup.js";
 import { sumNames } from "./sums.js";
 
@@ -80,7 +80,8 @@ async function verifyPublishedSum({ files, election }, closed, { name: unit, cip
  * @param {Sum} sum
  * @param {Context} context
  */
-async function verifyShares({ files, election, keysBytes }, { size, root }, sum, { memory, pool, signal }) {
+async function verifyShares({ files, election, keysBytes }, { size, root }, sum, context) {
+  const { pool, signal } = context;
   const [keys, folder] = [readKeyRecord(keysBytes), `record/shares/${sum.name}/`];
   const shares = [];
   for (const name of files.below(folder)) {
@@ -89,7 +90,7 @@ async function verifyShares({ files, election, keysBytes }, { size, root }, sum,
     ensure(name === `${folder}${trustee}.json`, "SHR-1", name);
     const digest = await digestOf(bytes);
     // The closing's root fixes the ballots, and so the sum. Each new remark proposes the minutes again.
-    await verifyOnce(memory, "share", [hex(election.id), hex(root), sum.name, digest], () =>
+    await verifyOnce(context, "share", [hex(election.id), hex(root), sum.name, digest], () =>
       checking(name, () => verifyDecryptionShare(keys, bytes, { electionId: election.id, size, root }, sum, { pool, signal })),
     );
     shares.push({ trustee, machine, digest });

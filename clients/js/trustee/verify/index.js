@@ -37,6 +37,7 @@ export { verifyRollList } from "./roll.js";
  * @typedef {object} Context
  * @property {Source} source
  * @property {Memory} memory
+ * @property {Uint8Array} storageKey Secret, from the opened share. It authenticates the work that is saved in `memory`.
  * @property {import("../workers.js").WorkerPool} pool
  * @property {Uint8Array} keys SHA-256 of `keys.json`, from the header of the trustee's share file.
  * @property {() => number} [now] This device's clock, in POSIX seconds.

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// The manifest's rules that protect secrecy, beyond those of the voter's client (RMT-9), and what follows from its counting plan.
+// The manifest's rules that the page checks beyond those of the voter's client (RMT-9), and what follows from its counting plan.
 
 import { base64url, concat, hex, readBase64, utf8 } from "../../src/bytes.js";
 import { KEY_NAME } from "../../src/characters.js";
 import { isUsableKey } from "../../src/ed25519.js";
 import { sha256 } from "../../src/hashes.js";
 import { Plan, questionsOf } from "../../src/questions.js";
+import { verifyListOrder } from "./drawing.js";
 import { isDistinct, isSame, total } from "./kinds.js";
 import { ensure } from "./outcomes.js";
 
@@ -69,9 +70,9 @@ export function weightsAddUp({ voters, weight, weights }) {
 }
 
 /**
- * Check the timetable, the counting plan, the roll's commitments and the witnesses.
+ * Check the timetable, the counting plan, the roll's commitments, the witnesses and the order of the lists.
  *
- * Spec: MAN-1 to MAN-6, MAN-12, MAN-13, QST-5, QST-6, WGT-1, WGT-7, WGT-8
+ * Spec: MAN-1 to MAN-6, MAN-12 to MAN-14, QST-5, QST-6, WGT-1, WGT-7, WGT-8
  *
  * @param {Manifest} manifest It passed `Election.read`.
  * @param {import("../../src/questions.js").Sizes} sizes
@@ -89,6 +90,7 @@ export async function verifyManifest(manifest, sizes) {
     ensure(manifest.contests.some((contest) => contest.id === unit.contest) && !RESERVED_UNIT.test(unit.id), "MAN-4", unit.id);
   for (const contest of manifest.contests) verifyCounting(manifest, countingOf(manifest, sizes, contest));
   await witnessesOf(manifest);
+  await verifyListOrder(manifest);
 }
 
 /** @param {Manifest} manifest @param {Counting} counting */

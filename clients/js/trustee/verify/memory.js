@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// What this browser remembers: work that need not be repeated (REC-7), and what it must never contradict (BRD-15, SHR-5,
-// RMT-9, RMT-15, RMT-22).
+// What this browser remembers, and must never contradict (BRD-15, SHR-5, RMT-9, RMT-15, RMT-22).
 
-import { hex, utf8 } from "../../src/bytes.js";
-import { sha256 } from "../../src/hashes.js";
+import { hex } from "../../src/bytes.js";
 import { isSame } from "./kinds.js";
 import { Unchecked, ensure } from "./outcomes.js";
 
 /** @typedef {import("./index.js").Memory} Memory */
-
-/** Raise this whenever a check becomes stricter or a saved value changes its form: all saved work is then done again. */
-const WORK_VERSION = 1;
 
 /** @param {Memory} memory @param {string} key */
 export async function recall(memory, key) {
@@ -28,31 +23,6 @@ export async function remember(memory, key, value) {
   } catch (error) {
     throw new Unchecked("memory", "", error);
   }
-}
-
-/**
- * Return the key under which a piece of work is saved. It is a hash of everything that the work depends on, never a file's
- * name or tag, so nothing that the server changes later can make a saved result stand for other data.
- *
- * @param {string} name Of the work.
- * @param {string[]} inputs
- */
-export const workKey = async (name, inputs) =>
-  `${name}/${WORK_VERSION}/${hex(await sha256(utf8(JSON.stringify(inputs))))}`;
-
-/**
- * Run a check unless it has already passed on the same inputs.
- *
- * @param {Memory} memory
- * @param {string} name
- * @param {string[]} inputs As in `workKey`.
- * @param {() => Promise<unknown>} check
- */
-export async function verifyOnce(memory, name, inputs, check) {
-  const key = await workKey(name, inputs);
-  if ((await recall(memory, key)) === true) return;
-  await check();
-  await remember(memory, key, true);
 }
 
 /**
@@ -78,16 +48,17 @@ export async function followLog(memory, election, log) {
  * Check that a sealed election is the newest that this browser knows under its key, and remember it.
  *
  * A replaced election keeps its valid signatures, so only memory can refuse it. It is void once a seal that replaces it was
- * seen in force; merely signing that seal voids nothing, since the proposal may be withdrawn.
+ * seen in force; merely signing that seal voids nothing, since the proposal may be withdrawn. A test's seal needs no
+ * signature, so it voids only tests.
  *
  * Spec: RMT-9, RMT-15, RMT-22
  *
  * @param {Memory} memory
- * @param {{ keys: string, id: string, seal: string, supersedes: string[], opened: boolean }} election In hexadecimal; `seal` is
- *   the digest that the trustees signed.
+ * @param {{ keys: string, id: string, seal: string, mode: string, supersedes: string[], opened: boolean }} election Digests are in
+ *   hexadecimal; `seal` is the one that the trustees signed.
  */
-export async function followElection(memory, { keys, id, seal, supersedes, opened }) {
-  ensure(!(await recall(memory, `void/${id}`)), "RMT-15", "record/seal.json", "other-election");
+export async function followElection(memory, { keys, id, seal, mode, supersedes, opened }) {
+  ensure(!(await recall(memory, `void/${mode}/${id}`)), "RMT-15", "record/seal.json", "other-election");
   const known = await recall(memory, `election/${keys}`);
   const former = known && known.id !== id ? [known.id] : [];
   if (former.length) {
@@ -98,7 +69,7 @@ export async function followElection(memory, { keys, id, seal, supersedes, opene
   }
   const now = { id, seal, opened: opened || Boolean(known?.opened) };
   if (known && isSame(known, now)) return;
-  for (const replaced of [...former, ...supersedes]) await remember(memory, `void/${replaced}`, true);
+  for (const replaced of [...former, ...supersedes]) await remember(memory, `void/${mode}/${replaced}`, true);
   await remember(memory, `election/${keys}`, now);
 }
 

@@ -11,8 +11,9 @@ import { signedDigest, verifyClosingAct, verifyOpening, withdrawalOf } from "./a
 import { AT_ONCE, digestOf, mapBounded } from "./files.js";
 import { CLOSING, EVENT, OPENING } from "./kinds.js";
 import { readCosigned, readLog } from "./log.js";
-import { followElection, followLog, verifyOnce } from "./memory.js";
+import { followElection, followLog } from "./memory.js";
 import { NotDue, Unchecked, checking, ensure } from "./outcomes.js";
+import { verifyOnce } from "./saved-work.js";
 import { belongsTo, keysDigestOf, readSetup } from "./setup.js";
 import { sumNames } from "./sums.js";
 
@@ -67,12 +68,13 @@ export async function readRecord(files, context) {
 
   const [id, sealDigest, keysDigest] = [hex(election.id), hex(await signedDigest(seal)), keysDigestOf(setup)];
   const supersedes = seal.supersedes.map((former) => hex(readBase64url(former)));
-  await followElection(memory, { keys: hex(keysDigest), id, seal: sealDigest, supersedes, opened: log.has("open") });
+  const { mode } = election.keys;
+  await followElection(memory, { keys: hex(keysDigest), id, seal: sealDigest, mode, supersedes, opened: log.has("open") });
   const remembered = await followLog(memory, id, log);
 
   const acts = await verifyActs(files, setup, log);
   const withdrawn = await verifyEvents(files, log, acts.indices);
-  await verifyFiles(files, setup, log, memory);
+  await verifyFiles(files, setup, log, context);
   const closed = acts.closing && (await readClosingCheckpoint(files, setup, log));
   const { manifest, keys, inForce } = election;
   return { ...setup, ...acts, files, log, withdrawn, closed, facts: { id, seal, sealDigest, manifest, keys, keysDigest, inForce, remembered } };
@@ -181,9 +183,9 @@ async function verifyEvents(files, log, indices) {
  * @param {ServerFiles} files
  * @param {Setup} setup
  * @param {Log} log
- * @param {import("./index.js").Memory} memory
+ * @param {Context} context
  */
-async function verifyFiles(files, setup, log, memory) {
+async function verifyFiles(files, setup, log, context) {
   const documents = setup.manifest.contests
     .flatMap(questionsOf)
     .flatMap(({ options, attachment }) => [...options.flatMap((option) => option.professions), ...(attachment ? [attachment] : [])])
@@ -197,7 +199,7 @@ async function verifyFiles(files, setup, log, memory) {
   for (const { name, digest } of documents) {
     files.size(name, "REC-4");
     const verify = async () => ensure((await digestOf(await files.bytes(name, MAX_FILE_BYTES))) === digest, "REC-4", name);
-    await verifyOnce(memory, "profession", [hex(setup.election.id), name, digest], verify);
+    await verifyOnce(context, "profession", [hex(setup.election.id), name, digest], verify);
   }
   const bundles = log.bundles().map(({ name }) => name);
   for (const name of bundles) files.size(name, "BRD-12");

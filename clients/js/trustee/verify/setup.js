@@ -10,8 +10,8 @@ import { sha256 } from "../../src/hashes.js";
 import { CIRCLE, DRILL, verifyCircle, verifyDrill, verifyKeyRecord, verifyPolicy } from "../keys/index.js";
 import { digestOf } from "./files.js";
 import { countingOf, witnessesOf } from "./manifest.js";
-import { verifyOnce } from "./memory.js";
 import { checking, ensure } from "./outcomes.js";
+import { verifyOnce } from "./saved-work.js";
 
 /** @typedef {import("./index.js").Context} Context */
 /** @typedef {import("./files.js").ServerFiles} ServerFiles */
@@ -63,14 +63,15 @@ export async function readSetup(files, { pool, signal, keys: ownKeys }, proposed
  * @param {Context} context
  * @param {Setup} setup
  */
-export async function verifyKey(files, { memory, pool, signal, onProgress }, { folder, seal, election, manifest, keysBytes }) {
+export async function verifyKey(files, context, { folder, seal, election, manifest, keysBytes }) {
+  const { pool, signal, onProgress } = context;
   const [circleName, drillName] = [`${folder}circle.json`, `${folder}drill.json`];
   const circle = election.keys.ceremony === "distributed" ? await files.bytes(circleName, CIRCLE.limit) : undefined;
   const circleDigest = circle ? await digestOf(circle) : "";
   ensure(seal.circle === undefined || seal.circle === circleDigest, "ACT-1", circleName);
   files.size(drillName);
   const plan = JSON.stringify([manifest.mode, manifest.parameters, manifest.policy]);
-  await verifyOnce(memory, "key", [seal.keys, seal.drill, circleDigest, plan], async () => {
+  await verifyOnce(context, "key", [seal.keys, seal.drill, circleDigest, plan], async () => {
     /** @type {(done: number, total: number) => void} */
     const report = (done, total) => onProgress?.({ step: "key", done, total });
     const work = { pool, signal, onProgress: report };
