@@ -135,7 +135,7 @@ def test_restart_after_set_up_prints_no_set_up_address(tmp_path: Path) -> None:
 def test_set_up_page_names_each_mistake_and_keeps_what_was_typed(first_page: Tab, smtp: MagicMock) -> None:
     for changed, said in (
         ({"code": ""}, "required"),
-        ({"code": "12345x"}, "wrong or too old"),
+        ({"code": "12345x"}, "shows now"),
         ({"password_again": "another"}, "passwords differ"),
         ({"password": "short"}, "too short"),
         ({"mail_host": "smtp.example.org:587"}, "only the server’s name"),

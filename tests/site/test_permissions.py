@@ -33,6 +33,7 @@ SIGNED_IN = {
     "office/": BOTH,
 }
 DUTIES = {"bureau/": ("member", "cell"), "help-desk/": ("helper",), "office/desk/": ("organiser",)}
+SET_UP = {"office/set-up/*/", "office/settings/"}  # see test_first_run.py
 
 
 def routes(patterns: list | None = None, before: str = "") -> Iterator[str]:
@@ -52,7 +53,7 @@ def answer(person: Stranger, method: str, route: str) -> int | str:
 
 
 def test_every_site_route_has_declared_access_level(site: LocalSite) -> None:
-    assert {one for one in routes() if not one.startswith(tuple(DUTIES))} == {*PUBLIC, *SIGNED_IN}
+    assert {one for one in routes() if not one.startswith(tuple(DUTIES))} == {*PUBLIC, *SIGNED_IN, *SET_UP}
 
 
 def test_private_routes_redirect_to_sign_in_and_reject_wrong_methods(site: LocalSite) -> None:

@@ -81,7 +81,7 @@ def running(*command: str) -> Iterator[None]:
 
 
 @contextmanager
-def firefox(profile: Path) -> Iterator[Tell]:
+def firefox(profile: Path, *, any_certificate: bool = False) -> Iterator[Tell]:
     """Start Firefox with an empty profile; yield what tells it a command."""
     program = installed("firefox-esr", "firefox-esr", "firefox")
     (profile / "user.js").write_text(
@@ -110,7 +110,7 @@ def firefox(profile: Path) -> Iterator[Tell]:
                 return answer.get("value")
 
             hear()  # its greeting
-            tell("")
+            tell("", acceptInsecureCerts=any_certificate)
             yield tell
 
 

@@ -76,9 +76,7 @@ class OrganiserForm(forms.Form):
         code = "".join(self.cleaned_data["code"].split())
         generator = TOTP(self.device.bin_key)
         if code and not (re.fullmatch("[0-9]{6}", code) and generator.verify(int(code), tolerance=20)):
-            raise forms.ValidationError(
-                _("This code is wrong or too old. Type the six digits that the app shows now.")
-            )
+            raise forms.ValidationError(_("Type the six digits that your authenticator app shows now."))
         return code
 
     def clean(self) -> None:
