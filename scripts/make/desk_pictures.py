@@ -4,7 +4,7 @@
     python scripts/make/desk_pictures.py           write the guide's to docs/pictures/desk/
     python scripts/make/desk_pictures.py FOLDER    also write every page there, uncut, wide and narrow, to look at
 
-Needs the extra `dev` and Chromium.
+Needs the extra `dev`, Chromium and Caddy.
 """
 
 from __future__ import annotations
@@ -13,6 +13,8 @@ import io
 import os
 import sys
 import tempfile
+import time
+from collections.abc import Callable
 from functools import partial
 from itertools import count
 from pathlib import Path
@@ -21,11 +23,13 @@ from typing import TYPE_CHECKING
 from PIL import Image
 
 if TYPE_CHECKING:
+    from playwright.sync_api import Browser
+
     from support.desk import Organiser
 
 ROOT = Path(__file__).parents[2]
 PICTURES = ROOT / "docs" / "pictures" / "desk"
-GUIDE = "kind ballots electors bureau review key-meeting voting minutes"
+GUIDE = "set-up kind ballots electors bureau review key-meeting voting minutes"
 WIDEST, HIGHEST = 960, 1100
 NARROW = 390
 _numbers = count(1)
@@ -51,6 +55,22 @@ def _take(wanted: set[str], folder: Path | None, organiser: Organiser, name: str
             _screenshot(organiser).save(folder / f"{number:03}-{name}-{organiser.language}-{width}.png")
 
 
+def _show_set_up_page(
+    browser: Browser, folder: Path, language: str, seen: Callable[[Organiser, str], object]
+) -> None:
+    from support.desk import Organiser
+    from support.new_server import new_server
+    from support.site_browser import LARGE
+
+    with (
+        new_server(folder, starting_at=int(time.time())) as server,
+        browser.new_context(**LARGE | {"locale": language, "ignore_https_errors": True}) as context,
+    ):
+        organiser = Organiser(context, language, seen)
+        organiser.page.goto(server.set_up_address)
+        organiser.look("set-up")
+
+
 def main(target: str = "") -> None:
     """In each language, submit a real election, then hold a practice run, whose key is made at once."""
     sys.path.insert(0, str(ROOT / "tests"))
@@ -63,6 +83,7 @@ def main(target: str = "") -> None:
         os.environ["LANGUAGE"] = language  # of the browser's own buttons
         seen = partial(_take, set(GUIDE.split()), Path(target) if target else None)
         with tempfile.TemporaryDirectory() as folder, chromium() as browser:
+            _show_set_up_page(browser, Path(folder, "new"), language, seen)
             with browser_site(browser, Path(folder, "real"), language, seen) as site:
                 site.prepare(real=True).works_council()
                 site.organiser.look("key-meeting")

@@ -57,6 +57,10 @@ class NewServer:
     def said(self) -> str:
         return (self.root / "server" / "site.log").read_text(encoding="utf-8")
 
+    @property
+    def set_up_address(self) -> str:
+        return re.search(r"https://\S+/set-up/\S+", self.said)[0]
+
     def now(self) -> int:
         return int(time.time()) + self._ahead
 
@@ -90,7 +94,7 @@ class NewServer:
 
     def set_up(self, page: Page, organisation: str) -> None:
         """Open the address that the command printed, and fill in its page."""
-        page.goto(re.search(r"https://\S+/set-up/\S+", self.said)[0])
+        page.goto(self.set_up_address)
         self._authenticator = base64.b32decode(
             page.locator("#authenticator-key").inner_text().replace(" ", "")
         )
