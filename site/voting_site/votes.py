@@ -22,8 +22,9 @@ from typing import Final
 from django.conf import settings
 from django.utils import timezone
 
-from evote.errors import ParameterError
+from evote.errors import ParameterError, WrongFile
 from evote.languages import using_zone, zone_by_name
+from evote.phrases import printable
 from evote.storage import hold_lock, make_folder, remove_file, write_durably
 from voting_site.configuration import ONLINE_FILE
 
@@ -132,6 +133,9 @@ def all_votes() -> list[Vote]:
 
 def vote_of(folder: Path) -> Vote | None:
     """Return the vote that serves an election folder, or None if it is not online."""
+    named = find_vote(folder.name)  # the usual case, which need not read every vote
+    if named and folder in named.folders:
+        return named
     return next((vote for vote in all_votes() if folder in vote.folders), None)
 
 
@@ -158,6 +162,7 @@ def put_online(
 
     Raises:
         ParameterError: The name cannot be part of an address, or the zone is unknown.
+        WrongFile: The file of the vote at that address cannot be read.
     """
     if not re.fullmatch(NAME_PATTERN, name):
         raise ParameterError("{text}", text=f"{name!r} cannot be the name of a vote.")
@@ -198,6 +203,8 @@ def _file_of(name: str) -> Path:
 def _free_name(wanted: str) -> str:
     name, number = wanted, 1
     while _file_of(name).exists():
+        if find_vote(name) is None:  # it may be this very vote's, whose voters know that address
+            raise WrongFile("{path} is damaged; remove it.", path=printable(_file_of(name)))
         number += 1
         name = f"{wanted[:90]}-{number}"
     return name

@@ -9,6 +9,7 @@ import shutil
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
+from smtplib import SMTPServerDisconnected
 from unittest.mock import patch
 
 import pytest
@@ -16,6 +17,8 @@ from django.core import mail
 
 from desk import works_council
 from evote.keys.dealer import deal_keys
+from evote.office import Exchange
+from evote.storage import try_lock
 from support.desk_client import Desk
 from support.desk_data import text_of_pdf
 from support.form_client import Tab, text_of
@@ -259,7 +262,7 @@ def test_bureau_page_refuses_bad_trustees_and_keeps_what_was_typed(site: Site) -
 
 def test_failed_link_is_reported_and_each_new_link_revokes_the_former(site: Site) -> None:
     desk = prepare_meeting(site.desk, BUREAU)
-    with patch("voting_site.desk.trustee_mail.mail_now", return_value=False):
+    with patch("voting_site.desk.trustee_mail.mail_now", return_value="failed"):
         desk.press(SUBMIT).press("Remind them")
     assert "did not accept the link for anne@home.example" in site.look().text
     assert "The last notice could not be sent" in desk.text
@@ -373,7 +376,7 @@ def test_invitations_pause_when_mail_is_down_and_resume_without_repeats(sealed: 
     desk = sealed.desk.press("Send the voter IDs by email").press("Stop sending")
     assert "sent by email: 0 of 7" in sealed.look().text
     desk.post("invite/")
-    with patch("voting_site.desk.voter_invitations.mail_now", return_value=False) as sending:
+    with patch("voting_site.desk.voter_invitations.mail_now", return_value="failed") as sending:
         assert all(
             words in sealed.look().text for words in ("0 of 7", "in ten minutes", "M1, M2, M3, M4, M5")
         )
@@ -445,3 +448,129 @@ def test_invitation_includes_generated_number_and_page_counts_postal_voters(seal
         in sealed.desk.download("Download the voter IDs").decode()
     )
     assert all(words in sent.body for words in (": 1\n", "https://vote.example.org/e/club/", "Club"))
+
+
+def test_link_or_notice_that_timed_out_is_reported_as_unknown(
+    site: Site, caplog: pytest.LogCaptureFixture
+) -> None:
+    desk = prepare_meeting(site.desk, BUREAU)
+    with patch.object(mail.EmailMessage, "send", side_effect=TimeoutError):
+        desk.press(SUBMIT).press("Remind them")
+    assert all(
+        words in desk.text for words in ("may or may not reach anne@home.example", "may not have been sent")
+    )
+    assert not any(words in desk.text for words in ("did not accept", "Link sent", "could not be sent"))
+    caplog.clear()
+
+
+def test_invitation_that_timed_out_is_reported_as_unknown_and_repeated_only_on_request(
+    sealed: Site, caplog: pytest.LogCaptureFixture
+) -> None:
+    desk = sealed.desk.press("Send the voter IDs by email")
+    with patch.object(mail.EmailMessage, "send", side_effect=[SMTPServerDisconnected, *[1] * 6]):
+        assert all(words in sealed.look().text for words in ("6 of 7", "the same message twice: M1"))
+    assert ("did not accept" in sealed.look().text, invitations()) == (False, [])
+    desk.press("Try those again")
+    assert ("7 of 7" in sealed.look().text, len(invitations())) == (True, 1)
+    caplog.clear()
+
+
+def test_invitations_under_way_stop_when_election_returns_to_preparation(sealed: Site) -> None:
+    exchange = Exchange(sealed.desk.press("Send the voter IDs by email").office.folder)
+    with patch.object(mail.EmailMessage, "send", side_effect=exchange.unfreeze) as sending:
+        sealed.tick()
+    assert sending.call_count == 1
+
+
+def test_trustees_mail_is_not_signed_by_the_organiser_of_the_vote_at_the_root(
+    site: Site, caplog: pytest.LogCaptureFixture
+) -> None:
+    from voting_site.desk.election_folders import desk_file, write_json
+
+    desk = prepare_meeting(site.desk, BUREAU)
+    write_json(desk_file("online.json"), {"folder": "elsewhere", "organiser": "Tennis club"})
+    desk.press(SUBMIT)
+    assert ["Tennis club" in message.body for message in mail.outbox] == [False] * 3
+    caplog.clear()
+
+
+def test_backup_beside_an_online_election_is_neither_served_nor_advanced(sealed: Site) -> None:
+    from voting_site.votes import all_votes
+
+    desk, folder = sealed.desk, sealed.desk.office.folder
+    backup = shutil.copytree(folder, folder.with_name("club-backup"))
+    sealed.return_at(OPENS)
+    assert [vote.folders for vote in all_votes()] == [(folder,)]
+    assert [Exchange(one).status().stage for one in (folder, backup)] == ["voting", "scheduled"]
+    assert "The site ignores it" in next_step(desk.visit("/office/desk/elections/club-backup/"))
+    assert "no longer possible" in desk.post("do/put-online/").alert
+
+
+def test_damaged_vote_file_is_reported_and_vote_returns_to_its_address_with_accounts(
+    sealed: Site, caplog: pytest.LogCaptureFixture
+) -> None:
+    from voting_site.accounts.models import Account
+    from voting_site.votes import all_votes
+
+    (file := sealed.desk.folder / ".desk/votes/club.json").write_text("{")
+    assert "club.json is damaged; remove it" in sealed.look().alert
+    assert all_votes() == []
+    file.unlink()
+    with patch("voting_site.desk.hosted_election.sync_accounts", side_effect=OSError):
+        sealed.move_to(START + 60)
+    sealed.move_to(START + 120)
+    (vote,) = all_votes()
+    assert (vote.path, Account.objects.filter(vote=vote.key).count()) == ("/e/club/", 7)
+    caplog.clear()
+
+
+def test_second_worker_neither_repeats_nor_hides_a_step_that_has_just_failed(
+    sealed: Site, caplog: pytest.LogCaptureFixture
+) -> None:
+    with patch(
+        "voting_site.desk.hosted_election.HostedElection.advance", side_effect=[OSError, False]
+    ) as step:
+        sealed.tick()
+        sealed.scheduler = type(sealed.scheduler)()
+        assert "keeps trying" in sealed.look().alert
+    assert step.call_count == 1
+    caplog.clear()
+
+
+def test_mail_failure_is_no_longer_shown_once_the_election_has_finished(
+    sealed: Site, caplog: pytest.LogCaptureFixture
+) -> None:
+    with patch("voting_site.desk.hosted_election.HostedElection.send_mail", side_effect=OSError):
+        sealed.scheduler = type(sealed.scheduler)()
+        assert "keeps trying" in sealed.look().alert
+    with patch("voting_site.desk.hosted_election.HostedElection.advance", return_value=True):
+        assert not sealed.look().alert
+    caplog.clear()
+
+
+def test_scheduler_and_unknown_trustee_address_list_no_other_elections(sealed: Site) -> None:
+    with (
+        patch("voting_site.votes.all_votes", side_effect=AssertionError),
+        patch("voting_site.desk.election_folders.list_elections", side_effect=AssertionError),
+    ):
+        sealed.tick()
+        assert sealed.desk.http.get("/trustee/unknown/v1/state").status_code == 404
+    assert not sealed.desk.step().alert
+
+
+def test_two_requests_at_once_make_one_second_round(sealed: Site) -> None:
+    from voting_site.desk import second_round
+    from voting_site.desk.election_folders import DeskElection
+
+    first = DeskElection(sealed.desk.office.folder)
+
+    def can_another_request_enter(_first: DeskElection) -> bool:
+        with try_lock(first.desk_path("second-round.lock")) as free:
+            return free
+
+    stubs = dict.fromkeys(("is_published", "vacant_seats"), bool)
+    with (
+        patch.multiple(second_round, **stubs),
+        patch.object(second_round, "create", can_another_request_enter),
+    ):
+        assert second_round.existing_or_new(first) is False

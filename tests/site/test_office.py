@@ -142,12 +142,16 @@ def test_help_desk_resends_voter_id_to_registered_email(
     assert "LINA8R3W" not in page + answer + noted
 
 
+@pytest.mark.parametrize(
+    ("error", "words"),
+    [(ConnectionRefusedError, "could not be sent to"), (TimeoutError, "may or may not reach")],
+)
 def test_failed_voter_id_email_is_not_logged_as_sent(
-    member: Stranger, helper: Stranger, monkeypatch: pytest.MonkeyPatch
+    member: Stranger, helper: Stranger, monkeypatch: pytest.MonkeyPatch, error: type[Exception], words: str
 ) -> None:
-    monkeypatch.setattr(EmailMessage, "send", Mock(side_effect=ConnectionRefusedError))
+    monkeypatch.setattr(EmailMessage, "send", Mock(side_effect=error))
     helper.follow("Voters’ accounts").fill(number="34567").press("Find the voter")
-    assert "could not be sent to Lina Garcia" in helper.press("Resend the voter ID").text
+    assert f"{words} Lina Garcia" in helper.press("Resend the voter ID").text
     assert "Lina Garcia" not in member.visit("/bureau/").text
 
 

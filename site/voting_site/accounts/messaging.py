@@ -12,7 +12,8 @@ import sys
 from collections.abc import Callable, Iterable
 from concurrent.futures import Future, ThreadPoolExecutor
 from functools import partial
-from typing import NamedTuple
+from smtplib import SMTPServerDisconnected
+from typing import Final, NamedTuple
 
 from django.conf import settings
 from django.core.mail import EmailMessage
@@ -28,6 +29,10 @@ from voting_site.accounts.rehearsal_messages import keep_message
 from voting_site.setting_dependent_phrases import organiser_name, support_contact
 from voting_site.votes import current_vote
 
+SENT: Final = "sent"
+FAILED: Final = "failed"
+UNKNOWN: Final = "unknown"
+"""The outcomes of a message. It is unknown if the provider gave no answer, so that the message may still arrive."""
 log = logging.getLogger("voting_site")
 _texts, _mails = ExternalService(at_once=40, seconds=8), ExternalService(at_once=40, seconds=12)
 _code_pools = {
@@ -87,11 +92,11 @@ def send_notice(account: Account, subject: str, text: str, *, phone_first: bool 
     _notice_pool.submit(_first_that_works, by_text + by_mail if phone_first else by_mail + by_text)
 
 
-def send_identifier(account: Account, limit_key: str = "") -> Future[bool]:
+def send_identifier(account: Account, limit_key: str = "") -> Future[str]:
     """Email a voter their sign-in identifier and tell them so by SMS; with no email address, send it by SMS.
 
     Returns:
-        A future that tells whether the identifier was sent.
+        The future outcome: SENT, FAILED or UNKNOWN.
     """
     text = _("Your voter ID is %(identifier)s.") % {"identifier": account.identifier}
     notice = _(
@@ -99,34 +104,34 @@ def send_identifier(account: Account, limit_key: str = "") -> Future[bool]:
     ) % {"assistance": support_contact()}
     by_mail, by_text = _by_mail(account, _("Your voter ID"), text), _by_text(account, text)
     return _notice_pool.submit(
-        _send, by_mail or by_text, limit_key, _by_text(account, notice) if by_mail else []
+        _send, next(iter(by_mail or by_text), None), limit_key, _by_text(account, notice) if by_mail else []
     )
 
 
-def send_mail(mail: EmailMessage, limit_key: str = "") -> Future[bool]:
+def send_mail(mail: EmailMessage, limit_key: str = "") -> Future[str]:
     """Send an email in the background; if that fails, it does not count against the rate limit `limit_key`."""
-    return _notice_pool.submit(_send, [_mail_delivery(mail)], limit_key, [])
+    return _notice_pool.submit(_send, _mail_delivery(mail), limit_key, [])
 
 
-def mail_now(mail: EmailMessage) -> bool:
-    """Send an email synchronously, bypassing the queue; return whether the mail server accepted it."""
-    return _first_that_works([_mail_delivery(mail)]) is not None
+def mail_now(mail: EmailMessage) -> str:
+    """Send an email synchronously, bypassing the queue; return SENT, FAILED or UNKNOWN."""
+    return _attempt(_mail_delivery(mail))
 
 
-def _send(deliveries: list[Delivery], limit_key: str, follow_up: list[Delivery]) -> bool:
-    """Send a message by the first delivery method that works, then its follow-up message; return whether it was sent.
+def _send(delivery: Delivery | None, limit_key: str, follow_up: list[Delivery]) -> str:
+    """Send a message, if there is a way to, and then its follow-up message; return the outcome of the first.
 
     A message that could not be sent does not count against the rate limit `limit_key`.
     """
-    if _first_that_works(deliveries):
+    outcome = _attempt(delivery) if delivery else FAILED
+    if outcome == SENT:
         _first_that_works(follow_up)
-        return True
-    if limit_key:
+    elif limit_key:
         try:
             refund_attempt(limit_key)
         finally:
             connection.close()
-    return False
+    return outcome
 
 
 def with_signature(text: str) -> str:
@@ -176,13 +181,18 @@ def _is_unresponsive(delivery: Delivery) -> bool:
 def _first_that_works(deliveries: Iterable[Delivery]) -> Delivery | None:
     """Try each way of sending a message, and return the first that succeeds, or None if all fail.
 
-    Services that timed out recently are tried last. No recipient is logged.
+    Services that timed out recently are tried last.
     """
-    for delivery in sorted(deliveries, key=_is_unresponsive):
-        try:
-            delivery.service.call(delivery.send, *delivery.args)
-        except Exception as error:  # noqa: BLE001 - of any provider; its text may hold the address
-            log.error("A message could not be sent: %s", type(error).__name__)  # noqa: TRY400 - no traceback
-        else:
-            return delivery
-    return None
+    ordered = sorted(deliveries, key=_is_unresponsive)
+    return next((delivery for delivery in ordered if _attempt(delivery) == SENT), None)
+
+
+def _attempt(delivery: Delivery) -> str:
+    """Try one way of sending a message, and return the outcome. No recipient is logged."""
+    try:
+        delivery.service.call(delivery.send, *delivery.args)
+    except Exception as error:  # noqa: BLE001 - of any provider; its text may hold the address
+        log.error("A message could not be sent: %s", type(error).__name__)  # noqa: TRY400 - no traceback
+        # smtplib reports its own time-out as a disconnection.
+        return UNKNOWN if isinstance(error, TimeoutError | SMTPServerDisconnected) else FAILED
+    return SENT

@@ -26,6 +26,7 @@ from evote.phrases import printable
 from evote.record import paths
 from evote.storage import is_file, is_folder, make_folder, paths_in, read_bounded, write_durably
 from voting_site.desk.usb_drives import mounted_drives
+from voting_site.votes import all_votes, vote_of
 
 STEPS: Final = ("ballots", "hours", "electors", "bureau", "review")
 """The setup steps of an election, in order."""
@@ -114,6 +115,17 @@ class DeskElection:
     def is_copy(self) -> bool:
         """Whether the folder is a trustee's copy of the election, which lacks the organiser's private files."""
         return not ElectionFolder(self.folder).is_office
+
+    @property
+    def is_duplicate(self) -> bool:
+        """Whether this sealed election is online from another folder, of which this one is a backup, for example.
+
+        The site must leave it alone: it would give the election a second log, and take the voters to it.
+        """
+        if not self.is_sealed or vote_of(self.folder) or not (own := self.notes.id):
+            return False
+        served = (DeskElection(vote.folders[0]) for vote in all_votes() if vote.desk_id == own)
+        return any(other.exists and not other.notes.away for other in served)
 
     @property
     def is_station(self) -> bool:
@@ -255,11 +267,11 @@ def list_elections() -> list[DeskElection]:
 
 def find_election(name: str) -> DeskElection:
     """Return the election that has this name in the admin app's URLs, or raise Http404."""
-    named = DeskElection(
-        settings.DESK / name
-    )  # trustees' pages ask every second, so avoid listing all folders
-    if name == slug(name, 100) and name and _is_readable_election(named):
-        return named
+    if not name.startswith("_"):  # a folder's own name; trustees' pages ask every second, so list no folders
+        named = DeskElection(settings.DESK / name)
+        if name and name == slug(name, 100) and _is_readable_election(named):
+            return named
+        raise Http404
     for desk_election in list_elections():
         if desk_election.name == name:
             return desk_election

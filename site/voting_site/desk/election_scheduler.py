@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.errors import EvoteError
-from evote.storage import paths_in, remove_file
+from evote.storage import make_folder, paths_in, remove_file, try_lock
 from voting_site.desk import voter_invitations
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.form_validation import FormError
@@ -35,8 +35,12 @@ log = logging.getLogger("voting_site")
 
 def failures_of(desk_election: DeskElection) -> list[str]:
     """Return why the site's last attempts at an election's steps failed, in the reader's language."""
-    stored = (read_json(desk_election.desk_path(f"{job}-failure.json")) for job in _JOBS)
+    stored = (read_json(_failure_file(desk_election, job)) for job in _JOBS)
     return list(dict.fromkeys(failure[language()] for failure in stored if failure))
+
+
+def _failure_file(desk_election: DeskElection, job: str) -> Path:
+    return desk_election.desk_path(f"{job}-failure.json")
 
 
 def last_change(desk_election: DeskElection) -> str:
@@ -66,9 +70,7 @@ class Scheduler:
         started = []
         is_one = DeskElection(settings.DESK).exists
         folders = [settings.DESK] if is_one else list(paths_in(settings.DESK, "[!.]*"))
-        self._finished.intersection_update(
-            folders
-        )  # a later election may take the name of one that was removed
+        self._finished &= set(folders)  # a later election may take the name of one that was removed
         for folder in folders:
             for job in () if folder in self._finished else _JOBS:
                 key = (folder, job)
@@ -88,30 +90,41 @@ class Scheduler:
                 or not HostedElection(desk_election).is_managed
             ):
                 return
-            failure = desk_election.desk_path(f"{job}-failure.json")
-            try:
-                (self._advance if job == "advance" else self._mail)(HostedElection(desk_election))
-            except Exception as error:
-                write_json(failure, _in_both_languages(error))
-                raise
-            if failure.exists():
-                remove_file(failure)
+            make_folder(desk_election.desk_path(""), mode=0o700)  # an election made by commands has none
+            with try_lock(desk_election.desk_path(f"{job}-job.lock")) as free:
+                if free:
+                    self._run_locked(desk_election, job)
         except Exception as error:  # noqa: BLE001 - whatever it is, the other elections go on
             self._failed_at[folder, job] = time.time()
             log.error("A step of %s failed: %s", folder.name, type(error).__name__)  # noqa: TRY400 - no traceback
         finally:
             connection.close()
 
+    def _run_locked(self, desk_election: DeskElection, job: str) -> None:
+        """Run a job, and store or clear its failure. All workers wait out the same delay after one."""
+        file = _failure_file(desk_election, job)
+        failure = read_json(file)
+        if failure and abs(time.time() - failure["time"]) < RETRY_SECONDS:
+            return
+        try:
+            (self._advance if job == "advance" else self._mail)(HostedElection(desk_election))
+        except Exception as error:
+            write_json(file, {"time": time.time(), **_in_both_languages(error)})
+            raise
+        if failure:
+            remove_file(file)
+
     def _advance(self, hosted: HostedElection) -> None:
         if hosted.advance():
             self._finished.add(hosted.desk_election.folder)
+            remove_file(_failure_file(hosted.desk_election, "mail"))  # that job will not run again
 
     def _mail(self, hosted: HostedElection) -> None:
         """Send what is due, unless nothing has changed since all was sent: a large roll is costly to read."""
         desk_election = hosted.desk_election
         change = last_change(desk_election)
         if self._mailed.get(desk_election.folder) != change and hosted.send_mail(
-            lambda: not self.stopping.is_set() and desk_election.notes.invites_voters
+            lambda: not self.stopping.is_set()
         ):
             self._mailed[desk_election.folder] = change
 

@@ -26,7 +26,7 @@ _MAX_EXTENSION_SECONDS: Final = 366 * 86_400
 def offered_actions(status: ElectionStatus) -> set[str]:
     """Return the actions that make sense now. The overview shows only these, and a stale page can take no other."""
     desk_election, notes = status.desk_election, status.notes
-    if desk_election.is_copy or notes.away or notes.rehearsal:
+    if desk_election.is_copy or notes.away or notes.rehearsal or desk_election.is_duplicate:
         return set()
     if not HostedElection(desk_election).is_managed:
         return set() if status.may_change or status.vote else {"put-online"}

@@ -20,7 +20,7 @@ from django.utils.translation import gettext as _
 
 from evote.languages import display_zone, using_zone
 from evote.office import Exchange
-from evote.storage import hold_lock, make_folder, try_lock
+from evote.storage import hold_lock, make_folder, remove_file, try_lock
 from voting_site.accounts.account_import import ImportRefused, sync_accounts
 from voting_site.desk import trustee_mail, voter_import, voter_invitations
 from voting_site.desk.amendment_text import pending_amendment
@@ -54,7 +54,11 @@ class HostedElection:
             return False
         if self.desk_election.folder in settings.ELECTIONS:
             return bool((vote := vote_of(self.desk_election.folder)) and vote.desk_id)
-        return bool(notes.key_holder or vote_of(self.desk_election.folder))
+        if not self.desk_election.is_sealed:
+            return bool(notes.key_holder)
+        return bool(
+            vote_of(self.desk_election.folder) or (notes.key_holder and not self.desk_election.is_duplicate)
+        )
 
     @contextmanager
     def _in_its_language(self) -> Iterator[ElectionStatus]:
@@ -124,6 +128,7 @@ class HostedElection:
         sealed = desk_election.office.election.id.hex()
         if read_json(desk_election.desk_path(ACCOUNTS_FILE)) == sealed and status.vote:
             return
+        remove_file(desk_election.desk_path(ACCOUNTS_FILE))  # a vote that is made anew has no accounts yet
         vote = put_online(
             desk_election.name,
             desk_election.folder,
@@ -165,8 +170,20 @@ class HostedElection:
                 return True
             if not (status.vote and self.has_accounts):  # a voter may sign in as soon as the message arrives
                 return False
+            sealed = self.desk_election.office.election.id
             with using_vote(status.vote):
-                return voter_invitations.send_due(status, status.vote, may_continue)
+                return voter_invitations.send_due(
+                    status, status.vote, lambda: may_continue() and self._is_still_inviting(sealed)
+                )
+
+    def _is_still_inviting(self, sealed: bytes) -> bool:
+        """Tell whether invitations to this sealing are still wanted: sending a large roll takes hours."""
+        desk_election = self.desk_election
+        return (
+            desk_election.notes.invites_voters
+            and desk_election.exchange.status().stage in INVITING_STAGES
+            and desk_election.office.election.id == sealed
+        )
 
     @property
     def has_accounts(self) -> bool:

@@ -22,6 +22,13 @@ def next_on_server(status: ElectionStatus) -> NextStep:
         return NextStep(_("This folder is a trustee’s copy. Open it on that trustee’s own computer."))
     if status.notes.away:
         return NextStep(_("The bureau has this election."), _("Receive it back"), page="receive")
+    if status.desk_election.is_duplicate:
+        return NextStep(
+            _(
+                "This is a second copy of an election that is online. The site ignores it. "
+                "Ask the site’s administrator to move it elsewhere."
+            )
+        )
     if status.vote and not status.vote.desk_id:
         return NextStep(_("The site’s administrator runs this election with commands."))
     if status.may_change:

@@ -11,6 +11,7 @@ from evote.board import ElectionFolder
 from evote.documents import read_contest_result
 from evote.errors import EvoteError
 from evote.manifest import SECOND_ROUND_SUFFIX
+from evote.storage import hold_lock, make_folder
 from voting_site.desk import voter_import
 from voting_site.desk.election_folders import DeskElection, free_folder, list_elections
 from voting_site.result_publishing import is_published
@@ -46,7 +47,9 @@ def existing_or_new(first: DeskElection) -> DeskElection | None:
     """Return an election's second round, creating it if need be; None unless it was counted and left seats vacant."""
     if first.is_copy or not is_published(first.folder) or not vacant_seats(first):
         return None
-    return second_round_of(first) or create(first)
+    make_folder(first.desk_path(""), mode=0o700)
+    with hold_lock(first.desk_path("second-round.lock")):  # a double click must not make two
+        return second_round_of(first) or create(first)
 
 
 def create(first: DeskElection) -> DeskElection:

@@ -21,8 +21,9 @@ from voting_site.accounts.messaging import mail_now, with_signature
 from voting_site.desk.amendment_text import describe_pending_amendment
 from voting_site.desk.election_folders import LAPTOP, DeskElection, read_json, write_json
 from voting_site.desk.election_stage_and_next_step import ElectionStatus
+from voting_site.votes import Vote, using_vote
 
-SENT, FAILED, SHOWN = "sent", "failed", "shown"
+SHOWN: Final = "shown"
 _FILE: Final = "trustee-mail.json"
 _NOTICES: Final = {
     "join": gettext_lazy("A new key meeting is open. Join it at the time agreed with the other trustees."),
@@ -42,9 +43,9 @@ class Contact:
 
     Attributes:
         address: Where their link was to go. A new address gets a new link.
-        link: SENT, FAILED or SHOWN for their present link.
+        link: For their present link, the outcome of `mail_now`, or SHOWN.
         topic: Identifies the last occasion on which they were due a notice.
-        notice: SENT or FAILED for the last notice.
+        notice: The outcome of `mail_now` for the last notice.
     """
 
     address: str = ""
@@ -106,8 +107,7 @@ def send_due_links(status: ElectionStatus) -> None:
             is_current = status.desk_election.notes.trustee_emails.get(trustee) == address
             if is_current and not contact.has_link_for(address):
                 link = _new_link(status.desk_election, trustee)
-                sent = mail_now(_link_mail(status, trustee, address, link))
-                contact.address, contact.link = address, SENT if sent else FAILED
+                contact.address, contact.link = address, mail_now(_link_mail(status, trustee, address, link))
 
 
 def notify(status: ElectionStatus, trustees: Iterable[str], kind: str, topic: str = "") -> None:
@@ -118,8 +118,8 @@ def notify(status: ElectionStatus, trustees: Iterable[str], kind: str, topic: st
             continue
         with _changing(status.desk_election, trustee) as contact:
             if not topic or contact.topic != topic:
-                sent = mail_now(_notice_mail(status, kind, addresses[trustee]))
-                contact.topic, contact.notice = topic or contact.topic, SENT if sent else FAILED
+                contact.notice = mail_now(_notice_mail(status, kind, addresses[trustee]))
+                contact.topic = topic or contact.topic
 
 
 def _link_mail(status: ElectionStatus, trustee: str, address: str, link: str) -> EmailMessage:
@@ -138,7 +138,7 @@ def _link_mail(status: ElectionStatus, trustee: str, address: str, link: str) ->
         _("Keep this message until the count, and do not forward it. It replaces any earlier link."),
     ]
     subject = _("Your trustee’s link: %(event)s") % values
-    return EmailMessage(subject, with_signature("\n\n".join(lines)), to=[address])
+    return _signed_mail(status, subject, lines, address)
 
 
 def _notice_mail(status: ElectionStatus, kind: str, address: str) -> EmailMessage:
@@ -150,4 +150,10 @@ def _notice_mail(status: ElectionStatus, kind: str, address: str) -> EmailMessag
         _("Open the personal link that you were given as a trustee. If you have lost it, ask the organiser."),
     ]
     subject = _("Trustees are needed: %(event)s") % values
-    return EmailMessage(subject, with_signature("\n\n".join(lines)), to=[address])
+    return _signed_mail(status, subject, lines, address)
+
+
+def _signed_mail(status: ElectionStatus, subject: str, lines: list[str], address: str) -> EmailMessage:
+    """Sign a message as the election's own organiser, and not as that of the vote at the site's root."""
+    with using_vote(status.vote or Vote(organiser=status.notes.organiser)):
+        return EmailMessage(subject, with_signature("\n\n".join(lines)), to=[address])

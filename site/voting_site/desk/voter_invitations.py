@@ -19,7 +19,7 @@ from django.core.mail import EmailMessage
 from django.utils.translation import gettext as _
 
 from evote.storage import is_file, try_lock
-from voting_site.accounts.messaging import mail_now, with_signature
+from voting_site.accounts.messaging import FAILED, SENT, UNKNOWN, mail_now, with_signature
 from voting_site.desk import voter_import
 from voting_site.desk.election_folders import DeskElection, desk_file, read_json
 from voting_site.desk.election_stage_and_next_step import ElectionStatus
@@ -30,7 +30,7 @@ JOURNAL_FILE: Final = "invitations.log"
 PAUSE_SECONDS: Final = 600
 FAILURES_BEFORE_PAUSE: Final = 5
 """After this many failures in a row, the mail server is taken to be down, and is left alone for a while."""
-_SENT, _FAILED, _RETRY = "sent", "failed", "retry"
+_RETRY: Final = "retry"
 Account = dict[str, str]
 
 
@@ -41,6 +41,7 @@ class Invitations:
     Attributes:
         sent: How many the mail server has accepted.
         failed: The names of the voters whose message it did not accept.
+        unknown: The names of those for whose message it gave no answer.
         due: Journal key -> voter id and account, for those not tried yet.
         without_address: How many voters need a letter.
         paused: Whether sending waits because the last messages all failed.
@@ -48,6 +49,7 @@ class Invitations:
 
     sent: int
     failed: list[str]
+    unknown: list[str]
     due: dict[str, tuple[str, Account]]
     without_address: int
     paused: bool
@@ -55,48 +57,50 @@ class Invitations:
     @property
     def total(self) -> int:
         """How many voters have an email address."""
-        return self.sent + len(self.failed) + len(self.due)
+        return self.sent + len(self.failed) + len(self.unknown) + len(self.due)
 
 
 def read_invitations(desk_election: DeskElection) -> Invitations:
     """Return where the invitations of a sealed election stand."""
     accounts, election = voter_import.accounts_of(desk_election), desk_election.office.election
     hours = election.manifest.timetable
-    journal, failures = _read_journal(desk_election)
+    journal, paused = _read_journal(desk_election)
     earlier = read_json(desk_file(f"invited-{election.id.hex()[:12]}.json")) or {}  # by an earlier release
     sent_earlier = set(earlier.get("sent", ()))
-    sent, failed, due = 0, [], {}
+    sent, due = 0, {}
+    failed: list[str] = []
+    unknown: list[str] = []
     for voter, account in accounts.items():
         # A resealing invites again only those whose message would say something else.
-        key = hashlib.sha256(f"{account['identifier']} {hours.opens} {hours.closes}".encode()).hexdigest()[
-            :24
-        ]
+        content = f"{account['identifier']} {hours.opens} {hours.closes}"
+        key = hashlib.sha256(content.encode()).hexdigest()[:24]
         if not account["email"]:
             continue
-        if journal.get(key) == _SENT or voter in sent_earlier:
+        if journal.get(key) == SENT or voter in sent_earlier:
             sent += 1
         elif key in journal:
-            failed.append(f"{account['first_name']} {account['last_name']}".strip())
+            name = f"{account['first_name']} {account['last_name']}".strip()
+            (unknown if journal[key] == UNKNOWN else failed).append(name)
         else:
             due[key] = voter, account
-    paused = len(failures) >= FAILURES_BEFORE_PAUSE and 0 <= time.time() - failures[0] < PAUSE_SECONDS
     without = sum(not account["email"] for account in accounts.values())
-    return Invitations(sent, failed, due, without, paused and bool(due))
+    return Invitations(sent, failed, unknown, due, without, paused and bool(due))
 
 
-def _read_journal(desk_election: DeskElection) -> tuple[dict[str, str], list[int]]:
-    """Return the outcome of each message tried, and the times of the latest unbroken run of failures, newest first."""
+def _read_journal(desk_election: DeskElection) -> tuple[dict[str, str], bool]:
+    """Return the outcome of each message tried, and whether sending pauses because the last ones all failed."""
     file = desk_election.desk_path(JOURNAL_FILE)
     lines = file.read_text(encoding="ascii", errors="replace").splitlines() if is_file(file) else []
     entries = [words for words in map(str.split, lines) if len(words) == 3 and words[2].isdecimal()]
     outcomes: dict[str, str] = {}
     for outcome, key, _time in entries:
         if outcome == _RETRY:
-            outcomes = {key: outcome for key, outcome in outcomes.items() if outcome == _SENT}
+            outcomes = {key: outcome for key, outcome in outcomes.items() if outcome == SENT}
         else:
             outcomes[key] = outcome
-    last = takewhile(lambda words: words[0] == _FAILED, reversed(entries))
-    return outcomes, [int(words[2]) for words in last]
+    failures = list(takewhile(lambda words: words[0] in (FAILED, UNKNOWN), reversed(entries)))
+    paused = len(failures) >= FAILURES_BEFORE_PAUSE and 0 <= time.time() - int(failures[0][2]) < PAUSE_SECONDS
+    return outcomes, paused
 
 
 def _append(desk_election: DeskElection, outcome: str, key: str) -> None:
@@ -111,7 +115,7 @@ def _append(desk_election: DeskElection, outcome: str, key: str) -> None:
 
 
 def retry_failed(desk_election: DeskElection) -> None:
-    """Make the invitations that failed due again, and end any pause."""
+    """Make the invitations that failed, or may have, due again, and end any pause."""
     _append(desk_election, _RETRY, "-")
 
 
@@ -119,15 +123,15 @@ def send_due(status: ElectionStatus, vote: Vote, may_continue: Callable[[], bool
     """Send the invitations that are due, unless another worker is doing so; return whether none is left."""
     desk_election = status.desk_election
     with try_lock(desk_election.desk_path("inviting.lock")) as free:
-        if not free or (invitations := read_invitations(desk_election)).paused:
+        if not free or _read_journal(desk_election)[1]:  # during a pause, the roll is not read at every tick
             return False
         table, failures = voter_import.imported_table(desk_election), 0
-        for key, (voter, account) in invitations.due.items():
+        for key, (voter, account) in read_invitations(desk_election).due.items():
             if failures >= FAILURES_BEFORE_PAUSE or not may_continue():
                 return False
-            sent = mail_now(_invitation(status, vote, account, voter if table and table.numbered else ""))
-            _append(desk_election, _SENT if sent else _FAILED, key)
-            failures = 0 if sent else failures + 1
+            outcome = mail_now(_invitation(status, vote, account, voter if table and table.numbered else ""))
+            _append(desk_election, outcome, key)
+            failures = 0 if outcome == SENT else failures + 1
     return True
 
 

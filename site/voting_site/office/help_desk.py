@@ -18,7 +18,7 @@ from django.views.decorators.http import require_http_methods
 
 from evote.errors import ParameterError
 from voting_site.accounts.forms import NumberForm
-from voting_site.accounts.messaging import send_identifier
+from voting_site.accounts.messaging import FAILED, UNKNOWN, send_identifier
 from voting_site.accounts.models import Account, accounts_with, sign_out_everywhere, vote_accounts
 from voting_site.models import HelpDeskAction
 from voting_site.office.officer_sign_in import help_desk_or_organiser
@@ -73,10 +73,10 @@ def callers(request: HttpRequest) -> HttpResponse:
             action_form.cleaned_data["account"],
             action_form.cleaned_data["deed"] or HelpDeskAction.Kind.SENT,
         )
-        done = apply_action(action, account)
-        if done:
+        outcome = apply_action(action, account)
+        if outcome not in (FAILED, UNKNOWN):
             HelpDeskAction.objects.create(officer=request.user, account=account, deed=action)
-        context = {"form": NumberForm(), "helped": account, "deed": action, "done": done}
+        context = {"form": NumberForm(), "helped": account, "deed": action, "outcome": outcome}
         return render(request, "office/voter-accounts.html", context)
     found = None
     if request.method == "POST" and form.is_valid():
@@ -84,13 +84,13 @@ def callers(request: HttpRequest) -> HttpResponse:
     return render(request, "office/voter-accounts.html", {"form": form, "found": found})
 
 
-def apply_action(action: str, account: Account) -> bool:
-    """Resend a voter's sign-in identifier, or block or unblock their account. Return whether that succeeded."""
+def apply_action(action: str, account: Account) -> str:
+    """Resend a voter's sign-in identifier and return the message's outcome, or block or unblock them and return ""."""
     if action == HelpDeskAction.Kind.SENT:
         with override(settings.LANGUAGE_CODE):  # the site's language, not the officer's
             sent = send_identifier(account) if account.user.email else None
         connection.close()  # return the database connection to the small pool while waiting
-        return sent is not None and sent.result()
+        return sent.result() if sent else FAILED
     User.objects.filter(pk=account.user.pk).update(is_active=action == HelpDeskAction.Kind.OPENED)
     sign_out_everywhere(account.user)
-    return True
+    return ""

@@ -21,7 +21,7 @@ from django.utils.translation import override
 from evote.documents import translate_event_detail
 from evote.languages import translate
 from voting_site import site_settings
-from voting_site.accounts.messaging import mail_now
+from voting_site.accounts.messaging import SENT, mail_now
 from voting_site.models import IntegrityReport
 from voting_site.office.integrity_check_subprocess import NOTICE, REFUSED, UNCHECKED, Finding
 from voting_site.time_formatting import language
@@ -102,7 +102,7 @@ def _mail(report: IntegrityReport) -> bool:
     The details are left out: reading them needs a sign-in.
     """
     with using_vote(next((vote for vote in all_votes() if vote.key == report.vote), Vote())):
-        return not (report.findings and alert_recipients()) or mail_now(_alert_mail(report))
+        return not (report.findings and alert_recipients()) or mail_now(_alert_mail(report)) == SENT
 
 
 def alert_recipients() -> list[str]:

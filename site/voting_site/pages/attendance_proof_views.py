@@ -29,7 +29,7 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import REFUSALS
 from evote.record import ATTENDANCE_NOTE_HEADER, AttendanceNote
-from voting_site.accounts.messaging import send_mail, with_signature
+from voting_site.accounts.messaging import SENT, send_mail, with_signature
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
 from voting_site.asset_digests import PACKAGE, grouped_hex
@@ -177,7 +177,7 @@ def by_mail(request: HttpRequest, election: str, contest: str) -> HttpResponse:
     mail.attach(_file_name(proof), as_pdf(proof), "application/pdf")
     mail.attach("attendance.txt", proof.signed.decode(), "text/plain")
     try:
-        accepted = send_mail(mail, limit_key).result(MAIL_WAIT_SECONDS)
+        accepted = send_mail(mail, limit_key).result(MAIL_WAIT_SECONDS) == SENT
     except TimeoutError:
         accepted = False
     return _outcome_page(request, "sent" if accepted else "unsent", recipient)

@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The site's database on PostgreSQL: the upgrade of existing accounts, and a hosted vote beside them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from io import StringIO
+from pathlib import Path
+from unittest.mock import patch
+
+import pytest
+from django.core import mail
+from django.core.management import call_command
+from django.db import connection, connections
+from django.db.migrations.executor import MigrationExecutor
+
+from desk.test_hosted_election import SUBMIT, prepare_meeting
+from support.django_in_process import messages_sent
+from support.form_client import Tab
+from support.hosted_desk import CLOSES, OPENS, hosting, mails_to
+
+EARLIER = [(app, "0005_standard_model_names") for app in ("accounts", "voting_site")]
+
+
+@contextmanager
+def upgraded_database() -> Iterator[None]:
+    """Point Django at a new database, in which voter 5 had an account before accounts belonged to votes."""
+    from voting_site.postgresql_settings import database_settings
+
+    connections.close_all()
+    sqlite = connections["default"]
+    with patch.dict(connections.settings["default"], database_settings("site"), NAME="site"):
+        del connections["default"]
+        try:
+            call_command("migrate", "auth", verbosity=0)
+            models = MigrationExecutor(connection).migrate(EARLIER).apps
+            user = models.get_model("auth", "User").objects.create(username="5")
+            models.get_model("accounts", "Account").objects.create(user=user, identifier="EARLIER")
+            call_command("migrate", verbosity=0)
+            yield
+        finally:
+            connection.close()
+            connection.close_pool()
+            connections["default"] = sqlite
+
+
+@pytest.mark.resilience
+def test_upgraded_site_on_postgresql_holds_a_vote_and_forgets_only_its_voters(
+    tmp_path: Path, servers, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    cluster = servers.new("site")
+    cluster.sql("CREATE ROLE site LOGIN PASSWORD 'its own'")
+    cluster.sql("CREATE DATABASE site OWNER site")
+    (services := tmp_path / "services").write_text(
+        f"[site]\nhost={cluster.address}\nport={cluster.port}\nuser=site\npassword=its own\ndbname=site\n"
+    )
+    monkeypatch.setenv("PGSERVICEFILE", str(services))
+    monkeypatch.setattr("support.django_in_process._database", lambda _file: upgraded_database())
+    with hosting(tmp_path / "site") as site:
+        desk = prepare_meeting(site.desk).press(SUBMIT)
+        site.move_to(OPENS)
+        voter = Tab(desk.application).visit("https://vote.example.org/e/club/sign-in/")
+        identifier = re.search(r"voter ID is (\w+)", mails_to("m5@example.org")[0])[1]
+        voter.fill({"Voter ID": identifier, "number": "5"}).press("Send me")
+        messages_sent()
+        voter.fill({"Sign-in code": re.search(r"\d{8}", mail.outbox[-1].body)[0]}).press("Sign in")
+        assert "Hello M5" in voter.text
+        site.cast({"5": "comptes=yes comite=ada-roy"})
+        assert "are published" in site.return_at(CLOSES).text
+        assert desk.http.get("/e/club/bureau/").status_code == 200
+        assert cluster.sql("SELECT count(*) FROM accounts_account", database="site") == [(8,)]
+        call_command("forget_voters", vote="club", stdout=StringIO())
+    assert cluster.sql("SELECT vote, identifier FROM accounts_account", database="site") == [("", "EARLIER")]
