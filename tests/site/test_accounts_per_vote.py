@@ -12,7 +12,6 @@ from support.authenticator import Authenticator
 from support.many_votes import ANNA, ManyVotes
 from support.site_client import Stranger, officer, signed_in
 from support.site_stages import PASSWORD
-from voting_site.vote_removal import take_offline
 
 DOMAIN = "vote.example.org"
 
@@ -188,6 +187,7 @@ def test_later_vote_of_the_same_name_inherits_no_account_session_or_officer(vote
     from django.contrib.sessions.models import Session
 
     from voting_site.accounts.models import Account
+    from voting_site.vote_removal import take_offline
 
     first = votes.add("a")
     anna, own = votes.sign_in(first), made_officer(votes, "own", "--role", "bureau", "--vote", "a")

@@ -26,7 +26,6 @@ from support.site_client import Stranger, signed_in
 from support.site_commands import evote_site, requests_answered_by
 from voting_site.configuration import ONLINE_FILE
 from voting_site.demo import VOTERS, make_election
-from voting_site.vote_removal import take_offline
 from voting_site.votes import Vote, all_votes, find_vote, put_online, root_vote
 
 WARNING = "The operator of this site can read individual votes."
@@ -50,6 +49,8 @@ def run(coroutine) -> object:
 
 
 def test_vote_is_served_below_its_address_from_the_next_request_until_taken_offline(votes: ManyVotes) -> None:
+    from voting_site.vote_removal import take_offline
+
     visitor = Stranger(votes.site)
     assert visitor.visit("/e/a/").response.status_code == 404
     vote = votes.add(
