@@ -236,6 +236,16 @@ def test_texts_and_ids_of_the_state_are_safe_to_print_and_to_use_as_names(server
         RemoteElection(LINK).state()
 
 
+@pytest.mark.parametrize("change", [{"id": "bruno"}, {"role": "station"}])
+def test_link_cannot_become_somebody_elses_during_a_session(server: FileServer, change: dict) -> None:
+    """Alice, taken for Bruno, would not be asked for Bruno's fingerprint (RMT-11)."""
+    election = RemoteElection(LINK)
+    election.state()
+    server.state["you"] |= change
+    with pytest.raises(StateError, match="somebody else's"):
+        election.state()
+
+
 # The copy
 
 
@@ -441,9 +451,12 @@ def test_trustee_object_decrypts_only_if_all_fingerprints_agree(other_fingerprin
     )
 
 
+@pytest.mark.parametrize("role", ["trustee", "station"])
 def test_decrypt_command_on_synced_copy_requires_fingerprints_and_stops_at_another(
-    other_fingerprint: str,
+    server: FileServer, other_fingerprint: str, role: str
 ) -> None:
+    server.state["you"]["role"] = role  # only the server says whose link it is
+    sync("copy")
     command = ("tally", "decrypt", "copy", "--share", "alice.share", "--code-file", "code", "--workers", 1)
     assert "--fingerprint none" in run(*command).output
     assert "[RMT-11]" in run(*command, "--fingerprint", other_fingerprint).output
@@ -467,3 +480,34 @@ def test_second_box_stops_the_count_before_the_code_is_asked_for(
         terminal.close()
     assert "Activation code" not in terminal.text
     assert not has_decrypted()
+
+
+def test_share_file_of_another_trustee_than_the_links_stops_the_count(
+    server: FileServer, other_fingerprint, tmp_path: Path
+) -> None:
+    server.state["you"]["id"] = "bruno"
+    terminal = ScriptedTerminal(
+        tmp_path, "trustee", "--share", "alice.share", environment={"EVOTE_LINK": LINK}
+    )
+    try:
+        assert terminal.see("is not the share file of", "or type 'none':") == "is not the share file of"
+    finally:
+        terminal.close()
+
+
+def test_election_id_is_not_shown_for_announcing_before_the_code_vouches_for_the_key(
+    server: FileServer, exports, tmp_path: Path
+) -> None:
+    """A server can give its own key a share file with any header; only the code tells."""
+    (tmp_path / "alice.share").write_bytes(exports["share"]["alice.share"])
+    server.files = exports["opening"]
+    server.state |= {"stage": "opening", "duties": [{"step": "sign", "act": "open"}]}
+    terminal = ScriptedTerminal(
+        tmp_path, "trustee", "--share", "alice.share", environment={"EVOTE_LINK": LINK}
+    )
+    try:
+        assert terminal.see("Activation code", "announce it") == "Activation code"
+        terminal.type(CODE)
+        terminal.see("announce it")
+    finally:
+        terminal.close()

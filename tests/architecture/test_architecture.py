@@ -124,7 +124,7 @@ def test_specification_lists_every_hash_domain_separator() -> None:
     page = (ROOT / "docs" / "spec" / "transcript.md").read_text(encoding="utf-8")
     used = {
         domain
-        for path in SOURCES
+        for path in (*SOURCES, *(ROOT / "clients" / "js" / "trustee").rglob("*.js"))
         for domain in re.findall(r'(?<!b)"evote/v1/([a-z-]+)"', path.read_text(encoding="utf-8"))
     }
     assert len(used) > 20

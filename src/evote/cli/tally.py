@@ -29,7 +29,7 @@ from evote.office.ceremony.share_files import read_share_file
 from evote.office.count.decryption_shares import machine_in_use, posted_trustees
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.organiser_api import Office
-from evote.office.remote_client.local_copy import is_trustees_own_copy
+from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee_api import read_verified_closing
 from evote.phrases import Phrase, printable
 from evote.protocol.ballot_box_fingerprint import parse_fingerprint, verify_same_box
@@ -141,7 +141,7 @@ def decrypt(
         )
     mode = folder.election().manifest.mode
     machine_in_use(directory, mode, common=common)  # fail before the slow verification
-    is_remote = is_trustees_own_copy(directory)
+    is_remote = is_copy_from_server(directory)
     received = [parse_fingerprint(text) for text in fingerprints if text.lower() not in NONE_RECEIVED]
     with progress_bar("Verifying the record first") as progress:
         closing = read_verified_closing(directory, workers, progress)

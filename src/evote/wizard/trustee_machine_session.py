@@ -19,7 +19,7 @@ from evote.errors import StateError
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.count.decryption_shares import posted_trustees
-from evote.office.remote_client.local_copy import is_trustees_own_copy
+from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee_api import (
     Duty,
     Proposal,
@@ -180,7 +180,7 @@ def _prepare_duty(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty
             return _destroy
     with progress_bar("Verifying the record") as progress:
         closing = read_verified_closing(directory, None, progress)
-    if is_trustees_own_copy(directory):
+    if is_copy_from_server(directory):
         compare_box_fingerprints(keys, trustee.id, closing.fingerprint)
     else:
         show_fingerprint("Closing root", closing.root, "It must be the one that the bureau has read aloud.")

@@ -7,6 +7,7 @@ import { text } from "node:stream/consumers";
 
 import { hex } from "../../src/bytes.js";
 import * as verifier from "../../trustee/verify/index.js";
+import { WorkerPool } from "../../trustee/workers.js";
 import { Storage, contextOf, readFolder } from "./support.js";
 
 const CALLS = {
@@ -26,7 +27,7 @@ const outcomes = [];
 for (const { folder, prefix, call, browser, now } of JSON.parse(await text(process.stdin))) {
   const memory = (latest = browsers.get(browser) ?? latest.keyChecks());
   if (browser) browsers.set(browser, memory);
-  const context = contextOf(readFolder(folder, prefix), { memory, now: () => now });
+  const context = contextOf(readFolder(folder, prefix), { memory, pool: new WorkerPool(undefined, 2), now: () => now });
   const sign = async () => {
     const proposal = await verifier.verifyProposal(call, context);
     await verifier.recordSigning(proposal, memory);

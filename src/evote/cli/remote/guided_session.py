@@ -26,7 +26,7 @@ from evote.clock import system_clock
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest import Mode
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
-from evote.office.ceremony.share_files import finish_destruction, is_half_destroyed
+from evote.office.ceremony.share_files import finish_destruction, is_half_destroyed, read_share_file
 from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.remote.used_keys import KEY_ALREADY_USED
 from evote.office.remote_client.remote_election import RemoteElection
@@ -162,6 +162,13 @@ class GuidedSession:
         path = self.share_file or self.files.find_share(self.election, self.state, keys)
         if path is None:
             raise _foreign_key_error()
+        if read_share_file(path).header.trustee != self._you:
+            raise StateError(
+                "{path} is not the share file of {name}, whose link the server says this is.",
+                path=printable(path),
+                name=self.state.you.name,
+                check="RMT-20",
+            )
         return path
 
     def _opened(self, keys: KeyRecord) -> Trustee[Path]:
@@ -203,17 +210,17 @@ class GuidedSession:
             for step, act in self.state.duties
         )
 
-    def _begin(self, title: Phrase, description: Phrase, mode: Mode | None = None) -> None:
-        current_ui().begin_step(title, description, mode or self.state.mode, ())
+    def _begin(self, title: Phrase, description: Phrase, mode: Mode) -> None:
+        """Begin a step. `mode` is the key's: the server could pass off a real election as a test."""
+        current_ui().begin_step(title, description, mode, ())
 
     def _drill(self) -> bool:
         keys = read_keys(self.files.copy)
         if self._keys != keys:
             read_verified_keys(self.files.copy, read_draft(self.files.copy))
             self._share_path(keys)
-            self._begin(
-                Phrase("Testing the key"), Phrase("Your share decrypts test values, which hold no vote.")
-            )
+            description = Phrase("Your share decrypts test values, which hold no vote.")
+            self._begin(Phrase("Testing the key"), description, keys.mode)
         trustee = self._opened(keys)
         if (
             attempt := ("drill", self.state.revision)
@@ -240,6 +247,8 @@ class GuidedSession:
         ):
             raise StateError(KEY_ALREADY_USED, check="RMT-22")  # SHR-5 would refuse to count this election
         self._begin(Phrase("Signing {act}", act=act_name(name)), _VERIFIED, election.manifest.mode)
+        if name == OPEN:  # the id will be announced, and only the code shows that this key is the trustees'
+            self._opened(election.keys)
         show_lines(describe_proposal(proposal))
         if isinstance(proposal.act, Closing):
             self._compare_boxes(election.keys, box_fingerprint(election.id, proposal.act.ballots))
@@ -308,7 +317,7 @@ class GuidedSession:
         description = Phrase(
             "The vote opens soon. If your code is lost, there is still time to make a new key."
         )
-        self._begin(Phrase("Checking your share"), description)
+        self._begin(Phrase("Checking your share"), description, election.keys.mode)
         self._opened(election.keys).check()
         self._done.add("check")
         return self._send(Phrase("Your share opens, and the server has been told."))
@@ -331,7 +340,7 @@ class GuidedSession:
         path = self.share_file or self.files.find_share(self.election, self.state, election.keys)
         if path is None:
             return False
-        self._begin(Phrase("Destroying your share"), Phrase("The count is over."))
+        self._begin(Phrase("Destroying your share"), Phrase("The count is over."), election.keys.mode)
         warn_before_destroying(election.manifest)
         if not confirm("Destroy your share for good?"):
             return False

@@ -88,10 +88,14 @@ class CopyIndex(Document):
     replaced: tuple[Digest, ...] = ()
 
 
+def is_copy_from_server(directory: Location) -> bool:
+    """Tell whether a folder was filled from a server, through any link."""
+    return is_file(directory / _SYNC / _INDEX)
+
+
 def is_trustees_own_copy(directory: Location) -> bool:
-    """Tell whether a folder is the copy of a trustee who works with a server through their own link."""
-    path = directory / _SYNC / _INDEX
-    return is_file(path) and bool(_read_index(path).trustee)
+    """Tell whether a folder was filled through a trustee's own link; only the server says so, so no check uses it."""
+    return is_copy_from_server(directory) and bool(_read_index(directory / _SYNC / _INDEX).trustee)
 
 
 def _read_index(path: Location) -> CopyIndex:

@@ -73,6 +73,7 @@ class RemoteElection:
         parsed = Link.parse(link)
         self.address = parsed.address
         self._api = ApiConnection(parsed, language)
+        self._owner: tuple[str, str] | None = None
 
     def __enter__(self) -> Self:
         return self
@@ -90,7 +91,16 @@ class RemoteElection:
             raise StateError(
                 "There is no election at {url}. Check the link.", url=self.address, check="RMT-20"
             ) from None
-        return parse_state(data, self._api.shown)
+        state = parse_state(data, self._api.shown)
+        # A trustee who was taken for another would not be asked for that one's fingerprint of the box (RMT-11).
+        owner = state.you.id, state.you.role
+        self._owner = self._owner or owner
+        if owner != self._owner:
+            raise StateError(
+                "The server now says that this link is somebody else's. Stop, and tell the other trustees.",
+                check="RMT-20",
+            )
+        return state
 
     def send_remarks(self, text: str) -> None:
         """Replace this trustee's remarks for the minutes. The minutes are proposed again, and must be signed again."""
