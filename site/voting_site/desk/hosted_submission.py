@@ -73,7 +73,7 @@ def _save_key_holder(
     if notes.key_holder == LAPTOP and typed.key_holder != LAPTOP:
         trustee_mail.forget_link(desk_election, desk_election.exchange.STATION)
     desk_election.mark_step("bureau", done=False)  # until policy and notes are both saved
-    desk_election.office.revise(status.election.replace(policy=policy))
+    desk_election.office.revise(desk_election.office.draft.replace(policy=policy))
     desk_election.update_notes(
         key_holder=typed.key_holder,
         trustee_emails=emails,

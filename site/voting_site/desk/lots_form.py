@@ -16,7 +16,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from evote.errors import StateError
-from evote.manifest import DrawingSubject, Election
+from evote.manifest import Drawing, DrawingSubject, Election
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.form_validation import FormError, collect_errors, parse_text
@@ -89,7 +89,8 @@ def ties_to_draw(desk_election: DeskElection) -> list[Draw]:
 
 def correctable(desk_election: DeskElection) -> list[Draw]:
     """Return the draws by hand that were recorded: of the lists' order before the opening, and of ties after it."""
-    election, drawings = desk_election.election, []
+    election = desk_election.election
+    drawings: list[Drawing] = []
     for name, question in election.questions.items():
         if not desk_election.was_opened:
             drawings += question.drawing
