@@ -511,3 +511,15 @@ def test_election_id_is_not_shown_for_announcing_before_the_code_vouches_for_the
         terminal.see("announce it")
     finally:
         terminal.close()
+
+
+def test_station_that_opened_no_share_shows_no_election_id_to_write_down(
+    server: FileServer, tmp_path: Path
+) -> None:
+    server.state["you"]["role"] = "station"
+    terminal = ScriptedTerminal(tmp_path, "trustee", environment={"EVOTE_LINK": LINK})
+    try:
+        terminal.see("Come back for the count")
+    finally:
+        terminal.close()
+    assert "Election id" not in terminal.text

@@ -163,7 +163,8 @@ class _RemoteSession:
 
     def _say_hours(self, state: RemoteState) -> None:
         election = ElectionFolder(self.directory).election()
-        show_election_id(election)
+        if self.steps.has_opened_share_of(election.keys):
+            show_election_id(election)
         if state.hold:
             tell("The organiser is holding back the opening of the vote.")
         elif state.stage == "scheduled":

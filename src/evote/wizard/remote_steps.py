@@ -111,6 +111,7 @@ class RemoteSteps:
     directory: Path
     _shares: SharePrompt = field(init=False)
     _own: dict[bytes, Trustee] = field(default_factory=dict)
+    _opened_keys: set[bytes] = field(default_factory=set)
     _proposal: Proposal | None = None
     _closing: VerifiedClosing | None = None
     _done: set[str] = field(default_factory=set)
@@ -400,10 +401,16 @@ class RemoteSteps:
     def _open(self, state: RemoteState, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
         """Open a trustee's share. A station forgets it after each turn; a trustee's own session asks only once."""
         if _is_station(state):
-            return self._shares.open_share(keys, trustee)
-        if keys.digest() not in self._own:
-            self._own = {keys.digest(): self._open_own(state, keys, trustee)}
-        return self._own[keys.digest()]
+            opened = self._shares.open_share(keys, trustee)
+        else:
+            opened = self._own.get(keys.digest()) or self._open_own(state, keys, trustee)
+            self._own = {keys.digest(): opened}
+        self._opened_keys.add(keys.digest())
+        return opened
+
+    def has_opened_share_of(self, keys: KeyRecord) -> bool:
+        """Tell whether a code has opened a share of this key, which shows that the server has not made it up."""
+        return keys.digest() in self._opened_keys
 
     def _open_own(self, state: RemoteState, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
         stored = self.election.fetch_share(keys.digest()) if state.share_stored else None
