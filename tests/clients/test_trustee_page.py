@@ -20,7 +20,7 @@ from evote.record.key_share import KeyShareFile, KeyShareSecret
 from support import webdriver
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
 from support.all_question_kinds import CHOSEN, CONTESTS, LIST_B, OTHERS
-from support.browser_trustee import BrowserTrustee, ChromiumTab, WebDriverTab
+from support.browser_trustee import BrowserTrustee, ChromiumTab, WebDriverTab, seeded_secrets
 from support.hosted import CLOSES, CODE, GRACE_ENDS, OPENS, TRUSTEES, HostedElection, hosted_draft
 from support.node import ROOT
 from support.second_verifier import second_report
@@ -78,6 +78,7 @@ def test_whole_election_takes_at_most_twelve_screens_and_leaks_no_secret(
     (tmp_path / "firefox").mkdir()
     firefox = WebDriverTab(stack.enter_context(webdriver.firefox(tmp_path / "firefox")))
     bruno = BrowserTrustee(firefox, hosted.link("bruno"), now=hosted.clock.now)
+    firefox.run(seeded_secrets("bruno"))
     chloe = visitor(hosted, "chloe")
     committee, examined = (alice, bruno, chloe), []
 
@@ -436,10 +437,15 @@ def test_questions_are_described_in_the_seal_and_in_the_minutes(
     """RMT-9: strike-outs, motions, a committee and grades."""
     contests = [CONTESTS[name] for name in ("titulaires", "assemblee")]
     hosted = HostedElection.create(tmp_path / "server", hosted_draft(contests=contests), voters=2)
+    order = contests[0].questions[0].ids
+    hosted.office.draw_by_hand(
+        f"titulaires.{contests[0].questions[0].id}", order, witnesses=["Eve Blanc", "Paul Noir"]
+    )
     serve(hosted.run_until("seal"))
     alice = visitor(hosted, "alice")
     alice.unlock()
     alice.reaches("seal")
+    assert "drawn by hand, before Eve Blanc and Paul Noir" in alice.text()
     for question in (question for contest in contests for question in contest.questions):
         assert all(option.name in alice.text() for option in question.options)
     assert "They may strike out names." in alice.text()
@@ -459,3 +465,30 @@ def test_questions_are_described_in_the_seal_and_in_the_minutes(
     assert re.search(rf"{LIST_B[0]}, struck out\s+2\s+{LIST_B[1]}, struck out\s+0", alice.text())
     for outcome in ("Elected from ", "Elected: ", "The answer is: Oui", "Median grade: Bien"):
         assert outcome in alice.text()
+
+
+def test_server_cannot_choose_the_election_id_or_whose_fingerprint_is_asked_for(
+    tmp_path: Path, hosted: HostedElection, serve: Callable, visitor: Visitor
+) -> None:
+    """RMT-9, RMT-11."""
+    serve(hosted.run_until("voting"))
+    alice = visitor(hosted, "alice")
+    page, other = alice.tab.page, HostedElection.create(tmp_path / "other").run_until("opening")
+    page.route("**/record/seal.json", lambda route: route.fulfill(body=other.read("record/seal.json")))
+    alice.press("show-id")
+    alice.unlock()
+    alice.reaches("refused")
+    assert not alice.count("#election-id")
+    page.unroute("**/record/seal.json")
+    alice.press("retry")
+    assert alice.election_id() == hosted.office.election.id.hex()
+
+    lie = hosted.client("alice").get("state").json()
+    page.route("**/v1/state", lambda route: route.fulfill(json=lie))
+    hosted.run_until("closing")
+    alice.set_clock(hosted.clock.now)
+    lie.update(hosted.client("bruno").get("state").json(), mode="REAL")
+    alice.reads("From Bruno Petit")
+    assert "From Alice Martin" not in alice.text()
+    assert alice.text("#seat") == "Alice Martin"
+    assert page.locator("#mode").is_visible()

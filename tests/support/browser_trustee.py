@@ -18,6 +18,7 @@ No method waits for another trustee after its own press, so one thread can drive
 
 from __future__ import annotations
 
+import zlib
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
@@ -29,6 +30,20 @@ from support.webdriver import Tell
 
 STOPS = ("refused", "attempt-ended", "different-box", "unsupported")
 """Screens on which waiting for anything else is in vain."""
+
+
+def seeded_secrets(seed: str) -> str:
+    """Return a script after which a page draws the same 32-byte secrets in every run. Run it before the meeting opens."""
+    return f"""{{
+      let state = {zlib.crc32(seed.encode())};
+      const fresh = window.crypto.getRandomValues.bind(window.crypto);
+      const next = () => (state = (Math.imul(state, 1664525) + 1013904223) >>> 0) >>> 24;
+      window.crypto.getRandomValues = (bytes) => {{
+        if (bytes.length !== 32) return fresh(bytes);
+        for (let place = 0; place < 32; place++) bytes[place] = next();
+        return bytes;
+      }};
+    }}"""
 
 
 class ChromiumTab:

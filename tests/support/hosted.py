@@ -22,6 +22,7 @@ import httpx
 
 from evote import BallotBox, Choice, Draft, KeyPolicy, Office, Trustee, encrypt_ballot
 from evote.crypto.password_encryption import TOY_COST
+from evote.crypto.signing import SigningKey
 from evote.encoding import encode_base64url
 from evote.keys.dealer import deal_keys
 from evote.keys.dkg import DkgParticipant, Invitation
@@ -202,7 +203,12 @@ class HostedElection:
         reader = next(iter(seats.values()))
         invitation = Invitation.from_bytes(reader.invitation())
         attempt, indices = attempt_name(invitation), range(1, len(everybody) + 1)
-        parties = {index: DkgParticipant(invitation, index) for index in seats}
+        parties = {  # the same invitation gives the same key, and never DKG-8 by chance
+            index: DkgParticipant(
+                invitation, index, bytes([index]) * 32, SigningKey.from_seed(bytes([100 + index]) * 32)
+            )
+            for index in seats
+        }
         first = next(iter(parties.values()))
 
         def exchange(round_name: str, messages: Mapping[int, bytes]) -> list[bytes]:

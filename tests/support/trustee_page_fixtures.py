@@ -11,7 +11,8 @@ from typing import Any
 import pytest
 from playwright.sync_api import Browser
 
-from support.browser_trustee import BrowserTrustee, ChromiumTab
+from evote.keys.dkg import Invitation
+from support.browser_trustee import BrowserTrustee, ChromiumTab, seeded_secrets
 from support.hosted import CODE, TRUSTEES, HostedElection
 
 
@@ -34,7 +35,12 @@ class Server:
 
 
 @pytest.fixture
-def stack() -> Iterator[ExitStack]:
+def stack(monkeypatch: pytest.MonkeyPatch) -> Iterator[ExitStack]:
+    """Also number the invitations: with seeded participants, no search for a key then fails by chance (DKG-8)."""
+    invite, nonces = Invitation.of, (bytes([number]) * 32 for number in range(256))
+    monkeypatch.setattr(
+        Invitation, "of", lambda *given, **named: invite(*given, **named).replace(nonce=next(nonces))
+    )
     with ExitStack() as made:
         yield made
 
@@ -65,6 +71,7 @@ def visitor(browser: Browser, stack: ExitStack) -> Iterator[Visitor]:
     def start(hosted: HostedElection, trustee: str, *, address: str = "", **options: Any) -> BrowserTrustee:
         context = stack.enter_context(browser.new_context(**{"locale": "en-GB", **options}))
         context.on("weberror", lambda error: errors.append(error.error))
+        context.add_init_script(seeded_secrets(trustee))
         made = BrowserTrustee(ChromiumTab(context.new_page()), code=CODE, now=hosted.clock.now)
         made.link = hosted.link(trustee)
         made.open(address)

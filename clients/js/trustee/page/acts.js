@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The screens on which a trustee reads and signs the seal, the opening or an amendment (RMT-9, RMT-15).
 
-import { recordSigning, verifyProposal, verifyRollList } from "../verify/index.js";
+import { hex } from "../../src/bytes.js";
+import { readDocument } from "../../src/documents.js";
+import { sha256 } from "../../src/hashes.js";
+import { CIRCLE } from "../keys/index.js";
+import { Unchecked, recordSigning, verifyProposal, verifyRollList } from "../verify/index.js";
 import { contestOf, describeElection, describeSoftware, digits } from "./describe_election.js";
 import { button, details, digest, element, facts, fill, h2, lead, notice, p, paper, quoted, small, strong, working } from "./dom.js";
 import { explain, sending } from "./problems.js";
@@ -67,6 +71,8 @@ const replacement = ({ supersedes, reason }) =>
 
 /** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "seal" }} proposal @param {() => Promise<void>} send */
 async function signSeal(visit, signal, { act, election }, send) {
+  const makers = await describeKeyMakers(visit.api.until(signal), election);
+  signal.throwIfAborted();
   show(
     "seal",
     t("Read the election, and sign the seal", "Relisez l'élection et signez le scellement"),
@@ -74,11 +80,29 @@ async function signSeal(visit, signal, { act, election }, send) {
     rehearsalNotice(election),
     replacement(act),
     describeElection(election.manifest),
+    paper(h2(t("Who made the key", "Qui a créé la clé")), makers),
     small(t("This page does not check the tie rules, or the drawing of the lists' order. Anybody can, from the published record.", "Cette page ne vérifie ni les règles de départage ni le tirage de l'ordre des listes. Chacun peut le faire à partir du dossier public.")),
   );
   await ask(signal, undefined, [submit(t("Sign the seal", "Signer le scellement"), "sign-seal"), small(t("If anything is wrong, do not sign, and tell the organiser.", "En cas d'erreur, ne signez pas et prévenez l'organisateur."))], send);
   visit.sealRead = act.manifest;
   conclude(notice("good", t("You have signed the seal. Keep this page open: the opening comes next.", "Vous avez signé le scellement. Laissez cette page ouverte : l'ouverture vient ensuite.")));
+}
+
+/** DKG-9: trustees who took part, observers and absent trustees are listed apart. @param {import("../api.js").Api} api @param {import("../verify/index.js").ElectionFacts} election */
+async function describeKeyMakers(api, { seal, keys }) {
+  if (!seal.circle) return p(t("It was made on one computer at a ceremony, and then split into shares.", "Elle a été créée sur un seul ordinateur lors d'une cérémonie, puis partagée en fragments."));
+  const bytes = await api.file("acts/proposed/circle.json", CIRCLE.limit);
+  // The file with this digest was verified with the seal.
+  if (!bytes || hex(await sha256(bytes)) !== digits(seal.circle)) throw new Unchecked("changed", "circle.json");
+  const { participants, absent } = readDocument(bytes, CIRCLE);
+  const trustees = keys.groups.flatMap((group) => group.trustees);
+  /** @param {import("./words.js").Phrase} label @param {{ name: string }[]} people @returns {[import("./words.js").Phrase, import("./words.js").Phrase] | false} */
+  const row = (label, people) => people.length > 0 && [label, listed(people.map(({ name }) => name))];
+  return facts(
+    row(t("Trustees who took part", "Détenteurs présents"), participants.filter(({ trustee }) => trustee)),
+    row(t("Observers", "Observateurs"), participants.filter(({ trustee }) => !trustee)),
+    row(t("Absent trustees", "Détenteurs absents"), trustees.filter(({ id }) => absent.some(({ trustee }) => trustee === id))),
+  );
 }
 
 /** Offer to check the list of voters against the seal (ATT-8) and against the committee's own file (ATT-10). @param {import("../../src/kinds.js").Manifest} manifest */

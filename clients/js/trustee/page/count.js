@@ -33,7 +33,7 @@ export async function count(visit, signal) {
   requireSameBox(earlier?.fingerprint ?? (visit.compared || fingerprint), fingerprint);
   if (!earlier) await cache.set(entry, { fingerprint });
 
-  const others = share.keys.trustees.filter(({ id }) => id !== visit.state.you.id).map(({ name }) => name);
+  const others = share.keys.trustees.filter(({ id }) => id !== share.trustee.id).map(({ name }) => name);
   /** @type {string[]} */
   let differing = earlier?.differing ?? [];
   /** @type {Promise<Closing | Closed> | undefined} */

@@ -48,7 +48,7 @@ export async function keepShare(visit, signal, meeting, making, offerRestart) {
   );
   offerRestart();
   const chooser = field(t("Choose the file that you saved", "Choisissez le fichier enregistré"), undefined, { type: "file", name: "share" });
-  const fileSteps = onServer ? [] : [p(t("The server keeps no copy of your share. Download the file, and keep it apart from the code: you need both to count.", "Le serveur ne garde aucune copie de votre fragment. Téléchargez le fichier et conservez-le à part du code : il faut les deux pour dépouiller.")), saveButton(), chooser.node];
+  const fileSteps = onServer ? [p(t("The server will keep your share, locked with this code. If your committee decided otherwise, stop and tell the organiser.", "Le serveur conservera votre fragment, verrouillé par ce code. Si votre bureau en a décidé autrement, arrêtez-vous et prévenez l'organisateur."))] : [p(t("The server keeps no copy of your share. Download the file, and keep it apart from the code: you need both to count.", "Le serveur ne garde aucune copie de votre fragment. Téléchargez le fichier et conservez-le à part du code : il faut les deux pour dépouiller.")), saveButton(), chooser.node];
   /** The file as the trustee will find it at the count. */
   const stored = async () => {
     if (!onServer) return chosenShare(chooser.input);

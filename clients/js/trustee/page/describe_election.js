@@ -106,7 +106,21 @@ function describeQuestion(contest, question) {
     question.attachment && attached(question.attachment),
     small(rules),
     options.length ? bullets(options.map(describeOption), "ol") : p(t("There are no candidates.", "Aucune candidature.")),
+    .../** @type {any} */ (contest.questions ? question : contest).drawing.map(describeDrawing),
   ];
+}
+
+/** How the order of the lists was drawn (LOT-8). @param {any} drawing */
+function describeDrawing({ method, attempts, witnesses, remark }) {
+  const names = (/** @type {{ name: string }[]} */ people) => listed(people.map(({ name }) => name));
+  if (method === "by-hand") return small(sentences(t("This order was drawn by hand, before {names}.", "Cet ordre a été tiré au sort à la main, devant {names}.", { names: listed(witnesses) }), remark));
+  const told = attempts.map((/** @type {{ participants: { name: string, revealed: unknown[] }[] }} */ { participants }) => {
+    const silent = participants.filter(({ revealed }) => !revealed.length);
+    return silent.length
+      ? t("A drawing failed, because {names} revealed no secret.", "Un tirage a échoué, faute de secret révélé par {names}.", { names: names(silent) })
+      : t("This order was drawn from the secrets of {names}.", "Cet ordre a été tiré au sort à partir des secrets de {names}.", { names: names(participants) });
+  });
+  return small(sentences(...told, remark));
 }
 
 /** @param {any} result A question's `result`, or a contest of lists. */

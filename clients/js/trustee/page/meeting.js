@@ -24,6 +24,9 @@ export async function meet(visit, signal) {
   const invitation = await readInvitation(bytes);
   const seat = invitation.seatOf(visit.state.you);
   const chair = invitation.participants[0].name;
+  visit.invitedMode = invitation.mode;
+  signal.addEventListener("abort", () => (visit.invitedMode = undefined));
+  await visit.refresh();
   if (visit.joined === invitation.name || (await api.senders(invitation.name, 1)).includes(seat)) {
     return showEnded(visit, signal, seat, chair, [
       lead(t("Your place in this attempt is already taken.", "Votre place dans cette tentative est déjà prise.")),

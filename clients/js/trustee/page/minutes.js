@@ -88,7 +88,7 @@ export async function offerToDestroy(visit, signal) {
   ];
   await ask(signal, done.map(({ node }) => node), [submit(t("Sign that my share is destroyed", "Attester la destruction de mon fragment"), "destroy")], async () => {
     requireTicked(done, t("Do both first, and tick the boxes.", "Faites d'abord ces deux choses, puis cochez les cases."));
-    const entry = shareEntry(share.keys.digest, visit.state.you.id);
+    const entry = shareEntry(share.keys.digest, share.trustee.id);
     // If the storage cannot be read, it gave no cached file either.
     if (await memory.get(entry).catch(() => undefined)) await memory.set(entry, true);
     const { name, bytes } = await share.stateDestroyed(readHex(election.id), Math.floor(Date.now() / 1000));

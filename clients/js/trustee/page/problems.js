@@ -18,7 +18,7 @@ const LATER = 5000;
 /** @type {Record<string, Phrase>} */
 const WRONG = {
   "other-key": t("The server shows another key than the one that your share belongs to.", "Le serveur présente une autre clé que celle de votre fragment."),
-  "other-election": t("The server shows another election than the one whose opening you signed last.", "Le serveur présente une autre élection que celle dont vous avez signé l'ouverture en dernier."),
+  "other-election": t("The server shows another election than the last one that this browser saw sealed with your key.", "Le serveur présente une autre élection que la dernière que ce navigateur a vue scellée avec votre clé."),
   "other-history": t("The public log contradicts the one that this browser checked before.", "Le journal public contredit celui que ce navigateur a déjà vérifié."),
   "second-box": t("You are asked to count another box than the one that you were shown before. Two counts could reveal a person's vote.", "On vous demande de dépouiller une autre urne que celle qui vous a déjà été présentée. Deux dépouillements pourraient révéler le vote d'une personne."),
   "second-opening": t("You have already signed an opening for this seal, under another election id.", "Vous avez déjà signé une ouverture pour ce scellement, sous un autre identifiant d'élection."),

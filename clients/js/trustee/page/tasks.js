@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses what the participant is asked to do, and stops it when the election has moved on.
 
-import { hex, readHex } from "../../src/bytes.js";
-import { SEAL } from "../../src/kinds.js";
-import { sha256 } from "../../src/hashes.js";
+import { readHex } from "../../src/bytes.js";
+import { Refused } from "../../src/errors.js";
 import { runDrill } from "../keys/index.js";
-import { verifyElection } from "../verify/index.js";
+import { Wrong, verifyElection } from "../verify/index.js";
 import { electionId, signAct } from "./acts.js";
 import { count } from "./count.js";
 import { lead, notice } from "./dom.js";
 import { meet } from "./meeting.js";
 import { offerToDestroy, offerToEnd, signMinutes } from "./minutes.js";
 import { present } from "./problems.js";
-import { add, busy, conclude, pause, show, shown } from "./screen.js";
+import { add, ask, busy, conclude, pause, show, shown, submit } from "./screen.js";
 import { showStatus } from "./status.js";
 import { unlock } from "./unlock.js";
 import { listed, t } from "./words.js";
@@ -46,7 +45,7 @@ function dueTask(visit) {
   if (visit.owes("check")) return { id: "check", run: checkShare };
   if (visit.owes("end")) return { id: "end", run: offerToEnd, optional: true };
   if (visit.owes("destroy")) return { id: "destroy", run: offerToDestroy, optional: true };
-  return { id: "wait", run: wait };
+  return { id: "wait", run: wait, optional: true };
 }
 
 /** Run a visit, until the server refuses the link or the signal ends it. @param {Visit} visit @param {AbortSignal} leave */
@@ -79,15 +78,19 @@ export async function attend(visit, leave) {
 
 /** Run a task until it succeeds. Rejects only on the signal. @param {Task} task @param {Visit} visit @param {AbortSignal} signal */
 async function perform({ run, attended }, visit, signal) {
-  for (;;) {
+  for (let reread = false; ; ) {
     const running = new AbortController();
-    if (attended) keepAwake(visit, AbortSignal.any([signal, running.signal]));
+    const own = AbortSignal.any([signal, running.signal]);
+    if (attended) keepAwake(visit, own);
     try {
-      return await run(visit, signal).finally(() => running.abort());
+      return await run(visit, own).finally(() => running.abort());
     } catch (error) {
       // A failure is often only the election moving on between two requests (ANS-1).
       await visit.refresh();
       signal.throwIfAborted();
+      // One damaged answer is no verdict. The verifier has already read twice before it says `Wrong`.
+      reread = !reread && error instanceof Refused && !(error instanceof Wrong);
+      if (reread) continue;
       showStatus(visit.state);
       await present(error, signal);
     }
@@ -120,16 +123,26 @@ function keepAwake(visit, signal) {
 async function wait(visit, signal) {
   const forget = setTimeout(() => (visit.share = undefined), UNATTENDED);
   signal.addEventListener("abort", () => clearTimeout(forget));
-  for (;;) {
-    const { revision, stage, you } = visit.state;
-    showStatus(visit.state);
-    // A trustee who was not needed for the opening still has to compare the id, and to announce it.
-    if (you.role === "trustee" && (stage === "scheduled" || stage === "voting") && !document.getElementById("election-id")) {
-      const seal = await visit.api.until(signal).file("record/seal.json", SEAL.limit);
-      if (seal) add(electionId(hex(await sha256(seal))));
-    }
-    await visit.changed(signal, revision);
-  }
+  const follow = async () => {
+    for (; ; await visit.changed(signal)) showStatus(visit.state);
+  };
+  await Promise.all([follow(), offerElectionId(visit, signal)]);
+}
+
+/**
+ * A trustee who was not needed for the opening still has to compare the id, and to announce it. It is shown only once the seal
+ * is verified under the trustee's own key: otherwise the server could have its own election announced.
+ *
+ * @param {Visit} visit
+ * @param {AbortSignal} signal
+ */
+async function offerElectionId(visit, signal) {
+  while (visit.state.stage !== "scheduled" && visit.state.stage !== "voting") await visit.changed(signal);
+  if (visit.state.you.role !== "trustee" || document.getElementById("election-id")) return;
+  if (!visit.share) await ask(signal, undefined, [submit(t("Show the election id", "Afficher l'identifiant de l'élection"), "show-id", true)], () => {});
+  const share = await unlock(visit, signal, t("With your code, this page checks that the election was sealed under your key.", "Avec votre code, cette page vérifie que l'élection a été scellée avec votre clé."));
+  add(electionId((await verifyElection(visit.context(share, signal))).id));
+  showStatus(visit.state);
 }
 
 /** @param {Visit} _ @param {AbortSignal} signal */

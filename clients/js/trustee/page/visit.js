@@ -23,6 +23,8 @@ export class Visit extends EventTarget {
   share;
   /** The attempt at a key that this tab has joined. */
   joined = "";
+  /** The mode in the invitation, during a key meeting. @type {string | undefined} */
+  invitedMode;
   /** The digest of the manifest whose seal was signed in this visit. */
   sealRead = "";
   /** The box's fingerprint, once it was compared with the other trustees' (RMT-11). */
@@ -75,7 +77,7 @@ export class Visit extends EventTarget {
       reached = false;
       this.revoked = error instanceof ServiceError && error.status === 401;
     }
-    showFrame(this.state, reached || this.revoked, this.#unknownKey);
+    showFrame(this, reached || this.revoked, this.#unknownKey);
     if (this.revoked || this.state?.revision !== before) this.dispatchEvent(new Event("change"));
   }
 
@@ -124,8 +126,8 @@ function checking(step, total) {
   return t("Checking the public log…", "Vérification du journal public…");
 }
 
-/** Show what surrounds every screen: whose page this is, and what needs attention. @param {import("../api.js").State | undefined} state @param {boolean} reached @param {boolean} unknownKey */
-function showFrame(state, reached, unknownKey) {
+/** Show what surrounds every screen: whose page this is, and what needs attention. @param {Visit} visit @param {boolean} reached @param {boolean} unknownKey */
+function showFrame({ state, share, invitedMode }, reached, unknownKey) {
   const drift = state && reached ? Math.abs(state.time - Date.now() / 1000) : 0;
   update(
     byId("notices"),
@@ -143,7 +145,8 @@ function showFrame(state, reached, unknownKey) {
   );
   if (!state) return;
   update(byId("event"), state.event);
-  update(byId("seat"), state.you.name);
-  byId("mode").hidden = state.mode !== "TEST";
+  // The server's word is the last resort: called a rehearsal, a real act would be signed without care.
+  update(byId("seat"), share?.trustee.name ?? state.you.name);
+  byId("mode").hidden = (invitedMode ?? share?.keys.document.mode ?? state.mode) !== "TEST";
   if (!byId("mode").hasChildNodes()) fill(byId("mode"), t("Rehearsal: this election does not count.", "Répétition : cette élection ne compte pas."));
 }
