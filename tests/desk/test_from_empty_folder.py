@@ -208,17 +208,20 @@ def test_works_council_with_three_kinds_of_trustee_takes_few_screens_and_leaves_
         firefox = computers.enter_context(
             webdriver.firefox(root / "trustees" / "firefox", any_certificate=True)
         )
-        anne = BrowserTrustee(ChromiumTab(chromium.new_page()), links[0])
-        paul = BrowserTrustee(WebDriverTab(firefox), links[1])
+        anne, paul = BrowserTrustee(ChromiumTab(chromium.new_page())), BrowserTrustee(WebDriverTab(firefox))
         trust = {"SSL_CERT_FILE": str(server.authority)}
         claire = computers.enter_context(
             CommandLineTrustee(links[2], root / "trustees" / "terminal", environment=trust)
         )
 
         # The key meeting. Anne and Claire sign the seal; Paul and Claire the opening.
+        for trustee, link, secret in ((anne, links[0], 10), (paul, links[1], 20)):
+            trustee.link = link
+            trustee.open(link.partition("#")[0] if is_seeded else link)
+            if is_seeded:  # before the page has its link, which costs one more screen
+                trustee.tab.run(FIXED_IN_A_PAGE, secret)
+                trustee.paste_link()
         if is_seeded:
-            anne.tab.run(FIXED_IN_A_PAGE, 10)
-            paul.tab.run(FIXED_IN_A_PAGE, 20)
             claire.program = ("-c", FIXED_IN_A_TERMINAL)
         claire.start()
         anne.join()

@@ -8,13 +8,16 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from hashlib import sha256
 from itertools import combinations
 from pathlib import Path
 
 from adversarial.disk_search import Search, unpacked
-from adversarial.linking_attack import needles, sealed_rows
+from adversarial.linking_attack import sealed_rows
 from evote import RecordFolder
+from evote.board import Entry, Kind
 from evote.box.stores.ballot_sealing_key import SlotKey
+from evote.crypto.merkle import leaf_hash
 from evote.encoding import decode_base64url
 from evote.keys.share_encryption import open_key_share
 from evote.record.key_share import KeyShareFile
@@ -30,7 +33,9 @@ class Cast:
 
     @property
     def traces(self) -> list[str | bytes]:
-        return [*self.receipt, *filter(None, needles(self.ballot, b""))]
+        digest, middle = sha256(self.ballot).digest(), len(self.ballot) // 2
+        leaf = leaf_hash(Entry(Kind.BALLOT, digest).to_bytes())
+        return [*self.receipt, digest, leaf, self.ballot[middle : middle + 60]]
 
 
 def trustees_secrets(election: Path, files: Iterable[bytes], codes: Sequence[str]) -> list[str | bytes]:
