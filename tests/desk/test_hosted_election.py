@@ -316,7 +316,9 @@ def test_upgrade_raises_alert_until_new_software_is_accepted(sealed: Site) -> No
 
     with patch.object(software, "software_digest", return_value=bytes(32)):
         desk = sealed.return_at(START + 2 * HOUR)
-        assert "software is not the one that was sealed" in desk.alert
+        assert all(
+            words in desk.alert for words in ("not the one that was sealed", "has not opened yet waits")
+        )
         desk.fill({"software-reason": "Mise à jour"}).press("Accept the new software")
         assert not sealed.look().alert
 

@@ -18,8 +18,8 @@ from evote.record import paths
 
 DIFFERENCES: Final = {
     "software": Phrase(
-        "The server's software is not the one that was sealed. The trustees must accept it by an amendment; until "
-        "then the vote cannot open."
+        "The server's software is not the one that was sealed. The trustees must accept it by an amendment. A vote "
+        "that has not opened yet waits for that."
     ),
     "draft": Phrase("The election's description differs from the sealed one. Restore it, or seal again."),
     "key": Phrase("The election's key differs from the sealed one. Seal again."),
