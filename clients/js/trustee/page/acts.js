@@ -81,7 +81,7 @@ async function signSeal(visit, signal, { act, election }, send) {
     replacement(act),
     describeElection(election.manifest),
     paper(h2(t("Who made the key", "Qui a créé la clé")), makers),
-    small(t("This page does not check the tie rules, or the drawing of the lists' order. Anybody can, from the published record.", "Cette page ne vérifie ni les règles de départage ni le tirage de l'ordre des listes. Chacun peut le faire à partir du dossier public.")),
+    small(t("This page does not check the tie rules. Anybody can, from the published record.", "Cette page ne vérifie pas les règles de départage. Chacun peut le faire à partir du dossier public.")),
   );
   await ask(signal, undefined, [submit(t("Sign the seal", "Signer le scellement"), "sign-seal"), small(t("If anything is wrong, do not sign, and tell the organiser.", "En cas d'erreur, ne signez pas et prévenez l'organisateur."))], send);
   visit.sealRead = act.manifest;
