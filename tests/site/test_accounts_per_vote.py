@@ -147,7 +147,7 @@ def test_organiser_sees_totals_and_help_desk_but_no_attendance(start_votes: Call
         ("Ballots per hour", [False, True]),
     ):
         assert [part in text for text in seen] == expected, part
-    assert votes.sign_in(vote, organiser).visit("/office/").path == "/office/desk/"
+    assert votes.sign_in(vote, organiser).visit("/office/").path == "/office/desk/elections/a/"
 
 
 def test_commands_work_on_the_named_vote_and_refuse_to_guess(votes: ManyVotes, capsys) -> None:
