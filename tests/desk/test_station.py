@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from pathlib import Path
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 import pytest
 import time_machine
@@ -22,6 +22,7 @@ from evote.office import Exchange
 from evote.office.ceremony.dkg_transport import UsbTransport, attempt_name
 from evote.record import MinutesAct, paths
 from evote.storage import read_files
+from evote.wizard import WizardUI
 from support.desk_client import Laptop, laptop
 from support.desk_data import HOLDERS, OBSERVATION, STICKS
 from support.desk_wizard import Room
@@ -195,18 +196,55 @@ def test_trustees_own_link_does_only_their_duties_with_stored_share(tmp_path: Pa
 
     with connected(hosted, tmp_path / "laptop") as (at, _), patch.object(WizardThread, "rest", meanwhile):
         assert "works for Alice Martin" in join(at, hosted, "alice").text
-        assert "Bruno Petit signs" not in at.press(DUE).text
-        at.press("Alice Martin").reply(".button", secret=CODE)
+        assert "Signing the closing" in at.press(DUE).text
         assert "that Bruno Petit sent" in at.text
-        at.reply(".button", text="none").reply(".button", text="none").press("Alice Martin")
-        assert "Together" in at.text
-        at.press("Alice Martin").press("Nobody else will sign").press("Yes")
-        assert "VERIFIED" in at.text
-        at.press("Continue").press("Alice Martin").press("Yes")
-        assert "The count is finished" in at.text
+        at.reply(".button", text="none").reply(".button", text="none").press("Yes")
+        assert "Signing the minutes" in at.reply(".button", secret=CODE).text
+        at.press("Write or replace my remarks").reply(".button", text=OBSERVATION).press("Yes")
+        at.press("Sign the minutes")
+        assert "Not yet signed: Chloé Durand" in at.text
+        assert "the log has ended" in at.press("Yes").text
+        at.press("Continue").press(DUE).press("Yes")
+        assert "is destroyed" in at.reply(".button", secret=CODE).text
+    assert OBSERVATION in MinutesAct.from_bytes(hosted.read(f"record/{paths.MINUTES}")).remarks
     assert all(b'"own"' in data for data in read_files(hosted.office.record / "shares").values())
     assert (hosted.stage, hosted.exchange.status().duties["alice"]) == ("ended", ())
     assert not list(at.machine.rglob("*.share"))
+
+
+@pytest.mark.e2e
+def test_trustees_own_link_asks_for_a_share_that_is_kept_elsewhere(tmp_path: Path) -> None:
+    hosted = HostedElection.create(tmp_path / "server")
+    hosted.deal_on_laptop(store_shares=False)
+    share = hosted.run_until("ended").share_file("alice").read_bytes()
+    with connected(hosted, tmp_path / "laptop") as (at, _):
+        assert "sign nothing" in join(at, hosted, "alice").press(DUE).press("Yes").text
+        at.give_share(("alice.share", share))
+        assert "Destroy the medium now" in at.reply(".button", secret=CODE).text
+    assert hosted.exchange.status().duties["alice"] == ()
+
+
+@pytest.mark.e2e
+def test_bureau_types_observations_at_terminal_with_stations_link(tmp_path: Path) -> None:
+    hosted = HostedElection.create(tmp_path / "server").run_until("minutes")
+    link = f"{ADDRESS}#{hosted.token(Exchange.STATION)}"
+    with (
+        asgi_server(hosted.app) as server,
+        answering(server),
+        closing(ScriptedTerminal(tmp_path, "--lang", "en", "trustee", link, "--folder", "own")) as terminal,
+    ):
+        terminal.choose("Add or correct observations")
+        terminal.answer("finish with an empty line", "One complaint.\n")
+        terminal.choose("They are complete and correct")
+        terminal.choose("Later")
+        assert terminal.end() == 1
+    assert hosted.exchange.status().remarks == {Exchange.STATION: "One complaint."}
+
+
+def test_default_way_to_show_a_new_code_waits_until_it_is_written_down() -> None:
+    WizardUI.show_new_code(ui := Mock(spec=WizardUI), "Alice Martin", CODE)
+    assert [name for name, *_ in ui.method_calls] == ["show_text", "show_list", "choose"]
+    ui.show_list.assert_called_once_with([CODE])
 
 
 @pytest.mark.e2e
@@ -263,19 +301,28 @@ def test_station_hosts_circle_and_sends_its_key_to_server(tmp_path: Path) -> Non
 
 
 @pytest.mark.e2e
-def test_trustees_own_link_joins_key_meeting_and_keeps_share_on_usb_drive(tmp_path: Path) -> None:
-    hosted, code = HostedElection.create(tmp_path / "server"), HOLDERS[BUREAU[0]]
+def test_trustees_own_link_joins_key_meeting_and_stores_share_under_random_code(tmp_path: Path) -> None:
+    hosted = HostedElection.create(tmp_path / "server")
     hosted.exchange.open_key_meeting()
+    rest = WizardThread.rest
+
+    def meanwhile(wizard: WizardThread, seconds: float) -> None:
+        if hosted.stage == "drill":
+            others.result()
+            hosted.play("alice", "chloe")
+        else:
+            rest(wizard, seconds)
+
     with connected(hosted, tmp_path / "laptop") as (at, _), ThreadPoolExecutor() as pool:
-        at.plug_in("BRUNO")
         join(at, hosted, "bruno").press(DUE)
         others = pool.submit(hosted.join, "alice", "chloe")
         assert "Type the number that Alice Martin reads out" in at.press("Yes").text
         at.reply(".button", text=wait_until(lambda: hosted.number)).press("Yes").press("Yes")
-        at.reply(".button", secret=code, again=code).reply("[name=stick]")
-        others.result()
-        assert "Each share is checked" in at.text
-        at.press("Pause the session")
-    assert (hosted.stage, read_keys(hosted.folder).is_distributed) == ("drill", True)
-    assert [path.name for path in at.sticks.rglob("*.share")] == ["bruno.share"]
-    assert not hosted.seat("bruno").state()["share_stored"]
+        assert "the only one who can see" in at.text
+        code = at.press("Yes").page.select_one("[data-secret]").text
+        assert code not in at.press("I have written it down").text
+        with patch.object(WizardThread, "rest", meanwhile):
+            assert "The key is made. The organiser will ask" in at.reply(".button", secret=code).text
+    assert (hosted.stage, read_keys(hosted.folder).is_distributed) == ("ready", True)
+    (share,) = (at.machine / "state").rglob("*.share")
+    assert share.read_bytes() == hosted.seat("bruno").read_share()

@@ -261,6 +261,8 @@ def test_share_key_remarks_and_end_over_http(hosted_at: HostedAt) -> None:
         b"\xff",
     ):
         assert bruno.post("remarks", content=body).status_code == 422, body
+    assert alice.post("end").status_code == 409
+    hosted.play("alice", "bruno", steps=["sign"])
     assert [client.post("end").status_code for client in (bruno, alice)] == [403, 204]
     assert bruno.post("remarks", json={"text": ""}).status_code == 409
 

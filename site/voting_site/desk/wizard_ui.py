@@ -136,12 +136,11 @@ class WebWizardUI(WizardUI):
 
     def ask_new_code(self, name: str, verify: Callable[[str], None]) -> str:
         question = Phrase("New activation code for {name} (hidden):", name=name)
-        alone = _("Is %(name)s the only one who can see this screen?") % {"name": name}
         while True:
             answer = self._wizard.ask("secret", question, twice=True, new_code=True)
             code, again = _secret(answer, "secret"), _secret(answer, "again")
             if "random" in answer:
-                if self._pick("confirm", alone, _YES_OR_NO):
+                if not self._is_alone(name):
                     continue
                 again = self._confirm_written_down(code := random_code())
             try:
@@ -164,6 +163,15 @@ class WebWizardUI(WizardUI):
             if (typed := _secret(answer, "secret")) in (code, ""):
                 return typed
             self._wizard.say("failure", _("That was not it. Compare with your paper, spaces included."))
+
+    def show_new_code(self, name: str, code: str) -> None:
+        while not self._is_alone(name):
+            pass
+        self._wizard.ask("random", code=code)
+
+    def _is_alone(self, name: str) -> bool:
+        question = _("Is %(name)s the only one who can see this screen?") % {"name": name}
+        return self._pick("confirm", question, _YES_OR_NO) == 0
 
     def ask_remarks(self, remarks: RemarksDraft) -> str:
         def keep(typed: str) -> None:

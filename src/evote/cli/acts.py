@@ -11,7 +11,6 @@ import click
 from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.cli.key_share import unlock_share
-from evote.cli.remote.stage_text import describe_proposal
 from evote.cli.terminal import options
 from evote.cli.terminal.console import progress_bar, say, verify_not_a_record
 from evote.errors import CouldNotCheck, StateError
@@ -26,6 +25,7 @@ from evote.record.quorum_text import describe_need, role_name
 from evote.storage.file_location_type import local_path
 from evote.storage.files import make_folder
 from evote.wizard.prompts import show_lines
+from evote.wizard.remote_stage_text import describe_proposal
 from evote.wizard.share_operations import show_pending_act
 
 

@@ -9,22 +9,17 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
-from functools import partial
 from pathlib import Path
 from typing import Final
 
-from evote.board.manifest_draft_file import read_draft
-from evote.documents.bureau_members_text import describe_member, describe_quorum
+from evote.documents.bureau_members_text import describe_quorum
 from evote.errors import REFUSALS, CouldNotCheck, ParameterError
 from evote.keys.dkg.messages import OPENING_ROUND
 from evote.keys.dkg.participant import DkgParticipant
 from evote.keys.dkg.session_parameters import Invitation
 from evote.keys.dkg.short_authentication_string import format_number
-from evote.keys.share_encryption import seal_key_share
-from evote.office.ceremony.dealer_key_generation import verify_trustee_code
 from evote.office.ceremony.dkg_runner import AttemptAborted, await_invitation
 from evote.office.ceremony.dkg_transport import TransportUnavailable, attempt_name
-from evote.office.ceremony.share_handover import write_share
 from evote.office.remote_client.key_meeting import KeyMeeting, seat_of
 from evote.office.remote_client.relay_transport import ServerRelay
 from evote.office.remote_client.remote_election import RemoteElection
@@ -34,8 +29,8 @@ from evote.phrases import Phrase
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import KeyRecord
 from evote.wizard import dkg_steps
-from evote.wizard.prompts import ask, ask_folder, confirm, show_failure, tell, tell_each
-from evote.wizard.runner import QuitSession, run_with_retry
+from evote.wizard.prompts import ask, confirm, show_failure, tell, tell_each
+from evote.wizard.runner import QuitSession
 from evote.wizard.ui import current_ui
 
 POLL_SECONDS: Final = 1.0
@@ -175,31 +170,3 @@ def _compare_number(meeting: KeyMeeting, invitation: Invitation) -> None:
             "Have you heard {name} read out this number, and no other?", name=invitation.name(index)
         )
         meeting.confirm(index, is_same=confirm(question))
-
-
-def keep_share_on_usb_drive(
-    copy: Path, invitation: Invitation, keys: KeyRecord, trustee: str, secret: KeyShareSecret
-) -> Trustee[Path]:
-    """Let a trustee choose a code and a place for their new share, and reopen the file.
-
-    The server gets no copy, since it could try guesses at a code that a person chose.
-    """
-    member, ui, opened = invitation.policy.find(trustee)[1], current_ui(), list[Trustee[Path]]()
-    ui.set_current_person(describe_member(member))
-    code = ui.ask_new_code(
-        member.name, partial(verify_trustee_code, member, others={}, draft=read_draft(copy))
-    )
-    file = seal_key_share(keys, trustee, secret, code, dkg_steps.argon2_cost(invitation.sizes))
-
-    def write() -> None:
-        ui.wait_for_usb_drive(describe_member(member))
-        path = write_share(file, ask_folder("Its folder:", "share"))
-        opened.append(Trustee.open(copy, path, code, keys=keys))
-        ui.deliver_share(describe_member(member), path)
-
-    run_with_retry(
-        write,
-        help_text=Phrase("Use another stick, or choose a writable folder."),
-        later=Phrase("Quit now and cancel this deal"),
-    )
-    return opened[-1]

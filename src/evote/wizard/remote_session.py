@@ -9,6 +9,7 @@ Spec: RMT-20
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
@@ -17,7 +18,7 @@ from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import is_key_dealt
 from evote.errors import CouldNotCheck
-from evote.languages import describe_error, hour_in_words
+from evote.languages import hour_in_words
 from evote.manifest import Mode
 from evote.office import RemoteElection, RemoteState
 from evote.office.ceremony.share_handover import unclaimed_share_files
@@ -25,8 +26,11 @@ from evote.office.remote_client.local_copy import is_trustees_own_copy
 from evote.phrases import Phrase
 from evote.storage.files import is_file
 from evote.wizard.dealer_key_generation_steps import remind_of_handover
-from evote.wizard.prompts import choose, progress_bar, show_failure, tell, waiting
-from evote.wizard.remote_steps import ASK_AGAIN, RemoteStep, RemoteSteps
+from evote.wizard.prompts import choose, progress_bar, show_failure, show_lines, tell, waiting
+from evote.wizard.remote_stage_text import describe_awaited, describe_refused
+from evote.wizard.remote_station_steps import ASK_AGAIN, StationStep, StationSteps
+from evote.wizard.remote_trustee_files import TrusteeFiles
+from evote.wizard.remote_trustee_session import RemoteTrusteeSession
 from evote.wizard.runner import LATER, QuitSession, run_with_retry
 from evote.wizard.sealing import show_election_id
 from evote.wizard.ui import WizardUI, current_ui, using_ui
@@ -45,7 +49,8 @@ def run_remote_session(election: RemoteElection, directory: Path, ui: WizardUI) 
 
     With a station's link the bureau creates the key on this machine, for which the network may be off, and each
     trustee then takes their turn at it: the drill, signing acts, decrypting, and the minutes. With a trustee's link
-    the session does only that trustee's duties. It returns when nothing more is due for now.
+    the session is that of `evote trustee`, and keeps their share file in the user's state folder. It returns when
+    nothing more is due for now.
 
     Args:
         election: The server, with the link that says who is at this machine.
@@ -57,40 +62,50 @@ def run_remote_session(election: RemoteElection, directory: Path, ui: WizardUI) 
         StateError: Another trustee was shown a different ballot box, and nothing was decrypted (RMT-11).
     """
     with using_ui(ui):
-        _RemoteSession(election, directory).run()
+        station = _StationSession(election, directory)
+        state = station.first_state()
+        if state.you.role == "station":
+            station.run()
+        else:
+            RemoteTrusteeSession(election, state, TrusteeFiles.of(election, state, directory)).run()
+
+
+def _with_retry(ask_server: Callable[[], RemoteState]) -> RemoteState:
+    found: list[RemoteState] = []
+    run_with_retry(lambda: found.append(ask_server()), help_text=_HELP_NETWORK)
+    return found[-1]
 
 
 @dataclass(slots=True)
-class _RemoteSession:
-    """The loop that synchronises the copy, and takes the next step or waits for one."""
+class _StationSession:
+    """The bureau's loop, which synchronises the copy, and takes the next step or waits for one."""
 
     election: RemoteElection
     directory: Path
-    steps: RemoteSteps = field(init=False)
+    steps: StationSteps = field(init=False)
     _title: str = ""
     _alerts: set[str] = field(default_factory=set)
 
     def __post_init__(self) -> None:
-        self.steps = RemoteSteps(self.election, self.directory)
+        self.steps = StationSteps(self.election, self.directory)
 
     def run(self) -> None:
-        state = self._first_state()
         while True:
+            state = _with_retry(self._sync)
             if step := self.steps.next_step(state):
                 self._take(step, state.mode)
             elif state.stage in _SHORT_STAGES or state.duties == (("join", ""),):
                 self._wait_for_change(state)
             else:
                 break
-            state = self._sync_with_retry()
         self._say_what_follows(state)
         remind_of_handover(unclaimed_share_files(self.directory))
 
-    def _first_state(self) -> RemoteState:
-        """Synchronise the copy. If the network is off before the key is made, offer to make it all the same."""
+    def first_state(self) -> RemoteState:
+        """Ask the server. If the network is off before the bureau has made the key, offer to make it all the same."""
         while self._may_deal_offline():
             try:
-                return self._sync()
+                return self.election.state()
             except CouldNotCheck as error:
                 show_failure(error)
             entries = (Phrase("The network is off on purpose: create the key now"), ASK_AGAIN, LATER)
@@ -99,13 +114,13 @@ class _RemoteSession:
                 raise QuitSession
             if chosen is not ASK_AGAIN:
                 self._take(self.steps.deal_step(), read_draft(self.directory).mode)
-        return self._sync_with_retry()
+        return _with_retry(self.election.state)
 
     def _may_deal_offline(self) -> bool:
         has_draft = is_file(self.directory / DRAFT_FILE)
         return has_draft and not is_key_dealt(self.directory) and not is_trustees_own_copy(self.directory)
 
-    def _take(self, step: RemoteStep, mode: Mode) -> None:
+    def _take(self, step: StationStep, mode: Mode) -> None:
         if self._title != str(step.title):
             self._title = str(step.title)
             current_ui().begin_step(step.title, step.description, mode, ())
@@ -114,28 +129,19 @@ class _RemoteSession:
         else:
             run_with_retry(step.perform, help_text=step.help, other=ASK_AGAIN)
 
-    def _sync_with_retry(self) -> RemoteState:
-        found: list[RemoteState] = []
-        run_with_retry(lambda: found.append(self._sync()), help_text=_HELP_NETWORK)
-        return found[-1]
-
     def _sync(self) -> RemoteState:
         """Send what was done here and refresh the copy; report refused files and the server's new alerts."""
         with progress_bar("Exchanging files with the voting site") as progress:
             synced = self.election.sync(self.directory, progress=progress)
-        for name, error in synced.refused:
-            tell("Refused: {file}: {reason}", file=name, reason=describe_error(error))
+        show_lines(describe_refused(synced))
         for alert in synced.state.alerts:
             if alert not in self._alerts:
-                tell("The voting site reports: {alert}", alert=alert)
+                tell("The server warns: {alert}", alert=alert)
         self._alerts = set(synced.state.alerts)
         return synced.state
 
     def _wait_for_change(self, state: RemoteState) -> None:
-        names = ", ".join(state.trustees.get(trustee, trustee) for trustee in state.awaited)
-        with waiting(
-            Phrase("Waiting for {names}", names=names) if names else Phrase("Waiting for the voting site")
-        ):
+        with waiting(describe_awaited(state)):
             try:
                 while self.election.state().revision == state.revision:
                     current_ui().pause(_POLL_SECONDS)

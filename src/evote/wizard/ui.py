@@ -39,7 +39,7 @@ class RemarksDraft(Protocol):
 
 
 class WizardUI(ABC):
-    """The user interface of a guided session. Subclass it, implement every method, and set `is_terminal`.
+    """The user interface of a guided session. Subclass it, implement every abstract method, and set `is_terminal`.
 
     Methods that ask block until the user answers; any method may raise `QuitSession`. Translate each `Phrase` with
     `evote.languages`, and escape it: it may hold names that people typed.
@@ -136,6 +136,15 @@ class WizardUI(ABC):
         `verify` raises an `EvoteError` for a weak code: show it and ask again.
         You may offer `evote.keys.random_code()`.
         """
+
+    def show_new_code(self, name: str, code: str) -> None:
+        """Show the trustee `name` their random activation code until they have written it down.
+
+        By default it is shown like any other text. Override this to hide it afterwards, and to keep it out of logs.
+        """
+        self.show_text(Phrase("Code for {name}:", name=name))
+        self.show_list([code])
+        self.choose(Phrase("What now?"), [Phrase("I have written it down")])
 
     @abstractmethod
     def ask_remarks(self, remarks: RemarksDraft) -> str:

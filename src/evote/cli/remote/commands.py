@@ -15,9 +15,7 @@ from subprocess import list2cmdline
 import click
 
 from evote.board.manifest_draft_file import read_draft
-from evote.cli.remote.guided_session import GuidedSession
-from evote.cli.remote.stage_text import describe_awaited, describe_refused, describe_stage
-from evote.cli.remote.trustee_link import TrusteeFiles, connecting, is_link, verify_not_a_link
+from evote.cli.remote.trustee_link import connecting, is_link, verify_not_a_link
 from evote.cli.terminal import options
 from evote.cli.terminal.console import progress_bar, say
 from evote.cli.terminal.i18n import Misuse, Refusal, translated
@@ -30,6 +28,9 @@ from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState
 from evote.phrases import Phrase, printable
 from evote.wizard.remote_session import run_remote_session
+from evote.wizard.remote_stage_text import describe_awaited, describe_refused, describe_stage
+from evote.wizard.remote_trustee_files import TrusteeFiles
+from evote.wizard.remote_trustee_session import RemoteTrusteeSession
 from evote.wizard.ui import current_ui
 
 
@@ -68,7 +69,7 @@ def trustee(
             run_remote_session(election, files.copy, current_ui())
             return
         say("{name}, in '{event}'.", name=state.you.name, event=state.event)
-        session = GuidedSession(election, state, files, share_file, workers)
+        session = RemoteTrusteeSession(election, state, files, share_file, workers)
         session.run(again=again)
         if session.state.stage == "ended":
             say("Anybody can verify the record, and print the minutes from it:")
@@ -103,7 +104,7 @@ def join_by_link(
             if code_file:
                 draft, code = read_draft(files.copy), ask_code(state.you.name, code_file)
                 verify_trustee_code(draft.policy.find(state.you.id)[1], code, {}, draft)
-        session = GuidedSession(election, state, files)
+        session = RemoteTrusteeSession(election, state, files)
         session.join(code, again=again)
         _say_what_is_due(election, session.state, files)
 
@@ -138,7 +139,7 @@ def sync(
             say("Your remarks are in the minutes, which everybody must sign again.")
         if end_log:
             election.end_log()
-            say("The remarks are closed. The log ends once a quorum has signed the minutes.")
+            say("The remarks are closed, and the server now ends the log.")
         with progress_bar("Exchanging files with the server") as progress:
             synced = election.sync(folder, progress)
         for name in synced.sent:

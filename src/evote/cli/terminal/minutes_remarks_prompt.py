@@ -18,10 +18,11 @@ from evote.office.count.remarks_for_minutes import Remarks, publishable_remarks,
 from evote.phrases import Phrase
 from evote.storage.file_location_type import local_path
 from evote.wizard.prompts import BACK, MenuEntry, choose, choose_entry, confirm, tell, tell_each
+from evote.wizard.remote_remarks import RemoteRemarks
 from evote.wizard.runner import QUIT_ENTRY, run_with_retry
 
 
-def write_observations(remarks: Remarks) -> str:
+def write_observations(remarks: Remarks | RemoteRemarks) -> str:
     """Let the bureau edit its observations for the minutes until it confirms them, and return the text."""
     if remarks.has_draft():
         tell("These observations were saved earlier; they are not in the minutes yet.")
@@ -61,7 +62,7 @@ def ask_own_remarks() -> str:
     return tidy_remarks(typed[0])[0].strip()
 
 
-def _saved_lines(remarks: Remarks) -> list[str]:
+def _saved_lines(remarks: Remarks | RemoteRemarks) -> list[str]:
     """Return the non-empty lines of the bureau's draft observations, after replacing unpublishable characters."""
     text, faulty = tidy_remarks("\n".join(filter(str.strip, remarks.load_draft().splitlines())))
     for line in faulty:
@@ -70,7 +71,7 @@ def _saved_lines(remarks: Remarks) -> list[str]:
     return list(filter(str.strip, text.splitlines()))
 
 
-def _add_typed(remarks: Remarks) -> None:
+def _add_typed(remarks: Remarks | RemoteRemarks) -> None:
     """Append typed or pasted lines to the bureau's draft observations for the minutes, saving after every keystroke."""
     lines = _saved_lines(remarks)
     tell("Type or paste them; finish with an empty line. You can then use a file or an editor.")
@@ -79,13 +80,13 @@ def _add_typed(remarks: Remarks) -> None:
             keys.text("> ", lambda typed: remarks.save_draft("\n".join([*lines, typed])))
 
 
-def _add_file(remarks: Remarks) -> None:
+def _add_file(remarks: Remarks | RemoteRemarks) -> None:
     """Ask for a text file and append its lines to the bureau's draft observations for the minutes."""
     lines = _saved_lines(remarks)
     remarks.save_draft("\n".join([*lines, read_text(ask_path("Text file:"))]))
 
 
-def _remove(remarks: Remarks) -> None:
+def _remove(remarks: Remarks | RemoteRemarks) -> None:
     """Ask which line to remove from the bureau's draft observations for the minutes, and remove it once confirmed."""
     lines = _saved_lines(remarks)
     chosen = choose(
@@ -95,7 +96,7 @@ def _remove(remarks: Remarks) -> None:
         remarks.save_draft("\n".join([*lines[:chosen], *lines[chosen + 1 :]]))
 
 
-def _edit(remarks: Remarks) -> None:
+def _edit(remarks: Remarks | RemoteRemarks) -> None:
     """Open the bureau's draft observations for the minutes in a text editor, or ask the user to do so."""
     file = local_path(remarks.file).absolute()
     editor = os.environ.get("VISUAL") or os.environ.get("EDITOR") or shutil.which("nano")

@@ -79,10 +79,18 @@ class TerminalUI(WizardUI):
     def ask(self, question: Phrase) -> str:
         return prompts.ask_line(translated(question))
 
-    def ask_remarks(self, remarks: RemarksDraft) -> str:
-        from evote.cli.terminal.minutes_remarks_prompt import write_observations
+    def show_new_code(self, name: str, code: str) -> None:
+        prompts.show_new_code(name, code)
 
-        return write_observations(cast("Remarks", remarks))  # it also offers the file to an editor
+    def ask_remarks(self, remarks: RemarksDraft) -> str:
+        from evote.cli.terminal.minutes_remarks_prompt import ask_own_remarks, write_observations
+        from evote.wizard.remote_remarks import RemoteRemarks
+
+        if isinstance(remarks, RemoteRemarks) and remarks.is_personal:
+            return ask_own_remarks()
+        return write_observations(
+            cast("Remarks | RemoteRemarks", remarks)
+        )  # it also offers the file to an editor
 
     def ask_path(self, question: Phrase, purpose: PathPurpose) -> Path:
         return prompts.ask_path(question)

@@ -204,12 +204,12 @@ class Exchange:
             set_state(self._office.folder, hold=held)
 
     def end_log(self) -> None:
-        """Close the remarks in the chair's place; the log ends once a quorum has signed the minutes.
+        """Close the remarks in the chair's place, so that `advance` ends the log.
 
-        Raises `StateError` before the minutes are proposed (RMT-18).
+        Raises `StateError` until a quorum has signed the minutes (RMT-18).
         """
         try:
-            close_remarks(self._snapshot())
+            close_remarks(self._snapshot)
         except ExchangeRefusal as refusal:
             raise StateError(refusal.phrase, check=refusal.check) from None
 

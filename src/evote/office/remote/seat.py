@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import asdict, dataclass, field
 from hashlib import sha256
@@ -41,11 +41,27 @@ def advance_lock(directory: Location) -> AbstractContextManager[None]:
     return hold_lock(lock_path(directory, "advance"))
 
 
-def close_remarks(snapshot: Snapshot) -> None:
-    """Let the log end as soon as a quorum has signed the minutes; refuse before they are proposed."""
+def close_remarks(read_snapshot: Callable[[], Snapshot]) -> None:
+    """Let the log end. This needs a quorum's signatures on the minutes, so that nobody silences the others alone."""
+    if _may_close_remarks(snapshot := read_snapshot()):
+        with advance_lock(snapshot.directory):  # remarks that arrive meanwhile void those signatures
+            if _may_close_remarks(read_snapshot()):
+                set_state(snapshot.directory, remarks_closed=True)
+
+
+def _may_close_remarks(snapshot: Snapshot) -> bool:
+    """Return False if the remarks are closed already; refuse if it is too early."""
     if snapshot.stage not in ("minutes", "ended"):
         raise ExchangeRefusal("The minutes are not proposed yet.", kind="conflict", check="RMT-18")
-    set_state(snapshot.directory, remarks_closed=True)
+    if snapshot.stage == "ended" or snapshot.state.remarks_closed:
+        return False
+    if not snapshot.can_end:
+        raise ExchangeRefusal(
+            "The log cannot end yet: a quorum has not signed the minutes as they now stand.",
+            kind="conflict",
+            check="RMT-18",
+        )
+    return True
 
 
 @dataclass(frozen=True, slots=True)
@@ -239,10 +255,10 @@ class Seat:
                 remarks.propose_minutes_again(self._office, snapshot)
 
     def end_log(self) -> None:
-        """As the chair or the station, close the remarks; the log ends once a quorum has signed the minutes."""
+        """As the chair or the station, close the remarks and let the log end, once a quorum has signed the minutes."""
         if not self.participant.chair:
             self._require_role("station")
-        close_remarks(self._snapshot())
+        close_remarks(self._snapshot)
 
     # The relay of distributed key generation
 

@@ -107,7 +107,7 @@ class RemoteElection:
         self._api.request("POST", "remarks", json.dumps({"text": publishable_remarks(text)}).encode())
 
     def end_log(self) -> None:
-        """As the chair, close the remarks, so that the log ends once a quorum has signed the minutes."""
+        """As the chair, close the remarks, so that the log ends; refused until a quorum has signed the minutes."""
         self._api.request("POST", "end", b"")
 
     def store_share(self, file: KeyShareFile) -> None:

@@ -26,12 +26,18 @@ def test_quorum_does_not_end_log_and_dissenting_remarks_reach_minutes(hosted_at:
     hosted.seat("chloe").post_remarks("I object.\n\n[Alice Martin] So do I.")
     hosted.seat(Exchange.STATION).post_remarks("One complaint was received.")
     assert (exchange.status().signers, exchange.status().duties["alice"]) == ((), (SIGN_MINUTES,))
+    hosted.play("alice", steps=["sign"])
+    for ender in (exchange, hosted.seat("alice"), hosted.seat(Exchange.STATION)):
+        with pytest.raises((StateError, ExchangeRefusal), match="a quorum has not signed"):
+            ender.end_log()
+    assert not exchange.status().remarks_closed
+    hosted.play("bruno", steps=["sign"])
     exchange.end_log()
-    assert exchange.advance() == []
     with pytest.raises(ExchangeRefusal, match="final"):
         hosted.seat("chloe").post_remarks("And again.")
 
-    hosted.play("alice", "bruno")
+    exchange.advance()
+    exchange.end_log()  # a request may be repeated
     assert hosted.stage == "ended"
     assert MinutesAct.from_bytes(hosted.read("record/minutes.json")).remarks.splitlines() == [
         "One complaint was received.",

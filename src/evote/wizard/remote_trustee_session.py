@@ -18,10 +18,6 @@ from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, Act
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import read_keys
-from evote.cli.remote.new_share_keeping import NewShareKeeper
-from evote.cli.remote.stage_text import describe_awaited, describe_proposal, describe_refused, describe_stage
-from evote.cli.remote.trustee_link import TrusteeFiles
-from evote.cli.terminal.minutes_remarks_prompt import ask_own_remarks
 from evote.clock import system_clock
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest import Mode
@@ -41,9 +37,28 @@ from evote.tally.decrypt import verify_closed
 from evote.wizard import dkg_steps
 from evote.wizard.ballot_box_comparison import compare_box_fingerprints
 from evote.wizard.dkg_key_meeting import POLL_SECONDS, KeyMeetingDialogue
-from evote.wizard.prompts import BACK, choose, confirm, progress_bar, show_lines, tell, waiting
+from evote.wizard.prompts import (
+    BACK,
+    choose,
+    confirm,
+    progress_bar,
+    show_lines,
+    tell,
+    waiting,
+    wording_for_ui,
+)
+from evote.wizard.remote_new_share import NewShareKeeper
+from evote.wizard.remote_remarks import RemoteRemarks
+from evote.wizard.remote_stage_text import (
+    describe_awaited,
+    describe_proposal,
+    describe_refused,
+    describe_stage,
+)
+from evote.wizard.remote_trustee_files import TrusteeFiles
 from evote.wizard.runner import LATER, QuitSession, run_with_retry
-from evote.wizard.share_operations import open_with_code, warn_before_destroying
+from evote.wizard.share_operations import SharePrompt, destroy_share, open_with_code, warn_before_destroying
+from evote.wizard.signing import HELP_SHARES
 from evote.wizard.ui import GoBack, current_ui
 
 Result = TypeVar("Result")
@@ -56,8 +71,8 @@ _VERIFIED: Final = Phrase("The following was verified against this copy of the r
 
 
 @dataclass(slots=True)
-class GuidedSession:
-    """One run of `evote trustee`. The share is opened once, when it is first needed, and stays open until the end.
+class RemoteTrusteeSession:
+    """One sitting of a trustee. The share is opened once, when it is first needed, and stays open until the end.
 
     Attributes:
         share_file: The trustee's share file, if it is not in its usual place.
@@ -158,11 +173,11 @@ class GuidedSession:
 
     # The share
 
-    def _share_path(self, keys: KeyRecord) -> Path:
+    def _find_share(self, keys: KeyRecord) -> Path | None:
+        if self._trustee is not None and self._keys == keys:
+            return self._trustee.file
         path = self.share_file or self.files.find_share(self.election, self.state, keys)
-        if path is None:
-            raise _foreign_key_error()
-        if read_share_file(path).header.trustee != self._you:
+        if path and read_share_file(path).header.trustee != self._you:
             raise StateError(
                 "{path} is not the share file of {name}, whose link the server says this is.",
                 path=printable(path),
@@ -171,13 +186,28 @@ class GuidedSession:
             )
         return path
 
+    def _share_path(self, keys: KeyRecord) -> Path:
+        """Return the trustee's share file. A page asks for one that is kept elsewhere; a command has an option."""
+        if path := self._find_share(keys):
+            return path
+        if current_ui().is_terminal:
+            raise _foreign_key_error()
+        tell(_foreign_key_error().phrase)
+        # Its warning is about several shares on one machine.
+        prompt = SharePrompt(self.files.copy, warned=True)
+
+        def open_share() -> None:
+            self._trustee, self._keys = prompt.open_share(keys, keys.trustee(self._you)[1]), keys
+
+        run_with_retry(open_share, help_text=HELP_SHARES)
+        return self._share_path(keys)
+
     def _opened(self, keys: KeyRecord) -> Trustee[Path]:
         """Return the trustee with their opened share of a verified key, asking for the code the first time."""
+        path = self._share_path(keys)
         if self._trustee is None or self._keys != keys:
             try:
-                opened = open_with_code(
-                    self.files.copy, self._share_path(keys), keys, keys.trustee(self._you)[1]
-                )
+                opened = open_with_code(self.files.copy, path, keys, keys.trustee(self._you)[1])
             except GoBack:
                 raise QuitSession from None
             self._trustee, self._keys = opened, keys
@@ -280,9 +310,11 @@ class GuidedSession:
             raise QuitSession
         if chosen is entries[0]:
             return True
-        text = ask_own_remarks()
-        if confirm("Send these remarks? They are published under your name, and everybody signs again."):
-            run_with_retry(partial(self.election.send_remarks, text), help_text=_KEEP_TEXT, other=BACK)
+        draft = RemoteRemarks.of(self.files.copy, self.state)
+        send = partial(self.election.send_remarks, current_ui().ask_remarks(draft))
+        agrees = confirm("Send these remarks? They are published under your name, and everybody signs again.")
+        if agrees and run_with_retry(send, help_text=_KEEP_TEXT, other=BACK):
+            draft.discard_draft()
         return False
 
     def _compare_boxes(self, keys: KeyRecord, fingerprint: str) -> None:
@@ -329,7 +361,7 @@ class GuidedSession:
         )
         tell("A quorum has signed the minutes. Not yet signed: {names}.", names=missing or Phrase("none"))
         if not confirm("End the log now? Nobody can then add remarks or sign."):
-            tell("The log ends when everybody has signed. To end it earlier, run this command again.")
+            tell("The log ends when everybody has signed. To end it earlier, start this session again.")
             return True
         self.election.end_log()
         return True
@@ -337,26 +369,35 @@ class GuidedSession:
     def _destroy(self) -> bool:
         self._done.add("destroy")
         election = ElectionFolder(self.files.copy).election()
-        path = self.share_file or self.files.find_share(self.election, self.state, election.keys)
-        if path is None:
+        if current_ui().is_terminal and not self._find_share(election.keys):
             return False
         self._begin(Phrase("Destroying your share"), Phrase("The count is over."), election.keys.mode)
         warn_before_destroying(election.manifest)
         if not confirm("Destroy your share for good?"):
             return False
         trustee = self._opened(election.keys)
-        with progress_bar("Verifying the record first") as progress:
-            trustee.destroy(workers=self.workers, progress=progress)
-        tell(
-            "{path} is destroyed. Destroy its other copies, and the paper with the code.",
-            path=printable(path),
-        )
+        if current_ui().is_temporary_copy(trustee.file):
+            destroy_share(trustee, self.workers, by_hand=True)
+        else:
+            with progress_bar("Verifying the record first") as progress:
+                trustee.destroy(workers=self.workers, progress=progress)
+            tell(
+                "{path} is destroyed. Destroy its other copies, and the paper with the code.",
+                path=printable(trustee.file),
+            )
         return self._send(Phrase("Your statement has been sent."))
 
 
 def _foreign_key_error() -> StateError:
-    return StateError(
-        "Neither this machine nor the server has your share of this election's key. If you keep the file elsewhere, "
-        "name it with --share. If you did not take part in making this key, sign nothing and tell the other trustees.",
-        check="RMT-19",
+    sentence = wording_for_ui(
+        terminal=Phrase(
+            "Neither this machine nor the server has your share of this election's key. If you keep the file "
+            "elsewhere, name it with --share. If you did not take part in making this key, sign nothing and tell the "
+            "other trustees."
+        ),
+        page=Phrase(
+            "Neither this machine nor the server has your share of this election's key. If you did not take part in "
+            "making this key, sign nothing and tell the other trustees."
+        ),
     )
+    return StateError(sentence, check="RMT-19")

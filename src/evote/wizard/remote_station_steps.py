@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps of a guided session on a copy of a server's election: key, drill, signatures, decryption and minutes.
+"""The bureau's steps at its laptop, on a copy of a server's election: key, drill, signatures, decryption, minutes.
 
 The server's state only says what it waits for. Whatever is signed or decrypted is verified here, from the copy.
 
@@ -38,11 +38,10 @@ from evote.phrases import Phrase
 from evote.protocol.ballot_box_fingerprint import verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing
 from evote.record.keys import KeyRecord, TrusteeRecord
-from evote.storage.files import is_file, read_bounded, remove_file, write_durably
+from evote.storage.files import is_file
 from evote.tally.decrypt import verify_closed
-from evote.wizard.ballot_box_comparison import compare_box_fingerprints, show_box_fingerprint
+from evote.wizard.ballot_box_comparison import show_box_fingerprint
 from evote.wizard.dealer_key_generation_steps import current_keys, deal_guided, hand_over_guided
-from evote.wizard.dkg_key_meeting import KeyMeetingDialogue, keep_share_on_usb_drive
 from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
 from evote.wizard.election_setup_session import show_draft
 from evote.wizard.prompts import (
@@ -56,11 +55,11 @@ from evote.wizard.prompts import (
     tell,
     waiting,
 )
+from evote.wizard.remote_remarks import RemoteRemarks
 from evote.wizard.runner import QUIT_ENTRY, QuitSession
 from evote.wizard.share_operations import (
     SharePrompt,
     destroy_share,
-    open_with_code,
     show_pending_act,
     take_part_in_drill,
     warn_before_destroying,
@@ -71,12 +70,10 @@ from evote.wizard.ui import current_ui
 ASK_AGAIN: Final = Phrase("Ask the voting site again")
 _SIGNS: Final = Phrase("{who} signs, at this machine")
 _ACT_BY_STAGE: Final = {"seal": SEAL, "opening": OPEN, "closing": CLOSE, "minutes": MINUTES}
-_STORED_SHARE: Final = "stored.share"
-_MAX_REMARKS_BYTES: Final = 16 << 20
 
 
 @dataclass(frozen=True, slots=True)
-class RemoteStep:
+class StationStep:
     """One step between two synchronisations.
 
     Attributes:
@@ -89,28 +86,13 @@ class RemoteStep:
     help: Phrase | None = HELP_SHARES
 
 
-@dataclass(frozen=True, slots=True)
-class _RemarksFile:
-    """The observations for the minutes, kept in the copy from the first key press until they are sent."""
-
-    file: Path
-    sent: str
-
-    def load_draft(self) -> str:
-        return read_bounded(self.file, _MAX_REMARKS_BYTES).decode() if is_file(self.file) else self.sent
-
-    def save_draft(self, text: str) -> None:
-        write_durably(self.file, text.encode())
-
-
 @dataclass(slots=True)
-class RemoteSteps:
+class StationSteps:
     """Finds the step that is due at this machine, and holds what the session has shown and verified so far."""
 
     election: RemoteElection
     directory: Path
     _shares: SharePrompt = field(init=False)
-    _own: dict[bytes, Trustee] = field(default_factory=dict)
     _opened_keys: set[bytes] = field(default_factory=set)
     _proposal: Proposal | None = None
     _closing: VerifiedClosing | None = None
@@ -119,13 +101,10 @@ class RemoteSteps:
     def __post_init__(self) -> None:
         self._shares = SharePrompt(self.directory)
 
-    def next_step(self, state: RemoteState) -> RemoteStep | None:
+    def next_step(self, state: RemoteState) -> StationStep | None:
         """Return the step that is due at this machine, given the state that came with the last synchronisation."""
-        due = {step for step, _ in state.duties}
         if state.stage == "key":
-            if "join" not in due:
-                return None
-            return self.deal_step() if _is_station(state) else self._key_meeting_step(state)
+            return self.deal_step() if ("join", "") in state.duties else None
         if "shares-left" not in self._done and unclaimed_share_files(self.directory):
             return self._handover_step()
         if state.stage == "drill":
@@ -133,10 +112,10 @@ class RemoteSteps:
         if state.stage == "decryption":
             return self._decryption_step(state)
         if state.stage == "ended":
-            return self._last_step(state)
+            return self._last_step()
         return self._signing_step(state) or self._share_check_step(state)
 
-    def deal_step(self) -> RemoteStep:
+    def deal_step(self) -> StationStep:
         """Return the step in which the bureau creates the key; it needs no network."""
 
         def deal() -> None:
@@ -147,7 +126,7 @@ class RemoteSteps:
             tell("You may turn the network off now. Turn it on again once every trustee has their share.")
             deal_guided(self.directory, draft, self._shares, "", current_keys(self.directory))
 
-        return RemoteStep(
+        return StationStep(
             Phrase("The key is created and handed out"),
             Phrase(
                 "The election key is created here and split among the trustees. Each chooses an activation code and "
@@ -157,27 +136,12 @@ class RemoteSteps:
             Phrase("An interrupted deal is void; the next one creates a new key and new shares."),
         )
 
-    def _key_meeting_step(self, state: RemoteState) -> RemoteStep | None:
-        def join() -> None:
-            keep = partial(keep_share_on_usb_drive, self.directory)
-            if made := KeyMeetingDialogue(self.election, self.directory, keep).run():
-                self._done.add(f"made {made.attempt}")
-
-        if f"made {state.attempt}" in self._done:  # the server is still checking the key
-            return None
-        return RemoteStep(
-            Phrase("Making the key"),
-            Phrase("The trustees make the key together, on a call."),
-            join,
-            Phrase("Every attempt starts from nothing, so it is always safe to begin again."),
-        )
-
-    def _handover_step(self) -> RemoteStep:
+    def _handover_step(self) -> StationStep:
         def hand_over() -> None:
             if not hand_over_guided(self.directory, read_draft(self.directory), self._shares):
                 self._done.add("shares-left")
 
-        return RemoteStep(
+        return StationStep(
             Phrase("Each trustee takes their share"),
             Phrase(
                 "The share files are all in one folder, where one person could copy or lose them all. Each "
@@ -187,17 +151,17 @@ class RemoteSteps:
             Phrase("Use another stick, or choose a writable folder."),
         )
 
-    def _drill_step(self, state: RemoteState) -> RemoteStep | None:
+    def _drill_step(self, state: RemoteState) -> StationStep | None:
         def take_turns() -> None:
             keys = read_verified_keys(self.directory, read_draft(self.directory))
             if self._first_time(f"drill {keys.digest().hex()}"):
                 show_dkg_participants(self.directory, keys)
                 show_key_fingerprint(keys)
-            self._offer_turns(state, keys, AT_THIS_MACHINE, _awaited(state, keys), take_part_in_drill)
+            self._offer_turns(keys, AT_THIS_MACHINE, _awaited(state, keys), take_part_in_drill)
 
-        if not _awaited_here(state):
+        if not state.awaited:
             return None
-        return RemoteStep(
+        return StationStep(
             Phrase("Each share is checked"),
             Phrase(
                 "Each trustee opens their share twice, for the drill: the key opens numbers that nobody chose. This "
@@ -206,18 +170,16 @@ class RemoteSteps:
             take_turns,
         )
 
-    def _signing_step(self, state: RemoteState) -> RemoteStep | None:
+    def _signing_step(self, state: RemoteState) -> StationStep | None:
         """Return the step for a proposed act that can be signed at this machine, or for the end of the minutes."""
         names = ActsFolder(self.directory).proposed()
         name = next(filter(amendment_number, names), _ACT_BY_STAGE.get(state.stage, ""))
         may_end = name == MINUTES and any(step == "end" for step, _ in state.duties)
-        if name not in names or not (_awaited_here(state) - set(state.signers) or may_end):
+        if name not in names or not (set(state.awaited) - set(state.signers) or may_end):
             return None
-        if (
-            name == MINUTES and state.remarks_closed and self._has_quorum(name)
-        ):  # the server is ending the log
-            return None
-        return RemoteStep(
+        if name == MINUTES and state.remarks_closed and self._has_quorum(name):
+            return None  # the server is ending the log
+        return StationStep(
             Phrase("To sign: {act}", act=act_name(name)),
             Phrase(
                 "This machine verifies the act before anybody signs it. Read it aloud, and sign only if you agree."
@@ -253,25 +215,25 @@ class RemoteSteps:
             more.append((Phrase("Nobody else will sign or add observations: end the log"), self._end_log))
         keys = shown.election.keys
         unsigned = [trustee for trustee in _awaited(state, keys) if trustee.id not in state.signers]
-        self._offer_turns(state, keys, _SIGNS, unsigned, sign, more)
+        self._offer_turns(keys, _SIGNS, unsigned, sign, more)
 
     def _enter_remarks(self, state: RemoteState) -> None:
-        draft = _RemarksFile(self.directory / "observations.txt", state.remarks.get(state.you.id, ""))
+        draft = RemoteRemarks.of(self.directory, state)
         text = current_ui().ask_remarks(draft)
         if text != draft.sent:
             with waiting("Exchanging files with the voting site"):
                 self.election.send_remarks(text)
-        remove_file(draft.file)
+        draft.discard_draft()
 
     def _end_log(self) -> None:
         if confirm("The public log will now be ended for good. Continue?"):
             self.election.end_log()
 
-    def _decryption_step(self, state: RemoteState) -> RemoteStep | None:
-        if not _awaited_here(state):
+    def _decryption_step(self, state: RemoteState) -> StationStep | None:
+        if not state.awaited:
             return None
         step = partial(
-            RemoteStep,
+            StationStep,
             Phrase("The trustees decrypt the counts"),
             Phrase(
                 "This machine verifies every ballot and adds them up. Each trustee then decrypts their part of each "
@@ -281,57 +243,51 @@ class RemoteSteps:
         if self._closing is None:
             return step(self._verify_closing)
         if "compared" not in self._done:
-            return step(
-                partial(self._compare_boxes, state, self._closing), None
-            )  # a difference allows no retry
+            return step(partial(self._compare_boxes, self._closing), None)  # a difference allows no retry
         return step(partial(self._decrypt, state, self._closing))
 
     def _verify_closing(self) -> None:
         with progress_bar("Verifying the record") as progress:
             self._closing = read_verified_closing(self.directory, None, progress)
 
-    def _compare_boxes(self, state: RemoteState, closing: VerifiedClosing) -> None:
-        keys = closing.election.keys
-        if _is_station(state):
-            _compare_at_station(keys, closing.fingerprint)
-        else:
-            compare_box_fingerprints(keys, state.you.id, closing.fingerprint)
+    def _compare_boxes(self, closing: VerifiedClosing) -> None:
+        _compare_at_station(closing.election.keys, closing.fingerprint)
         self._done.add("compared")
 
     def _decrypt(self, state: RemoteState, closing: VerifiedClosing) -> None:
         def decrypt(unlocked: Trustee) -> None:
             with waiting("Decrypting"):
-                unlocked.decrypt(closing, common_machine=_is_station(state))
+                unlocked.decrypt(closing, common_machine=True)
             tell("{who} has decrypted their part.", who=describe_member(unlocked.person))
 
-        if _is_station(state) and self._first_time("common machine"):
+        if self._first_time("common machine"):
             tell(
                 "A common machine could record what is typed into it. The minutes will say who used this one."
             )
         keys = closing.election.keys
-        self._offer_turns(state, keys, AT_THIS_MACHINE, _awaited(state, keys), decrypt)
+        self._offer_turns(keys, AT_THIS_MACHINE, _awaited(state, keys), decrypt)
 
-    def _share_check_step(self, state: RemoteState) -> RemoteStep | None:
+    def _share_check_step(self, state: RemoteState) -> StationStep | None:
         def check(unlocked: Trustee) -> None:
             unlocked.check()
 
         def offer_checks() -> None:
             keys = ElectionFolder(self.directory).election().keys
             not_now = Phrase("Not now: continue and remind me later"), partial(self._done.add, "check")
-            self._offer_turns(state, keys, AT_THIS_MACHINE, _awaited(state, keys), check, [not_now])
+            self._offer_turns(keys, AT_THIS_MACHINE, _awaited(state, keys), check, [not_now])
 
-        if state.stage != "scheduled" or not _awaited_here(state) or "check" in self._done:
+        if state.stage != "scheduled" or not state.awaited or "check" in self._done:
             return None
-        return RemoteStep(
+        return StationStep(
             Phrase("Each share is checked"),
             Phrase("Until the vote opens, a lost share or code can still be remedied by a new key."),
             offer_checks,
         )
 
-    def _last_step(self, state: RemoteState) -> RemoteStep | None:
+    def _last_step(self) -> StationStep | None:
         """Return the step that verifies the finished record, then the one that offers to destroy the shares."""
         if "verified" not in self._done:
-            return RemoteStep(
+            return StationStep(
                 Phrase("Everything is verified once more"),
                 Phrase(
                     "The record is verified from its files alone, as anyone can do. The result must be VERIFIED."
@@ -343,18 +299,17 @@ class RemoteSteps:
         left = [
             trustee
             for trustee in keys.trustees
-            if (_is_station(state) or trustee.id == state.you.id)
-            and not is_file(inbox_folder(self.directory, trustee.id) / DESTROYED)
+            if not is_file(inbox_folder(self.directory, trustee.id) / DESTROYED)
         ]
         if not left or "shares-kept" in self._done:
             return None
-        return RemoteStep(
+        return StationStep(
             Phrase("The key shares are destroyed"),
             Phrase(
                 "The result can be verified without the key. Each trustee destroys their share in front of the bureau "
                 "and signs a statement for the record. Any share not destroyed is kept under seal by its trustee."
             ),
-            partial(self._offer_destruction, state, keys, left),
+            partial(self._offer_destruction, keys, left),
         )
 
     def _verify_record(self) -> None:
@@ -367,59 +322,39 @@ class RemoteSteps:
             )
         self._done.add("verified")
 
-    def _offer_destruction(self, state: RemoteState, keys: KeyRecord, left: Sequence[TrusteeRecord]) -> None:
+    def _offer_destruction(self, keys: KeyRecord, left: Sequence[TrusteeRecord]) -> None:
         def destroy(unlocked: Trustee) -> None:
             if confirm(Phrase("Destroy the share of {name} for good?", name=unlocked.person.name)):
-                is_copy = unlocked.file.name == _STORED_SHARE or current_ui().is_temporary_copy(unlocked.file)
-                destroy_share(unlocked, by_hand=is_copy)
-                remove_file(self.directory / _STORED_SHARE)
+                destroy_share(unlocked, by_hand=current_ui().is_temporary_copy(unlocked.file))
 
         if self._first_time("retention"):
             warn_before_destroying(ElectionFolder(self.directory).election().manifest)
         keep = Phrase("Destroy no more shares now; later ones are entered in the archive")
         more = [(keep, partial(self._done.add, "shares-kept"))]
-        self._offer_turns(state, keys, Phrase("{who} destroys their share"), left, destroy, more)
+        self._offer_turns(keys, Phrase("{who} destroys their share"), left, destroy, more)
 
     def _offer_turns(
         self,
-        state: RemoteState,
         keys: KeyRecord,
         line: Phrase,
         people: Sequence[TrusteeRecord],
         work: Callable[[Trustee], None],
         more: Sequence[MenuEntry] = (),
     ) -> None:
-        """Let one of these trustees open their share for `work`, or take another way."""
-        entries = trustee_menu(
-            line, people, lambda trustee: work(self._open(state, keys, trustee)), HELP_SHARES
-        )
-        entries += more
-        if _is_station(state):
-            entries.append(usb_drive_entry(self.directory, Phrase("evote tally FOLDER")))
-        offer("Who is next?", [*entries, (ASK_AGAIN, lambda: None), QUIT_ENTRY])
+        """Let one of these trustees open their share for `work`, after which it is forgotten; or take another way."""
 
-    def _open(self, state: RemoteState, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
-        """Open a trustee's share. A station forgets it after each turn; a trustee's own session asks only once."""
-        if _is_station(state):
+        def take_turn(trustee: TrusteeRecord) -> None:
             opened = self._shares.open_share(keys, trustee)
-        else:
-            opened = self._own.get(keys.digest()) or self._open_own(state, keys, trustee)
-            self._own = {keys.digest(): opened}
-        self._opened_keys.add(keys.digest())
-        return opened
+            self._opened_keys.add(keys.digest())
+            work(opened)
+
+        turns = trustee_menu(line, people, take_turn, HELP_SHARES)
+        by_usb = usb_drive_entry(self.directory, Phrase("evote tally FOLDER"))
+        offer("Who is next?", [*turns, *more, by_usb, (ASK_AGAIN, lambda: None), QUIT_ENTRY])
 
     def has_opened_share_of(self, keys: KeyRecord) -> bool:
         """Tell whether a code has opened a share of this key, which shows that the server has not made it up."""
         return keys.digest() in self._opened_keys
-
-    def _open_own(self, state: RemoteState, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
-        stored = self.election.fetch_share(keys.digest()) if state.share_stored else None
-        if stored is None or stored.header.trustee != trustee.id:
-            self._shares.warned = True  # about opening several shares on one machine
-            return self._shares.open_share(keys, trustee)
-        write_durably(file := self.directory / _STORED_SHARE, stored.to_bytes(), mode=0o600)
-        current_ui().set_current_person(describe_member(trustee))
-        return open_with_code(self.directory, file, keys, trustee)
 
     def _first_time(self, what: str) -> bool:
         """Tell whether this session meets `what` for the first time."""
@@ -428,17 +363,8 @@ class RemoteSteps:
         return first
 
 
-def _is_station(state: RemoteState) -> bool:
-    return state.you.role == "station"
-
-
-def _awaited_here(state: RemoteState) -> set[str]:
-    """Return the ids of the trustees for whom the server waits, and who may act at this machine."""
-    return {trustee for trustee in state.awaited if _is_station(state) or trustee == state.you.id}
-
-
 def _awaited(state: RemoteState, keys: KeyRecord) -> list[TrusteeRecord]:
-    return [trustee for trustee in keys.trustees if trustee.id in _awaited_here(state)]
+    return [trustee for trustee in keys.trustees if trustee.id in state.awaited]
 
 
 def _compare_at_station(keys: KeyRecord, fingerprint: str) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Storing a trustee's new key share under a random code, and proving on a terminal that the code was copied.
+"""Storing a trustee's new key share under a random code, and proving that the code was copied.
 
 Spec: RMT-6, RMT-7
 """
@@ -10,8 +10,6 @@ from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
-from evote.cli.remote.trustee_link import TrusteeFiles
-from evote.cli.terminal import prompts
 from evote.errors import CouldNotCheck, StateError
 from evote.keys.activation_codes import random_code
 from evote.keys.dkg.session_parameters import Invitation
@@ -26,6 +24,7 @@ from evote.record.key_share import KeyShareFile, KeyShareSecret
 from evote.record.keys import KeyRecord
 from evote.wizard import dkg_steps
 from evote.wizard.prompts import tell
+from evote.wizard.remote_trustee_files import TrusteeFiles
 from evote.wizard.runner import run_with_retry
 from evote.wizard.ui import current_ui
 
@@ -83,7 +82,7 @@ class NewShareKeeper:
 def _has_copied_code(keys: KeyRecord, path: Path, code: str) -> bool:
     """Show the code, hide it, and tell whether what the trustee then types opens the stored file."""
     file = read_share_file(path)
-    prompts.show_new_code(file.header.name, code)
+    current_ui().show_new_code(file.header.name, code)
     typed = current_ui().ask_hidden(Phrase("Type the code from your paper (hidden):"))
     try:
         open_key_share(keys, file, typed)
