@@ -136,7 +136,7 @@ class _Service:
                 return await run_sync(partial(function, *arguments), limiter=self._threads)
             except ExchangeRefusal:
                 raise
-            except (EvoteError, OSError) as error:
+            except (EvoteError, OSError) as error:  # repeated, then `Unavailable`: never a verdict
                 if not attempts_left:
                     log.error("A trustee's request failed: %s", error)  # noqa: TRY400
         raise Unavailable

@@ -105,9 +105,8 @@ class Channel:
     def send(self, method: str, path: str, headers: dict[str, str], body: bytes | None, limit: int) -> Answer:
         """Send one request and return the response, whatever its status; raise `OSError` or `HTTPException`."""
         with self._lock:
-            if (
-                method == "POST"
-            ):  # it must not be sent twice, so it cannot risk a connection that has gone stale
+            # A POST must not be sent twice, so it cannot risk a connection that has gone stale.
+            if method == "POST":
                 self.close()
             if self._connection.sock is not None:
                 with suppress(ConnectionError, ssl.SSLError):  # servers close idle connections
@@ -198,7 +197,7 @@ class ApiConnection:
                 reason=printable(error.verify_message),
                 check="RMT-20",
             ) from None
-        except (OSError, ValueError, http.client.HTTPException) as error:
+        except (OSError, ValueError, http.client.HTTPException) as error:  # becomes `CouldNotCheck`
             # The text of a protocol error quotes the server's bytes.
             reason = reason_of(error) if isinstance(error, OSError) and error.errno else type(error).__name__
             raise self._no_answer(reason) from None
