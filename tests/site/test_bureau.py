@@ -12,12 +12,13 @@ import time
 from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
-from unittest.mock import Mock
+from unittest.mock import Mock, PropertyMock
 
 import pytest
 from django.core import mail
+from django.test import override_settings
 
-from evote import BallotBox
+from evote import BallotBox, RecordFolder
 from evote.board.operations_journal import Journal
 from evote.errors import InvalidBallot, ParameterError, StorageError
 from support import honest_server
@@ -426,3 +427,15 @@ def test_attendance_lookup_works_in_grace_period_and_ignores_unknown_voter(site:
     member = officer(site, "member")
     assert "Nobody has been looked up" in words(member.post(LOOKS, voter="9999"))
     assert "CSPM, collège 3 Not voted yet" in words(member.post(LOOKS, voter="1003"))
+
+
+@pytest.mark.usefixtures("site")
+def test_scheduler_leaves_ballot_box_alone_until_vote_has_opened(tmp_path: Path) -> None:
+    """When an election goes online, several threads would open its box at once, and the last would log an error."""
+    from voting_site.office import integrity_scheduler  # it needs Django's settings
+
+    served = Mock(vote=Vote(), record=RecordFolder(tmp_path))
+    type(served).phase = phase = PropertyMock(side_effect=StorageError("{text}", text="Being opened."))
+    with override_settings(CHECK_MINUTES=10):
+        assert not integrity_scheduler.is_scheduled(served)
+    phase.assert_not_called()

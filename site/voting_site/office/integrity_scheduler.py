@@ -20,6 +20,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.box import Phase
+from evote.record import paths
 from evote.storage import try_lock
 from voting_site.models import IntegrityReport
 from voting_site.office.integrity_alert_emails import file_report, mail_overdue, run_in_background
@@ -44,7 +45,9 @@ def last_check(served: ServedElection) -> IntegrityReport | None:
 
 def is_scheduled(served: ServedElection) -> bool:
     """Tell whether an election is checked periodically now: it is open, and no rehearsal."""
-    return bool(settings.CHECK_MINUTES) and not served.vote.rehearsal and served.phase == Phase.OPEN
+    if not settings.CHECK_MINUTES or served.vote.rehearsal:
+        return False
+    return served.record.has(paths.OPEN) and served.phase == Phase.OPEN  # the phase opens the ballot box
 
 
 def next_check(served: ServedElection) -> float | None:
