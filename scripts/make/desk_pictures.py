@@ -83,7 +83,8 @@ def main(target: str = "") -> None:
         os.environ["LANGUAGE"] = language  # of the browser's own buttons
         seen = partial(_take, set(GUIDE.split()), Path(target) if target else None)
         with tempfile.TemporaryDirectory() as folder, chromium() as browser:
-            _show_set_up_page(browser, Path(folder, "new"), language, seen)
+            if language == "en":  # the only language of the server's guide
+                _show_set_up_page(browser, Path(folder, "new"), language, seen)
             with browser_site(browser, Path(folder, "real"), language, seen) as site:
                 site.prepare(real=True).works_council()
                 site.organiser.look("key-meeting")
