@@ -223,7 +223,8 @@ class SignedElection:
             office.count()
         assert caught.value.check == "SEA-6"
         assert [tie.subject.contest for tie in office.open_ties()] == ["council"]
-        office.draw_by_hand("council", ["y", "x"], witnesses=["Chair"])
+        office.draw_by_hand("council", ["x", "y"], witnesses=["Chair"])
+        assert office.correct_drawing("council", ["y", "x"], reason="Read backwards").order == ("y", "x")
         assert office.count(remarks="No complaint.").unsigned
         self.sign()
         outcome = office.count()
