@@ -40,6 +40,8 @@ def test_transfer_file_is_accepted_only_intact_once_and_without_key_shares(stage
         assert "already has this election" in other.go("receive/").receive(parcel, password).alert
     with laptop(first) as at:
         assert "already has this election" in at.go("receive/").receive(parcel, password).alert
+        assert not at.go("elections/dealt/receive/").page.select("[name=password]")  # this desk knows it
+        assert "already has this election" in at.receive(parcel).alert
         assert "Once the voting site has" in at.go("elections/dealt/ballots/").text
         assert "Once the voting site has" in at.post("do/ceremony/").text
         assert "Open the vote" in at.follow("The site never received it").press("Take it back").text
