@@ -26,14 +26,16 @@ from evote.documents.building_blocks import (
 )
 from evote.documents.identifier_display_names import MACHINES, ROLES, display_name
 from evote.documents.list_vote_minutes import list_sections
-from evote.documents.operations_minutes import incident_blocks, observation_blocks, signature_blocks
+from evote.documents.operations_minutes import closing_sections, incident_blocks
 from evote.documents.outcome_text import decision_thresholds, describe_verdict
 from evote.documents.question_minutes import question_blocks
 from evote.documents.question_text import contest_name, describe_second_round, join_sentences
 from evote.documents.record_reader import ContestResult, RecordContents
+from evote.documents.server_key_text import server_decryption_summary
 from evote.documents.works_council_results_text import describe_double_mandates, describe_passed_over
 from evote.manifest import QuestionContest, SeatsRule
 from evote.phrases import Phrase
+from evote.record.reseal_and_amendment_incidents import suspensions
 from evote.record.tally import SeatsRecord
 
 _FIGURES = (Column(Phrase("Figure"), width=1), Column(Phrase("Number"), number=True))
@@ -53,11 +55,12 @@ def contest_chapter(reading: RecordContents, counted: ContestResult) -> Chapter:
         sections = [Section(Phrase("Result"), tuple(_blocks_without_candidates(counted)))]
     sections += [
         Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading, counted.contest.id))),
-        Section(Phrase("Trustees and fingerprints"), tuple(_trustee_and_fingerprint_blocks(counted))),
-        Section(Phrase("Observations and complaints"), tuple(observation_blocks(reading))),
-        Section(Phrase("Signatures of the bureau"), tuple(signature_blocks(reading))),
+        Section(Phrase("Fingerprints"), (_fingerprints(counted),))
+        if reading.is_server_held
+        else Section(Phrase("Trustees and fingerprints"), (_trustees(counted), _fingerprints(counted))),
+        *closing_sections(reading),
     ]
-    done = [_procedure_summary(reading, counted)] if stood else []
+    done = [_procedure_summary(reading, counted), *_describe_hours(reading, counted)] if stood else []
     return Chapter(
         Phrase("Minutes of the count" if stood else "Minutes of a contest without candidates"),
         minutes.title,
@@ -111,15 +114,37 @@ def turnout(counted: ContestResult) -> Ratio:
 
 
 def _procedure_summary(reading: RecordContents, counted: ContestResult) -> Phrase:
-    """Return the paragraph that says when the vote was open and what the bureau decrypted."""
+    """Return the paragraph that says when the vote was open and what was decrypted."""
     return Phrase(
         "The electronic vote was open from {opened} to {closed} ({zone}). {count} The figures below follow from the "
         "public record of the election, and anybody can recompute them.",
-        opened=DateTime(counted.minutes.opened),
-        closed=DateTime(counted.minutes.closed),
+        opened=DateTime(reading.opened),
+        closed=DateTime(reading.closed),
         zone=ZoneName(),
         count=_decryption_summary(reading, counted),
     )
+
+
+def _describe_hours(reading: RecordContents, counted: ContestResult) -> Iterator[Phrase]:
+    """Yield sentences on when a contest was suspended, and on what followed the closing time."""
+    for period in suspensions(reading.election, counted.contest.id):
+        since = DateTime(period.since)
+        if period.until < 0:
+            yield Phrase(
+                "This contest was suspended by an act of {since}, and was never resumed.", since=since
+            )
+        else:
+            yield Phrase(
+                "This contest was suspended by an act of {since}, and resumed by an act of {until}.",
+                since=since,
+                until=DateTime(period.until),
+            )
+    frozen = reading.closing.time
+    deadline = min(frozen, reading.election.timetable.grace_ends)
+    if deadline // 60 > reading.closed // 60:  # times are printed to the minute
+        yield Phrase("Voters who were already connected could finish until {time}.", time=DateTime(deadline))
+    if frozen // 60 > deadline // 60:
+        yield Phrase("The ballot box was frozen on {time}.", time=DateTime(frozen))
 
 
 def _decryption_summary(reading: RecordContents, counted: ContestResult) -> Phrase:
@@ -127,14 +152,19 @@ def _decryption_summary(reading: RecordContents, counted: ContestResult) -> Phra
         return Phrase("No ballot was cast.")
     if counted.outcome.withheld:
         return Phrase("Nothing in this contest was opened.")
+    manifest = reading.election.manifest
+    units = {unit.id for unit in manifest.units_of(counted.contest.id)}
+    alone = any(marks.unit in units and marks.voters == 1 for marks in reading.closing.marks)
+    has_lone_ballot = alone and manifest.counting.minimum < 2  # otherwise such a unit is merged (SUM-2)
+    if reading.is_server_held:
+        return server_decryption_summary(
+            is_only_ballot=counted.minutes.voters == 1, has_lone_ballot=has_lone_ballot
+        )
     if counted.minutes.voters == 1:
         return Phrase(
             "After it was closed, the bureau opened the only ballot cast, so the result shows how that person voted."
         )
-    manifest = reading.election.manifest
-    units = {unit.id for unit in manifest.units_of(counted.contest.id)}
-    alone = any(marks.unit in units and marks.voters == 1 for marks in reading.closing.marks)
-    if alone and manifest.counting.minimum < 2:  # under any other minimum, such a unit is merged (SUM-2)
+    if has_lone_ballot:
         return Phrase(
             "After it was closed, the bureau opened the sum of the encrypted ballots of each counting unit. At least "
             "one unit had a single ballot, so the record shows how that person voted."
@@ -209,7 +239,7 @@ def _hourly_turnout_blocks(counted: ContestResult) -> Iterator[Block]:
     yield TurnoutByDay(counted.minutes.turnout)
 
 
-def _trustee_and_fingerprint_blocks(counted: ContestResult) -> Iterator[Block]:
+def _trustees(counted: ContestResult) -> Block:
     minutes = counted.minutes
     holders = tuple(
         (holder.name, display_name(ROLES, holder.role), display_name(MACHINES, holder.machine))
@@ -217,7 +247,7 @@ def _trustee_and_fingerprint_blocks(counted: ContestResult) -> Iterator[Block]:
         if minutes.voters and not counted.outcome.withheld
     )
     if holders:
-        yield Table(
+        return Table(
             Phrase("Trustees whose key shares opened the result"),
             (
                 Column(Phrase("Name"), width=2),
@@ -226,9 +256,12 @@ def _trustee_and_fingerprint_blocks(counted: ContestResult) -> Iterator[Block]:
             ),
             holders,
         )
-    else:
-        yield prose("No ballot of this contest was opened, so no key share was used for it.")
-    yield fingerprint_table(
+    return prose("No ballot of this contest was opened, so no key share was used for it.")
+
+
+def _fingerprints(counted: ContestResult) -> Table:
+    minutes = counted.minutes
+    return fingerprint_table(
         Phrase("Fingerprints"),
         (Phrase("Election"), minutes.election),
         (Phrase("Manifest"), minutes.manifest),

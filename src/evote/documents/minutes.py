@@ -7,6 +7,7 @@ Spec: DOC-4, DOC-6
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import LiteralString
 
 from evote.documents.building_blocks import (
     Approximation,
@@ -36,8 +37,15 @@ from evote.documents.outcome_text import (
     describe_valid_votes,
     describe_verdict,
 )
-from evote.documents.question_text import contest_name, describe_seats, describe_second_round, elects_pairs
+from evote.documents.question_text import (
+    contest_name,
+    describe_seats,
+    describe_second_round,
+    elects_pairs,
+    with_contest_names,
+)
 from evote.documents.record_reader import ContestResult, RecordContents
+from evote.documents.server_key_text import server_proof_explanation
 from evote.documents.works_council_results_text import (
     audience_title,
     describe_audience_basis,
@@ -85,7 +93,12 @@ def cautions(reading: RecordContents) -> Iterator[Caution]:
     if not reading.ended:
         yield Caution(Phrase("DRAFT"), Phrase("The election record is not final yet."))
     if reading.act is None or not reading.act.signatures:
-        yield Caution(Phrase("NOT SIGNED"), Phrase("The bureau has not signed the minutes electronically."))
+        yield Caution(
+            Phrase("NOT SIGNED"),
+            Phrase("The server has not signed the minutes.")
+            if reading.is_server_held
+            else Phrase("The bureau has not signed the minutes electronically."),
+        )
     if not reading.report.verified:
         yield Caution(
             Phrase("NOT VERIFIED"),
@@ -95,7 +108,7 @@ def cautions(reading: RecordContents) -> Iterator[Caution]:
 
 def _first_page(reading: RecordContents) -> Iterator[Block]:
     manifest = reading.election.manifest
-    if manifest.policy.is_server_held:  # RMT-21
+    if reading.is_server_held:  # RMT-21
         yield Paragraph(Phrase("The operator of this site can read individual votes."), kind="warning")
     yield from (
         Paragraph(warning, kind="warning") for warning in describe_double_mandates(manifest, reading.outcomes)
@@ -130,7 +143,7 @@ def _first_page(reading: RecordContents) -> Iterator[Block]:
         kind="note",
     )
     yield fingerprint_table(
-        Phrase("To compare aloud"),
+        Phrase("Fingerprints" if reading.is_server_held else "To compare aloud"),
         (Phrase("Election"), reading.election.id),
         (Phrase("Ballot box at the closing"), reading.checkpoint.root),
     )
@@ -267,20 +280,24 @@ def proof_chapter(reading: RecordContents) -> Chapter:
         (manifest.title,),
         (),
         (
-            Section(Phrase("What proves the count"), tuple(_explanation_blocks())),
+            Section(Phrase("What proves the count"), tuple(_explanation_blocks(reading))),
             Section(Phrase("How to verify it"), (Items(tuple(_verification_steps(reading))),)),
             Section(Phrase("Verification of this copy"), tuple(_report_blocks(reading))),
         ),
     )
 
 
-def _explanation_blocks() -> Iterator[Block]:
-    yield prose(
-        "The public record of this election holds every encrypted ballot, with a proof that it is a valid vote "
-        "or a blank one. Anyone can multiply the ballots of a counting unit: the product encrypts "
-        "the sum of the votes. For each sum that it opened, the bureau published the one number that opens it. "
-        "One equation shows that the sum is correct and that no other is possible. So no trust in the "
-        "server, in the bureau's software or in its members is needed to accept the count."
+def _explanation_blocks(reading: RecordContents) -> Iterator[Block]:
+    yield (
+        server_proof_explanation()
+        if reading.is_server_held
+        else prose(
+            "The public record of this election holds every encrypted ballot, with a proof that it is a valid vote "
+            "or a blank one. Anyone can multiply the ballots of a counting unit: the product encrypts "
+            "the sum of the votes. For each sum that it opened, the bureau published the one number that opens it. "
+            "One equation shows that the sum is correct and that no other is possible. So no trust in the "
+            "server, in the bureau's software or in its members is needed to accept the count."
+        )
     )
     yield prose(
         "Every voter was given a reference for their ballot. With it they can find their ballot in the "
@@ -292,12 +309,14 @@ def _verification_steps(reading: RecordContents) -> Iterator[Item]:
     election = reading.election
     yield Item(Phrase("Get the record from the organiser: a folder of plain files. No password is needed."))
     yield Item(
-        Phrase(
-            "Compare the fingerprint of the election with the one that the bureau read aloud at the sealing."
+        Phrase("Compare the fingerprint of the election with one that was noted before or during the vote.")
+        if reading.is_server_held
+        else Phrase(
+            "Compare the fingerprint of the election with the one that the bureau announced before the vote."
         )
     )
     install = Phrase(
-        "Install the software, {name} {release}, from the address that the bureau has published, and from "
+        "Install the software, {name} {release}, from the address that the organiser has published, and from "
         "nowhere else: others could offer something under the same name. The digest of its sources is the "
         "fingerprint of the software in these minutes; this prints it:",
         name=election.software.name,
@@ -313,12 +332,18 @@ def _verification_steps(reading: RecordContents) -> Iterator[Item]:
     )
 
 
+def _step_title(reading: RecordContents, title: LiteralString | Phrase) -> Phrase:
+    if reading.is_server_held and str(title) == "The bureau has adopted the minutes":
+        return Phrase("The server has signed the minutes")
+    return Phrase("{text}", text=title) if isinstance(title, Phrase) else Phrase(title)
+
+
 def _report_blocks(reading: RecordContents) -> Iterator[Block]:
     report = reading.report
     rows = tuple(
         (
             str(step.number),
-            Phrase("{text}", text=step.title) if isinstance(step.title, Phrase) else Phrase(step.title),
+            _step_title(reading, step.title),
             step.checks,
             step.count,
             Phrase("errors: {number}", number=len(step.failures)) if step.failures else Phrase("no error"),
@@ -348,4 +373,4 @@ def _report_blocks(reading: RecordContents) -> Iterator[Block]:
                 "{rule} {subject}: {sentence}", rule=finding.check, subject=finding.subject, sentence=sentence
             )
     for remark in report.remarks:
-        yield Paragraph(remark, kind="note")
+        yield Paragraph(with_contest_names(reading.election.manifest, remark), kind="note")

@@ -9,6 +9,7 @@ Spec: DOC-5, DOC-6
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Final
 
 from evote.documents.building_blocks import (
     BlankLines,
@@ -34,10 +35,20 @@ from evote.documents.identifier_display_names import (
     comma_separated,
     display_name,
 )
+from evote.documents.question_text import contest_name, with_contest_names
 from evote.documents.record_reader import RecordContents
+from evote.documents.server_key_text import (
+    SERVER_OPERATIONS,
+    server_destruction_blocks,
+    server_signature_blocks,
+)
+from evote.manifest import Manifest
+from evote.manifest.trustee_threshold_policy import SERVER
 from evote.phrases import Phrase
 from evote.record.operations_audit_log import Event, translate_event_detail
-from evote.record.reseal_and_amendment_incidents import Incident, incidents, incidents_of
+from evote.record.reseal_and_amendment_incidents import Incident, incidents, incidents_of, suspensions
+
+_LATE_SECONDS: Final = 300  # a shorter delay in opening shows in the times, and is no incident
 
 
 def operations_chapter(reading: RecordContents) -> Chapter:
@@ -52,20 +63,24 @@ def operations_chapter(reading: RecordContents) -> Chapter:
         (manifest.event,),
         (Paragraph(Phrase("All times are in {zone}.", zone=ZoneName()), kind="note"),),
         (
-            Section(Phrase("Bureau and key"), tuple(_bureau_blocks(reading))),
+            Section(
+                Phrase("Custody of the key" if reading.is_server_held else "Bureau and key"),
+                tuple(_bureau_blocks(reading)),
+            ),
             Section(Phrase("Sealing, opening, closing"), tuple(_timeline_blocks(reading))),
             Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading))),
             Section(Phrase("Log of operations"), tuple(_log_blocks(reading))),
-            Section(Phrase("Destruction of the key shares"), tuple(_destruction_blocks(reading))),
-            Section(Phrase("Observations and complaints"), tuple(observation_blocks(reading))),
-            Section(Phrase("Signatures of the bureau"), tuple(signature_blocks(reading))),
+            Section(Phrase("Destruction of the key"), tuple(server_destruction_blocks(reading)))
+            if reading.is_server_held
+            else Section(Phrase("Destruction of the key shares"), tuple(_destruction_blocks(reading))),
+            *closing_sections(reading),
         ),
         header=Phrase("Minutes of the operations"),
     )
 
 
 def _bureau_blocks(reading: RecordContents) -> Iterator[Block]:
-    if reading.election.manifest.policy.is_server_held:
+    if reading.is_server_held:
         yield prose(
             "The voting server alone held the key that opens the ballot box. It signed every act and decrypted the "
             "totals, with no trustee. Anybody can still verify the count."
@@ -99,17 +114,12 @@ def _bureau_blocks(reading: RecordContents) -> Iterator[Block]:
 
 def _timeline_blocks(reading: RecordContents) -> Iterator[Block]:
     election, manifest = reading.election, reading.election.manifest
-    hours = election.timetable
     marks = sum(entry.voters for entry in reading.closing.marks)
     yield Table(
-        Phrase("Acts of the bureau"),
+        Phrase("Acts of the server" if reading.is_server_held else "Acts of the bureau"),
         (Column(Phrase("Act"), width=2), Column(Phrase("Date or value"), width=3)),
         (
-            (Phrase("Sealed opening time"), DateTime(hours.opens)),
-            (Phrase("Vote opened, box and attendance list empty"), DateTime(reading.opening.time)),
-            (Phrase("Sealed closing time"), DateTime(hours.closes)),
-            (Phrase("Deadline for connected voters"), DateTime(hours.grace_ends)),
-            (Phrase("Vote closed, box frozen"), DateTime(reading.closing.time)),
+            *_time_rows(reading),
             (Phrase("Ballots in the box, all contests"), marks),
             (Phrase("Entries of the public log at the closing"), reading.checkpoint.size),
         ),
@@ -139,18 +149,35 @@ def _timeline_blocks(reading: RecordContents) -> Iterator[Block]:
         )
 
 
+def _time_rows(reading: RecordContents) -> Iterator[tuple[Cell, Cell]]:
+    sealed, hours = reading.election.manifest.timetable, reading.election.timetable
+    yield Phrase("Sealed opening time"), DateTime(sealed.opens)
+    if reading.opened // 60 != reading.opening.time // 60:  # times are printed to the minute
+        yield Phrase("Date on the opening act"), DateTime(reading.opening.time)
+    yield Phrase("Vote opened, box and attendance list empty"), DateTime(reading.opened)
+    yield Phrase("Sealed closing time"), DateTime(sealed.closes)
+    if hours.closes != sealed.closes:
+        yield Phrase("Closing time as amended"), DateTime(hours.closes)
+    deadline: Cell = DateTime(hours.grace_ends)
+    if reading.closing.time // 60 < hours.grace_ends // 60:
+        deadline = Phrase("{time} at the latest; the vote was closed before then", time=deadline)
+    yield Phrase("Deadline for connected voters"), deadline
+    yield Phrase("Closing act, box frozen"), DateTime(reading.closing.time)
+
+
 def _log_blocks(reading: RecordContents) -> Iterator[Block]:
     if not reading.events:
         yield prose("The log of operations is empty.")
         return
     yield Paragraph(Phrase("Every operation on the system, in the order of the public log."), kind="note")
+    operations = OPERATIONS | SERVER_OPERATIONS if reading.is_server_held else OPERATIONS
     rows = tuple(
         (
             str(event.number),
             DateTime(event.time),
-            display_name(OPERATIONS, event.operation),
-            event.actor,
-            _event_detail(event, reading.election.id),
+            display_name(operations, event.operation),
+            Phrase("the server") if event.actor == SERVER else event.actor,
+            _event_detail(event, reading),
         )
         for event in reading.events
     )
@@ -194,11 +221,15 @@ def _destruction_blocks(reading: RecordContents) -> Iterator[Block]:
     )
 
 
-def _event_detail(event: Event, election: bytes) -> Phrase | str:
+def _event_detail(event: Event, reading: RecordContents) -> Phrase | str:
     """Return a logged operation's detail and reason, omitting a detail that only names this election."""
-    if not event.detail or event.detail == f"Election {election.hex()[:16]}.":
+    if not event.detail or event.detail == f"Election {reading.election.id.hex()[:16]}.":
+        return event.reason
+    if reading.is_server_held and event.detail == SERVER:  # whose key was destroyed
         return event.reason
     detail = translate_event_detail(event.detail, DateTime)
+    if isinstance(detail, Phrase):
+        detail = with_contest_names(reading.election.manifest, detail)
     return Phrase("{detail} {reason}", detail=detail, reason=event.reason) if event.reason else detail
 
 
@@ -214,14 +245,29 @@ def incident_blocks(reading: RecordContents, contest: str = "") -> Iterator[Bloc
     found = incidents_of(election, contest) if contest else incidents(election)
     if found:
         yield Table(
-            Phrase("Departures from the planned procedure, with the bureau's reasons"),
+            Phrase("Departures from the planned procedure, with the organiser's reasons")
+            if reading.is_server_held
+            else Phrase("Departures from the planned procedure, with the bureau's reasons"),
             (
                 Column(Phrase("What"), width=3),
                 Column(Phrase("When"), width=3),
                 Column(Phrase("Detail"), width=4),
                 Column(Phrase("Reason"), width=4),
             ),
-            tuple(_incident_row(incident) for incident in found),
+            tuple(_incident_row(incident, election.manifest) for incident in found),
+        )
+    for period in suspensions(election, contest):
+        if period.until < 0:
+            yield prose(
+                "'{contest}' was never resumed: it was still suspended when the vote was closed.",
+                contest=contest_name(election.manifest, period.contest),
+            )
+    is_late = reading.opened - election.timetable.opens >= _LATE_SECONDS
+    if is_late:
+        yield prose(
+            "The vote opened late: on {opened}, instead of {opens}.",
+            opened=DateTime(reading.opened),
+            opens=DateTime(election.timetable.opens),
         )
     early = [act for act in (reading.opening, reading.closing) if act.early]
     if early:
@@ -235,16 +281,16 @@ def incident_blocks(reading: RecordContents, contest: str = "") -> Iterator[Bloc
                 alerts,
             )
         )
-    if not found and not early and not alerts:
+    if not (found or is_late or early or alerts):
         yield prose("None.")
 
 
-def _incident_row(incident: Incident) -> tuple[Cell, ...]:
+def _incident_row(incident: Incident, manifest: Manifest) -> tuple[Cell, ...]:
     when: Value = DateTime(incident.time) if incident.time >= 0 else Phrase("before the opening")
-    return (display_name(CHANGES, incident.what), when, _incident_detail(incident), incident.reason)
+    return (display_name(CHANGES, incident.what), when, _incident_detail(incident, manifest), incident.reason)
 
 
-def _incident_detail(incident: Incident) -> Value:
+def _incident_detail(incident: Incident, manifest: Manifest) -> Value:
     if incident.hours_after is not None:
         return Phrase(
             "Closing at {closes}, for connected voters until {grace}.",
@@ -252,7 +298,7 @@ def _incident_detail(incident: Incident) -> Value:
             grace=DateTime(incident.hours_after.grace_ends),
         )
     if incident.what in ("suspend", "resume"):
-        return comma_separated(incident.contests)
+        return comma_separated([contest_name(manifest, contest) for contest in incident.contests])
     if incident.cause == "lost":
         return Phrase("The previous key was lost.")
     if incident.cause:
@@ -262,7 +308,19 @@ def _incident_detail(incident: Incident) -> Value:
     return Phrase("Replaces election {id}.", id=incident.before[:16])
 
 
-def observation_blocks(reading: RecordContents) -> Iterator[Block]:
+def closing_sections(reading: RecordContents) -> Iterator[Section]:
+    """Yield the sections that end each chapter of the minutes: observations, then signatures.
+
+    Spec: DOC-5
+    """
+    yield Section(Phrase("Observations and complaints"), tuple(_observation_blocks(reading)))
+    if reading.is_server_held:
+        yield Section(Phrase("Signature of the server"), tuple(server_signature_blocks(reading)))
+    else:
+        yield Section(Phrase("Signatures of the bureau"), tuple(_signature_blocks(reading)))
+
+
+def _observation_blocks(reading: RecordContents) -> Iterator[Block]:
     """Yield the bureau's observations as paragraphs of the minutes, or ruled lines if the minutes are not adopted yet.
 
     Spec: DOC-5
@@ -274,10 +332,12 @@ def observation_blocks(reading: RecordContents) -> Iterator[Block]:
     for line in lines:
         yield Paragraph(line)
     if not lines:
-        yield prose("The bureau has added nothing.")
+        yield prose(
+            "The record holds no observation." if reading.is_server_held else "The bureau has added nothing."
+        )
 
 
-def signature_blocks(reading: RecordContents) -> Iterator[Block]:
+def _signature_blocks(reading: RecordContents) -> Iterator[Block]:
     """Yield the end of the minutes: a note of the electronic signatures, and a signature box for each bureau member.
 
     A substitute member gets a box only after taking part in the count or signing.
@@ -297,12 +357,13 @@ def signature_blocks(reading: RecordContents) -> Iterator[Block]:
     acted = signed | {
         holder.trustee for counted in reading.contests for holder in counted.minutes.key_holders
     }
+    unsigned = Phrase("Did not sign electronically") if signed else ""
     yield Signatures(
         tuple(
             (
                 member.name,
                 display_name(ROLES, member.role),
-                Phrase("Signed electronically") if member.id in signed else "",
+                Phrase("Signed electronically") if member.id in signed else unsigned,
             )
             for _, member in reading.election.manifest.policy.members
             if member.role != "substitute" or member.id in acted

@@ -26,7 +26,7 @@ from evote.documents.building_blocks import (
     Table,
     prose,
 )
-from evote.documents.identifier_display_names import comma_separated
+from evote.documents.identifier_display_names import DECISIONS, comma_separated, display_name
 from evote.documents.list_vote_minutes import lots_blocks
 from evote.documents.outcome_text import (
     decision_thresholds,
@@ -63,7 +63,12 @@ def question_blocks(result: QuestionResult, *, weighted: bool) -> Iterator[Block
     If seats are shared among candidate lists, their results are left to separate sections.
     """
     yield from text_blocks(result.question)
-    if rules := [*describe_winning_rule(result.question), *describe_valid_votes(result.question)]:
+    question = result.question
+    if rules := [
+        *describe_winning_rule(question),
+        *_describe_tie_rule(question),
+        *describe_valid_votes(question),
+    ]:
         yield Paragraph(join_sentences(rules))
     columns = (Column(Phrase("Figure"), width=1), Column(Phrase("Number"), number=True))
     yield Table(Phrase("Votes and thresholds"), columns, list(_threshold_rows(result, weighted=weighted)))
@@ -82,6 +87,12 @@ def question_blocks(result: QuestionResult, *, weighted: bool) -> Iterator[Block
         )
     if decided := tuple(describe_verdict(result.question, result.outcome, result.registered)):
         yield Paragraph(Lines(decided), kind="strong")
+
+
+def _describe_tie_rule(question: Question) -> Iterator[Phrase]:
+    if question.options and question.tie_rule:
+        steps = comma_separated([display_name(DECISIONS, step) for step in question.tie_rule])
+        yield Phrase("Rule in case of a tie: {steps}.", steps=steps)
 
 
 def _threshold_rows(result: QuestionResult, *, weighted: bool) -> Iterator[tuple[Cell, Cell]]:

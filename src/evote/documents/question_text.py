@@ -47,6 +47,19 @@ def contest_name(election: Election, contest_id: str) -> str:
     return f"{contest.title}, {contest.college}" if alike > 1 else contest.title
 
 
+def with_contest_names(election: Election, text: Phrase) -> Phrase:
+    """Return a sentence of the log or of the verifier with its contests' names in place of their ids."""
+    names = {contest.id: contest_name(election, contest.id) for contest in election.contests}
+    names.setdefault("all", ", ".join(names.values()))
+
+    def named(placeholder: str, value: str) -> str:
+        if placeholder not in ("contest", "contests"):
+            return value
+        return ", ".join(names.get(part, part) for part in value.split(", "))
+
+    return text.reworded(named)
+
+
 def describe_second_round(election: Election) -> Iterator[Phrase]:
     """Yield a note that the results cover only an election's second round; nothing if this is not a second round."""
     if is_second_round(election):

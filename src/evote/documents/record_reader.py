@@ -157,6 +157,25 @@ class RecordContents:
     ended: bool
 
     @property
+    def is_server_held(self) -> bool:
+        """Whether the voting server held the key, so that there was no bureau (RMT-21)."""
+        return self.election.manifest.policy.is_server_held
+
+    @property
+    def opened(self) -> int:
+        """When the vote really opened, in POSIX seconds.
+
+        An opening act may be signed in advance and take effect later than its date; only the log then says when.
+        """
+        logged = next((event.time for event in self.events if event.operation == "opened"), 0)
+        return max(self.opening.time, min(logged, self.closing.time))
+
+    @property
+    def closed(self) -> int:
+        """The official closing time, in POSIX seconds; the closing act may follow it by the grace period or more."""
+        return min(self.closing.time, self.election.timetable.closes)
+
+    @property
     def outcomes(self) -> dict[str, AnyOutcome]:
         """Every contest's outcome, by id."""
         return {contest.contest.id: contest.outcome for contest in self.contests}

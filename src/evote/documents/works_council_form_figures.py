@@ -71,8 +71,8 @@ def cerfa_csv(reading: RecordContents) -> bytes:
     for counted, each in found:
         rows += [(), ("Scrutin", each.question.title), ("Collège", counted.contest.college)]
         rows += [
-            ("Ouverture du scrutin", _format_time(counted.minutes.opened)),
-            ("Clôture du scrutin", _format_time(counted.minutes.closed)),
+            ("Ouverture du scrutin", _format_time(reading.opened)),
+            ("Clôture du scrutin", _format_time(reading.closed)),
         ]
         rows.append(("Électeurs inscrits (A)", counted.minutes.registered))
         rows += (
