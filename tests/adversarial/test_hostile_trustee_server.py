@@ -460,6 +460,7 @@ def test_decrypt_command_on_synced_copy_requires_fingerprints_and_stops_at_anoth
     command = ("tally", "decrypt", "copy", "--share", "alice.share", "--code-file", "code", "--workers", 1)
     assert "--fingerprint none" in run(*command).output
     assert "[RMT-11]" in run(*command, "--fingerprint", other_fingerprint).output
+    assert "the count stays stopped" in run(*command, "--fingerprint", "none").output
     assert not has_decrypted()
 
 

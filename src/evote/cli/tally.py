@@ -37,7 +37,7 @@ from evote.protocol.sum_verification import needs_opening
 from evote.record import paths
 from evote.record.quorum_text import describe_need, role_name
 from evote.verify import VerifiedClosing
-from evote.wizard.ballot_box_comparison import NONE_RECEIVED, compare_box_fingerprints, show_box_fingerprint
+from evote.wizard.ballot_box_comparison import NONE_RECEIVED, compare_box_fingerprints, comparing_boxes
 from evote.wizard.results_summary import show_results
 
 
@@ -150,14 +150,14 @@ def decrypt(
         _say_closing(closing)
     if is_remote and not fingerprints and is_interactive():
         compare_box_fingerprints(keys, owner, closing.fingerprint)
-    elif is_remote or fingerprints:
-        show_box_fingerprint(closing.fingerprint)
-        if not fingerprints:
-            raise Refusal(
-                "Give each fingerprint that you have received with --fingerprint, or --fingerprint none."
-            )
-    for fingerprint in received:  # before the code is asked for
-        verify_same_box(closing.fingerprint, fingerprint)
+    elif is_remote or fingerprints:  # before the code is asked for
+        with comparing_boxes(keys, closing.fingerprint, may_ask=is_interactive()):
+            if not fingerprints:
+                raise Refusal(
+                    "Give each fingerprint that you have received with --fingerprint, or --fingerprint none."
+                )
+            for fingerprint in received:
+                verify_same_box(closing.fingerprint, fingerprint)
     unlocked = unlock_share(directory, share_file, code_file, keys, out)
     with spinner("Decrypting"):
         made = unlocked.decrypt(closing, common_machine=common)

@@ -14,12 +14,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
-from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
+from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import is_key_dealt
 from evote.errors import CouldNotCheck
 from evote.languages import hour_in_words
-from evote.manifest import Mode
 from evote.office import RemoteElection, RemoteState
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.remote_client.local_copy import is_trustees_own_copy
@@ -93,7 +92,7 @@ class _StationSession:
         while True:
             state = _with_retry(self._sync)
             if step := self.steps.next_step(state):
-                self._take(step, state.mode)
+                self._take(step)
             elif state.stage in _SHORT_STAGES or state.duties == (("join", ""),):
                 self._wait_for_change(state)
             else:
@@ -113,17 +112,17 @@ class _StationSession:
             if chosen is LATER:
                 raise QuitSession
             if chosen is not ASK_AGAIN:
-                self._take(self.steps.deal_step(), read_draft(self.directory).mode)
+                self._take(self.steps.deal_step())
         return _with_retry(self.election.state)
 
     def _may_deal_offline(self) -> bool:
         has_draft = is_file(self.directory / DRAFT_FILE)
         return has_draft and not is_key_dealt(self.directory) and not is_trustees_own_copy(self.directory)
 
-    def _take(self, step: StationStep, mode: Mode) -> None:
+    def _take(self, step: StationStep) -> None:
         if self._title != str(step.title):
             self._title = str(step.title)
-            current_ui().begin_step(step.title, step.description, mode, ())
+            current_ui().begin_step(step.title, step.description, self.steps.mode_of(step), ())
         if step.help is None:
             step.perform()
         else:

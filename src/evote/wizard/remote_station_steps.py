@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
-from typing import Final
+from typing import Final, Literal
 
 from evote.board.acts_awaiting_signatures import (
     CLOSE,
@@ -26,9 +26,11 @@ from evote.board.acts_awaiting_signatures import (
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
+from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.clock import system_clock
 from evote.documents.bureau_members_text import describe_member
 from evote.errors import ParameterError, StateError
+from evote.manifest import Mode
 from evote.office import RemoteElection, RemoteState
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.share_handover import unclaimed_share_files
@@ -40,7 +42,7 @@ from evote.protocol.sum_verification import VerifiedClosing
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_file
 from evote.tally.decrypt import verify_closed
-from evote.wizard.ballot_box_comparison import show_box_fingerprint
+from evote.wizard.ballot_box_comparison import comparing_boxes
 from evote.wizard.dealer_key_generation_steps import current_keys, deal_guided, hand_over_guided
 from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
 from evote.wizard.election_setup_session import show_draft
@@ -78,12 +80,14 @@ class StationStep:
 
     Attributes:
         help: Advice to show on failure; None if a failure must end the session.
+        subject: What the step acts on, which decides whether it is announced as a test.
     """
 
     title: Phrase
     description: Phrase
     perform: Callable[[], object]
     help: Phrase | None = HELP_SHARES
+    subject: Literal["draft", "key", "election"] = "election"
 
 
 @dataclass(slots=True)
@@ -115,6 +119,14 @@ class StationSteps:
             return self._last_step()
         return self._signing_step(state) or self._share_check_step(state)
 
+    def mode_of(self, step: StationStep) -> Mode:
+        """Return the mode of what a step acts on. The server's state could pass a real election off as a test."""
+        if step.subject == "draft":
+            return read_draft(self.directory).mode
+        if step.subject == "key" and is_key_dealt(self.directory):
+            return read_keys(self.directory).mode
+        return ElectionFolder(self.directory).election().manifest.mode
+
     def deal_step(self) -> StationStep:
         """Return the step in which the bureau creates the key; it needs no network."""
 
@@ -134,6 +146,7 @@ class StationSteps:
             ),
             deal,
             Phrase("An interrupted deal is void; the next one creates a new key and new shares."),
+            subject="draft",
         )
 
     def _handover_step(self) -> StationStep:
@@ -149,6 +162,7 @@ class StationSteps:
             ),
             hand_over,
             Phrase("Use another stick, or choose a writable folder."),
+            subject="key",
         )
 
     def _drill_step(self, state: RemoteState) -> StationStep | None:
@@ -168,6 +182,7 @@ class StationSteps:
                 "proves that the box will open. If a share or code is lost, the organiser asks for a new key."
             ),
             take_turns,
+            subject="key",
         )
 
     def _signing_step(self, state: RemoteState) -> StationStep | None:
@@ -185,6 +200,7 @@ class StationSteps:
                 "This machine verifies the act before anybody signs it. Read it aloud, and sign only if you agree."
             ),
             partial(self._sign, state, name, may_end=may_end),
+            subject="key" if name == SEAL else "election",
         )
 
     def _has_quorum(self, name: str) -> bool:
@@ -251,7 +267,8 @@ class StationSteps:
             self._closing = read_verified_closing(self.directory, None, progress)
 
     def _compare_boxes(self, closing: VerifiedClosing) -> None:
-        _compare_at_station(closing.election.keys, closing.fingerprint)
+        with comparing_boxes(closing.election.keys, closing.fingerprint):
+            _compare_at_station(closing.election.keys, closing.fingerprint)
         self._done.add("compared")
 
     def _decrypt(self, state: RemoteState, closing: VerifiedClosing) -> None:
@@ -368,13 +385,12 @@ def _awaited(state: RemoteState, keys: KeyRecord) -> list[TrusteeRecord]:
 
 
 def _compare_at_station(keys: KeyRecord, fingerprint: str) -> None:
-    """Have the bureau send the ballot box's fingerprint to every trustee, and compare those that others have sent.
+    """Compare the ballot box's fingerprint with those that absent trustees have sent to the bureau.
 
     Those at this machine all see one box, so only a trustee who decrypts elsewhere can have another.
 
     Spec: RMT-11
     """
-    show_box_fingerprint(fingerprint)
     others = list(keys.trustees)
     while others:
         entries = [Phrase("Paste the fingerprint that {name} sent", name=trustee.name) for trustee in others]
