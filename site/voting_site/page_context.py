@@ -28,6 +28,7 @@ from voting_site.middleware import TEXT_SIZES
 from voting_site.question_text import Subject, subject_of
 from voting_site.served_election_registry import ServedElection, served_elections
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
+from voting_site.suspended_contests import is_wholly_suspended, suspension_reasons
 from voting_site.time_formatting import from_timestamp, in_language, zone_words
 from voting_site.votes import current_vote
 
@@ -35,16 +36,24 @@ KIOSK_SECONDS = 120
 """Idle time after which a kiosk signs the voter out, since somebody else may be standing there."""
 PHASES = ("open", "grace", "before", "closed", "counted")
 """The phases that pages show, by priority. In "grace", voters who were signed in at closing time may finish."""
+_VOTING_PHASES = ("open", "grace")
 
 
 @dataclass(frozen=True)
 class VoteStatus:
-    """An election's phase by this server's clock, and its current timetable."""
+    """An election's phase by this server's clock, and its current timetable.
+
+    Attributes:
+        held: Whether the organiser keeps it from opening.
+        suspended: Whether it would take ballots, but all its contests are suspended.
+    """
 
     phase: str
     opens: datetime
     closes: datetime
     grace_ends: datetime
+    held: bool = False
+    suspended: bool = False
 
     @property
     def until(self) -> datetime | None:
@@ -74,18 +83,20 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
     }.get(served.phase, "closed")
     if phase == "grace" and time.time() > hours.grace_ends:
         phase = "closed"
-    moments = map(from_timestamp, (hours.opens, hours.closes, hours.grace_ends))
-    return VoteStatus(phase, *moments)
+    opens, closes, grace_ends = map(from_timestamp, (hours.opens, hours.closes, hours.grace_ends))
+    held = phase == "before" and served.is_opening_held
+    suspended = phase in _VOTING_PHASES and is_wholly_suspended(served.public)
+    return VoteStatus(phase, opens, closes, grace_ends, held, suspended)
 
 
 def overall_status() -> VoteStatus:
     """Return the phase and timetable that stand for all served elections together.
 
-    An open election is preferred, and among elections in the same phase the one that opens first.
+    An open election is preferred, and in the same phase one that is neither suspended nor held, then the first to open.
     """
     return min(
         map(vote_status_of, served_elections()),
-        key=lambda contest: (PHASES.index(contest.phase), contest.opens, contest.closes),
+        key=lambda one: (PHASES.index(one.phase), one.suspended or one.held, one.opens, one.closes),
     )
 
 
@@ -135,8 +146,13 @@ class VoterContest:
 
     @property
     def suspended(self) -> bool:
-        """Whether the bureau has suspended voting in this contest."""
-        return self.served.public.is_suspended(self.contest.id)
+        """Whether the bureau has suspended voting in this contest, and the vote has not ended since."""
+        return self.vote_status.phase in _VOTING_PHASES and self.served.public.is_suspended(self.contest.id)
+
+    @property
+    def suspension_reason(self) -> str:
+        """The published reason for which the contest is suspended, or an empty string."""
+        return suspension_reasons(self.served.public).get(self.contest.id, "")
 
     @property
     def open(self) -> bool:
@@ -194,6 +210,16 @@ def event_topics() -> list[str]:
     return list(dict.fromkeys(titles))
 
 
+def event_suspensions() -> list[tuple[AnyContest, str]]:
+    """Return each contest that would take ballots now if it were not suspended, with the published reason."""
+    return [
+        (served.contest(contest), reason)
+        for served in served_elections()
+        if vote_status_of(served).phase in _VOTING_PHASES
+        for contest, reason in suspension_reasons(served.public).items()
+    ]
+
+
 def _event_context() -> dict[str, Any]:
     manifests = [served.public.manifest for served in served_elections()]
     if not manifests:
@@ -203,6 +229,7 @@ def _event_context() -> dict[str, Any]:
         "event": manifest.event,
         "subject": event_subject(),
         "topics": event_topics,  # called only by the page that shows them
+        "suspensions": event_suspensions,  # likewise
         "phase": vote_status.phase,
         "vote_status": vote_status,
         "is_test": manifest.mode == "TEST",

@@ -19,6 +19,7 @@ from evote import BallotBox, PublicElection, RecordFolder
 from evote.box import Alert, Phase, ProofProcesses, log_alert, log_for_operator
 from evote.errors import EvoteError, StorageError
 from evote.manifest import AnyContest
+from evote.office import Exchange
 from evote.record import Seal, paths
 from evote.web import create_app
 from voting_site.accounts.web_api_authentication import authenticate_bureau, authenticate_voter
@@ -82,6 +83,14 @@ class ServedElection:
     def phase(self) -> Phase:
         """The election's phase. For a finished one, reading it opens no database."""
         return Phase.TALLIED if self._opened is None and self.is_finished else self.box.phase
+
+    @property
+    def is_opening_held(self) -> bool:
+        """Whether the organiser keeps the vote from opening. If that cannot be read, pages show the sealed hours."""
+        try:
+            return bool(self.vote.desk_id) and Exchange(self.folder).is_opening_held()
+        except ELECTION_FAILURES:
+            return False
 
     @property
     def box(self) -> BallotBox:

@@ -103,6 +103,8 @@ def test_time_zones_are_labelled_and_sorted_by_city() -> None:
     *zones, last = timetable_form.zones()
     assert (last, dict(zones)["America/New_York"]) == (("UTC", "UTC"), "New York")
     assert list(dict(zones).values()) == sorted(dict(zones).values())
+    assert len(set(dict(zones).values())) == len(zones)
+    assert "Africa/Asmera" in dict(timetable_form.zones("Africa/Asmera")).keys() - dict(zones)
 
 
 def people(number: int) -> list[tuple[str, str]]:

@@ -7,6 +7,7 @@ import csv
 import re
 import shutil
 from collections.abc import Iterator
+from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
 from smtplib import SMTPServerDisconnected
@@ -16,6 +17,7 @@ import pytest
 from django.core import mail
 
 from desk import works_council
+from evote import BallotBox
 from evote.keys.dealer import deal_keys
 from evote.office import Exchange
 from evote.storage import try_lock
@@ -92,7 +94,7 @@ def next_step(desk: Desk) -> str:
 
 
 def invitations() -> list[mail.EmailMessage]:
-    return [message for message in mail.outbox if message.subject == "Your voter ID"]
+    return [message for message in mail.outbox if message.subject.startswith("Your voter ID: ")]
 
 
 @pytest.fixture
@@ -144,6 +146,7 @@ def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
     assert not desk.page.select("[name=key_holder]:is([value=server], [checked])")
     desk.save(BUREAU).press(SUBMIT)
     assert "Link sent to paul@home.example." in desk.text
+    assert "any earlier link for this election" in mails_to("paul@home.example")[0]
     assert "Awaited: Anne, Paul, Claire" in next_step(desk)
 
     bureau = Bureau(desk.office.folder, tmp_path, desk)
@@ -227,6 +230,7 @@ def test_laptop_brings_key_then_trustees_sign_amendments_and_tie_is_recorded(
 def test_real_election_records_order_of_lists_on_review_and_opens_meeting_early(site: Site) -> None:
     desk = prepare_lists(site.desk, BUREAU, trial=False).press("Open the key meeting now")
     assert "The key meeting is open." in next_step(desk)
+    assert "To open the box: 2 of the 3 trustees." in desk.step("review/").text
     assert "no longer change" in desk.step("name/").save({"trial": True}).alert
     desk.step("review/").fill({"small": "publish", "lot-0-0": "Ensemble", "lot-0-1": "Ensemble"})
     assert "each name once" in desk.press(SUBMIT).alert
@@ -342,6 +346,7 @@ def test_resealing_keeps_address_and_voter_ids_and_invites_again_only_for_new_ho
     desk.fill(reason="Horaire").press(SUBMIT)
     sealed.move_to(OPENS)
     assert (len(invitations()), "17:00" in invitations()[-1].body) == (14, True)
+    assert ["has changed" in message.body for message in invitations()] == [False] * 7 + [True] * 7
     identifier = list(csv.reader(letters.decode("utf-8-sig").splitlines(), delimiter=";"))[5][3]
     assert all(words in mails_to("m5@example.org")[-1] for words in (identifier, address))
     voter = Tab(desk.application).visit(f"{address}sign-in/")
@@ -576,3 +581,86 @@ def test_two_requests_at_once_make_one_second_round(sealed: Site) -> None:
         patch.object(second_round, "create", can_another_request_enter),
     ):
         assert second_round.existing_or_new(first) is False
+
+
+def public_page(desk: Desk, path: str = "/e/club/") -> str:
+    return Tab(desk.application).visit(path).text
+
+
+def test_voters_and_organiser_are_told_of_a_hold_a_suspension_and_the_grace_period(sealed: Site) -> None:
+    desk = sealed.desk.press("Put it on hold")
+    for page in (public_page(desk), public_page(desk, "/e/")):
+        assert ("The opening is on hold" in page, "Voting opens on" in page) == (True, False)
+    assert "until you lift the hold" in next_step(desk.press("Return to preparation").step())
+    assert "The opening is on hold" in public_page(desk.press("Lift the hold"))
+    assert "Voting opens on" in public_page(desk.step("review/").press(SUBMIT))
+
+    sealed.return_at(OPENS)
+    with BallotBox.open(desk.office.folder) as box:
+        box.slot("1", box.public.manifest.contests[0].id)
+    desk.fill({"suspend-reason": "Alerte"}).press("Suspend the vote")
+    assert ("putting your change into force" in desk.text, "to be signed" in desk.text) == (True, False)
+    assert all(
+        words in sealed.look().text for words in ("Vote suspended", "Unless you resume", "Reason: Alerte")
+    )
+    for page in (public_page(desk, "/e/"), home := public_page(desk)):
+        assert ("Voting is suspended" in page, "Voting is open" in page) == (True, False)
+    assert "Reason: Alerte" in home
+    desk.fill({"resume-reason": "Réglé"}).press("Resume the vote")
+    assert "Vote open" in sealed.look().text
+    assert ("Voting is open" in (home := public_page(desk)), "Alerte" in home) == (True, False)
+
+    sealed.return_at(CLOSES)
+    assert all(words in desk.text for words in ("Last votes", "have signed out", "18:20 at the latest"))
+
+
+def test_alerts_failures_and_ties_are_each_emailed_once(
+    sealed: Site, caplog: pytest.LogCaptureFixture
+) -> None:
+    from django.test import override_settings
+
+    with override_settings(ALERTS_TO=["admin@example.org"]):
+        with patch("voting_site.desk.hosted_election.HostedElection.advance", side_effect=OSError("/srv")):
+            with patch("voting_site.desk.alert_mail.mail_now", return_value="failed"):
+                assert "may not have been emailed" in sealed.look().text
+            sealed.move_to(START + 60)
+            sealed.scheduler = type(sealed.scheduler)()
+            sealed.move_to(START + 2 * HOUR)
+        (failure,) = mails_to("admin@example.org")
+        assert ("keeps trying" in failure, "/srv" in failure) == (True, False)
+        assert failure.endswith("https://vote.example.org/office/desk/elections/club/")
+        with patch.object(import_module("evote.software"), "software_digest", return_value=bytes(32)):
+            sealed.move_to(START + 4 * HOUR)
+        tied = replace(Exchange(sealed.desk.office.folder).status(), stage="tie")
+        with patch.object(Exchange, "status", return_value=tied):
+            sealed.tick()
+    _, software, tie = mails_to("admin@example.org")
+    assert ("not the one that was sealed" in software, "ended in a tie" in tie) == (True, True)
+    caplog.clear()
+
+
+def test_open_test_election_is_deleted_with_its_accounts_but_a_real_one_is_not(sealed: Site) -> None:
+    from voting_site.accounts.models import Account
+    from voting_site.desk.election_stage_and_next_step import ElectionStatus
+
+    desk = sealed.return_at(OPENS)
+    assert "Club" in public_page(desk, "/e/")
+    with patch.object(ElectionStatus, "is_test", False):
+        assert "Delete this" not in desk.post("delete/").text
+    assert "its links stop working" in desk.step().follow("Delete this test election").text
+    desk.press("Delete this test election")
+    sealed.tick()
+    assert (desk.elections, Account.objects.count()) == ([], 0)
+    assert "Club" not in public_page(desk, "/e/")
+    assert desk.http.get("/e/club/").status_code == 404
+
+
+def test_elector_without_email_is_given_a_phone_number_on_the_page(site: Site) -> None:
+    from django.test import override_settings
+
+    desk = site.desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS)
+    assert "failing that, a mobile number" in desk.read(f"{MEMBERS}8;M8;\n".encode()).text
+    desk.fill({"9-phone": "06 12 34 56 78"}).press("Save the corrections")
+    assert ("8 electors" in desk.step("electors/").text, "cannot sign in" in desk.text) == (True, False)
+    with override_settings(SEND_TEXT=""):
+        assert "cannot sign in (1)" in desk.step("electors/").text

@@ -218,8 +218,8 @@ def test_roll_correction_and_approval_from_stale_tab_are_rejected(at: Laptop) ->
 
 
 def test_timetable_page_shows_earliest_tally_time(at: Laptop) -> None:
-    assert "The count can start at 17:20" in at.begin("board").step("hours/").text
-    assert "The count can start at 11:33" in at.save({"closes_hour": "11:13"}).text
+    assert "have yet to finish, by 17:20" in at.begin("board").step("hours/").text
+    assert "have yet to finish, by 11:33" in at.save({"closes_hour": "11:13"}).text
 
 
 def chosen(at: Laptop) -> str:

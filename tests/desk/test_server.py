@@ -37,5 +37,5 @@ def test_server_draft_can_be_renamed_previewed_downloaded_and_deleted(tmp_path: 
         assert json.loads(office.step("files/manifest.json").response.content)["event"] == "Autre"
         assert office.post("second-round/").elections == ["small"]
         assert "Email" in office.step("model/electors.csv").response.text
-        assert not office.step("delete/").press("Delete this draft").elections
+        assert not office.step("delete/").press("Delete this test election").elections
         assert office.go("files/desk.css").response.headers["Content-Type"] == "text/css"

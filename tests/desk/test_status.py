@@ -50,6 +50,7 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
         )
         monkeypatch.setattr(next_step, "running_wizard", lambda _: "running" in words)
         monkeypatch.setattr(next_step, "is_published", lambda _: "published" in words)
+        monkeypatch.setattr(election_stage_and_next_step, "is_wholly_suspended", lambda _: False)
         with (
             override_settings(DESK=Path("desk"), DESK_IS_LOCAL=True),
             time_machine.travel(now, tick=False),

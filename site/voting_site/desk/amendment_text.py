@@ -33,7 +33,9 @@ def describe_pending_amendment(status: ElectionStatus) -> str:
             }
         case SuspendChange() | ResumeChange():
             words = (
-                _("Suspend: %(ballots)s.") if isinstance(change, SuspendChange) else _("Resume: %(ballots)s.")
+                _("Suspend voting in “%(ballots)s”.")
+                if isinstance(change, SuspendChange)
+                else _("Resume voting in “%(ballots)s”.")
             )
             what = words % {"ballots": ", ".join(titles[contest] for contest in change.contests or titles)}
         case SoftwareChange():

@@ -16,7 +16,7 @@ from django.views.decorators.http import require_GET, require_POST
 
 from evote import Office
 from evote.board import DRAFT_FILE, ElectionFolder
-from evote.documents import describe_quorum, role_name
+from evote.documents import describe_quorum
 from evote.encoding import decode_text_file, is_visible
 from evote.languages import using_zone
 from evote.manifest import Draft, verify_election
@@ -126,7 +126,7 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
     count = timetable_form.minutes_after((request.POST or typed).get("closes_hour", ""), grace)
     context |= {
         "typed": request.POST or typed,
-        "zones": timetable_form.zones(),
+        "zones": timetable_form.zones(typed["zone"]),
         "grace": grace,
         "count": count,
     }
@@ -215,6 +215,7 @@ def _pending_table_context(
                 )
                 for name, title in VOTER_HEADINGS.items()
                 if name in (*row_error.row, row_error.column)
+                or {name, row_error.column} == {"email", "phone"}  # either may replace the other
             ],
         )
         for row_error in faults[:_MAX_ERRORS_SHOWN]
@@ -255,7 +256,7 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     roles = dict.fromkeys((*key_policy_form.ROLES, *(member.role for _group, member in policy.members)))
     context |= {
         "bureau": bureau,
-        "roles": [(role, role_name(role)) for role in roles],
+        "roles": [(role, key_policy_form.role_label(role)) for role in roles],
         "own_rule": not key_policy_form.is_expressible(policy) and describe_quorum(policy),
     }
     if "more" in request.POST:

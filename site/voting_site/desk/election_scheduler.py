@@ -6,8 +6,8 @@ from __future__ import annotations
 import asyncio
 import logging
 import time
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager, suppress
+from collections.abc import AsyncIterator, Iterator
+from contextlib import ExitStack, asynccontextmanager, contextmanager, suppress
 from pathlib import Path
 from threading import Event, Thread
 from typing import Final
@@ -18,8 +18,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.errors import EvoteError
-from evote.storage import make_folder, paths_in, remove_file, try_lock
+from evote.storage import hold_lock, is_file, make_folder, paths_in, remove_file, try_lock
 from voting_site.desk import voter_invitations
+from voting_site.desk.alert_mail import send_due_alerts
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.form_validation import FormError
 from voting_site.desk.hosted_election import ACCOUNTS_FILE, HostedElection
@@ -28,8 +29,8 @@ from voting_site.time_formatting import language
 
 POLL_SECONDS: Final = 2
 RETRY_SECONDS: Final = 30
-_JOBS: Final = ("advance", "mail")
-"""They run apart, so that a slow mail server delays neither the opening nor the closing."""
+_JOBS: Final = ("advance", "mail", "alerts")
+"""They run apart, so that mail delays neither the opening nor the closing, and invitations delay no alert."""
 log = logging.getLogger("voting_site")
 
 
@@ -41,6 +42,19 @@ def failures_of(desk_election: DeskElection) -> list[str]:
 
 def _failure_file(desk_election: DeskElection, job: str) -> Path:
     return desk_election.desk_path(f"{job}-failure.json")
+
+
+def _lock_file(desk_election: DeskElection, job: str) -> Path:
+    return desk_election.desk_path(f"{job}-job.lock")
+
+
+@contextmanager
+def jobs_paused(desk_election: DeskElection) -> Iterator[None]:
+    """Wait for an election's running jobs, and keep every worker from starting another within this block."""
+    with ExitStack() as locks:
+        for job in _JOBS:
+            locks.enter_context(hold_lock(_lock_file(desk_election, job)))
+        yield
 
 
 def last_change(desk_election: DeskElection) -> str:
@@ -91,7 +105,7 @@ class Scheduler:
             ):
                 return
             make_folder(desk_election.desk_path(""), mode=0o700)  # an election made by commands has none
-            with try_lock(desk_election.desk_path(f"{job}-job.lock")) as free:
+            with try_lock(_lock_file(desk_election, job)) as free:
                 if free:
                     self._run_locked(desk_election, job)
         except Exception as error:  # noqa: BLE001 - whatever it is, the other elections go on
@@ -107,7 +121,9 @@ class Scheduler:
         if failure and abs(time.time() - failure["time"]) < RETRY_SECONDS:
             return
         try:
-            (self._advance if job == "advance" else self._mail)(HostedElection(desk_election))
+            {"advance": self._advance, "mail": self._mail, "alerts": self._alert}[job](
+                HostedElection(desk_election)
+            )
         except Exception as error:
             write_json(file, {"time": time.time(), **_in_both_languages(error)})
             raise
@@ -117,7 +133,12 @@ class Scheduler:
     def _advance(self, hosted: HostedElection) -> None:
         if hosted.advance():
             self._finished.add(hosted.desk_election.folder)
-            remove_file(_failure_file(hosted.desk_election, "mail"))  # that job will not run again
+            for job in ("mail", "alerts"):  # they will not run again
+                remove_file(_failure_file(hosted.desk_election, job))
+
+    def _alert(self, hosted: HostedElection) -> None:
+        failed = [job for job in ("advance", "mail") if is_file(_failure_file(hosted.desk_election, job))]
+        send_due_alerts(hosted.desk_election, failed)
 
     def _mail(self, hosted: HostedElection) -> None:
         """Send what is due, unless nothing has changed since all was sent: a large roll is costly to read."""

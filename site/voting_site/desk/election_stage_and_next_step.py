@@ -23,6 +23,7 @@ from voting_site.desk.form_validation import translated
 from voting_site.desk.hosted_next_step import next_on_server
 from voting_site.desk.laptop.next_step import next_on_laptop
 from voting_site.desk.next_step import NextStep
+from voting_site.suspended_contests import is_wholly_suspended
 from voting_site.time_formatting import day, day_and_time, from_timestamp, time_of_day
 from voting_site.votes import Vote, vote_of
 
@@ -126,13 +127,26 @@ class ElectionStatus:
 
     @property
     def may_be_deleted(self) -> bool:
-        """Whether the election may be deleted: it is only a draft, and its encryption key has not been created."""
-        return (
+        """Whether the election may be deleted: a draft whose key has not been created, or a server's test election."""
+        return self.is_deletable_test or (
             self.may_change
             and self.stage < 2
             and not (self.has_key or self.desk_election.is_sealed)
             and self.desk_election.folder != settings.DESK
         )
+
+    @property
+    def is_deletable_test(self) -> bool:
+        """Whether this is a test election that the server's desk runs, and so may delete at any stage."""
+        desk_election, vote = self.desk_election, self.vote
+        if settings.DESK_IS_LOCAL or not self.is_test or desk_election.is_copy or self.notes.away:
+            return False
+        # The root's accounts are also those of the setting ELECTIONS.
+        is_shared = bool(vote and not vote.name and settings.ELECTIONS)
+        if is_shared or desk_election.folder in (settings.DESK, *settings.ELECTIONS):
+            return False
+        # Before the opening, `is_test` reads the draft, which may differ from what was sealed.
+        return not desk_election.is_sealed or desk_election.office.election.manifest.mode == "TEST"
 
     @property
     def needs_rehearsal(self) -> bool:
@@ -172,9 +186,21 @@ class ElectionStatus:
             _("Voting over"),
             _("Count finished"),
         )
+        if self.is_suspended:
+            return _("Vote suspended")
         if not settings.DESK_IS_LOCAL:
-            return words[self.stage]
+            return _("Last votes") if self.stage == 3 and self.is_past_closing else words[self.stage]
         return _("Last votes") if self.stage == 4 and self.is_in_grace else words[self.stage]
+
+    @property
+    def is_suspended(self) -> bool:
+        """Whether the vote would be open, but all its contests are suspended."""
+        return self.stage == 3 and is_wholly_suspended(self.desk_election.office.election)
+
+    @property
+    def is_past_closing(self) -> bool:
+        """Whether the closing time in force has come."""
+        return time.time() >= self._timetable.closes
 
     @cached_property
     def _timetable(self) -> Timetable:

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import time
 from typing import TYPE_CHECKING
 
 from django.utils.translation import gettext as _
@@ -59,13 +58,7 @@ def _waiting_for(status: ElectionStatus) -> str:
     if stage == "scheduled":
         return _("Nothing to do. The vote opens by itself on %(opens)s.")
     if stage == "voting":
-        if time.time() >= status.desk_election.office.election.timetable.closes:
-            return _(
-                "Voters who were signed in at the closing can still finish. The count can start at %(count)s."
-            )
-        if progress.act:
-            return _("The vote closes on %(closes)s. An amendment is waiting to be signed.")
-        return _("Nothing to do. The vote closes by itself on %(closes)s.")
+        return _while_voting(status)
     if stage == "tie":
         return _("The count ended in a tie. The bureau must draw lots.")
     if stage == "ended":
@@ -73,8 +66,30 @@ def _waiting_for(status: ElectionStatus) -> str:
     if progress.server_held:
         if status.desk_election.was_opened:
             return _("Voting is over. The server is counting the votes.")
+        if progress.has_key:
+            return _("The server is sealing the election.")
         return _("The server is making the key and sealing the election. This takes a few minutes.")
     return _waiting_for_trustees(status)
+
+
+def _while_voting(status: ElectionStatus) -> str:
+    if status.is_past_closing:
+        if not status.desk_election.has_votes_in_progress:
+            return _("Voting is over. The server is closing the ballot box.")
+        return _(
+            "The closing time has passed, but some voters had begun and have not finished. They may finish, even if "
+            "they have signed out. The count can start when the last has voted, and at %(count)s at the latest."
+        )
+    if status.progress.act and status.progress.server_held:
+        return _("The server is putting your change into force.")
+    if status.progress.act:
+        return _("The vote closes on %(closes)s. An amendment is waiting to be signed.")
+    if status.desk_election.office.election.in_force.suspended:
+        return _(
+            "Nobody can vote in a suspended ballot. Unless you resume it, it stays suspended until the vote closes on "
+            "%(closes)s, and the votes already cast are counted."
+        )
+    return _("Nothing to do. The vote closes by itself on %(closes)s.")
 
 
 def _waiting_for_trustees(status: ElectionStatus) -> str:

@@ -13,7 +13,6 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
 from evote.box import BallotBox
-from evote.documents import role_name
 from evote.office import Exchange
 from evote.storage import is_file
 from evote.tables import write_table
@@ -32,10 +31,11 @@ from voting_site.desk.election_folders import TRUSTEES
 from voting_site.desk.election_scheduler import failures_of, last_change
 from voting_site.desk.election_stage_and_next_step import ElectionStatus
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.form_validation import FormError, as_sentence, translated
+from voting_site.desk.form_validation import FormError, as_sentence
 from voting_site.desk.hosted_actions import ACTIONS, awaited_trustees, offered_actions, out_of_date
 from voting_site.desk.hosted_election import HostedElection
 from voting_site.desk.ids_to_titles_in_messages import with_names
+from voting_site.desk.key_policy_form import role_label
 from voting_site.desk.optimistic_locking import digest_of
 from voting_site.desk.rendering_and_error_handling import (
     DISPLAYED_ERRORS,
@@ -45,6 +45,7 @@ from voting_site.desk.rendering_and_error_handling import (
     render_page,
 )
 from voting_site.result_publishing import is_published
+from voting_site.suspended_contests import suspension_reasons
 from voting_site.time_formatting import language
 
 _TURNOUT_SECONDS: Final = 20
@@ -139,7 +140,7 @@ def _trustee_rows(status: ElectionStatus) -> list[TrusteeRow]:
         TrusteeRow(
             member.id,
             member.name,
-            translated(role_name(member.role)),
+            role_label(member.role),
             status.notes.trustee_emails.get(member.id, ""),
             states.get(member.id, ""),
             contacts.get(member.id, trustee_mail.Contact()),
@@ -158,6 +159,9 @@ def _voting_context(status: ElectionStatus) -> dict[str, Any]:
     return {
         "running": [contest for contest in contests if contest[0] not in suspended],
         "suspended": [contest for contest in contests if contest[0] in suspended],
+        "suspensions": [
+            (titles[contest], reason) for contest, reason in suspension_reasons(election).items()
+        ],
         "closing": timetable_form.fields_of("closes", election.timetable.closes),
     }
 

@@ -9,7 +9,7 @@ from typing import Any
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
-from evote.documents import describe_quorum, role_name
+from evote.documents import describe_quorum
 from evote.errors import StateError
 from voting_site.desk import key_holder_form, key_policy_form, lots_form, trustee_mail, voter_import
 from voting_site.desk.election_folders import LAPTOP, SERVER
@@ -34,7 +34,7 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
         "holder": typed,
         "bureau": typed.bureau,
         "may_be_server": key_holder_form.may_server_hold_key(status),
-        "roles": [(role, role_name(role)) for role in roles if role != "technician"],
+        "roles": [(role, key_policy_form.role_label(role)) for role in roles if role != "technician"],
         "own_rule": not key_policy_form.is_expressible(policy) and describe_quorum(policy),
     }
     if "more" in request.POST:

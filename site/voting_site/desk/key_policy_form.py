@@ -11,13 +11,41 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
+from evote.documents import describe_quorum, role_name
 from evote.encoding import name_key
 from evote.manifest import MAX_GROUP_SIZE, Group, KeyPolicy, Member
 from voting_site.desk.election_folders import claim_unique_name, slug
-from voting_site.desk.form_validation import FormError, clean_line, collect_errors, parse_number, parse_text
+from voting_site.desk.form_validation import (
+    FormError,
+    clean_line,
+    collect_errors,
+    parse_number,
+    parse_text,
+    translated,
+)
 
 ROLES: Final = ("president", "secretary", "delegate", "trustee", "substitute")
 _OFFICERS: Final = ROLES[:2]
+
+
+def role_label(role: str) -> str:
+    """Return the word for a person who has this role. The library's French names the office instead."""
+    labels = {
+        "president": _("president"),
+        "secretary": _("secretary"),
+        "delegate": _("delegate"),
+        "trustee": _("trustee"),
+        "substitute": _("substitute"),
+    }
+    return labels.get(role) or translated(role_name(role))
+
+
+def quorum_in_words(policy: KeyPolicy) -> str:
+    """Say how many trustees can decrypt. Groups are named only if there are several."""
+    group, *others = policy.groups
+    if others:
+        return translated(describe_quorum(policy))
+    return _("%(needed)s of the %(all)s trustees") % {"needed": group.threshold, "all": group.size}
 
 
 @dataclass

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from evote import Office
-from evote.documents import describe_quorum, missing_fonts, role_name
+from evote.documents import missing_fonts
 from evote.manifest import (
     PLACEHOLDER_OPTION_ID,
     AnswerRule,
@@ -35,6 +35,7 @@ from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_stage_and_next_step import ElectionStatus
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.form_validation import FormError, as_sentence
+from voting_site.desk.key_policy_form import quorum_in_words, role_label
 from voting_site.desk.optimistic_locking import verify_current
 from voting_site.desk.setup_step_decorator import setup_step
 from voting_site.desk.vote_weight_privacy_check import rare_weights, weights_of
@@ -66,10 +67,10 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
         "left": left,
         "voters": len(Office(desk_election.folder).voters()),
         "people": [
-            (member.name, role_name(member.role), status.notes.trustee_emails.get(member.id, ""))
+            (member.name, role_label(member.role), status.notes.trustee_emails.get(member.id, ""))
             for _group, member in draft.policy.members
         ],
-        "quorum": describe_quorum(draft.policy),
+        "quorum": quorum_in_words(draft.policy),
         "small": request.POST.get("small", "" if must_choose else small),
         "minimum": draft.counting.minimum,
         "weighted": any(len(counts) > 1 for counts in weights.values()),

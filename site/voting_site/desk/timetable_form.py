@@ -6,9 +6,10 @@ from __future__ import annotations
 import time
 from collections.abc import Mapping
 from datetime import datetime, timedelta
-from functools import cache, partial
+from functools import partial
+from importlib.resources import files
 from typing import Any
-from zoneinfo import ZoneInfo, available_timezones
+from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext as _
 
@@ -21,14 +22,15 @@ _REGIONS = ("Africa/", "America/", "Asia/", "Atlantic/", "Australia/", "Europe/"
 _YEAR = 366 * 86_400
 
 
-@cache
-def zones() -> list[tuple[str, str]]:
-    """Return the time zones to choose from as pairs of key and city, sorted by city."""
-    named = (
-        (key, key.rpartition("/")[2].replace("_", " "))
-        for key in available_timezones()
-        if key.startswith(_REGIONS)
-    )
+def zones(current: str = "UTC") -> list[tuple[str, str]]:
+    """Return the time zones to choose from as pairs of key and city, sorted by city.
+
+    Obsolete aliases are left out, but for `current`: saving the form must not change an election's zone.
+    """
+    table = files("tzdata").joinpath("zoneinfo", "zone.tab").read_text(encoding="utf-8")
+    listed = (line.split("\t")[2] for line in table.splitlines() if not line.startswith("#"))
+    keys = {current, *(key for key in listed if key.startswith(_REGIONS))} - {"UTC"}
+    named = ((key, key.rpartition("/")[2].replace("_", " ")) for key in keys)
     return [*sorted(named, key=lambda zone: zone[::-1]), ("UTC", "UTC")]
 
 

@@ -135,7 +135,7 @@ def _link_mail(status: ElectionStatus, trustee: str, address: str, link: str) ->
         _("%(name)s, you are a trustee of “%(event)s”. This is your personal link:") % values,
         link,
         purpose,
-        _("Keep this message until the count, and do not forward it. It replaces any earlier link."),
+        _("Keep this message, and do not forward it. It replaces any earlier link for this election."),
     ]
     subject = _("Your trustee’s link: %(event)s") % values
     return _signed_mail(status, subject, lines, address)

@@ -127,7 +127,7 @@ def file(request: HttpRequest, status: ElectionStatus, file: str) -> FileRespons
 @require_http_methods(["GET", "POST"])
 @election_view
 def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """Ask for confirmation, then delete a draft election together with its rehearsal (its practice copy)."""
+    """Ask for confirmation, then delete a draft or a server's test election, together with its rehearsal."""
     desk_election = status.desk_election
     if not status.may_be_deleted or running_wizard(desk_election):
         return redirect(desk_election.url)
@@ -136,9 +136,10 @@ def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     if desk_election.rehearsal.exists and desk_election.rehearsal.notes.rehearsal:
         local_test_site.stop(desk_election.rehearsal)
         encrypted_election_transfer.discard(desk_election.rehearsal.folder)
-    if not settings.DESK_IS_LOCAL:
-        from voting_site.desk.server_rehearsal import remove_server_rehearsal  # needs the site's database
+    if settings.DESK_IS_LOCAL:
+        encrypted_election_transfer.discard(desk_election.folder)
+    else:
+        from voting_site.desk.hosted_deletion import delete_from_server  # needs the site's database
 
-        remove_server_rehearsal(desk_election)
-    encrypted_election_transfer.discard(desk_election.folder)
+        delete_from_server(desk_election)
     return redirect("desk:index")

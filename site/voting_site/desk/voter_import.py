@@ -8,6 +8,7 @@ import hmac
 from collections import Counter, defaultdict
 from typing import Final
 
+from django.conf import settings
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
@@ -109,6 +110,18 @@ def carry_over(first: DeskElection, second: DeskElection) -> None:
     write_json(second.desk_path(IMPORTED_FILE), vars(table))
 
 
+def _text_message_warning(table: VoterTable) -> str:
+    """Return a warning if some voters have only a phone number, on a site that cannot send them a sign-in code."""
+    if settings.DESK_IS_LOCAL or settings.SEND_TEXT or settings.OPENID:
+        return ""
+    count = sum(not row.get("email") for row in table.rows.values())
+    words = _(
+        "This site sends no text messages, so electors without an email address cannot sign in (%(count)s). Give "
+        "them an address, or ask the site’s administrator to set up text messages."
+    )
+    return words % {"count": count} if count else ""
+
+
 def sign_in_warning(desk_election: DeskElection) -> str:
     """Return a warning if some voters on the roll cannot sign in because no email or phone is known; otherwise "".
 
@@ -120,7 +133,7 @@ def sign_in_warning(desk_election: DeskElection) -> str:
     )
     without = len(voters - {row["voter_id"] for row in table.rows.values()})
     if not without:
-        return ""
+        return _text_message_warning(table)
     advice = _(
         "Read the electors’ spreadsheet on the page of electors, unless the site’s administrator loads the accounts."
     )

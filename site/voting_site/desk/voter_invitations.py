@@ -126,24 +126,39 @@ def send_due(status: ElectionStatus, vote: Vote, may_continue: Callable[[], bool
         if not free or _read_journal(desk_election)[1]:  # during a pause, the roll is not read at every tick
             return False
         table, failures = voter_import.imported_table(desk_election), 0
-        for key, (voter, account) in read_invitations(desk_election).due.items():
+        invitations = read_invitations(desk_election)
+        # Messages that were sent, and no longer count, were for another sealing.
+        is_update = list(_read_journal(desk_election)[0].values()).count(SENT) > invitations.sent
+        for key, (voter, account) in invitations.due.items():
             if failures >= FAILURES_BEFORE_PAUSE or not may_continue():
                 return False
-            outcome = mail_now(_invitation(status, vote, account, voter if table and table.numbered else ""))
+            number = voter if table and table.numbered else ""
+            outcome = mail_now(_invitation(status, vote, account, number, is_update=is_update))
             _append(desk_election, outcome, key)
             failures = 0 if outcome == SENT else failures + 1
     return True
 
 
-def _invitation(status: ElectionStatus, vote: Vote, account: Account, number: str) -> EmailMessage:
+def _invitation(
+    status: ElectionStatus, vote: Vote, account: Account, number: str, *, is_update: bool
+) -> EmailMessage:
     """Build a voter's invitation. `number` is given only if the desk assigned it, since they cannot know it."""
     name = in_language(vote.number_name) or _("RPPS or Ordre number")
     lines = [
         status.election.event,
+        *(
+            [_("The election has changed: check its hours. This message replaces any earlier one.")]
+            * is_update
+        ),
         _("You can vote from %(opens)s to %(closes)s (%(zone)s), at %(address)s")
         % (status.hours | {"address": vote.url}),
         _("Your voter ID is %(identifier)s.") % account,
-        (_("%(name)s: %(number)s") if number else _("You will also be asked for: %(name)s."))
+        (
+            _("%(name)s: %(number)s")
+            if number
+            else _("To sign in, you will also need to fill in the field “%(name)s”.")
+        )
         % {"name": name, "number": number},
     ]
-    return EmailMessage(_("Your voter ID"), with_signature("\n\n".join(lines)), to=[account["email"]])
+    subject = _("Your voter ID: %(event)s") % {"event": status.election.event}
+    return EmailMessage(subject, with_signature("\n\n".join(lines)), to=[account["email"]])

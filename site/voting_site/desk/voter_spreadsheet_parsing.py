@@ -195,9 +195,11 @@ def _validate_row(row: Row, election: Election, *, doctors: bool) -> str:
         number = sign_in_number(row["voter_id"], doctors=doctors)
         column = "email" if "email" in row else "phone"
         if not row["email"] and not row["phone"]:
-            raise FormError(
-                _("Without an email address or a phone number, this person cannot sign in."), column
+            words = _(
+                "Enter an email address or, failing that, a mobile number: the sign-in code is sent there. A letter "
+                "alone does not let this person sign in."
             )
+            raise FormError(words, column)
         for column, read in (("email", mail_address), ("phone", phone_number)):
             if row[column]:
                 read(row[column])

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 
 from evote.record import paths
 from voting_site.served_election_registry import ELECTION_FAILURES, served_elections
+from voting_site.suspended_contests import is_wholly_suspended
 from voting_site.time_formatting import from_timestamp, time_with_zone
 from voting_site.votes import Vote, all_votes, using_vote
 
@@ -51,8 +52,12 @@ def _listed(vote: Vote) -> ListedVote:
         state = _("The results are in")
     elif is_past:
         state = _("Voting is closed")
+    elif opened and is_wholly_suspended(public):
+        state = _("Voting is suspended")
     elif opened:
         state = _("Voting is open until %(closes)s.") % {"closes": closes}
+    elif served.is_opening_held:
+        state = _("The opening is on hold")
     elif now < hours.opens:
         state = _("Voting opens on %(opens)s.") % {"opens": opens}
     else:

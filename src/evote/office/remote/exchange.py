@@ -203,6 +203,11 @@ class Exchange:
                 raise StateError("The vote is already open.", check="RMT-15")
             set_state(self._office.folder, hold=held)
 
+    def is_opening_held(self) -> bool:
+        """Tell whether the organiser holds the opening, or has taken the draft back; far cheaper than `status`."""
+        state = read_state(self._office.folder)
+        return state.hold or state.submission == "withdrawn"
+
     def end_log(self) -> None:
         """Close the remarks in the chair's place, so that `advance` ends the log.
 
