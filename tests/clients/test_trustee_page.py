@@ -8,6 +8,7 @@ import json
 import re
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -71,10 +72,14 @@ def test_whole_election_takes_at_most_twelve_screens_and_leaks_no_secret(
     """Two trustees use Chromium, one of them in French on a narrow screen, and one Firefox. Names hold markup."""
     contest = Contest.of_lists(MARKUP, {"Together": [MARKUP, "Second"], "Renewal": ["Third"]}, seats=1)
     policy = KeyPolicy.of({**TRUSTEES, "chloe": MARKUP}, threshold=2)
-    draft = hosted_draft(policy, title=MARKUP, contests=[contest.replace(id="council")])
+    draft = hosted_draft(
+        policy, event=f"Vote {MARKUP}", title="Chess club", contests=[contest.replace(id="council")]
+    )
     hosted = HostedElection.create(tmp_path / "server", draft)
     server = serve(hosted)
-    alice = visitor(hosted, "alice", locale="fr-FR", viewport={"width": 390, "height": 800})
+    alice = visitor(
+        hosted, "alice", locale="fr-FR", timezone_id="Europe/Paris", viewport={"width": 390, "height": 800}
+    )
     (tmp_path / "firefox").mkdir()
     firefox = WebDriverTab(stack.enter_context(webdriver.firefox(tmp_path / "firefox")))
     bruno = BrowserTrustee(firefox, hosted.link("bruno"), now=hosted.clock.now)
@@ -90,6 +95,13 @@ def test_whole_election_takes_at_most_twelve_screens_and_leaks_no_secret(
         assert alice.tab.run("return document.querySelector('main').contains(document.activeElement)"), button
         if button in ("join", "make-key", "sign-seal", "compare", "decrypt", "sign-minutes"):
             assert MARKUP in alice.text(), button
+        if button in ("sign-seal", "sign-open", "decrypt", "sign-minutes"):
+            assert f"Vote {MARKUP} – Chess club" in alice.text(), button
+            assert "élection de test" in alice.text(), button
+        if button == "sign-seal":
+            assert re.search(r"à \d+\sh\s\d\d \(heure de Paris\)", alice.text())
+        if button == "decrypt":
+            assert "Il n’y a que 3 bulletins" in alice.text()
 
     alice.seen = examine
     for trustee in committee:
@@ -101,9 +113,12 @@ def test_whole_election_takes_at_most_twelve_screens_and_leaks_no_secret(
     count(committee)
     assert re.search(r"Together\s+2\s+Renewal\s+1\s+Blank\s+0", bruno.text())
     assert f"Elected from Together: {MARKUP}" in bruno.text()
+    bruno.sign_minutes()
+    bruno.reads("You have signed the minutes")
     chloe.add_remarks(f"I object. {MARKUP}")
     for trustee in committee:
         trustee.reads(f"I object. {MARKUP}")
+        assert ("Your earlier signature no longer counts" in trustee.text()) == (trustee is bruno)
         trustee.sign_minutes()
     chloe.reads("the election has ended")
 
@@ -217,6 +232,7 @@ def test_second_box_is_refused_by_memory_and_then_by_its_fingerprint(
     first = alice.fingerprint()
     hosted.play("bruno")
     alice.compare([first, None])
+    alice.reads("There is only one ballot: the result will show how that person voted")
     alice.decrypt()
     alice.reads("Your part of the decryption is sent")
 
@@ -330,7 +346,7 @@ def test_share_check_hold_alert_and_amendments(
     serve(hosted.run_until("scheduled"))
     hosted.at(OPENS - 24 * 3600)
     hosted.exchange.hold(True)
-    alice = visitor(hosted, "alice")
+    alice = visitor(hosted, "alice", timezone_id="UTC")
     alice.reads("put the opening on hold")
     alice.reads("A key has been made in your name")  # RMT-19
     alice.unlock()
@@ -357,10 +373,18 @@ def test_share_check_hold_alert_and_amendments(
         propose()
         alice.reads(title)
         assert MARKUP in alice.text()
+        assert hosted.office.draft.event in alice.text()
         alice.sign_amendment()
         hosted.play("bruno")
         assert not hosted.exchange.status().act
+        alice.reads("Voting is suspended" if title == "Suspend the vote" else "The vote is under way")
     assert hosted.office.election.timetable.closes == CLOSES + 3600
+
+    ends = f"{datetime.fromtimestamp(GRACE_ENDS + 3600, UTC):%Y at %H:%M}"
+    assert re.search(f"Come back for the count on [^.]*{ends}", alice.text())
+    hosted.clock.now = CLOSES + 3601  # without `advance`, as if a voter were still connected
+    alice.reads("The vote has closed, but voters who were connected may finish")
+    assert ends in alice.text()
 
 
 def test_saved_page_with_a_dealt_share_file_counts_and_destroys(
@@ -449,7 +473,7 @@ def test_questions_are_described_in_the_seal_and_in_the_minutes(
     for question in (question for contest in contests for question in contest.questions):
         assert all(option.name in alice.text() for option in question.options)
     assert "They may strike out names." in alice.text()
-    assert "Majority: 2/3" in alice.text()
+    assert "Winning takes at least 2/3" in alice.text()
     assert "undefined" not in alice.text()
 
     alice.leave()

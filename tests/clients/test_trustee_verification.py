@@ -90,6 +90,9 @@ def assert_agrees_with_record(record: Path, closing: Outcome, adoption: Outcome)
         name: (one["units"], int.from_bytes(decode_base64url(one["ciphertext"])))
         for name, one in published.items()
     }
+    for contest in closing["result"]["box"]["contests"]:
+        opened = [one["ballots"] for one in published.values() if one["contest"] == contest["contest"]]
+        assert bool(opened) <= contest["fewest"] <= min(opened, default=0)
     results = adoption["result"]["results"]
     assert len(results) == len(list(record.glob("seats/*")))
     for result in results:

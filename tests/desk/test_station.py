@@ -198,6 +198,7 @@ def test_trustees_own_link_does_only_their_duties_with_stored_share(tmp_path: Pa
         assert "works for Alice Martin" in join(at, hosted, "alice").text
         assert "Signing the closing" in at.press(DUE).text
         assert "that Bruno Petit sent" in at.text
+        assert "The result may show how these people voted" in at.text
         at.reply(".button", text="none").reply(".button", text="none").press("Yes")
         assert "Signing the minutes" in at.reply(".button", secret=CODE).text
         at.press("Write or replace my remarks").reply(".button", text=OBSERVATION).press("Yes")

@@ -31,6 +31,7 @@ import { CouldNotCheck, PASSING, Refused, ServiceError } from "../src/errors.js"
  * @property {boolean} share_stored
  * @property {{trustee: string, text: string}[]} remarks
  * @property {boolean} remarks_closed
+ * @property {{closes: number, grace_ends: number, finishing: boolean, suspended: boolean} | null} [vote] In the stages `scheduled` and `voting`.
  * @property {"" | "online" | "laptop"} meeting How the key is being made.
  *
  * @typedef {object} FileSource

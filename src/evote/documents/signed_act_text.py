@@ -3,7 +3,9 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Iterator
+from typing import Final
 
 from evote.board.record_folder import RecordFolder
 from evote.documents.outcome_text import describe_outcome
@@ -19,6 +21,7 @@ from evote.documents.record_reader import ContestResult, read_contest_result
 from evote.documents.works_council_results_text import describe_mandates
 from evote.languages import hour_in_words
 from evote.manifest import AnyContest, CandidateList, Contest, Manifest, QuestionContest, namesake_warnings
+from evote.manifest.small_unit_merging import merge_small_units
 from evote.manifest.voter_anonymity_check import describe_exposed_voters
 from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
@@ -44,6 +47,8 @@ from evote.verify.lot_drawing_summary import describe_drawings
 
 Lines = Iterator[Phrase | bytes]
 """Sentences, and digests to compare aloud."""
+_FEW_BALLOTS: Final = 5
+"""Below this, a count is worth a warning even if the sealed minimum allows it."""
 
 
 def describe_act(
@@ -57,10 +62,7 @@ def describe_act(
     if isinstance(act, Seal):
         yield from _describe_seal(act, election, circle)
     else:
-        manifest = election.manifest
-        yield from _test_election_notice(manifest)
-        yield Phrase("{election}. Election id:", election=_election_name(manifest))
-        yield election.id
+        yield from describe_election_id(election)
     if isinstance(act, Opening):
         yield Phrase("Act: the vote is opened, {time}.", time=hour_in_words(act.time))
         yield Phrase("Ballot box and attendance list are empty: 0 ballots, 0 marks.")
@@ -76,6 +78,13 @@ def describe_act(
         yield Phrase("Reason: {reason}", reason=act.reason)
     yield Phrase("What is signed, to compare aloud:")
     yield act.signed_bytes()
+
+
+def describe_election_id(election: PublicElection) -> Lines:
+    """Yield a sealed election's name and id, after a notice if it is a test."""
+    yield from _test_election_notice(election.manifest)
+    yield Phrase("{election}. Election id:", election=_election_name(election.manifest))
+    yield election.id
 
 
 def _election_name(manifest: Manifest) -> str:
@@ -199,6 +208,31 @@ def _describe_closing(act: Closing, manifest: Manifest) -> Lines:
     yield Phrase("Every unit has as many ballots as attendance marks:")
     for marks in act.marks:
         yield Phrase("  {unit}: {voters}", unit=_unit_name(manifest, marks.unit), voters=marks.voters)
+    yield from describe_small_counts(act, manifest)
+
+
+def describe_small_counts(closing: Closing, manifest: Manifest) -> Lines:
+    """Yield a warning for each contest in which very few ballots, in all or of one weight, will be decrypted."""
+    cast = {
+        marks.unit: marks.voters_by_weight if manifest.seals_weights else Counter({1: marks.voters})
+        for marks in closing.marks
+    }
+    for contest in manifest.contests:
+        numbers = [
+            number
+            for group in merge_small_units(manifest, contest.id, cast)
+            for number in sum((cast[unit.id] for unit in group), Counter[int]()).values()
+        ]
+        name = contest_name(manifest, contest.id)
+        if numbers == [1]:
+            yield Phrase(
+                "{contest}: only one ballot. The result will show how that person voted.", contest=name
+            )
+        elif numbers and min(numbers) < max(_FEW_BALLOTS, manifest.counting.minimum):
+            yield Phrase(
+                "{contest}: very few ballots, in all or in one group. The result may show how these people voted.",
+                contest=name,
+            )
 
 
 def _unit_name(manifest: Manifest, unit_id: str) -> str:

@@ -35,12 +35,20 @@ def describe_stage(state: RemoteState, copy: Path) -> Iterator[Phrase]:
     if state.stage in _STAGES:
         yield _STAGES[state.stage]
     elif ElectionFolder(copy).is_sealed:
-        hours = ElectionFolder(copy).election().timetable
+        election = ElectionFolder(copy).election()
+        hours = election.timetable
+        closes, ends = hour_in_words(hours.closes), hour_in_words(hours.grace_ends)
         if state.stage == "scheduled":
             yield Phrase("The vote opens {time}.", time=hour_in_words(hours.opens))
-        yield Phrase(
-            "The vote closes {time}. The trustees then meet for the count.", time=hour_in_words(hours.closes)
-        )
+        if state.time < hours.closes:
+            if election.in_force.suspended:
+                yield Phrase("Voting is suspended in at least one contest.")
+            yield Phrase("The vote closes {time}.", time=closes)
+        else:
+            yield Phrase(
+                "The vote is over; only voters who were connected before the closing time may finish."
+            )
+        yield Phrase("Come back for the count, which can begin by {time}.", time=ends)
     if state.hold:
         yield Phrase("The organiser is holding back the opening.")
     for alert in state.alerts:

@@ -19,6 +19,7 @@ from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.clock import system_clock
+from evote.documents.signed_act_text import describe_election_id, describe_small_counts
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest import Mode
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
@@ -88,6 +89,7 @@ class RemoteTrusteeSession:
     _keys: KeyRecord | None = None
     _compared: str = ""
     _done: set[object] = field(default_factory=set)
+    _signed: set[str] = field(default_factory=set)
 
     def run(self, *, again: bool = False) -> None:
         """Do every duty as it becomes due, until a stage that takes longer than a meeting."""
@@ -284,6 +286,8 @@ class RemoteTrusteeSession:
             self._compare_boxes(election.keys, box_fingerprint(election.id, proposal.act.ballots))
         if name == OPEN:
             tell("Compare the election id with the other trustees in writing, and announce it to the voters.")
+        if name in self._signed:
+            tell("This has changed since you signed, so your earlier signature no longer counts.")
         if name == MINUTES:
             if not self._accepts_minutes():
                 return True
@@ -291,6 +295,7 @@ class RemoteTrusteeSession:
             raise QuitSession
         self._opened(election.keys).sign(proposal)
         self._done.add(proposal.act.signed_bytes())
+        self._signed.add(name)
         return self._send(Phrase("Your signature has been sent."))
 
     def _send(self, confirmation: Phrase) -> bool:
@@ -333,6 +338,8 @@ class RemoteTrusteeSession:
             self._share_path(election.keys)
             description = Phrase("Every ballot was verified on this machine, and added up here.")
             self._begin(Phrase("Decrypting"), description, election.manifest.mode)
+            show_lines(describe_election_id(election))
+            show_lines(describe_small_counts(closing.closing, election.manifest))
         self._compare_boxes(election.keys, closing.fingerprint)
         if not is_agreed and not confirm("Decrypt your part of the count?"):
             raise QuitSession
@@ -372,6 +379,7 @@ class RemoteTrusteeSession:
         if current_ui().is_terminal and not self._find_share(election.keys):
             return False
         self._begin(Phrase("Destroying your share"), Phrase("The count is over."), election.keys.mode)
+        show_lines(describe_election_id(election))
         warn_before_destroying(election.manifest)
         if not confirm("Destroy your share for good?"):
             return False

@@ -6,11 +6,11 @@ import { readDocument } from "../../src/documents.js";
 import { sha256 } from "../../src/hashes.js";
 import { CIRCLE } from "../keys/index.js";
 import { Unchecked, recordSigning, verifyProposal, verifyRollList } from "../verify/index.js";
-import { contestOf, describeElection, describeSoftware, digits } from "./describe_election.js";
+import { contestOf, describeElection, describeSoftware, digits, electionName } from "./describe_election.js";
 import { button, details, digest, element, facts, fill, h2, lead, notice, p, paper, quoted, small, strong, working } from "./dom.js";
 import { explain, sending } from "./problems.js";
 import { ask, busy, conclude, field, requireTicked, show, submit, tick } from "./screen.js";
-import { exclusively, memory } from "./storage.js";
+import { cache, exclusively, memory } from "./storage.js";
 import { unlock } from "./unlock.js";
 import { listed, moment, t } from "./words.js";
 
@@ -25,11 +25,26 @@ export async function sign(visit, share, proposal) {
   await exclusively(() => recordSigning(proposal, memory));
   const { name, bytes } = await share.signAct(proposal);
   await visit.api.putInbox(name, bytes);
+  await cache.set(signatureEntry(proposal), hex(proposal.digest));
+}
+
+/** @param {Proposal} proposal */
+const signatureEntry = ({ name, election }) => `signed/${hex(election.keysDigest)}/${name}`;
+
+/** Say so if this browser has signed an earlier version of the act. It belongs beside the button. @param {Proposal} proposal */
+export async function lapsedNotice(proposal) {
+  const signed = await cache.get(signatureEntry(proposal));
+  if (!signed || signed === hex(proposal.digest)) return undefined;
+  const why =
+    proposal.kind === "minutes"
+      ? t("The minutes have changed since you signed. Read the remarks above, and sign again.", "Le procès-verbal a changé depuis votre signature. Lisez les observations ci-dessus, puis signez de nouveau.")
+      : t("This replaces what you signed. Read it before you sign again.", "Cet acte remplace celui que vous avez signé. Relisez-le avant de signer de nouveau.");
+  return notice("wait", strong(t("Your earlier signature no longer counts", "Votre signature précédente ne vaut plus")), why);
 }
 
 /** @param {import("../verify/index.js").ElectionFacts} election */
-export const rehearsalNotice = ({ manifest }) =>
-  manifest.mode === "TEST" && notice("wait", t("This is a rehearsal. Its result does not count.", "Ceci est une répétition. Son résultat ne compte pas."));
+export const practiceNotice = ({ manifest }) =>
+  manifest.mode === "TEST" && notice("wait", t("This is a practice run. Its result does not count.", "Ceci est une élection de test. Son résultat ne compte pas."));
 
 /** @param {string} id */
 export const electionId = (id) =>
@@ -51,11 +66,12 @@ export async function signAct(visit, signal, name) {
   const share = await unlock(visit, signal, purpose);
   busy(t("Checking what you are asked to sign…", "Vérification de l'acte à signer…"));
   const proposal = await verifyProposal(name, visit.context(share, signal));
+  const lapsed = await lapsedNotice(proposal);
   signal.throwIfAborted();
   const send = () => sending(() => sign(visit, share, proposal));
-  if (proposal.kind === "seal") await signSeal(visit, signal, proposal, send);
-  else if (proposal.kind === "open") await signOpening(visit, signal, proposal, send);
-  else if (proposal.kind === "amend") await signAmendment(signal, proposal, send);
+  if (proposal.kind === "seal") await signSeal(visit, signal, proposal, send, lapsed);
+  else if (proposal.kind === "open") await signOpening(visit, signal, proposal, send, lapsed);
+  else if (proposal.kind === "amend") await signAmendment(signal, proposal, send, lapsed);
 }
 
 /** @param {import("../../src/kinds.js").Seal} seal */
@@ -69,19 +85,20 @@ const replacement = ({ supersedes, reason }) =>
     digest(digits(supersedes[0])),
   );
 
-/** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "seal" }} proposal @param {() => Promise<void>} send */
-async function signSeal(visit, signal, { act, election }, send) {
+/** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "seal" }} proposal @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
+async function signSeal(visit, signal, { act, election }, send, lapsed) {
   const makers = await describeKeyMakers(visit.api.until(signal), election);
   signal.throwIfAborted();
   show(
     "seal",
     t("Read the election, and sign the seal", "Relisez l'élection et signez le scellement"),
     lead(t("Sealing fixes everything below. This page has checked the key and its test. Only you can check that the hours, the candidates and the number of voters are those that the committee decided.", "Le scellement fige tout ce qui suit. Cette page a vérifié la clé et son essai. Il vous revient de vérifier que les horaires, les candidatures et le nombre d'électeurs sont ceux que le bureau a décidés.")),
-    rehearsalNotice(election),
+    practiceNotice(election),
     replacement(act),
     describeElection(election.manifest),
     paper(h2(t("Who made the key", "Qui a créé la clé")), makers),
     small(t("This page does not check the tie rules. Anybody can, from the published record.", "Cette page ne vérifie pas les règles de départage. Chacun peut le faire à partir du dossier public.")),
+    lapsed,
   );
   await ask(signal, undefined, [submit(t("Sign the seal", "Signer le scellement"), "sign-seal"), small(t("If anything is wrong, do not sign, and tell the organiser.", "En cas d'erreur, ne signez pas et prévenez l'organisateur."))], send);
   visit.sealRead = act.manifest;
@@ -134,10 +151,9 @@ function rollCheck(manifest) {
   );
 }
 
-/** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "open" }} proposal @param {() => Promise<void>} send */
-async function signOpening(visit, signal, { act, election }, send) {
+/** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "open" }} proposal @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
+async function signOpening(visit, signal, { act, election }, send, lapsed) {
   const { manifest, seal } = election;
-  const closes = moment(election.inForce.closes);
   // Whoever did not sign this seal approves the election here, and so must see all of it.
   const read = visit.sealRead === seal.manifest;
   show(
@@ -146,20 +162,21 @@ async function signOpening(visit, signal, { act, election }, send) {
     lead(
       act.early
         ? t("The election is sealed. With enough signatures, the vote opens before its sealed hour.", "L'élection est scellée. Avec assez de signatures, le vote ouvre avant l'heure scellée.")
-        : t("The election is sealed. With enough signatures, the vote opens by itself on {opens}. A signed opening cannot be withdrawn.", "L'élection est scellée. Avec assez de signatures, le vote ouvrira de lui-même le {opens}. Une ouverture signée ne peut pas être retirée.", { opens: moment(manifest.timetable.opens) }),
+        : t("The election is sealed. With enough signatures, the vote opens by itself on {opens}. A signed opening cannot be withdrawn.", "L'élection est scellée. Avec assez de signatures, le vote s'ouvrira de lui-même le {opens}. Une ouverture signée ne peut pas être retirée.", { opens: moment(manifest.timetable.opens) }),
     ),
-    rehearsalNotice(election),
+    practiceNotice(election),
     replacement(seal),
-    read ? details(t("Read the election again", "Relire l'élection"), describeElection(manifest)) : describeElection(manifest),
+    read ? [h2(electionName(manifest)), details(t("Read the election again", "Relire l'élection"), describeElection(manifest))] : describeElection(manifest),
     rollCheck(manifest), // here and not with the seal, since the list can be exported only once it is sealed (ATT-7)
     electionId(election.id),
+    lapsed,
   );
   const same = tick(t("The other trustees see the same id", "Les autres détenteurs voient le même identifiant"), "same-id");
   await ask(signal, same.node, [submit(t("Sign the opening", "Signer l'ouverture"), "sign-open")], () => {
     requireTicked([same], t("Compare the id first, then tick the box. If it differs, do not sign.", "Comparez d'abord l'identifiant, puis cochez la case. S'il diffère, ne signez pas."));
     return send();
   });
-  conclude(notice("good", strong(t("You have signed the opening", "Vous avez signé l'ouverture")), t("Keep your link and your activation code. You need both for the count, after {closes}.", "Conservez votre lien et votre code d'activation. Ils vous serviront au dépouillement, après le {closes}.", { closes })));
+  conclude(notice("good", strong(t("You have signed the opening", "Vous avez signé l'ouverture")), t("Keep your link and your activation code. You need both for the count, which can begin on {ends} at the latest.", "Conservez votre lien et votre code d'activation. Ils vous serviront au dépouillement, qui pourra commencer au plus tard le {ends}.", { ends: moment(election.inForce.graceEnds) })));
 }
 
 /** @param {string} text @param {import("./words.js").Phrase} label */
@@ -173,16 +190,17 @@ export function copyButton(text, label) {
   return element("div", { class: "buttons" }, button(label, copy), outcome);
 }
 
-/** @param {AbortSignal} signal @param {Proposal & { kind: "amend" }} proposal @param {() => Promise<void>} send */
-async function signAmendment(signal, { act, election }, send) {
+/** @param {AbortSignal} signal @param {Proposal & { kind: "amend" }} proposal @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
+async function signAmendment(signal, { act, election }, send, lapsed) {
   const { title, effect, rows } = describeChange(act.change, election);
   show(
     "amend",
     title,
     lead(effect),
-    rehearsalNotice(election),
-    paper(facts([t("Election", "Élection"), election.manifest.title], ...rows, [t("Reason given", "Motif indiqué"), quoted(act.reason)])),
+    practiceNotice(election),
+    paper(facts([t("Election", "Élection"), electionName(election.manifest)], ...rows, [t("Reason given", "Motif indiqué"), quoted(act.reason)])),
     p(t("This is amendment {number}. It changes no ballot, and appears in the minutes.", "Il s'agit de l'acte modificatif n° {number}. Il ne change aucun bulletin et figure au procès-verbal.", { number: act.number })),
+    lapsed,
   );
   await ask(signal, undefined, [submit(t("Sign the amendment", "Signer l'acte modificatif"), "sign-amend")], send);
   conclude(notice("good", t("You have signed the amendment. It takes effect once enough trustees have signed.", "Vous avez signé l'acte modificatif. Il prend effet dès qu'assez de détenteurs l'ont signé.")));
@@ -201,7 +219,7 @@ function describeChange(change, { manifest, inForce }) {
       rows: [
         [t("Present closing", "Clôture actuelle"), moment(inForce.closes)],
         [t("New closing", "Nouvelle clôture"), moment(change.closes)],
-        [t("Connected voters may finish until", "Fin du délai de grâce"), moment(change.grace_ends)],
+        [t("Connected voters may finish until", "Les électeurs connectés peuvent terminer jusqu'au"), moment(change.grace_ends)],
       ],
     };
   }

@@ -3,8 +3,8 @@
 
 import { hex } from "../../src/bytes.js";
 import { NotDue, Wrong, previewBox, recordDecryption, verifyClosing, verifyProposal } from "../verify/index.js";
-import { copyButton, rehearsalNotice, sign } from "./acts.js";
-import { describeTurnout } from "./describe_election.js";
+import { copyButton, lapsedNotice, practiceNotice, sign } from "./acts.js";
+import { describeTurnout, electionName } from "./describe_election.js";
 import { details, digest, element, facts, h2, lead, notice, p, paper, strong } from "./dom.js";
 import { Mistake, VERBATIM, ask, busy, conclude, field, report, requireTicked, show, submit, tick } from "./screen.js";
 import { reportWaiting } from "./status.js";
@@ -160,19 +160,21 @@ function showDifference(signal, names) {
 
 /** @param {AbortSignal} signal @param {Closing | Closed} verified @param {Closing | undefined} closing */
 async function askToDecrypt(signal, { election, box }, closing) {
+  const lapsed = closing && (await lapsedNotice(closing));
   signal.throwIfAborted();
   show(
     "decrypt",
     closing ? t("Sign the closing, and decrypt", "Signez la clôture et déchiffrez") : t("Decrypt the totals", "Déchiffrez les totaux"),
-    lead(t("This page has checked every ballot, and that there are as many as voters marked on the list. Only totals are decrypted, never a single ballot.", "Cette page a vérifié chaque bulletin, et qu'il y en a autant que d'émargements. Seuls des totaux sont déchiffrés, jamais un bulletin isolé.")),
-    rehearsalNotice(election),
+    lead(t("This page has checked every ballot, and that there are as many as voters marked on the list. Only totals are decrypted.", "Cette page a vérifié chaque bulletin, et qu'il y en a autant que d'émargements. Seuls des totaux sont déchiffrés.")),
+    practiceNotice(election),
     closing?.act.early && notice("wait", t("The vote was stopped before its closing time.", "Le vote a été arrêté avant l'heure de clôture.")),
     paper(
-      h2(election.manifest.title),
+      h2(electionName(election.manifest)),
       facts([t("Closing time", "Heure de clôture"), moment(election.inForce.closes)], [t("Election id", "Identifiant de l'élection"), digest(election.id)]),
       describeTurnout(election.manifest, box),
     ),
     !closing && p(t("The closing needs no further signature from you.", "La clôture n'attend plus votre signature.")),
+    lapsed,
   );
   await ask(signal, undefined, [submit(closing ? t("Sign and decrypt", "Signer et déchiffrer") : t("Decrypt", "Déchiffrer"), "decrypt")], () => {});
 }

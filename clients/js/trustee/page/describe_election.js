@@ -12,12 +12,12 @@ import { listed, moment, number, plural, sentences, t } from "./words.js";
 
 /** @type {Record<string, Phrase>} */
 const RULES = {
-  "highest-average": t("highest average", "plus forte moyenne"),
-  "largest-remainder": t("largest remainder", "plus fort reste"),
-  "most-votes": t("most votes", "plus grand nombre de voix"),
-  "most-candidates": t("most candidates", "plus grand nombre de candidats"),
-  "oldest-candidate": t("oldest candidate", "candidat le plus âgé"),
-  lot: t("drawing of lots", "tirage au sort"),
+  "highest-average": t("by the highest average", "à la plus forte moyenne"),
+  "largest-remainder": t("by the largest remainder", "au plus fort reste"),
+  "most-votes": t("the most votes", "le plus grand nombre de voix"),
+  "most-candidates": t("the most candidates", "le plus grand nombre de candidats"),
+  "oldest-candidate": t("the greater age", "le bénéfice de l'âge"),
+  lot: t("a drawing of lots", "un tirage au sort"),
   valid: t("of the valid votes", "des suffrages exprimés"),
   voters: t("of those who voted", "des votants"),
   registered: t("of the electorate", "des inscrits"),
@@ -26,10 +26,13 @@ const RULES = {
 /** @param {string} encoded A digest in base64url. */
 export const digits = (encoded) => hex(readBase64url(encoded));
 
+/** The election's name comes first: the title may be only that of the organisation, or of the round. @param {Manifest} manifest */
+export const electionName = ({ event, title }) => (title.startsWith(event) ? title : `${event} – ${title}`);
+
 /** Who can decrypt together. @param {{ groups: { threshold: number, members: { name: string, role: string }[] }[] }} policy */
 export const describePolicy = (policy) =>
   policy.groups.map(({ threshold, members }, place) => {
-    const names = listed(members.map(({ name, role }) => (role === "substitute" ? t("{name} (substitute)", "{name} (suppléance)", { name }) : name)));
+    const names = listed(members.map(({ name, role }) => (role === "substitute" ? t("{name} (substitute)", "{name} (membre suppléant)", { name }) : name)));
     return p(place ? t("and {threshold} of {names}", "et {threshold} parmi {names}", { threshold, names }) : t("{threshold} of {names}", "{threshold} parmi {names}", { threshold, names }));
   });
 
@@ -42,12 +45,11 @@ export function describeElection(manifest) {
   const { witnesses, witness_quorum: cosigners } = /** @type {any} */ (manifest);
   return [
     paper(
-      h2(manifest.title),
+      h2(electionName(manifest)),
       facts(
-        manifest.event !== manifest.title && [t("Event", "Opération électorale"), manifest.event],
         [t("Opens", "Ouverture"), moment(timetable.opens)],
         [t("Closes", "Clôture"), moment(timetable.closes)],
-        timetable.grace_ends > timetable.closes && [t("Connected voters may finish until", "Fin du délai de grâce"), moment(timetable.grace_ends)],
+        timetable.grace_ends > timetable.closes && [t("Connected voters may finish until", "Les électeurs connectés peuvent terminer jusqu'au"), moment(timetable.grace_ends)],
         [t("Needed to count", "Quorum pour dépouiller"), describePolicy(manifest.policy)],
       ),
       details(
@@ -93,7 +95,10 @@ function describeContest(manifest, contest) {
 /** @param {Contest} contest @param {import("../../src/kinds.js").Question} question */
 function describeQuestion(contest, question) {
   const { least, most, options } = question;
-  const marks = least === most ? t("Voters mark {most}.", "Nombre de choix : {most}.", { most }) : t("Voters mark {least} to {most}.", "Nombre de choix : de {least} à {most}.", { least, most });
+  const marks =
+    most === 1 ? (least ? t("Voters make one choice.", "Les électeurs font un seul choix.") : t("Voters make at most one choice.", "Les électeurs font au plus un choix."))
+    : least === most ? t("Voters make exactly {most} choices.", "Les électeurs font exactement {most} choix.", { most })
+    : t("Voters make {least} to {most} choices.", "Les électeurs font de {least} à {most} choix.", { least, most }); // prettier-ignore
   const rules = sentences(
     marks,
     question.blank && t("They may vote blank.", "Le vote blanc est possible."),
@@ -123,22 +128,31 @@ function describeDrawing({ method, attempts, witnesses, remark }) {
   return small(sentences(...told, remark));
 }
 
+/** @param {import("../../src/kinds.js").Threshold} threshold */
+const atLeast = ({ numerator, denominator }) =>
+  2 * numerator === denominator ? t("at least half", "au moins la moitié") : t("at least {part}", "au moins {part}", { part: `${numerator}/${denominator}` });
+
+/** A majority of one half must be exceeded (SEA-16). @param {import("../../src/kinds.js").Threshold} threshold */
+const majorityOf = (threshold) => (2 * threshold.numerator === threshold.denominator ? t("more than half", "plus de la moitié") : atLeast(threshold));
+
 /** @param {any} result A question's `result`, or a contest of lists. */
 function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, abstentions }) {
-  const fraction = (/** @type {import("../../src/kinds.js").Threshold} */ { numerator, denominator }) => `${numerator}/${denominator}`;
   return sentences(
-    seats && plural(seats, t("1 seat.", "1 siège."), t("{seats} seats.", "{seats} sièges.", { seats })),
-    rule === "seats" && t("Proportional, by {method}.", "Proportionnelle, règle : {method}.", { method: RULES[method] }),
+    seats && plural(seats, t("One seat is to be filled.", "Un siège est à pourvoir."), t("{seats} seats are to be filled.", "{seats} sièges sont à pourvoir.", { seats })),
+    rule === "seats" && t("Seats are shared in proportion to the votes, {method}.", "Les sièges sont répartis à la proportionnelle, {method}.", { method: RULES[method] }),
     rule === "most-votes" && t("Those with the most votes are elected.", "Sont élus ceux qui ont le plus de voix."),
     rule === "counts" && t("The votes are only counted.", "Les voix sont seulement décomptées."),
-    majority?.numerator > 0 && t("Majority: {part} {base}.", "Majorité : {part} {base}.", { part: fraction(majority), base: RULES[of] }),
+    majority?.numerator > 0 && t("Winning takes {part} {base}.", "Pour l'emporter, il faut {part} {base}.", { part: majorityOf(majority), base: RULES[of] }),
     abstentions && t("Abstentions are counted apart.", "Les abstentions sont comptées à part."),
-    quorum?.numerator > 0 && t("Quorum: {part}.", "Quorum : {part}.", { part: fraction(quorum) }),
+    quorum?.numerator > 0 &&
+      (rule === "seats" // SEA-15
+        ? t("The quorum is reached if the valid votes come to {part} of the electorate.", "Le quorum est atteint si les suffrages exprimés représentent {part} des inscrits.", { part: atLeast(quorum) })
+        : t("The quorum is reached if those who vote make up {part} of the electorate.", "Le quorum est atteint si les votants représentent {part} des inscrits.", { part: atLeast(quorum) })),
     struck === "behind" && t("Names struck out by 10% or more go behind the others.", "Les noms raturés à 10 % ou plus passent après les autres."),
     struck === "by-votes" && t("If a name is struck out by 10% or more, its list is ranked by votes.", "Si un nom est raturé à 10 % ou plus, sa liste est classée par nombre de voix."),
     incomplete === "vacant" && t("Seats that a list cannot fill stay vacant.", "Les sièges qu'une liste ne peut pourvoir restent vacants."),
     incomplete === "second" && t("Seats that a list cannot fill go to the other lists.", "Les sièges qu'une liste ne peut pourvoir vont aux autres listes."),
-    ties && t("Ties: {ties}.", "Départage : {ties}.", { ties: ties.map((/** @type {string} */ tie) => RULES[tie]).reduce((/** @type {Phrase} */ first, /** @type {Phrase} */ next) => t("{first}, then {next}", "{first}, puis {next}", { first, next })) }),
+    ties && t("A tie is settled by {ties}.", "Une égalité est départagée par {ties}.", { ties: ties.map((/** @type {string} */ tie) => RULES[tie]).reduce((/** @type {Phrase} */ first, /** @type {Phrase} */ next) => t("{first}, then {next}", "{first}, puis {next}", { first, next })) }),
   );
 }
 
@@ -168,6 +182,8 @@ const row = (label, figures, within) =>
 /** @param {Manifest} manifest @param {string} id */
 export const contestOf = (manifest, id) => /** @type {Contest} */ (manifest.contests.find((contest) => contest.id === id));
 
+/** Below this, a count is worth a warning even if the sealed minimum allows it. */
+const FEW_BALLOTS = 5;
 const WITHHELD = t("Too few ballots: this contest is not counted, to keep the votes secret.", "Trop peu de bulletins : ce scrutin n'est pas dépouillé, pour préserver le secret du vote.");
 
 /** @param {Manifest} manifest @param {import("../verify/index.js").Box} box */
@@ -177,7 +193,17 @@ export const describeTurnout = (manifest, box) => [
     box.contests.map(({ contest, registered, ballots }) => row(contestOf(manifest, contest).title, [registered, ballots])),
   ),
   ...box.contests.filter((one) => one.withheld).map((one) => notice("wait", strong(contestOf(manifest, one.contest).title), WITHHELD)),
+  ...box.contests
+    .filter(({ fewest }) => fewest > 0 && fewest < Math.max(FEW_BALLOTS, manifest.counting.minimum))
+    .map((one) => notice("wait", strong(contestOf(manifest, one.contest).title), describeExposure(one))),
 ];
+
+/** @param {{ ballots: number, fewest: number }} counted */
+function describeExposure({ ballots, fewest }) {
+  if (ballots === 1) return t("There is only one ballot: the result will show how that person voted.", "Il n'y a qu'un bulletin : le résultat révélera le vote de cette personne.");
+  if (ballots === fewest) return t("There are only {ballots} ballots: the result may show how these people voted.", "Il n'y a que {ballots} bulletins : le résultat peut révéler le vote de ces personnes.", { ballots });
+  return t("Very few of those who voted have the same weight, or are counted together: the result may show how they voted.", "Certains votants sont très peu nombreux à avoir le même nombre de voix, ou à être dépouillés ensemble : le résultat peut révéler leur vote.");
+}
 
 /**
  * The verified counts, each followed by the outcome that the minutes state.

@@ -124,8 +124,8 @@ async function askToJoin(signal, invitation, seat, estimate) {
   const { participants } = invitation;
   const people = participants.map(({ name, trustee }, place) => [
     name,
-    place === 0 && t(", chair", ", préside"),
-    !trustee && t(", observer", ", observe"),
+    place === 0 && t(", chair", ", qui préside la réunion"),
+    !trustee && t(", observer", ", en qualité d'observateur"),
     place + 1 === seat && t(" (you)", " (vous)"),
   ]);
   const coalitions = invitation.unsafeCoalitions().map((seats) => listed(seats.map((one) => participants[one - 1].name)));
@@ -137,16 +137,16 @@ async function askToJoin(signal, invitation, seat, estimate) {
     paper(
       facts(
         [t("Election", "Élection"), invitation.event],
-        [t("Kind", "Nature"), invitation.mode === "REAL" ? t("Real election", "Élection réelle") : t("Rehearsal", "Répétition")],
+        [t("Kind", "Nature"), invitation.mode === "REAL" ? t("Real election", "Élection réelle") : t("Practice run", "Élection de test")],
         [t("Taking part", "Participants"), bullets(people, "ol")],
         [t("Needed to count", "Quorum pour dépouiller"), describePolicy(invitation.policy)],
-        [t("Could take the key by cheating today", "Pourraient prendre la clé en trichant aujourd'hui"), [
-          p(t("Any {majority} participants together", "{majority} participants de connivence", { majority })),
-          participants.length % 2 === 0 && p(t("or {half}, if the chair is one of them", "ou {half}, si la personne qui préside en fait partie", { half: majority - 1 })),
+        [t("Risk during this meeting", "Risque pendant cette réunion"), [
+          p(t("If any {majority} participants cheated together, they could obtain the whole key.", "Si {majority} participants s'entendaient pour tricher, ils pourraient obtenir la clé entière.", { majority })),
+          participants.length % 2 === 0 && p(t("{half} would be enough if the chair were one of them.", "Il en suffirait de {half} si la personne qui préside en faisait partie.", { half: majority - 1 })),
         ]],
       ),
     ), // prettier-ignore
-    coalitions.length > 0 && notice("wait", t("These people are not enough to count, yet could take the key by cheating together today:", "Ces personnes ne suffisent pas pour dépouiller, mais pourraient prendre la clé en trichant ensemble aujourd'hui :"), bullets(coalitions)),
+    coalitions.length > 0 && notice("wait", t("These people are not enough to count, yet could obtain the whole key by cheating together during this meeting:", "Ces personnes ne suffisent pas pour dépouiller, mais pourraient obtenir la clé entière en s'entendant pour tricher pendant cette réunion :"), bullets(coalitions)),
   );
   const warning = add();
   estimate.then(({ seconds, slow }) => {

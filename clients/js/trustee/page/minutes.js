@@ -3,8 +3,8 @@
 
 import { readHex } from "../../src/bytes.js";
 import { verifyAdoption, verifyProposal } from "../verify/index.js";
-import { rehearsalNotice, sign } from "./acts.js";
-import { describeResults } from "./describe_election.js";
+import { lapsedNotice, practiceNotice, sign } from "./acts.js";
+import { describeResults, electionName } from "./describe_election.js";
 import { details, h2, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
 import { sending } from "./problems.js";
 import { Mistake, ask, busy, conclude, field, requireTicked, show, shown, submit, tick } from "./screen.js";
@@ -24,14 +24,15 @@ export async function signMinutes(visit, signal) {
   busy(t("Checking the count…", "Vérification du décompte…"));
   const proposal = await verifyProposal("minutes", visit.context(share, signal));
   if (proposal.kind !== "minutes") throw new TypeError("Another act was verified.");
+  const lapsed = await lapsedNotice(proposal);
   signal.throwIfAborted();
   const { election, act } = proposal;
   show(
     "minutes",
     t("Read the results, and sign the minutes", "Lisez les résultats et signez le procès-verbal"),
     shown() === "minutes" && notice("wait", t("The remarks have changed, so everybody signs again.", "Les observations ont changé : tout le monde signe de nouveau.")),
-    lead(t("This page has checked that these votes follow from the ballots.", "Cette page a vérifié que ces nombres de voix découlent des bulletins.")),
-    rehearsalNotice(election),
+    lead(t("These are the results of “{name}”. This page has checked that the votes follow from the ballots.", "Voici les résultats de « {name} ». Cette page a vérifié que les nombres de voix découlent des bulletins.", { name: electionName(election.manifest) })),
+    practiceNotice(election),
     describeResults(proposal),
     small(t("This page does not check how the votes give seats and winners. Anybody can, from the published record.", "Cette page ne vérifie pas le passage des voix aux sièges et aux décisions. Chacun peut le faire à partir du dossier public.")),
     describeRemarks(act.remarks),
@@ -43,7 +44,7 @@ export async function signMinutes(visit, signal) {
   const unsent = () => !visit.state.remarks_closed && input.value.trim() !== own.trim();
   const remarks = details(t("Add remarks of my own", "Ajouter mes observations"), node, submit(t("Add to the minutes", "Inscrire au procès-verbal"), "remarks", true));
   remarks.open = unsent();
-  const signed = await ask(signal, [!visit.state.remarks_closed && remarks, p(t("You can sign even if you disagree: your remarks say so.", "Vous pouvez signer même en cas de désaccord : vos observations en font foi."))], [submit(t("Sign the minutes", "Signer le procès-verbal"), "sign-minutes")], async (pressed) => {
+  const signed = await ask(signal, [!visit.state.remarks_closed && remarks, p(t("You can sign even if you disagree: your remarks say so.", "Vous pouvez signer même en cas de désaccord : vos observations en font foi.")), lapsed], [submit(t("Sign the minutes", "Signer le procès-verbal"), "sign-minutes")], async (pressed) => {
     if (pressed === "remarks") {
       if (input.value.trim() === own.trim()) throw new Mistake(t("Write or change your remarks first.", "Rédigez ou modifiez d'abord vos observations."), input);
       await sending(() => visit.api.postRemarks(input.value.trim()));
@@ -79,7 +80,7 @@ export async function offerToDestroy(visit, signal) {
   show(
     "destroy",
     t("Destroy your key share", "Détruisez votre fragment de clé"),
-    lead(t("The minutes of “{title}” are adopted. Once the shares are destroyed, nobody can ever decrypt a ballot. The result can still be verified.", "Le procès-verbal de « {title} » est adopté. Une fois les fragments détruits, plus personne ne pourra déchiffrer un bulletin. Le résultat reste vérifiable.", { title: election.manifest.title })),
+    lead(t("The minutes of “{title}” are adopted. Once the shares are destroyed, nobody can ever decrypt a ballot. The result can still be verified.", "Le procès-verbal de « {title} » est adopté. Une fois les fragments détruits, plus personne ne pourra déchiffrer un bulletin. Le résultat reste vérifiable.", { title: electionName(election.manifest) })),
     details(t("See the results again", "Revoir les résultats"), describeResults(adopted)),
   );
   const done = [

@@ -3,7 +3,7 @@
 
 import { notice, working } from "./dom.js";
 import { report, show, shown } from "./screen.js";
-import { listed, sentences, t } from "./words.js";
+import { duration, listed, moment, sentences, t } from "./words.js";
 
 /** @typedef {import("../api.js").State} State */
 
@@ -18,8 +18,8 @@ const STAGES = {
   ready: t("The key is ready. The organiser has yet to submit the election for sealing. Wait here, or come back later with your link and your code.", "La clé est prête. L'organisateur doit encore soumettre l'élection au scellement. Attendez ici, ou revenez plus tard avec votre lien et votre code."),
   seal: t("The seal awaits signatures.", "Le scellement attend des signatures."),
   opening: t("The opening awaits signatures.", "L'ouverture attend des signatures."),
-  scheduled: t("The opening is signed, and the vote opens by itself at its hour. You can close this page.", "L'ouverture est signée et le vote ouvrira de lui-même à l'heure prévue. Vous pouvez fermer cette page."),
-  voting: t("The vote is under way. You can close this page, and come back with your link and your code for the count.", "Le vote est en cours. Vous pouvez fermer cette page et revenir pour le dépouillement avec votre lien et votre code."),
+  scheduled: t("The opening is signed, and the vote opens by itself at its hour.", "L'ouverture est signée et le vote s'ouvrira de lui-même à l'heure prévue."),
+  voting: t("The vote is under way.", "Le vote est en cours."),
   closing: t("The closing awaits signatures.", "La clôture attend des signatures."),
   decryption: t("The totals are being decrypted.", "Les totaux sont en cours de déchiffrement."),
   tie: t("There is a tie. The organiser must hold a drawing of lots before the minutes can be signed.", "Il y a égalité. L'organisateur doit procéder à un tirage au sort avant la signature du procès-verbal."),
@@ -27,10 +27,29 @@ const STAGES = {
   ended: t("The minutes are adopted, and the election has ended.", "Le procès-verbal est adopté et l'élection est terminée."),
 };
 
+/** @param {State} state */
+function describeStage({ stage, hold, vote }) {
+  if (!vote) return STAGES[stage];
+  const hours = { ends: moment(vote.grace_ends) };
+  if (stage === "voting" && vote.finishing) {
+    return t("The vote has closed, but voters who were connected may finish until {ends}. The count can begin then at the latest. This page goes on by itself.", "Le vote est clos, mais les électeurs déjà connectés peuvent terminer jusqu'au {ends}. Le dépouillement pourra commencer au plus tard à cette heure. Cette page continuera d'elle-même.", hours);
+  }
+  return sentences(
+    stage === "scheduled" && hold ? t("The opening is signed.", "L'ouverture est signée.")
+    : stage === "voting" && vote.suspended ? t("Voting is suspended in at least one contest.", "Le vote est suspendu pour au moins un scrutin.")
+    : STAGES[stage],
+    t("You can close this page.", "Vous pouvez fermer cette page."),
+    t("Come back for the count on {ends}, with your link and your code.", "Revenez pour le dépouillement le {ends}, avec votre lien et votre code.", hours),
+    vote.grace_ends > vote.closes &&
+      t("It can begin up to {grace} earlier, if no voter is still connected after the closing.", "Il pourra commencer jusqu'à {grace} plus tôt, si aucun électeur n'est encore connecté après la clôture.", { grace: duration(vote.grace_ends - vote.closes) }),
+  ); // prettier-ignore
+}
+
 /** Say where the election stands, inside the screen that is shown. @param {State} state */
-export function reportWaiting({ stage, awaited, trustees, you }) {
+export function reportWaiting(state) {
+  const { stage, awaited, trustees, you } = state;
   const names = trustees.filter(({ id }) => id !== you.id && awaited.includes(id)).map(({ name }) => name);
-  const text = sentences(STAGES[stage], names.length > 0 && t("Waiting for {names}…", "En attente de {names}…", { names: listed(names) }));
+  const text = sentences(describeStage(state), names.length > 0 && t("Waiting for {names}…", "En attente de {names}…", { names: listed(names) }));
   const settled = stage === "scheduled" || stage === "voting" || stage === "ended";
   report(settled ? notice("plain", text) : working(text));
 }

@@ -138,15 +138,15 @@ function showFrame({ state, share, invitedMode }, reached, unknownKey) {
         strong(t("This browser has no memory of this election", "Ce navigateur n'a aucun souvenir de cette élection")),
         t("A key has been made in your name. If you took part, and have your activation code, go on. If not, somebody else may have used your link: tell the other trustees, and have the organiser start again with new links.", "Une clé a été créée en votre nom. Si vous y avez participé et avez votre code d'activation, continuez. Sinon, quelqu'un a peut-être utilisé votre lien : prévenez les autres détenteurs et demandez à l'organisateur de recommencer avec de nouveaux liens."),
       ),
-    state?.hold && notice("wait", t("The organiser has put the opening on hold. The vote will not open until the hold is lifted.", "L'organisateur a suspendu l'ouverture. Le vote n'ouvrira pas tant que cette suspension n'est pas levée.")),
+    state?.hold && notice("wait", t("The organiser has put the opening on hold. The vote will not open until the hold is lifted.", "L'organisateur a bloqué l'ouverture. Le vote ne s'ouvrira pas tant que ce blocage n'est pas levé.")),
     state?.alerts.map((alert) => notice("bad", strong(t("The server reports a problem", "Le serveur signale un problème")), alert)),
     drift > CLOCK_TOLERANCE &&
       notice("wait", t("This computer's clock and the server's differ by about {gap}. Set your clock right, or tell the organiser.", "L'horloge de cet ordinateur et celle du serveur diffèrent d'environ {gap}. Mettez la vôtre à l'heure, ou prévenez l'organisateur.", { gap: duration(Math.round(drift / 300) * 300) })),
   );
   if (!state) return;
   update(byId("event"), state.event);
-  // The server's word is the last resort: called a rehearsal, a real act would be signed without care.
+  // The server's word is the last resort: called a practice run, a real act would be signed without care.
   update(byId("seat"), share?.trustee.name ?? state.you.name);
   byId("mode").hidden = (invitedMode ?? share?.keys.document.mode ?? state.mode) !== "TEST";
-  if (!byId("mode").hasChildNodes()) fill(byId("mode"), t("Rehearsal: this election does not count.", "Répétition : cette élection ne compte pas."));
+  if (!byId("mode").hasChildNodes()) fill(byId("mode"), t("Practice run: this election does not count.", "Élection de test, sans valeur."));
 }

@@ -39,21 +39,33 @@ export const listed = (items) => (language) => new Intl.ListFormat(LOCALES[langu
 export const sentences = (...parts) => (language) => parts.flatMap((part) => (part ? [say(part, language)] : [])).join(" ");
 
 /**
+ * Name this device's zone as the voting site does for Paris. Elsewhere, and in the hour that occurs twice when summer time ends,
+ * the browser's name is used, which tells summer from winter.
+ *
+ * @param {number} seconds POSIX.
+ * @returns {Phrase}
+ */
+const zoneAt = (seconds) => (language) => {
+  const format = new Intl.DateTimeFormat(LOCALES[language], { timeZoneName: "long" });
+  const [before, hour, after] = [-3600, 0, 3600].map((shift) => new Date((seconds + shift) * 1000).getHours());
+  if (format.resolvedOptions().timeZone === "Europe/Paris" && hour !== before && hour !== after) return say(t("Paris time", "heure de Paris"), language);
+  return format.formatToParts(seconds * 1000).find(({ type }) => type === "timeZoneName")?.value ?? "";
+};
+
+/**
  * Write a time in this device's zone, and name the zone. The server's zone is not signed, and could disguise a sealed hour.
  *
  * @param {number} seconds POSIX.
  * @returns {Phrase}
  */
-export const moment = (seconds) => (language) =>
-  new Date(seconds * 1000).toLocaleString(LOCALES[language], {
-    weekday: "long",
-    day: "numeric",
-    month: "long",
-    year: "numeric",
-    hour: "2-digit",
-    minute: "2-digit",
-    timeZoneName: "short",
-  });
+export const moment = (seconds) => (language) => {
+  const date = new Date(seconds * 1000);
+  if (Number.isNaN(date.getTime())) return String(seconds);
+  const day = date.toLocaleDateString(LOCALES[language], { weekday: "long", day: "numeric", month: "long", year: "numeric" });
+  const [hour, minute] = [date.getHours(), date.getMinutes()].map((part) => String(part).padStart(2, "0"));
+  const time = language === "en" ? `${day} at ${hour}:${minute}` : `${day.replace(" 1 ", " 1er ")} à ${date.getHours()}\u00a0h\u00a0${minute}`;
+  return `${time} (${say(zoneAt(seconds), language)})`;
+};
 
 /** @param {number} seconds @returns {Phrase} */
 export const duration = (seconds) =>

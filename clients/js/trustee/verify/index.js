@@ -61,7 +61,8 @@ export { verifyRollList } from "./roll.js";
 /**
  * @typedef {object} Box
  * @property {string} fingerprint RMT-11, 64 lower-case hexadecimal digits.
- * @property {{ contest: string, registered: number, ballots: number, weight: number, withheld: boolean }[]} contests
+ * @property {{ contest: string, registered: number, ballots: number, weight: number, withheld: boolean, fewest: number }[]} contests
+ *   `fewest` is the least number of ballots of one weight in a sum that is opened, or 0 if no ballot is in any.
  */
 
 /**

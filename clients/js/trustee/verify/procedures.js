@@ -18,7 +18,7 @@ import { verifyMinutes } from "./minutes.js";
 import { NotDue, checking, ensure } from "./outcomes.js";
 import { deadlineOf, readRecord, verifyAmendment } from "./record.js";
 import { keysDigestOf, readSetup, verifyKey } from "./setup.js";
-import { computeSums, groupsOfContest } from "./sums.js";
+import { computeSums, fewestOpened, groupsOfContest } from "./sums.js";
 
 /** @typedef {import("./index.js").Context} Context */
 /** @typedef {import("./index.js").Proposal} Proposal */
@@ -240,6 +240,7 @@ async function verifyBox(record, closing, context) {
     ballots: total(marksOf(closing, counting).map((marks) => marks.voters)),
     weight: total(marksOf(closing, counting).map((marks) => marks.weight)),
     withheld: groupsOfContest(record.manifest, counting, totals).length === 0,
+    fewest: fewestOpened(record.manifest, counting, totals),
   }));
   return { totals, box: { fingerprint: await boxFingerprint(record.election.id, closing.ballots), contests } };
 }

@@ -11,6 +11,19 @@ import { total } from "./kinds.js";
 export const sumNames = (plan, unit) => plan.sums.map((_, i) => (i ? `${unit}.${i + 1}` : unit));
 
 /**
+ * Return the number of ballots of each weight that occurs in some units.
+ *
+ * @param {string[]} ids
+ * @param {Map<string, Pick<UnitTotal, "byWeight">>} totals
+ * @returns {number[]}
+ */
+function ballotsByWeight(ids, totals) {
+  const numbers = new Map();
+  for (const id of ids) for (const [weight, ballots] of totals.get(id)?.byWeight ?? []) numbers.set(weight, (numbers.get(weight) ?? 0) + ballots);
+  return [...numbers.values()];
+}
+
+/**
  * Return the groups of a contest, each as the ids of its units; none if the contest is withheld.
  *
  * Spec: SUM-2, WGT-6
@@ -20,13 +33,7 @@ export const sumNames = (plan, unit) => plan.sums.map((_, i) => (i ? `${unit}.${
  * @param {{ minimum: number, sealsWeights: boolean, acceptSmall: boolean }} rules
  */
 export function groupsOf(units, totals, { minimum, sealsWeights, acceptSmall }) {
-  /** Return the number of ballots of each weight that occurs. @param {Unit[]} group */
-  const ballotsOf = (group) => {
-    const numbers = new Map();
-    for (const unit of group)
-      for (const [weight, ballots] of totals.get(unit.id)?.byWeight ?? []) numbers.set(weight, (numbers.get(weight) ?? 0) + ballots);
-    return [...numbers.values()];
-  };
+  const ballotsOf = (/** @type {Unit[]} */ group) => ballotsByWeight(group.map((unit) => unit.id), totals);
   const isSmall = (/** @type {Unit[]} */ group) => {
     const numbers = ballotsOf(group);
     return total(numbers) < minimum || (sealsWeights && numbers.some((ballots) => ballots < minimum));
@@ -51,6 +58,18 @@ export function groupsOf(units, totals, { minimum, sealsWeights, acceptSmall }) 
  */
 export const groupsOfContest = (manifest, { contest, units }, totals) =>
   groupsOf(units, totals, { minimum: manifest.counting.minimum, sealsWeights: manifest.version > 1, acceptSmall: contest.accept_small });
+
+/**
+ * Return the least number of ballots of one weight in a group that is opened, or 0 if no ballot is in any.
+ *
+ * @param {import("./manifest.js").Manifest} manifest
+ * @param {import("./manifest.js").Counting} counting
+ * @param {Map<string, UnitTotal>} totals
+ */
+export function fewestOpened(manifest, counting, totals) {
+  const numbers = groupsOfContest(manifest, counting, totals).flatMap((group) => ballotsByWeight(group, totals));
+  return numbers.length ? numbers.reduce((least, ballots) => Math.min(least, ballots)) : 0;
+}
 
 /**
  * Compute every sum that is opened, including those without ballots, in the order of contests, groups and plan.

@@ -119,6 +119,7 @@ class Seat:
             "share_stored": you.role == "trustee" and self._stored_share(snapshot, "") is not None,
             "remarks": [{"trustee": author, "text": text} for author, text in shown_remarks.items() if text],
             "remarks_closed": status.remarks_closed,
+            "vote": _vote_state(snapshot) if status.stage in ("scheduled", "voting") else None,
         }
         revision = sha256(json.dumps([state, stamp]).encode()).hexdigest()[:32]
         return state | {"revision": revision, "time": int(snapshot.now)}
@@ -300,3 +301,14 @@ class Seat:
             if dict(enumerate(snapshot.seats, 1)).get(sender) != self.participant.id:
                 raise forbidden()
             relay.post(round_name, sender, message, is_open=snapshot.meeting == "online")
+
+
+def _vote_state(snapshot: Snapshot) -> dict[str, int | bool]:
+    """Return the closing hours in force and what the vote is doing, so that a trustee knows when to come back."""
+    terms = snapshot.election.in_force
+    return {
+        "closes": terms.timetable.closes,
+        "grace_ends": terms.timetable.grace_ends,
+        "finishing": snapshot.now >= terms.timetable.closes,
+        "suspended": bool(terms.suspended),
+    }
