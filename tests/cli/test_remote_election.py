@@ -97,6 +97,7 @@ def test_link_and_code_are_enough_on_another_machine(call: Call) -> None:
         call.start("chloe", "trustee", "--folder", "my files")
         call.run()
     assert call["chloe"].screens == ["command", "Checking your share"]
+    assert "Come back for the count, which can begin by" in call["chloe"].said
     assert call["chloe"].said.endswith("type: evote trustee --folder 'my files'")
     assert (call["chloe"].home / "my files" / "chloe.share").is_file()
     assert call.hosted.seat("chloe").state()["duties"] == []

@@ -487,6 +487,7 @@ def test_questions_are_described_in_the_seal_and_in_the_minutes(
     alice.unlock()
     alice.reaches("minutes")
     assert re.search(rf"{LIST_B[0]}, struck out\s+2\s+{LIST_B[1]}, struck out\s+0", alice.text())
+    assert "Votes or strike-outs" in alice.text()
     for outcome in ("Elected from ", "Elected: ", "The answer is: Oui", "Median grade: Bien"):
         assert outcome in alice.text()
 

@@ -228,15 +228,15 @@ export const describeResults = ({ election: { manifest }, box, results, stated }
         if (question.blank) rows.push(row(t("Blank", "Votes blancs"), [blank]));
         return [
           question.title !== contest.title && h3(question.title),
-          table([t("Choice", "Choix"), t("Votes", "Voix")], rows),
-          describeOutcome(question, stated[order].questions?.[place] ?? stated[order]),
+          table([t("Choice", "Choix"), question.strike ? t("Votes or strike-outs", "Voix ou ratures") : t("Votes", "Voix")], rows),
+          describeOutcome(contest, question, stated[order].questions?.[place] ?? stated[order]),
         ];
       }),
     );
   });
 
-/** @param {import("../../src/kinds.js").Question} question @param {any} outcome A seats record, or one of its questions. */
-function describeOutcome({ options, result }, { lists, winners = [], median = [], vacant, quorum }) {
+/** @param {Contest} contest @param {import("../../src/kinds.js").Question} question @param {any} outcome A seats record, or one of its questions. */
+function describeOutcome(contest, { options, result }, { lists, winners = [], median = [], vacant, quorum }) {
   const nameOf = (/** @type {string} */ id) => options.find((option) => option.id === id)?.name ?? id;
   const filled = /** @type {{ list: string, elected: string[] }[]} */ (lists).filter(({ elected }) => elected.length > 0);
   const lines = [
@@ -248,5 +248,8 @@ function describeOutcome({ options, result }, { lists, winners = [], median = []
     median.length > 0 && t("Median grade: {grade}", "Mention médiane : {grade}", { grade: nameOf(median[0]) }),
     vacant > 0 && t("Vacant seats: {vacant}", "Sièges vacants : {vacant}", { vacant }),
   ].filter(Boolean);
-  return lines.length > 0 && notice("plain", small(t("According to the minutes", "Selon le procès-verbal")), ...lines.map((line) => p(strong(line))));
+  const why =
+    vacant > 0 && quorum !== false && Boolean(contest.substitutes_of) &&
+    small(t("Whoever is elected as a full member cannot also be a substitute, so a list may have too few candidates left for its seats.", "Une personne élue titulaire ne peut pas être aussi suppléante : une liste peut donc manquer de candidats pour pourvoir ses sièges.")); // prettier-ignore
+  return lines.length > 0 && notice("plain", small(t("According to the minutes", "Selon le procès-verbal")), ...lines.map((line) => p(strong(line))), why);
 }
