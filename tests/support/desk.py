@@ -174,7 +174,7 @@ class Organiser(Person):
         self.tick(kind)
         self.look("kind")
         if not real:
-            self.page.get_by_text(self.word("Is the bureau practising?")).click()
+            self.page.get_by_text(self.word("Is this a test election?")).click()
             self.page.locator("#trial").check()
         self.press("Save and continue")
 
