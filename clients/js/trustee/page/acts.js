@@ -43,8 +43,8 @@ export async function lapsedNotice(proposal) {
 }
 
 /** @param {import("../verify/index.js").ElectionFacts} election */
-export const practiceNotice = ({ manifest }) =>
-  manifest.mode === "TEST" && notice("wait", t("This is a practice run. Its result does not count.", "Ceci est une élection de test. Son résultat ne compte pas."));
+export const testNotice = ({ manifest }) =>
+  manifest.mode === "TEST" && notice("wait", t("This is a test election. Its result does not count.", "Ceci est une élection de test. Son résultat ne compte pas."));
 
 /** @param {string} id */
 export const electionId = (id) =>
@@ -93,7 +93,7 @@ async function signSeal(visit, signal, { act, election }, send, lapsed) {
     "seal",
     t("Read the election, and sign the seal", "Relisez l'élection et signez le scellement"),
     lead(t("Sealing fixes everything below. This page has checked the key and its test. Only you can check that the hours, the candidates and the number of voters are those that the committee decided.", "Le scellement fige tout ce qui suit. Cette page a vérifié la clé et son essai. Il vous revient de vérifier que les horaires, les candidatures et le nombre d'électeurs sont ceux que le bureau a décidés.")),
-    practiceNotice(election),
+    testNotice(election),
     replacement(act),
     describeElection(election.manifest),
     paper(h2(t("Who made the key", "Qui a créé la clé")), makers),
@@ -164,7 +164,7 @@ async function signOpening(visit, signal, { act, election }, send, lapsed) {
         ? t("The election is sealed. With enough signatures, the vote opens before its sealed hour.", "L'élection est scellée. Avec assez de signatures, le vote ouvre avant l'heure scellée.")
         : t("The election is sealed. With enough signatures, the vote opens by itself on {opens}. A signed opening cannot be withdrawn.", "L'élection est scellée. Avec assez de signatures, le vote s'ouvrira de lui-même le {opens}. Une ouverture signée ne peut pas être retirée.", { opens: moment(manifest.timetable.opens) }),
     ),
-    practiceNotice(election),
+    testNotice(election),
     replacement(seal),
     read ? [h2(electionName(manifest)), details(t("Read the election again", "Relire l'élection"), describeElection(manifest))] : describeElection(manifest),
     rollCheck(manifest), // here and not with the seal, since the list can be exported only once it is sealed (ATT-7)
@@ -197,7 +197,7 @@ async function signAmendment(signal, { act, election }, send, lapsed) {
     "amend",
     title,
     lead(effect),
-    practiceNotice(election),
+    testNotice(election),
     paper(facts([t("Election", "Élection"), electionName(election.manifest)], ...rows, [t("Reason given", "Motif indiqué"), quoted(act.reason)])),
     p(t("This is amendment {number}. It changes no ballot, and appears in the minutes.", "Il s'agit de l'acte modificatif n° {number}. Il ne change aucun bulletin et figure au procès-verbal.", { number: act.number })),
     lapsed,

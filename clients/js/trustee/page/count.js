@@ -3,7 +3,7 @@
 
 import { hex } from "../../src/bytes.js";
 import { NotDue, Wrong, previewBox, recordDecryption, verifyClosing, verifyProposal } from "../verify/index.js";
-import { copyButton, lapsedNotice, practiceNotice, sign } from "./acts.js";
+import { copyButton, lapsedNotice, testNotice, sign } from "./acts.js";
 import { describeTurnout, electionName } from "./describe_election.js";
 import { details, digest, element, facts, h2, lead, notice, p, paper, strong } from "./dom.js";
 import { Mistake, VERBATIM, ask, busy, conclude, field, report, requireTicked, show, submit, tick } from "./screen.js";
@@ -166,7 +166,7 @@ async function askToDecrypt(signal, { election, box }, closing) {
     "decrypt",
     closing ? t("Sign the closing, and decrypt", "Signez la clôture et déchiffrez") : t("Decrypt the totals", "Déchiffrez les totaux"),
     lead(t("This page has checked every ballot, and that there are as many as voters marked on the list. Only totals are decrypted.", "Cette page a vérifié chaque bulletin, et qu'il y en a autant que d'émargements. Seuls des totaux sont déchiffrés.")),
-    practiceNotice(election),
+    testNotice(election),
     closing?.act.early && notice("wait", t("The vote was stopped before its closing time.", "Le vote a été arrêté avant l'heure de clôture.")),
     paper(
       h2(electionName(election.manifest)),

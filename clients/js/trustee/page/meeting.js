@@ -137,7 +137,7 @@ async function askToJoin(signal, invitation, seat, estimate) {
     paper(
       facts(
         [t("Election", "Élection"), invitation.event],
-        [t("Kind", "Nature"), invitation.mode === "REAL" ? t("Real election", "Élection réelle") : t("Practice run", "Élection de test")],
+        [t("Kind", "Nature"), invitation.mode === "REAL" ? t("Real election", "Élection réelle") : t("Test election", "Élection de test")],
         [t("Taking part", "Participants"), bullets(people, "ol")],
         [t("Needed to count", "Quorum pour dépouiller"), describePolicy(invitation.policy)],
         [t("Risk during this meeting", "Risque pendant cette réunion"), [

@@ -3,7 +3,7 @@
 
 import { readHex } from "../../src/bytes.js";
 import { verifyAdoption, verifyProposal } from "../verify/index.js";
-import { lapsedNotice, practiceNotice, sign } from "./acts.js";
+import { lapsedNotice, testNotice, sign } from "./acts.js";
 import { describeResults, electionName } from "./describe_election.js";
 import { details, h2, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
 import { sending } from "./problems.js";
@@ -32,7 +32,7 @@ export async function signMinutes(visit, signal) {
     t("Read the results, and sign the minutes", "Lisez les résultats et signez le procès-verbal"),
     shown() === "minutes" && notice("wait", t("The remarks have changed, so everybody signs again.", "Les observations ont changé : tout le monde signe de nouveau.")),
     lead(t("These are the results of “{name}”. This page has checked that the votes follow from the ballots.", "Voici les résultats de « {name} ». Cette page a vérifié que les nombres de voix découlent des bulletins.", { name: electionName(election.manifest) })),
-    practiceNotice(election),
+    testNotice(election),
     describeResults(proposal),
     small(t("This page does not check how the votes give seats and winners. Anybody can, from the published record.", "Cette page ne vérifie pas le passage des voix aux sièges et aux décisions. Chacun peut le faire à partir du dossier public.")),
     describeRemarks(act.remarks),

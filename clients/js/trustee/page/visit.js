@@ -145,8 +145,8 @@ function showFrame({ state, share, invitedMode }, reached, unknownKey) {
   );
   if (!state) return;
   update(byId("event"), state.event);
-  // The server's word is the last resort: called a practice run, a real act would be signed without care.
+  // The server's word is the last resort: called a test election, a real act would be signed without care.
   update(byId("seat"), share?.trustee.name ?? state.you.name);
   byId("mode").hidden = (invitedMode ?? share?.keys.document.mode ?? state.mode) !== "TEST";
-  if (!byId("mode").hasChildNodes()) fill(byId("mode"), t("Practice run: this election does not count.", "Élection de test, sans valeur."));
+  if (!byId("mode").hasChildNodes()) fill(byId("mode"), t("Test election. Results are not binding.", "Élection de test, sans valeur."));
 }
