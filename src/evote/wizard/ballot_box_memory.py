@@ -39,7 +39,7 @@ class BallotBoxMemory:
             with hold_lock(self._shown.with_suffix(".lock")):  # two runs at once must not show two boxes
                 if not exists(self._shown):
                     write_durably(self._shown, fingerprint.encode())
-        except OSError:
+        except OSError:  # the caller warns; an earlier fingerprint still counts
             if not exists(self._shown):
                 return False
         if self._first_fingerprint() != fingerprint:
@@ -51,7 +51,7 @@ class BallotBoxMemory:
         return True
 
     def _first_fingerprint(self) -> str:
-        with suppress(OSError), self._shown.open("rb") as file:
+        with suppress(OSError), self._shown.open("rb") as file:  # then `CouldNotCheck`
             if re.fullmatch(b"[0-9a-f]{64}", first := file.read(_READ_LIMIT)):
                 return first.decode()
         raise CouldNotCheck(
@@ -67,7 +67,7 @@ class BallotBoxMemory:
 
     def set_difference(self, *, found: bool) -> None:
         """Remember how a comparison ended. A failure to write must not hide its result, and `bind` has reported it."""
-        with suppress(OSError):
+        with suppress(OSError):  # no verdict depends on it in this run
             if found:
                 write_durably(self._difference, b"")
             else:
