@@ -497,8 +497,8 @@ def test_trustee_on_windows_signs_on_a_server_guided_and_by_commands(
         hosted.play("bruno")
         with closing(windows.console("trustee")) as console:
             console.answer_hidden("Paste your link (hidden):", link)
-            console.answer("Do you sign it? (yes/no)", "yes")
             console.answer_hidden("(hidden):", CODE)
+            console.answer("Do you sign it? (yes/no)", "yes")
             console.see("Nothing else is due now.")
             assert console.end() == 0, console.text
     assert hosted.token("chloe") not in console.text
