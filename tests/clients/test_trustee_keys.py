@@ -25,17 +25,16 @@ import pytest
 
 from evote import KeyPolicy, ParameterError, verify_record
 from evote.crypto.password_encryption import PasswordCost, _code_bytes
-from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json, encode_base64url
 from evote.keys.dealer import deal_keys
-from evote.keys.dkg import DkgParticipant, Invitation
+from evote.keys.dkg import Invitation
 from evote.keys.dkg.cheater_identification import BlameVerdict, OpenedAttempt, assign_blame
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest.trustee_threshold_policy import ShapeRule, verify_policy
 from evote.office import RemoteDuty
 from evote.office.trustee_api import read_verified_closing
 from evote.verify.report import no_progress
-from support.dkg import bureau_of, seeded
+from support.dkg import bureau_of
 from support.hosted import CODE, OPENS, TRUSTEES, HostedElection, hosted_draft
 from support.node import CLIENT, node, npm, run
 from support.waiting import wait_until
@@ -80,14 +79,8 @@ def page() -> Iterator[Page]:
 
 @pytest.fixture
 def fixed_attempt(monkeypatch) -> None:
-    """Fix the invitation and Python's secrets, since one honest search in 400 finds no modulus (DKG-8)."""
+    """Fix the invitation, as the secrets are, since one honest search in 400 finds no modulus (DKG-8)."""
     monkeypatch.setattr("evote.keys.dkg.session_parameters.secrets", SimpleNamespace(token_bytes=bytes))
-    monkeypatch.setattr(
-        "support.hosted.DkgParticipant",
-        lambda invitation, index: DkgParticipant(
-            invitation, index, seeded("secret", index), SigningKey.from_seed(seeded("key", index))
-        ),
-    )
 
 
 @pytest.mark.smoke
