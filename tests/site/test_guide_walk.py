@@ -371,7 +371,7 @@ def finish_in_the_grace_period(walk: Walk, person: Person, late: Person) -> None
     person.sign_in()
     walk.site.clock.move_to(CLOSES + 60)
     person.open_ballot("csn")
-    person.reads("Voting closed on")
+    person.reads("Voting closed on %(closes)s. If")
     person.choose("jeunes-medecins")
     walk.look(person)
     person.confirm()

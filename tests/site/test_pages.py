@@ -96,14 +96,14 @@ def test_only_already_connected_voter_can_vote_after_closing_time(
     with BallotBox.open(late_site.folder / "election", clock=lambda: closes - 60) as box:
         box.slot(voter=hugo.identity["voter"], contest="csn")
     hugo.visit()
-    hugo.reads("Voting closed on")
+    hugo.reads("Voting closed on %(closes)s. If")
     assert hugo.page.get_by_role("link", name="Vote", exact=True).count() == 0
     hugo.click("Finish voting")
     hugo.sign_in()
     expect(hugo.page.locator(".cards a:visible")).to_have_text("Vote – CSN, Médecine")
     hugo.open_ballot("csn")
     hugo.open_ballot("cspm-2")
-    hugo.reads("Voting closed on")
+    hugo.reads("Voting closed on %(closes)s. If")
     expect(hugo.page.locator("#choice")).to_have_count(0)
     hugo.open_ballot("csn")
     hugo.choose("blank")
