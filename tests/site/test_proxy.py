@@ -210,7 +210,7 @@ def test_voting_through_nginx_leaves_no_logs_or_reference_in_browser_profile(
         anna.visit("/proof/")
         anna.write("Tracking code or ballot reference", reference)
         anna.follow("#check button:enabled")
-        anna.reads("The signature is valid:")
+        anna.reads("The signature is valid: the ballot")
         refused = [one.url for one in anna.sent if one.response().status >= 400]
         device.close()
     kept = [path for path in (tmp_path / "browser").rglob("*") if path.is_file()]

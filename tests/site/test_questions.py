@@ -204,7 +204,10 @@ def results(person: Person, place: str) -> Iterator[str]:
     expect(person.page.locator(f"#suppleants-{place} .notice")).to_contain_text("quorum")
     expect(person.page.locator(f"#delegues-{place} .notice")).to_contain_text(MARKUP)
     expect(person.page.locator(f"#secret-{place} .bar")).to_have_count(0)
-    person.reads("Too few ballots were cast")
+    person.reads(
+        "Too few ballots were cast to open them without revealing how someone voted. Under the rule sealed "
+        "beforehand, they stay secret."
+    )
     table = person.find("Figures for the works council").get_attribute("href")
     assert (
         f"{LIST_B[0]};Syndicat B;Syndicat B;4;3;14;4;3,50"

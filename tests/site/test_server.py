@@ -188,7 +188,6 @@ def options(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     """Return what the site asks of uvicorn."""
     monkeypatch.setattr(uvicorn, "run", run := Mock())
     monkeypatch.setattr(serve, "raise_open_file_limit", Mock())
-    monkeypatch.setenv(serve.SUPERVISOR, "")  # so that it is restored
     serve.main()
     return run.call_args.kwargs
 
