@@ -95,7 +95,8 @@ class Organiser:
         (seal,) = folder.rglob("seal.json")
         verify_record(seal.parent)
         assert second_report(seal.parent).findings == []
-        assert RecordFolder(seal.parent).election().manifest.mode == "REAL"
+        election = RecordFolder(seal.parent).election()
+        assert (election.manifest.mode, election.key.parameters.modulus_bits) == ("REAL", 3072)
         return seal.parent
 
 

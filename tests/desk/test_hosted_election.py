@@ -350,7 +350,7 @@ def test_resealing_keeps_address_and_voter_ids_and_invites_again_only_for_new_ho
     identifier = list(csv.reader(letters.decode("utf-8-sig").splitlines(), delimiter=";"))[5][3]
     assert all(words in mails_to("m5@example.org")[-1] for words in (identifier, address))
     voter = Tab(desk.application).visit(f"{address}sign-in/")
-    voter.fill({"Voter ID": identifier, "number": "5"}).press("Send me")
+    voter.fill({"Voter ID": f"{identifier}.", "number": "5"}).press("Send me")
     voter.fill({"Sign-in code": re.search(r"\d{8}", mail.outbox[-1].body)[0]}).press("Sign in")
     assert "Hello M5" in voter.text
 
@@ -664,3 +664,14 @@ def test_elector_without_email_is_given_a_phone_number_on_the_page(site: Site) -
     assert ("8 electors" in desk.step("electors/").text, "cannot sign in" in desk.text) == (True, False)
     with override_settings(SEND_TEXT=""):
         assert "cannot sign in (1)" in desk.step("electors/").text
+
+
+def test_present_key_can_be_kept_unless_another_holder_was_chosen(site: Site, tmp_path: Path) -> None:
+    desk = prepare_meeting(site.desk, BUREAU | {"key_holder": "laptop"}).press("Open the key meeting now")
+    bureau = Bureau(desk.office.folder, tmp_path, desk)
+    deal_key(bureau)
+    desk.step().press("Open a new key meeting").press("Keep the present key")
+    assert (bureau.exchange.status().meeting, bureau.exchange.status().has_key) == ("", True)
+    desk.step("bureau/").save({"key_holder": "trustees"})
+    assert bureau.exchange.status().meeting == "online"
+    assert "no longer possible" in desk.post("do/keep-key/").alert

@@ -17,7 +17,7 @@ from voting_site.accounts.identifier_normalisation import (
     normal_identifier,
     number_field,
 )
-from voting_site.accounts.models import known_kinds, read_number
+from voting_site.accounts.models import known_kinds, read_number, vote_accounts
 from voting_site.accounts.sign_in_codes import LONG_DIGITS, SHORT_DIGITS
 from voting_site.time_formatting import in_language
 from voting_site.votes import current_vote
@@ -101,7 +101,9 @@ class SignInForm(NumberForm):
 
     def clean_identifier(self) -> str:
         """Return the sign-in identifier that the voter typed, in capitals and without spaces or hyphens."""
-        return normal_identifier(self.cleaned_data["identifier"])
+        typed = normal_identifier(self.cleaned_data["identifier"])
+        # In the invitation it ends a sentence, whose full stop is easily copied with it.
+        return typed if vote_accounts().filter(identifier=typed).exists() else typed.removesuffix(".")
 
 
 class CodeForm(forms.Form):

@@ -56,6 +56,7 @@ class DeskNotes:
         invites_voters: Whether the site emails the voters their IDs once the election is sealed.
         language: The language of the messages that the site sends by itself.
         seal_notice: Identifies a submission whose seal the trustees are asked by email to sign.
+        may_keep_key: Whether the open key meeting may be called off, because the present key is held as chosen.
     """
 
     id: str = ""
@@ -73,6 +74,7 @@ class DeskNotes:
     invites_voters: bool = False
     language: str = ""
     seal_notice: str = ""
+    may_keep_key: bool = False
 
 
 def read_json(path: Path) -> Any:

@@ -40,6 +40,7 @@ def offered_actions(status: ElectionStatus) -> set[str]:
     conditions = {
         "key-meeting": has_bureau and not has_begun,
         "new-key": has_bureau and is_before and bool(progress.meeting or status.has_key),
+        "keep-key": progress.meeting and notes.may_keep_key,
         "link": has_bureau and has_begun,
         "remind": bool(set(awaited_trustees(status)) & notes.trustee_emails.keys()),
         "unfreeze": is_before and progress.frozen,
@@ -88,6 +89,12 @@ def _put_online(status: ElectionStatus, form: Form) -> None:
 def _open_key_meeting(status: ElectionStatus, form: Form) -> None:
     status.desk_election.update_notes(language=language())
     HostedElection(status.desk_election).open_key_meeting()
+
+
+def _replace_key(status: ElectionStatus, form: Form) -> None:
+    if not status.progress.meeting:
+        status.desk_election.update_notes(may_keep_key=True)
+    HostedElection(status.desk_election).open_key_meeting(again=True)
 
 
 def _send_link(status: ElectionStatus, form: Form) -> None:
@@ -169,7 +176,8 @@ def _correct_lots(status: ElectionStatus, form: Form) -> None:
 ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
     "put-online": _put_online,
     "key-meeting": _open_key_meeting,
-    "new-key": lambda status, _form: HostedElection(status.desk_election).open_key_meeting(again=True),
+    "new-key": _replace_key,
+    "keep-key": lambda status, _form: status.desk_election.exchange.cancel_key_meeting(),
     "link": _send_link,
     "remind": lambda status, _form: trustee_mail.notify(status, awaited_trustees(status), "reminder"),
     "unfreeze": lambda status, _form: status.desk_election.exchange.unfreeze(),

@@ -79,7 +79,12 @@ def _save_key_holder(
         trustee_emails=emails,
         stores_shares=typed.stores_shares,
         language=language(),
+        may_keep_key=notes.may_keep_key and is_same_meeting,
     )
+    if notes.key_holder and not is_same_meeting and desk_election.exchange.status().has_key:
+        HostedElection(desk_election).open_key_meeting(
+            again=True
+        )  # that key was made, or is kept, another way
 
 
 @setup_step

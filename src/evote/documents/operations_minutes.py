@@ -169,7 +169,12 @@ def _log_blocks(reading: RecordContents) -> Iterator[Block]:
     if not reading.events:
         yield prose("The log of operations is empty.")
         return
-    yield Paragraph(Phrase("Every operation on the system, in the order of the public log."), kind="note")
+    yield Paragraph(
+        Phrase(
+            "The operations on the election, in the order of the public log. It omits changes to voter accounts."
+        ),
+        kind="note",
+    )
     operations = OPERATIONS | SERVER_OPERATIONS if reading.is_server_held else OPERATIONS
     rows = tuple(
         (

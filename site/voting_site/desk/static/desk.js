@@ -12,6 +12,9 @@ addEventListener("pagehide", () => {
 });
 addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 
+// Reloading must not send the form again, which would replace the link that was just passed on.
+if (one("#link[data-secret]")) history.replaceState(null, "", location.href);
+
 // The field to correct, or the part that was just added.
 for (const wrong of all("[aria-invalid]")) wrong.closest("details")?.toggleAttribute("open", true);
 const focused = document.getElementById(document.body.dataset.focus);
@@ -27,6 +30,7 @@ for (const pair of all(".fraction")) pair.querySelector("select").addEventListen
 // When the count can start, as the closing time is typed.
 one("#closes_hour")?.addEventListener("input", ({ target }) => {
   const count = one("#count");
+  if (!count) return;
   count.hidden = !target.value;
   if (count.hidden) return;
   const [hours, minutes] = new Date(target.valueAsNumber + count.dataset.grace * 60_000).toISOString().slice(11, 16).split(":");

@@ -188,8 +188,17 @@ class FileRelay:
         """Tell whether the last complete round is the one in which the participants sign for the key (DKG-P11)."""
         if self.current_round in ("1", *_COMPARISON_ROUNDS):
             return False
-        message = self.read(str(int(self.current_round) - 1), 1)
-        return message.startswith(encode_body(JOINED, []), SIGNATURE_BYTES)
+        return self._is_signature_for_key(str(int(self.current_round) - 1), 1)
+
+    def has_signed_for_key(self, sender: int) -> bool:
+        """Tell whether a participant has signed for the key, which they do after reopening their stored share."""
+        last = self.current_round
+        return self.is_finished() or (
+            sender in self.senders(last) and self._is_signature_for_key(last, sender)
+        )
+
+    def _is_signature_for_key(self, round_name: str, sender: int) -> bool:
+        return self.read(round_name, sender).startswith(encode_body(JOINED, []), SIGNATURE_BYTES)
 
     def verify_result(self) -> DkgResult:
         """Verify every round of a finished attempt, and return its key; raise `ProtocolError` if a check fails."""

@@ -159,9 +159,9 @@ class Seat:
         if kind is DecryptionShare and not (snapshot.state.sums_published or snapshot.record.has(paths.END)):
             # Without the sums its proof could not be verified, and a bad share would be counted towards the quorum.
             raise ExchangeRefusal("The count has not started yet.", kind="conflict", check="SUM-3")
-        if name == DESTROYED and not snapshot.is_sealed:
-            # It could be about a key that was since replaced, and would erase the share of the new one.
-            raise ExchangeRefusal("The election is not sealed here.", kind="conflict", check="KEY-12")
+        if name == DESTROYED and not snapshot.is_opened:
+            # Until then the key can be replaced, and the statement would erase or shut out the new share.
+            raise ExchangeRefusal("The count has not started yet.", kind="conflict", check="KEY-12")
         if act:  # read first, so that damage on the server is not blamed on the signature
             snapshot.acts.election_of(act)
         with judging():
@@ -229,7 +229,11 @@ class Seat:
                 )
             sealed = snapshot.election.keys if snapshot.record.has(paths.SEAL) else None
             kept = {record.digest().hex() for record in (snapshot.dealt_keys, sealed) if record}
-            if keys in kept and is_file(path):  # otherwise a stolen token could destroy the share
+            is_proven = snapshot.meeting == "online" and snapshot.relay.has_signed_for_key(
+                snapshot.seats.index(trustee) + 1
+            )
+            # Otherwise a stolen token, or a late request from an earlier attempt, could destroy the share.
+            if is_proven or (keys in kept and is_file(path)):
                 raise ExchangeRefusal(
                     "Another share file of yours is stored.", kind="conflict", check="RMT-7"
                 )

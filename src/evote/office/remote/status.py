@@ -160,8 +160,8 @@ def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
 
 
 def _is_late(snapshot: Snapshot) -> bool:
-    """Tell whether a vote that was sealed in time should be open, and waits for signatures or a new seal."""
+    """Tell whether a vote that was submitted in time should be open, and waits for a key, a seal or signatures."""
     state = snapshot.state
     if snapshot.stage not in ("preparation", "key", "drill", "ready", "seal", "opening") or state.hold:
         return False
-    return 0 < state.sealed_at < snapshot.plan.timetable.opens <= snapshot.now
+    return 0 < (state.submitted_at or state.sealed_at) < snapshot.plan.timetable.opens <= snapshot.now

@@ -78,6 +78,7 @@ class StoredState(Document):
     submission: Literal["", "pending", "proposed", "sealed", "withdrawn"] = ""
     draft: str = ""
     reason: Remark = ""
+    submitted_at: Time = 0
     sealed_at: Time = 0
     compared_at: Time = 0
     difference: Difference = ""

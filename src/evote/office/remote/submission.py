@@ -51,8 +51,8 @@ def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> N
         raise StateError(
             "The election has changed since it was sealed; say why, to seal it again.", check="ACT-1"
         )
-    digest = snapshot.draft.digest().hex()
-    set_state(office.folder, submission="pending", draft=digest, reason=reason, failures=())
+    digest, now = snapshot.draft.digest().hex(), int(snapshot.now)
+    set_state(office.folder, submission="pending", submitted_at=now, draft=digest, reason=reason, failures=())
     set_frozen(office.folder, frozen=True)
 
 

@@ -137,6 +137,7 @@ def test_lost_code_is_remedied_by_new_key_and_former_shares_are_erased(hosted_at
 def test_destruction_of_replaced_share_does_not_erase_the_new_one(hosted_at: HostedAt) -> None:
     hosted = hosted_at("scheduled")
     statement, alice = hosted.destruction_statement("alice"), hosted.seat("alice")
+    assert refusal(alice.post_file, "destroyed.json", statement) == ("conflict", "KEY-12")
     hosted.deal_on_laptop()
     assert refusal(alice.post_file, "destroyed.json", statement) == ("conflict", "KEY-12")
     assert alice.read_share() == hosted.share_file("alice").read_bytes()
@@ -205,3 +206,20 @@ def test_key_of_opened_election_is_refused(hosted_at: HostedAt, stage: str) -> N
     status = exchange.status()
     assert [alert.check for alert in status.alerts] == ["RMT-22"]
     assert (status.stage, status.act) == (("seal", "") if stage == "ready" else ("scheduled", "open"))
+
+
+@pytest.mark.e2e
+def test_late_upload_from_earlier_attempt_does_not_erase_proven_share() -> None:
+    hosted = HostedElection.create()
+    hosted.exchange.open_key_meeting()
+    hosted.join()
+    alice = hosted.seat("alice")
+    earlier = alice.read_share()
+    alice.restart_attempt()
+    hosted.join()
+    assert refusal(alice.store_share, earlier) == ("conflict", "RMT-7")
+    hosted.exchange.advance()
+    assert (
+        KeyShareFile.from_bytes(alice.read_share()).header.keys
+        != KeyShareFile.from_bytes(earlier).header.keys
+    )

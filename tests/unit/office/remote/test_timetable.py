@@ -71,12 +71,13 @@ def test_hold_keeps_vote_closed_and_is_shown_to_trustees(hosted_at: HostedAt) ->
             too_late()
 
 
-def test_unsigned_opening_raises_alert_at_its_hour(hosted_at: HostedAt) -> None:
-    hosted = hosted_at("opening")
+@pytest.mark.parametrize("stage", ["seal", "opening"])
+def test_unsigned_act_raises_alert_at_the_opening_hour(hosted_at: HostedAt, stage: str) -> None:
+    hosted = hosted_at(stage)
     hosted.at(OPENS - 1)
     assert alerts(hosted) == []
     hosted.at(OPENS)
-    assert (hosted.stage, alerts(hosted)) == ("opening", ["late"])
+    assert (hosted.stage, alerts(hosted)) == (stage, ["late"])
 
 
 def test_submitted_draft_lists_and_roll_are_frozen_until_unfrozen(hosted_at: HostedAt) -> None:
