@@ -209,7 +209,10 @@ def test_key_of_opened_election_is_refused(hosted_at: HostedAt, stage: str) -> N
 
 
 @pytest.mark.e2e
-def test_late_upload_from_earlier_attempt_does_not_erase_proven_share() -> None:
+def test_late_upload_from_earlier_attempt_does_not_erase_proven_share(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    seed_secrets("hosted meeting", monkeypatch.setattr)
     hosted = HostedElection.create()
     hosted.exchange.open_key_meeting()
     hosted.join()
