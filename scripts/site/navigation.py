@@ -9,14 +9,15 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
     "README": {
         "Start": "docs/README docs/glossary docs/limitations",
         "Commissioners": """
-            docs/how-to/desk docs/how-to/laptop docs/tutorial/first-election docs/how-to/ballots
+            docs/how-to/desk docs/how-to/roll docs/how-to/laptop docs/tutorial/first-election docs/how-to/ballots
             docs/how-to/rehearsal docs/how-to/acts docs/how-to/lots docs/how-to/trustee-page docs/how-to/trustee
             docs/how-to/circle
             docs/how-to/incident docs/how-to/lost-shares docs/how-to/minutes
             docs/how-to/archive
         """,
         "En français": """
-            docs/tutorial/seance docs/fr/poste docs/fr/portable docs/fr/bulletins docs/fr/repetition docs/fr/actes
+            docs/tutorial/seance docs/fr/poste docs/fr/liste-electorale
+            docs/fr/portable docs/fr/bulletins docs/fr/repetition docs/fr/actes
             docs/fr/tirage-au-sort docs/fr/page-du-detenteur
             docs/fr/detenteur docs/fr/cercle docs/fr/incident docs/fr/fragments-perdus
             docs/fr/proces-verbaux docs/fr/archive docs/compliance/README

@@ -36,7 +36,7 @@ def test_draft_is_stored_under_the_exported_file_name() -> None:
 
 def test_exported_columns_are_the_headings_that_imports_read() -> None:
     created = Office.create(storage.MemoryStorage(), DRAFT)
-    required = [column.name for column in office.ROLL_COLUMNS if not column.optional]
+    required = [column.name for column in office.ROLL_COLUMNS[:2]]
     assert created.import_roll([dict.fromkeys(required, "x")]).voters == 1
     assert {"contest", "list"} <= {column.name for column in office.LIST_COLUMNS}
 
@@ -48,6 +48,8 @@ def test_imports_refuse_what_exceeds_the_exported_limits() -> None:
     created = Office.create(storage.MemoryStorage(), DRAFT)
     with pytest.raises(errors.REFUSALS):
         created.import_lists(bytes(office.MAX_LISTS_BYTES + 1))
+    with pytest.raises(errors.ParameterError, match="exceeds the limit"):
+        created.import_roll(bytes(office.MAX_ROLL_BYTES + 1))
     files = storage.MemoryStorage({"a.pdf": b"%PDF-".ljust(office.MAX_PROFESSION_BYTES + 1)})
     with pytest.raises(errors.REFUSALS, match=str(office.MAX_PROFESSION_BYTES)):
         created.add_profession("council", "a", storage.StoragePath(files) / "a.pdf")

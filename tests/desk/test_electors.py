@@ -8,6 +8,7 @@ import re
 import pytest
 
 from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote.tables import TableReader
 from support.desk_client import NOW, Laptop
 from support.desk_data import TITLES, electors_table
 from support.form_client import text_of
@@ -36,7 +37,7 @@ def faults(at: Laptop) -> list[str]:
 def test_roll_is_imported_only_after_invalid_rows_are_corrected(at: Laptop, kind: str) -> None:
     at.begin(kind).step("electors/").read(electors_table(kind))
     assert faults(at) == ["8-email", "14-voter_id"]
-    assert "This number is already on line 5." in at.text
+    assert "is already on line 5." in at.text
     at.fill({"8-email": "e1005@example.org"}).press("Save the corrections")
     assert (faults(at.step("electors/")), voter_ids(at.office.folder)) == (["14-voter_id"], [])
     at.fill({"14-voter_id": "1010"}).press("Save the corrections")
@@ -56,7 +57,7 @@ def test_roll_import_marks_each_kind_of_invalid_cell(at: Laptop) -> None:
     colleges(at, "cells", ("Conseil", "Tous")).read(
         "\n".join(("Matricule;Nom;Mail;Portable", *rows)).encode()
     )
-    assert faults(at) == ["2-name", "3-voter_id", "4-email", "5-phone", "6-name"]
+    assert faults(at) == ["2-name", "3-voter_id", "5-phone", "6-name"]
 
 
 def test_roll_import_marks_too_short_rpps_number(at: Laptop) -> None:
@@ -75,23 +76,22 @@ def test_roll_import_rejects_ambiguous_or_unknown_college(at: Laptop) -> None:
         ("Trois", "Collège 3"),
     )
     at.read("Nom;Courriel;Collège\nA;a@example.org;cadre\nB;b@example.org;3\nC;c@example.org;non\n".encode())
-    assert "1 line to correct" in at.text
-    at.fill({"4-contests": "NON CADRES"}).press("Save the corrections")
+    at.fill({"non (1)": "=Non cadre"}).press("Save the colleges")
     assert all(one in at.text for one in ("Cadres – 1", "Cadres bis – 1", "Autres – 1", "Trois – 1"))
     colleges(at, "forgotten", ("Titulaires cadres", "Tous"), ("Titulaires autres", "Tous"))
     at.read("Nom;Courriel;Collège\nA;a@example.org;Cadres\nB;b@example.org;Autres\n".encode())
-    assert "has no ballots of its own" in at.text
+    assert "In which college do these people vote?" in at.text
     assert not voter_ids(at.office.folder)
 
 
 def test_roll_import_without_voter_numbers_detects_duplicate_voter(at: Laptop) -> None:
     assert "First choose a file." in colleges(at, "twice", ("Conseil", "Tous")).press("Read the file").alert
     for table, words in (
-        (b"Nom\nA\n", "no column called Email"),
+        (b"Nom\nA\n", "recognised as “Email”"),
         (b"PK\x03\x04", "not imported"),
-        (b"", "no column"),
+        (b"", "names nobody"),
     ):
-        assert words in at.read(table).alert
+        assert words in at.read(table).text
     at.read(
         "Nom;Prénom;Mail\nRoy;Ada;r@example.org\nRoy;Bo;r@example.org\nROY;Ada;R@example.org\nTotal : 3;;\n".encode()
     )
@@ -124,11 +124,13 @@ def test_roll_is_reimported_when_contests_change(at: Laptop) -> None:
     assert at.path.endswith("/review/")
     assert "Second – 1" in at.step("electors/").text
     assert at.step("ballots/").save({"b1-college": "Cadres"}).path.endswith("/electors/")
-    assert faults(at) == ["2-contests"]
+    assert "No college (1)" in at.text
 
 
 def table_of(*rows: str) -> voter_spreadsheet_parsing.VoterTable:
-    return voter_spreadsheet_parsing.read_table("table.csv", "\n".join(rows).encode())
+    return voter_spreadsheet_parsing.read_table(
+        "table.csv", TableReader("\n".join(rows).encode()), small_list_election(NOW)
+    )
 
 
 @pytest.mark.parametrize(
@@ -147,7 +149,7 @@ def table_of(*rows: str) -> voter_spreadsheet_parsing.VoterTable:
 def test_roll_rows_are_invalid_only_beyond_each_limit(
     english, rows: list[str], wrong: dict[str, str]
 ) -> None:
-    found = voter_spreadsheet_parsing.row_errors(
+    _roll, found = voter_spreadsheet_parsing.check_rows(
         table_of("Matricule;Nom;Mail", *rows), small_list_election(NOW)
     )
     assert {one.line: one.column for one in found} == wrong
@@ -159,7 +161,7 @@ def test_roll_corrections_change_only_submitted_rows(english) -> None:
     assert table.rows["2"] == {"voter_id": "1", "name": "Roy", "email": "1@example.org"}
     assert (
         list(table.rows),
-        [one.line for one in voter_spreadsheet_parsing.row_errors(table, small_list_election(NOW))],
+        [one.line for one in voter_spreadsheet_parsing.check_rows(table, small_list_election(NOW))[1]],
     ) == (
         ["2", "4"],
         ["4"],
@@ -203,11 +205,9 @@ def test_each_roll_row_yields_contests_and_voter_account(at: Laptop, english) ->
 
     ada = "007,Roy,Ada,mailto:a@example.org,0612345678,Cadres;Autres"
     first = accounts(ada, "8,Duc,Bo,b@example.org,,Deux")
-    assert voter_spreadsheet_parsing.voters_per_contest(
-        voter_import.imported_table(dossier), dossier.election
-    ) == [
-        ("Un", 1),
-        ("Deux", 2),
+    assert [[slot.contest for slot in voter.slots] for voter in at.office.voters()] == [
+        ["deux", "un"],
+        ["deux"],
     ]
     assert voter_import.pending_table(dossier) is None
     (account, bo), (again, moved) = first.values(), accounts(ada, "8,Duc,Bo,c@example.org,,un").values()

@@ -675,3 +675,25 @@ def test_present_key_can_be_kept_unless_another_holder_was_chosen(site: Site, tm
     desk.step("bureau/").save({"key_holder": "trustees"})
     assert bureau.exchange.status().meeting == "online"
     assert "no longer possible" in desk.post("do/keep-key/").alert
+
+
+def test_rules_are_published_without_names_and_letter_lets_a_voter_sign_in(site: Site) -> None:
+    rules = b"Nom;Cotisation;Scrutins;Motif\nM8;;aucun;Exclu\n;due;aucun;<b>Due</b>\n;ok;tous\n"
+    members = "Licence;Nom;Mail;Cotisation\n" + "".join(f"{number};M{number};;ok\n" for number in range(1, 9))
+    desk = (
+        prepare_meeting(site.desk).step("electors/").fill(rules=("rules.csv", rules)).press("Read the rules")
+    )
+    desk.read(members.encode()).press("Continue").press(SUBMIT)
+    address = site.look().page.find(id="address")["href"]
+    voter = Tab(desk.application).visit(f"{address}eligibility/")
+    assert [words in voter.text for words in ("<b>Due</b>", "May vote", "M8", "[")] == [
+        True,
+        True,
+        False,
+        False,
+    ]
+    number, *_, identifier, password = (
+        desk.download("Download the voter IDs").decode().splitlines()[-1].split(";")
+    )
+    voter.visit(f"{address}sign-in/").fill({"Voter ID": identifier, "number": number}).press("Send me")
+    assert "Hello M7" in voter.fill({"Sign-in code": password}).press("Sign in").text

@@ -161,9 +161,11 @@ def test_numeric_birth_date_needs_no_semicolon_and_spelled_date_gets_hint(at: La
 
 
 def test_spreadsheet_errors_use_template_column_names(at: Laptop) -> None:
-    assert "has no column Contest, List, Last name." in at.begin("works-council").read(b"A;B\n1;2\n").alert
+    assert (
+        "has no column Contest, List, Last name (found" in at.begin("works-council").read(b"A;B\n1;2\n").alert
+    )
     assert "Last name is empty" in at.read(b"Scrutin;Liste;Nom\nSubstitutes;A;\n").alert
-    assert "has no column Last name." in at.step("electors/").read(b"Mail\na@example.org\n").alert
+    assert "recognised as “Last name”" in at.step("electors/").read(b"Mail\na@example.org\n").alert
 
 
 @pytest.mark.parametrize(
@@ -238,7 +240,7 @@ def test_option_to_withhold_low_turnout_results_requires_ten_voters_on_roll(at: 
 
 def test_results_are_withheld_unless_organiser_consents_when_voter_weights_reveal_votes(at: Laptop) -> None:
     office = at.open("weights", QUESTION_TEMPLATES["referendum"](NOW))
-    at.step("electors/").read(roll(*(2**power for power in range(8))))
+    at.step("electors/").read(roll(*(2**power for power in range(8)))).press("Yes, weight the votes")
     assert not office.draft.contests[0].accept_small
     assert "In preparation" in at.step().text
     assert chosen(at.follow("Continue preparing")) == "withhold"

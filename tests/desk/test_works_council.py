@@ -48,7 +48,7 @@ def test_second_round_inherits_voter_emails_and_candidate_lists(stage) -> None:
         assert "Ready for the bureau" in at.save().press("This is correct").text
         assert "sign in" not in at.text
         second = at.path
-        assert "has no ballots of its own" in at.step("electors/").read(works_council.ELECTORS.encode()).text
+        assert "In which college" in at.step("electors/").read(works_council.ELECTORS.encode()).text
         assert voter_ids(at.office.folder) == ["2", "3"]
         assert at.go(works_council.PAGE).post("second-round/").path == second
         assert at.go(works_council.PAGE).follow("Go to the second round").path == second

@@ -154,7 +154,7 @@ def test_account_import_explains_cells_damaged_by_spreadsheet(site: LocalSite) -
 
 
 def test_account_without_phone_or_email_is_reported(site: LocalSite) -> None:
-    assert "line 3: it has neither phone nor email" in load(
+    assert "1 without phone or email are reached by letter" in load(
         site, [ANNA, HUGO | {"phone": "", "email": ""}, LINA, PAUL]
     )
 
@@ -399,3 +399,23 @@ def test_help_desk_emails_voters_in_site_language(site: LocalSite) -> None:
     helper = officer(site, "helper").follow("Voters’ accounts")
     helper.fill(number=ANNA["number"]).press("Find the voter").press("Resend the voter ID")
     assert site.mails_to(ANNA["email"])[0].subject.startswith("Votre identifiant")
+
+
+def test_export_gives_accounts_and_voter_without_address_signs_in_by_letter(site: LocalSite) -> None:
+    export, letters = site.folder / "export.csv", site.folder / "letters.csv"
+    export.write_bytes(
+        b"N matricule;Qui;E-mail professionnel\n1001;Anna;\n1002;Hugo;h@example.org\n9999;Retired;\n"
+    )
+
+    def load_export() -> dict[str, dict[str, str]]:
+        site.manage("load_accounts", export, "--add", "--column", "name=Qui", "--electors-only")
+        site.manage("mail_merge", letters)
+        return {row["voter"]: row for row in csv.DictReader(letters.read_text(encoding="utf-8").splitlines())}
+
+    rows = load_export()
+    assert (rows == load_export(), rows["1002"]["password"], "9999" in rows) == (True, "", False)
+    for voter, may_enter in (("1002", False), ("1001", True)):
+        visitor = Stranger(site)
+        visitor.ask(rows[voter]["identifier"], voter)
+        assert not visitor.enters("0" * 16)
+        assert visitor.enters(rows["1001"]["password"]) == may_enter

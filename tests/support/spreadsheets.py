@@ -9,9 +9,11 @@ import random
 import unicodedata
 from collections.abc import Iterator
 from itertools import product
+from pathlib import Path
 
 from openpyxl import Workbook
 
+TABLES = Path(__file__).parents[1] / "tables"
 ENCODINGS = ("utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-32", "cp1252", "mac-roman", "cp850")
 
 

@@ -3,15 +3,27 @@
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Iterable, Mapping
-from pathlib import Path
+from dataclasses import replace
 
 from django.contrib.auth.models import User
 from django.db import transaction
 
 from evote.record import MAX_VOTER_ID_LENGTH
-from evote.storage import read_bounded
-from evote.tables import FIRST_NAME, BadLine, Column, Faults, clean_cell, read_id, read_rows
+from evote.tables import (
+    EMAIL,
+    FIRST_NAME,
+    LAST_NAME,
+    PHONE,
+    VOTER_ID,
+    BadLine,
+    Column,
+    Faults,
+    TableReader,
+    clean_cell,
+    read_id,
+)
 from voting_site.accounts.contact_validation import mail_address, phone_number, read_cell
 from voting_site.accounts.identifier_normalisation import normal_identifier, number_field
 from voting_site.accounts.models import Account, read_number, sign_out_everywhere
@@ -19,18 +31,18 @@ from voting_site.accounts.voter_usernames import username_of, voter_id, voter_us
 from voting_site.votes import current_vote
 
 COLUMNS = (
-    Column(
-        "voter", ("voter_id", "électeur", "matricule"), tidy=str.strip
-    ),  # not tidied, so that `RollIndex.find` can try the exact text first
-    Column("identifier", ("identifiant",)),
-    Column("name", ("full name", "nom complet", "nom")),
-    FIRST_NAME,
+    Column("identifier", ("identifiant",), optional=True),
     Column("number", ("numéro", "numéro ordinal"), optional=True),
     Column("rpps", ("numéro RPPS",), optional=True),
-    Column("phone", ("mobile", "téléphone", "tél", "portable"), optional=True),
-    Column("email", ("mail", "courriel"), optional=True),
+    # Not tidied, so that `RollIndex.find` can try the exact text first.
+    replace(VOTER_ID, name="voter", also=("voter_id", "électeur", *VOTER_ID.also), tidy=str.strip),
+    LAST_NAME,
+    FIRST_NAME,
+    PHONE,
+    EMAIL,
     Column("openid", optional=True),
 )
+_IDENTIFIER_LETTERS = "ABCDEFGHJKLMNPQRSTUVWXYZ"  # without those that look like digits
 MAX_BYTES = 256 << 20
 USER_FIELDS = ("first_name", "last_name", "email")
 ACCOUNT_FIELDS = ("identifier", "professional_number", "rpps", "phone", "openid_subject")
@@ -68,13 +80,20 @@ class RollIndex:
             )
         raise BadLine("voter {voter} is not on any roll", voter=voter)
 
+    def has_similar(self, cell: str) -> bool:
+        """Tell whether a cell is on a roll, apart from leading zeros, letter case and the marks of a text cell."""
+        return self._normal_form(cell.strip().strip("='\"")) in self._by_normal_form
+
     @staticmethod
     def _normal_form(voter: str) -> str:
         return voter.casefold().lstrip("0")
 
 
-def read_table(file: Path, roll: RollIndex) -> dict[str, Fields]:
+def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = False) -> dict[str, Fields]:
     """Read a spreadsheet of voter accounts and return the fields of each account, by voter id.
+
+    Without a column of identifiers, voters keep theirs while their addresses stay the same, and otherwise get a new
+    one. `electors_only` leaves out those who are on no roll.
 
     Raises:
         EvoteError: The file cannot be read, or has bad lines, which are named.
@@ -82,9 +101,26 @@ def read_table(file: Path, roll: RollIndex) -> dict[str, Fields]:
     faults = Faults("The table of accounts is refused: {reason}.", "", "accounts")
     found: dict[str, Fields] = {}
     lines: dict[tuple[str, str | None], int] = {}
-    for line, row in read_rows(read_bounded(file, MAX_BYTES), COLUMNS, faults, MAX_BYTES):
+    rows, header = reader.open(COLUMNS, faults, MAX_BYTES), reader.header
+    # Without their addresses, everybody would be reached by letter.
+    header.missing += ["email"] * {"email", "phone"}.isdisjoint([*header.positions, *reader.choices])
+    users = () if "identifier" in header.positions else voter_users().select_related("account")
+    stored = {voter_id(user, current_vote()): _stored_fields(user) for user in users}
+    if electors_only:
+        place = header.positions.get("voter", 0)
+        rows = (
+            (line, cells) for line, cells in rows if place < len(cells) and roll.has_similar(cells[place])
+        )
+    for line, row in reader.clean_rows(rows, faults):
         try:
-            voter, fields = roll.find(row["voter"]), parse_account_row(row)
+            voter = roll.find(row["voter"])
+            if "identifier" not in row:
+                row["identifier"] = "".join(secrets.choice(_IDENTIFIER_LETTERS) for _ in range(11))
+            if "rpps" not in row:
+                row.setdefault("number", voter)
+            fields, old = parse_account_row(row), stored.get(voter)
+            if old and old["identifier"] and all(old[name] == fields[name] for name in ("email", "phone")):
+                fields = {**fields, "identifier": old["identifier"]}
             for column, value in (
                 ("voter", voter),
                 ("identifier", fields["identifier"]),
@@ -105,8 +141,6 @@ def parse_account_row(row: dict[str, str]) -> Fields:
     Raises:
         BadLine: A value is missing or invalid.
     """
-    if not row["phone"] and not row["email"]:
-        raise BadLine("it has neither phone nor email, so no code can reach this voter")
     if len(row["first_name"] + row["name"]) > 150:
         raise BadLine("name has more than 150 characters")
     try:

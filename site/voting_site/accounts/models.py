@@ -38,6 +38,11 @@ class Account(models.Model):
     def __str__(self) -> str:
         return f"Account {self.pk}"
 
+    @property
+    def is_reached_by_letter(self) -> bool:
+        """Whether the voter has neither email nor phone, and signs in with the password in their letter."""
+        return not self.user.email and not self.phone
+
 
 def vote_accounts() -> QuerySet[Account]:
     """Return the accounts of the current vote."""

@@ -29,7 +29,7 @@ SHORT_DIGITS, LONG_DIGITS = 8, 16
 def new_code(request: HttpRequest, account: Account | None, *, long: bool) -> tuple[SignInCode, str]:
     """Create a one-time sign-in code for this browser; return the stored code and the digits to send to the voter.
 
-    The digits are empty if a long code that was sent recently is reused, since nothing need be sent then.
+    The digits are empty if a long code that was sent recently is reused, or if the voter's letter has the code.
     """
     code = SignInCode(account=account, browser=_browser_id(request), long=long)
     sent = SignInCode.objects.filter(account=account, long=True, made__gt=code.made - CODE_LIFETIME * 2 / 3)
@@ -42,8 +42,20 @@ def new_code(request: HttpRequest, account: Account | None, *, long: bool) -> tu
     typed = "" if last else f"{secrets.randbelow(10**digits):0{digits}}"
     code.digest = last.digest if last else _digest(typed)
     code.made = last.made if last else code.made
+    if account and account.is_reached_by_letter:
+        typed, code.made = "", timezone.now()
+        code.digest = _digest(letter_password(account.vote, account.identifier or "").replace(" ", ""))
     code.save()
     return code, " ".join(re.findall("....", typed)) if long else typed
+
+
+def letter_password(vote: str, identifier: str) -> str:
+    """Return the password that replaces the sent code for a voter without email or phone; `vote` is the vote's key.
+
+    It has the length of a long code, because it can be guessed at for the whole vote. It is derived, and never stored.
+    """
+    derived = salted_hmac("letter password", f"{vote} {identifier}", algorithm="sha256").digest()
+    return " ".join(re.findall("....", f"{int.from_bytes(derived) % 10**LONG_DIGITS:0{LONG_DIGITS}}"))
 
 
 def valid_codes(request: HttpRequest) -> QuerySet[SignInCode]:

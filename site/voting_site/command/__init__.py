@@ -246,14 +246,22 @@ def check(folder: Path, email: str, phone: str, vote: str) -> None:
 @click.argument("table", type=click.Path(path_type=Path))
 @click.option("--add", is_flag=True, help="Voters who are not in the table keep their accounts.")
 @click.option("--all", "complete", is_flag=True, help="They lose them, even if they are the majority.")
+@click.option(
+    "--column",
+    multiple=True,
+    metavar="NAME=HEADING",
+    help="Read the column with this heading or letter as NAME.",
+)
+@click.option("--sheet", default="", help="The workbook's sheet to read.")
+@click.option("--electors-only", is_flag=True, help="Leave out the people in the table who are on no roll.")
 @vote_option
-def load_accounts(folder: Path, table: Path, add: bool, complete: bool, vote: str) -> None:
-    """Load the voters' accounts from CSV or .xlsx.
+def load_accounts(folder: Path, table: Path, add: bool, complete: bool, **options: Any) -> None:
+    """Load the voters' accounts from CSV, .xlsx, .xls or .ods, such as the export that gave the roll.
 
-    The columns are voter, identifier, name, number or rpps, phone or email, and optionally openid. Voters who are
+    The columns are voter, name, phone or email, and optionally identifier, number, rpps and openid. Voters who are
     changed or removed are signed out at once.
     """
-    manage(folder, "load_accounts", table, *["--add"] * add, *["--all"] * complete, vote=vote)
+    manage(folder, "load_accounts", table, *["--add"] * add, *["--all"] * complete, **options)
 
 
 @main.command()

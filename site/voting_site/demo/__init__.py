@@ -34,7 +34,7 @@ from evote.demo import (
 )
 from evote.errors import EvoteError
 from evote.manifest import QUESTION_TEMPLATES, Draft
-from evote.office import import_roll, seal_election
+from evote.office import EligibilityRules, PreparedRoll, import_roll, read_roll, seal_election
 from evote.verify import Engine
 from voting_site.configuration import FOLDER
 from voting_site.demo.candidate_statement_pdfs import bind_professions
@@ -54,12 +54,21 @@ VOTERS = f"""{HEADER}
 NO_SYNTHETIC_VOTERS = VotingPlan({})
 _FIRST, _SECOND, _THIRD = "aph-amuf-cfdt", "cmh-inph-snam", "jeunes-medecins"
 _CHOICES = (_FIRST, _SECOND, _FIRST, _THIRD, _FIRST, "blank", _SECOND, _FIRST)
+_CATEGORIES = {"cspm-1": "PU-PH", "cspm-2": "PH", "cspm-3": "Praticien contractuel"}
+_BALLOTS = (("cspm-1", "csn"), ("cspm-2", "csn", "cd"), ("cspm-3",))
 SYNTHETIC_VOTERS = VotingPlan(  # so that the results of the demonstration do not tell how those four voted
     {
-        str(2000 + number): {f"cspm-{number % 3 + 1}": choice, "csn": choice, "cd": choice}
+        str(2000 + number): dict.fromkeys(_BALLOTS[number % 3], choice)
         for number, choice in enumerate(_CHOICES * 3)
     }
 )
+_STAFF = """Matricule,Nom,Catégorie,Position,Quotité de mise à disposition,Organisme d’accueil
+1001,Anna Lemaire,PU-PH,En activité
+1002,Hugo Perrin,PH,En activité
+1003,Lina Garcia,PADHUE,Congé parental
+1004,Paul Besson,PH,Mise à disposition,60 %,État
+1005,Voter 1005,PH,Retraite
+"""
 NUMBER_NAMES = {
     **dict.fromkeys(("works-council", "referendum"), "Matricule | Staff number"),
     **dict.fromkeys(("board", "association"), "Numéro d’adhérent | Membership number"),
@@ -74,6 +83,7 @@ def make_election(
     stores: tuple[str, str] = ("", ""),
     crowd: VotingPlan = NO_SYNTHETIC_VOTERS,
     draft: Draft | None = None,
+    staff: str = "",
 ) -> None:
     """Create a one-hour test election, ready for voting, and open the vote unless `opens_in` is positive.
 
@@ -85,6 +95,7 @@ def make_election(
         stores: URLs of register and box; by default they are files.
         crowd: Synthetic voters, who vote at once.
         draft: Another election than that of hospital practitioners, with its own hours and parameters.
+        staff: A personnel export, from which the rules of June 2024 make the roll instead.
     """
     if draft is None:
         draft = demonstration_draft(int(time.time()) + opens_in, parameters, 5)
@@ -96,7 +107,7 @@ def make_election(
     hold_ceremony(folder)
     rows = csv.DictReader(io.StringIO(voters))
     roll = "".join(f"{row['voter']},{row['name']},{row['contests']}\n" for row in rows)
-    import_roll(folder, crowd.roll() + roll.encode())
+    import_roll(folder, _roll_by_rules(staff, crowd, draft) if staff else crowd.roll() + roll.encode())
     seal_election(folder, reason="")
     if opens_in > 0:
         return
@@ -104,6 +115,14 @@ def make_election(
         box.open_vote()
     if crowd.ballots:
         cast_all(folder, crowd, Engine(), lambda *_: None)
+
+
+def _roll_by_rules(staff: str, crowd: VotingPlan, draft: Draft) -> PreparedRoll:
+    """Apply the rules of the template `cspm-2024`, whose CSN contests are a single one in the demonstration."""
+    rules = EligibilityRules.of_cspm_2024().to_csv().replace(b"csn-ph", b"csn").replace(b"csn-hu", b"csn")
+    for voter, (college, *_others) in crowd.choices.items():
+        staff += f"{voter},Voter {voter},{_CATEGORIES[college]},En activité\n"
+    return read_roll(staff, draft, EligibilityRules.read(rules))
 
 
 def make_from_draft(folder: Path, draft: Draft, crowd: VotingPlan) -> None:
@@ -128,7 +147,7 @@ def make_demo(folder: Path, template: str | None) -> None:
         make_from_draft(folder, draft, plan_answers(draft, len(SYNTHETIC_VOTERS.choices), random.Random(1)))  # noqa: S311 - a crowd
         (folder / TEMPLATE).write_text(template, encoding="utf-8")
     else:
-        make_election(folder / "election", parameters, crowd=SYNTHETIC_VOTERS)
+        make_election(folder / "election", parameters, crowd=SYNTHETIC_VOTERS, staff=_STAFF)
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
 
 

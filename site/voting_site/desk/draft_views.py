@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The desk's views for creating an election and editing its draft: name, hours, voters and bureau."""
+"""The desk's views for creating an election and editing its draft: name, hours and bureau."""
 
 from __future__ import annotations
 
@@ -11,13 +11,11 @@ from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
-from django.utils.translation import ngettext
 from django.views.decorators.http import require_GET, require_POST
 
-from evote import Office
 from evote.board import DRAFT_FILE, ElectionFolder
 from evote.documents import describe_quorum
-from evote.encoding import decode_text_file, is_visible
+from evote.encoding import decode_text_file
 from evote.languages import using_zone
 from evote.manifest import Draft, verify_election
 from evote.office import MAX_PROFESSION_BYTES
@@ -28,7 +26,6 @@ from voting_site.desk import (
     key_policy_form,
     second_round,
     timetable_form,
-    voter_import,
     voter_spreadsheet_parsing,
 )
 from voting_site.desk.ballot_editor_page import initial_form
@@ -46,9 +43,6 @@ from voting_site.desk.rendering_and_error_handling import (
     render_page,
 )
 from voting_site.desk.setup_step_decorator import TITLES, get_or_post, setup_step, verify_no_session
-from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS
-
-_MAX_ERRORS_SHOWN, _MAX_VOTERS_SHOWN = 30, 300
 
 
 @get_or_post
@@ -138,103 +132,6 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
             desk_election.office.revise(changed)
         desk_election.update_notes(zone=request.POST["zone"])
     return bool(request.POST)
-
-
-@setup_step
-def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
-    """Handle the page for uploading and correcting the voters' spreadsheet; return whether this setup step is done."""
-    desk_election, draft = status.desk_election, status.desk_election.office.draft
-    table = voter_import.pending_table(desk_election)
-    is_first = voter_import.imported_table(desk_election) is None
-    try:
-        if request.POST and not request.FILES:
-            verify_current(request, desk_election, "electors")
-        if table and "keep" in request.POST:
-            voter_import.discard_pending(desk_election)
-            table = None
-        elif file := request.FILES.get("table"):
-            table = voter_spreadsheet_parsing.read_table(
-                file.name or "", read_upload(file, voter_spreadsheet_parsing.MAX_TABLE_BYTES, "table")
-            )
-        elif table and request.POST:
-            voter_spreadsheet_parsing.apply_corrections(table, request.POST)
-        elif request.POST:
-            if not Office(desk_election.folder).voters() or "read" in request.POST:
-                raise FormError(_("First choose a file."), "table")
-            return True
-        if (
-            table
-            and request.POST
-            and voter_import.import_table(desk_election, table, agreed="agreed" in request.POST)
-        ):
-            table = None
-            return is_first and _announce_roll(request, desk_election)
-        return False
-    finally:
-        context["colleges"] = list(dict.fromkeys(contest.college for contest in draft.contests))
-        context |= (
-            _pending_table_context(desk_election, table, draft) if table else _roll_context(desk_election)
-        )
-
-
-def _announce_roll(request: HttpRequest, desk_election: DeskElection) -> bool:
-    """On a server, report a roll that raises no doubt on the next page, to spare one; return whether it does.
-
-    The review lists the names.
-    """
-    roll = _roll_context(desk_election)
-    if settings.DESK_IS_LOCAL or roll["remarks"] or roll["no_account"]:
-        return False
-    words = ngettext(
-        "%(count)s elector was read from “%(file)s”. You can check the names in the review.",
-        "%(count)s electors were read from “%(file)s”. You can check the names in the review.",
-        roll["voters"],
-    )
-    request.session["site_notice"] = words % {"count": roll["voters"], "file": roll["table"].file}
-    return True
-
-
-def _pending_table_context(
-    desk_election: DeskElection, table: voter_spreadsheet_parsing.VoterTable, draft: Draft
-) -> dict[str, Any]:
-    faults = list(
-        voter_spreadsheet_parsing.row_errors(table, draft, second_round=desk_election.is_second_round)
-    )
-    if not faults and (leaving := voter_import.removed_voters(desk_election, table)):
-        return {"table": table, "leaving": leaving[:_MAX_VOTERS_SHOWN], "count": len(leaving)}
-    cells = [
-        (
-            row_error,
-            [
-                (
-                    name,
-                    title,
-                    "".join(
-                        character for character in row_error.row.get(name, "") if is_visible(f"a{character}a")
-                    ),
-                )
-                for name, title in VOTER_HEADINGS.items()
-                if name in (*row_error.row, row_error.column)
-                or {name, row_error.column} == {"email", "phone"}  # either may replace the other
-            ],
-        )
-        for row_error in faults[:_MAX_ERRORS_SHOWN]
-    ]
-    return {"table": table, "faults": cells, "count": len(faults), "right": len(table.rows) - len(faults)}
-
-
-def _roll_context(desk_election: DeskElection) -> dict[str, Any]:
-    table = voter_import.imported_table(desk_election)
-    return {
-        "voters": len(Office(desk_election.folder).voters()),
-        "by_ballot": voter_spreadsheet_parsing.voters_per_contest(table, desk_election.election)
-        if table
-        else [],
-        "table": table,
-        "first": list(table.rows.values())[:_MAX_VOTERS_SHOWN] if table else [],
-        "no_account": voter_import.sign_in_warning(desk_election),
-        "remarks": list(voter_spreadsheet_parsing.table_warnings(table)) if table else [],
-    }
 
 
 @setup_step

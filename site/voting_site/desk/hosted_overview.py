@@ -16,6 +16,7 @@ from evote.box import BallotBox
 from evote.office import Exchange
 from evote.storage import is_file
 from evote.tables import write_table
+from voting_site.accounts.sign_in_codes import letter_password
 from voting_site.desk import (
     encrypted_election_transfer,
     lots_form,
@@ -197,12 +198,13 @@ def show_link(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
 @require_GET
 @election_view
 def letters(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
-    """Download the voters' secret sign-in identifiers as CSV, for printing letters to them."""
-    rows = [
-        (voter, account["last_name"], account["first_name"], account["identifier"])
-        for voter, account in voter_import.accounts_of(status.desk_election).items()
-    ]
-    header = (_("Number"), _("Last name"), _("First name"), _("Voter ID"))
+    """Download what the voters' letters need, as CSV: their secret IDs, and a password for those reached by letter."""
+    rows = []
+    for voter, account in voter_import.accounts_of(status.desk_election).items():
+        identifier, has_contact = account["identifier"], account["email"] or account["phone"]
+        password = letter_password(status.vote.key, identifier) if status.vote and not has_contact else ""
+        rows.append((voter, account["last_name"], account["first_name"], identifier, password))
+    header = (_("Number"), _("Last name"), _("First name"), _("Voter ID"), _("Password"))
     return download(write_table([header, *rows], separator=";", mark=True), "identifiers.csv", "text/csv")
 
 

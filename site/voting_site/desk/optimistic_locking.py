@@ -10,7 +10,7 @@ from typing import Final
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
-from voting_site.desk import voter_import
+from voting_site.desk import voter_import, voter_upload
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.form_validation import FormError
 
@@ -25,7 +25,8 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     ],
     "hours": lambda desk_election: (desk_election.election.timetable, desk_election.notes.zone),
     "electors": lambda desk_election: (
-        voter_import.pending_table(desk_election) or voter_import.imported_table(desk_election)
+        voter_import.stored_digest(desk_election),
+        voter_upload.preview(desk_election),
     ),
     "bureau": lambda desk_election: (
         desk_election.election.policy,
@@ -34,7 +35,7 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     ),
     "review": lambda desk_election: (
         desk_election.election.to_bytes(),
-        voter_import.imported_table(desk_election),
+        voter_import.stored_digest(desk_election),
         desk_election.notes.trustee_emails,
     ),
 }

@@ -29,7 +29,7 @@ from evote.manifest import (
     spelling_variants,
 )
 from evote.office import reelection_errors, reelection_warnings
-from voting_site.desk import voter_import
+from voting_site.desk import voter_import, voter_upload
 from voting_site.desk.ballot_form import question_kind
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_stage_and_next_step import ElectionStatus
@@ -54,7 +54,8 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     """Fill the review's context; for a submitted form, validate the draft, save the answers and return True."""
     desk_election, draft = status.desk_election, status.desk_election.office.draft
     left = [step_name for step_name in status.to_do if step_name != "review"]
-    weights = {} if left else weights_of(desk_election)
+    voters = Office(desk_election.folder).voters()
+    weights = {} if left else weights_of(voters)
     rare = sorted(
         {weight for counts in weights.values() for weight in rare_weights(counts, draft.counting.minimum)}
     )
@@ -65,7 +66,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     must_choose = small == "publish" and "review" in status.notes.to_do and not status.is_test
     context |= {
         "left": left,
-        "voters": len(Office(desk_election.folder).voters()),
+        "voters": len(voters),
         "people": [
             (member.name, role_label(member.role), status.notes.trustee_emails.get(member.id, ""))
             for _group, member in draft.policy.members
@@ -75,7 +76,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
         "minimum": draft.counting.minimum,
         "weighted": any(len(counts) > 1 for counts in weights.values()),
         "rare": ", ".join(map(str, rare)),
-        "no_account": voter_import.sign_in_warning(desk_election),
+        "no_account": voter_import.sign_in_warning(desk_election, voters),
     }
     if "ballots" not in left:
         long_lists_stay = desk_election.is_second_round and is_second_round(
@@ -96,6 +97,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     if must_choose and context["small"] not in ("publish", "withhold"):
         raise FormError(_("Choose what happens if very few people vote."), "small")
     _save_small_count_choice(desk_election, draft, context["small"], weights)
+    voter_upload.discard(desk_election)
     return True
 
 

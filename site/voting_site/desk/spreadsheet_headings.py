@@ -17,9 +17,11 @@ VOTER_HEADINGS: Final = {
     "first_name": _("First name"),
     "email": _("Email"),
     "phone": _("Phone"),
-    "contests": _("College"),
+    "college": _("College"),
+    "contests": _("Ballots"),
     "section": _("Section"),
     "weight": _("Weight"),
+    "sex": _("Sex"),
 }
 CANDIDATE_HEADINGS: Final = {
     "contest": _("Contest"),

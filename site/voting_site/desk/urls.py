@@ -8,6 +8,7 @@ from typing import Any
 from voting_site.desk import (
     ballot_editor_page,
     draft_views,
+    electors_page,
     pre_sealing_review_page,
     rendering_and_error_handling,
     transfer_views,
@@ -22,7 +23,9 @@ COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("elections/<slug:name>/name/", draft_views.rename, "rename"),
     ("elections/<slug:name>/ballots/", ballot_editor_page.ballots_page, "ballots"),
     ("elections/<slug:name>/hours/", draft_views.hours_page, "hours"),
-    ("elections/<slug:name>/electors/", draft_views.electors_page, "electors"),
+    ("elections/<slug:name>/electors/", electors_page.electors_page, "electors"),
+    ("elections/<slug:name>/electors/progress/", electors_page.progress, "electors-progress"),
+    ("elections/<slug:name>/electors/<slug:table>.csv", electors_page.table_download, "electors-table"),
     ("elections/<slug:name>/bureau/", draft_views.bureau_page, "bureau"),
     ("elections/<slug:name>/review/", pre_sealing_review_page.review_page, "review"),
     ("elections/<slug:name>/preview/", draft_views.preview, "preview"),

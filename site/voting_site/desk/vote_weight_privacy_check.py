@@ -3,19 +3,20 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
+from collections.abc import Iterable
 
-from evote import Office
+from evote.box.stores import RegisteredVoter
 from voting_site.desk.election_folders import DeskElection
 
 
-def weights_of(desk_election: DeskElection) -> dict[str, Counter[int]]:
+def weights_of(voters: Iterable[RegisteredVoter]) -> dict[str, Counter[int]]:
     """Return how many electors have each voting weight, by contest id."""
-    found: dict[str, Counter[int]] = {}
-    for voter in Office(desk_election.folder).voters():
+    found: dict[str, Counter[int]] = defaultdict(Counter)
+    for voter in voters:
         for slot in voter.slots:
-            found.setdefault(slot.contest, Counter())[slot.weight] += 1
-    return found
+            found[slot.contest][slot.weight] += 1
+    return dict(found)
 
 
 def rare_weights(voters: Counter[int], minimum: int) -> list[int]:
@@ -26,14 +27,14 @@ def rare_weights(voters: Counter[int], minimum: int) -> list[int]:
     return [weight for weight, number in voters.items() if number < minimum and len(voters) > 1]
 
 
-def withdraw_consent(desk_election: DeskElection, before: dict[str, Counter[int]]) -> None:
+def withdraw_consent(
+    desk_election: DeskElection, before: dict[str, Counter[int]], after: dict[str, Counter[int]]
+) -> None:
     """If a voter import changed unequal voting weights, cancel the consent to publish results of very few ballots.
 
     The organiser must then decide again on the review page.
     """
-    changed = {
-        name for name, step in weights_of(desk_election).items() if len(step) > 1 and step != before.get(name)
-    }
+    changed = {name for name, step in after.items() if len(step) > 1 and step != before.get(name)}
     if changed:
         draft = desk_election.office.draft
         desk_election.mark_step("review", done=False)

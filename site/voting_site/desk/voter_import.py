@@ -4,8 +4,12 @@
 from __future__ import annotations
 
 import base64
+import hashlib
 import hmac
 from collections import Counter, defaultdict
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
 from typing import Final
 
 from django.conf import settings
@@ -13,22 +17,21 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from evote import Office
+from evote.box.stores import RegisteredVoter
 from evote.encoding import name_key
-from evote.office import id_from_cell
+from evote.errors import ParameterError
+from evote.office import PreparedRoll, RollBuilder
 from evote.record import MAX_VOTER_ID_LENGTH
-from evote.storage import remove_file
-from evote.tables import read_id
+from evote.storage import is_file, remove_file
+from evote.tables import BadLine, read_id
 from voting_site.accounts.contact_validation import mail_address, phone_number
 from voting_site.accounts.identifier_normalisation import number_field
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.vote_weight_privacy_check import weights_of, withdraw_consent
 from voting_site.desk.voter_spreadsheet_parsing import (
     VoterTable,
-    contest_ids,
+    check_rows,
     full_name,
-    named_contests,
-    roll_row,
-    row_errors,
     sign_in_number,
 )
 
@@ -38,32 +41,50 @@ _PENDING_FILE, IMPORTED_FILE = "electors-to-mend.json", "electors.json"
 
 def pending_table(desk_election: DeskElection) -> VoterTable | None:
     """Return the uploaded voter table that awaits corrections or confirmation, or None."""
-    return (found := read_json(desk_election.desk_path(_PENDING_FILE))) and VoterTable(**found)
+    return (found := read_json(desk_election.desk_path(_PENDING_FILE))) and VoterTable.from_json(found)
 
 
 def imported_table(desk_election: DeskElection) -> VoterTable | None:
     """Return the voters' spreadsheet from which the electoral roll was made; None if the admin app imported none."""
-    return (found := read_json(desk_election.desk_path(IMPORTED_FILE))) and VoterTable(**found)
+    return (found := read_json(desk_election.desk_path(IMPORTED_FILE))) and VoterTable.from_json(found)
 
 
 def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool = False) -> bool:
     """Import a spreadsheet of voters as the electoral roll, and return whether that succeeded.
 
-    If it has errors, or removes voters and `agreed` is false, store it as pending and return False.
+    If it has errors or unconfirmed weights, or removes voters and `agreed` is false, store it as pending instead.
     """
-    election = desk_election.election
     desk_election.mark_step("electors", done=False)
     write_json(desk_election.desk_path(_PENDING_FILE), vars(table))
-    faults = row_errors(table, election, second_round=desk_election.is_second_round)
-    if not table.rows or any(faults) or (not agreed and removed_voters(desk_election, table)):
+    try:
+        prepared, errors = check_rows(table, desk_election.election)
+    except ParameterError:  # the page of electors says which rule no longer fits the ballots
         return False
-    weights = weights_of(desk_election)
-    desk_election.office.import_roll([roll_row(row, election) for row in table.rows.values()])
-    withdraw_consent(desk_election, weights)
+    if errors or table.asks_weights or not prepared.roll.entries:
+        return False
+    table = without_excluded(table, prepared)
+    if not agreed and removed_voters(desk_election, table):
+        return False
+    before = weights_of(Office(desk_election.folder).voters())
+    desk_election.office.import_roll(prepared)
+    withdraw_consent(desk_election, before, weights_of(prepared.roll.entries))
     write_json(desk_election.desk_path(IMPORTED_FILE), vars(table))
     remove_file(desk_election.desk_path(_PENDING_FILE))
     desk_election.mark_step("electors", done=True)
     return True
+
+
+def without_excluded(table: VoterTable, prepared: PreparedRoll) -> VoterTable:
+    """Return a table in which those whom the rules exclude have no row, and so get no account."""
+    lines = {str(person.line) for person in prepared.excluded}
+    rows = {line: row for line, row in table.rows.items() if line not in lines}
+    return replace(table, rows=rows, excluded=[*table.excluded, *map(list, prepared.excluded)])
+
+
+def stored_digest(desk_election: DeskElection) -> list[bytes]:
+    """Return what identifies the pending and the imported table, without parsing them."""
+    files = (desk_election.desk_path(name) for name in (_PENDING_FILE, IMPORTED_FILE))
+    return [hashlib.sha256(file.read_bytes()).digest() for file in files if is_file(file)]
 
 
 def removed_voters(desk_election: DeskElection, table: VoterTable) -> list[str]:
@@ -71,7 +92,8 @@ def removed_voters(desk_election: DeskElection, table: VoterTable) -> list[str]:
 
     Voters are matched by number or by name.
     """
-    before = imported_table(desk_election) or VoterTable("")
+    if (before := imported_table(desk_election)) is None:
+        return []
     has_numbers = not (table.numbered or before.numbered)
     numbers = {row["voter_id"] for row in table.rows.values()} if has_numbers else set()
     known = {row["voter_id"] for row in before.rows.values()} if has_numbers else set()
@@ -95,18 +117,18 @@ def carry_over(first: DeskElection, second: DeskElection) -> None:
     table = imported_table(first)
     if table is None or imported_table(second):
         return
-    before, after, voters = (
-        first.election,
-        second.election,
-        {voter.id for voter in Office(second.folder).voters()},
-    )
-    table.rows = {line: row for line, row in table.rows.items() if row["voter_id"] in voters}
-    ids = {contest.id for contest in after.contests}
-    for row in (row for row in table.rows.values() if row.get("contests")):
-        items = contest_ids(row["contests"], before).split(";")
-        kept = [heading for heading in items if id_from_cell(heading.partition(":")[0]) in ids]
-        if named_contests(row["contests"], after) != kept:
-            row["contests"] = ";".join(kept)
+    slots = {voter.id: set(voter.slots) for voter in Office(second.folder).voters()}
+    rows = {line: row for line, row in table.rows.items() if row["voter_id"] in slots}
+    builder = RollBuilder(second.election)
+    for line, row in rows.items():
+        # The first round's rules or cells may name ballots that are not held again.
+        with suppress(BadLine):
+            if (voter := builder.add(int(line), row)) and set(voter.slots) == slots[voter.id]:
+                continue
+        row["contests"] = ";".join(
+            sorted(f"{slot.contest}:{slot.section}:{slot.weight}" for slot in slots[row["voter_id"]])
+        )
+    table = replace(table, rows=rows, rules="", excluded=[])
     write_json(second.desk_path(IMPORTED_FILE), vars(table))
 
 
@@ -114,7 +136,7 @@ def _text_message_warning(table: VoterTable) -> str:
     """Return a warning if some voters have only a phone number, on a site that cannot send them a sign-in code."""
     if settings.DESK_IS_LOCAL or settings.SEND_TEXT or settings.OPENID:
         return ""
-    count = sum(not row.get("email") for row in table.rows.values())
+    count = sum(bool(row.get("phone")) and not row.get("email") for row in table.rows.values())
     words = _(
         "This site sends no text messages, so electors without an email address cannot sign in (%(count)s). Give "
         "them an address, or ask the site’s administrator to set up text messages."
@@ -122,14 +144,14 @@ def _text_message_warning(table: VoterTable) -> str:
     return words % {"count": count} if count else ""
 
 
-def sign_in_warning(desk_election: DeskElection) -> str:
+def sign_in_warning(desk_election: DeskElection, roll: Sequence[RegisteredVoter] = ()) -> str:
     """Return a warning if some voters on the roll cannot sign in because no email or phone is known; otherwise "".
 
-    This happens after the roll was imported on the command line.
+    This happens after the roll was imported on the command line. `roll` spares reading it again.
     """
     table, voters = (
         imported_table(desk_election) or VoterTable(""),
-        {voter.id for voter in Office(desk_election.folder).voters()},
+        {voter.id for voter in roll or Office(desk_election.folder).voters()},
     )
     without = len(voters - {row["voter_id"] for row in table.rows.values()})
     if not without:

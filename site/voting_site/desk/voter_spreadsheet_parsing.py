@@ -4,54 +4,36 @@
 from __future__ import annotations
 
 import re
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, replace
-from functools import lru_cache
+from dataclasses import dataclass, field
 from typing import Any, Final
 
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
-from evote.encoding import plain_words
+from evote.encoding import name_key, plain_words
 from evote.manifest import Election
-from evote.office import ROLL_COLUMNS, id_from_cell, read_voter
-from evote.tables import BadLine, Column, clean_cell, read_cells, write_table
+from evote.office import (
+    FIRST_VOTER_NUMBER,
+    MAX_ROLL_BYTES,
+    ROLL_COLUMNS,
+    EligibilityRules,
+    PreparedRoll,
+    RollBuilder,
+    is_total_row,
+)
+from evote.tables import EMAIL, PHONE, BadLine, TableReader, clean_cell, write_table
 from voting_site.accounts.contact_validation import mail_address, phone_number
 from voting_site.accounts.identifier_normalisation import plain_number
-from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF, titles_of
+from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF
 from voting_site.desk.form_validation import FormError, as_sentence
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS, FaultsWithHeadings, with_headings
 
 MAX_TABLE_BYTES: Final = 64 << 20
-_NUMBER, _NAME, *_OTHERS = ROLL_COLUMNS
-COLUMNS: Final = (
-    replace(
-        _NUMBER,
-        also=(
-            *("number", "numéro", "n°", "rpps", "staff number", "membership number", "member number"),
-            *(
-                f"{number}{of}"
-                for number in ("", "n° ", "n° de ", "numéro de ")
-                for of in ("licence", "membre")
-            ),
-            *("licence number", "n° adhérent", "n° d’adhérent", "numéro d’adhérent"),
-            *_NUMBER.also,
-        ),
-        optional=True,
-    ),
-    replace(_NAME, also=("surname", *_NAME.also)),
-    *(replace(cell, filled=False) for cell in _OTHERS),
-    Column("contests", ("contest", "ballot", "scrutin", "scrutins", "college", "collège"), optional=True),
-    Column(
-        "email",
-        ("mail", "adresse mail", "adresse email", "email address", "adresse électronique", "courriel"),
-        optional=True,
-    ),
-    Column("phone", ("mobile", "téléphone", "tél", "portable"), optional=True),
-)
 _NUMBER_NAMES: Final = {"licence": LICENCES, "matricule": STAFF, "staff": STAFF, "adherent": MEMBERS}
 _RPPS: Final = re.compile("[0-9]{11}")
+_CONTACTS: Final = {"email": mail_address, "phone": phone_number}
 Row = dict[str, str]
 
 
@@ -63,12 +45,39 @@ class VoterTable:
         rows: The rows by their line in the file. The key `doubt` marks a row whose cells did not fit the columns.
         numbered: Whether the desk assigned the voters' numbers, because the file has none.
         number_name: The label for the voters' number that the heading implies, if any.
+        rules: The eligibility rules that apply to the rows, as CSV.
+        excluded: The fields of an `Exclusion` for each person who was taken out of `rows` as no elector.
+        asks_weights: Whether the organiser has yet to confirm that a column holds numbers of votes.
     """
 
     file: str
     rows: dict[str, Row] = field(default_factory=dict)
     numbered: bool = False
     number_name: str = ""
+    rules: str = ""
+    excluded: list[list[Any]] = field(default_factory=list)
+    asks_weights: bool = False
+
+    @classmethod
+    def from_json(cls, stored: dict[str, Any]) -> VoterTable:
+        """Load a stored table. Earlier releases kept colleges under `contests`, and took an empty weight for 1."""
+        for row in () if "rules" in stored else stored["rows"].values():
+            if ":" not in row.get("contests", ":") and (college := row.pop("contests")):
+                row["college"] = college
+            if row.get("weight") == "":
+                row["weight"] = "1"
+        return cls(**stored)
+
+    @property
+    def eligibility_rules(self) -> EligibilityRules | None:
+        """The parsed `rules`, if there are any."""
+        return EligibilityRules.read(self.rules) if self.rules else None
+
+    @property
+    def labels(self) -> dict[str, object]:
+        """The name to show for each column."""
+        rules = self.eligibility_rules
+        return {**VOTER_HEADINGS, **(rules.headings if rules else {})}
 
     @property
     def are_doctors(self) -> bool:
@@ -78,47 +87,52 @@ class VoterTable:
 
 @dataclass(frozen=True)
 class RowError:
-    """An invalid row of the voter table, with the column to correct and the message."""
+    """An invalid row of the voter table, with the column to correct, the message, and `BadLine.unknown`."""
 
     line: str
     row: Row
     column: str
     text: str
+    unknown: str | None = None
 
     @property
     def is_total(self) -> bool:
         """Whether this row of the voters' spreadsheet is a line of totals rather than a voter."""
-        return any(_words(cell) in ({"total"}, {"totaux"}) for cell in self.row.values())
+        return is_total_row(self.row)
 
 
-def read_table(name: str, data: bytes) -> VoterTable:
-    """Parse a spreadsheet of voters, keeping invalid rows so that they can be corrected."""
+def read_table(name: str, reader: TableReader, election: Election, rules: str = "") -> VoterTable:
+    """Parse a spreadsheet of voters, keeping invalid rows for correction. If `reader.is_unclear`, no row is read."""
     faults = FaultsWithHeadings("The roll was not imported: {reason}.", "", "", headings=VOTER_HEADINGS)
-    header, lines = read_cells(data, COLUMNS, faults, MAX_TABLE_BYTES)
-    if not {"email", "phone"} & set(header.positions):
-        raise FormError(
-            _(
-                "This table has no column called Email or Phone. Voters need one to receive their sign-in code."
-            ),
-            "table",
-        )
-    found = VoterTable(name, numbered="voter_id" not in header.positions)
-    heading = _words(header.heading("voter_id"))
-    found.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
-    for number, (line, cells) in enumerate(lines, 1001):
+    table = VoterTable(name, rules=rules)
+    builder = RollBuilder(election, table.eligibility_rules)
+    # The college is read even for a single ballot, since others may be added later.
+    more = [EMAIL, PHONE, *(column for column in ROLL_COLUMNS if column.name == "college" and not rules)]
+    columns = {column.name: column for column in builder.columns}
+    columns |= {column.name: column for column in more if column.name not in columns}
+    reader.choices = {column: choice for column, choice in reader.choices.items() if column in columns}
+    lines, header = reader.open(list(columns.values()), faults, MAX_ROLL_BYTES), reader.header
+    if not reader.preview:
+        faults.refuse_if_any()
+        raise FormError(_("This table names nobody."), "table")
+    header.missing += ["college"] * builder.lacks_colleges(reader)
+    header.missing += ["email"] * {"email", "phone"}.isdisjoint([*header.positions, *reader.choices])
+    if reader.is_unclear:
+        return table
+    table.numbered = "voter_id" not in header.positions
+    heading = plain_words(header.heading_of("voter_id"))
+    table.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
+    for number, (line, cells) in enumerate(lines, FIRST_VOTER_NUMBER):
         row = {
             column: _tidied(cells[index]) if index < len(cells) else ""
             for column, index in header.positions.items()
         }
-        try:
-            header.read(["x" if _cell_error(key) else key for key in cells], 1)
-        except BadLine:
+        if header.is_too_long(cells):
             row["doubt"] = " ; ".join(cells)[:300]
-        found.rows[str(line)] = {"voter_id": str(number)} | row
+        table.rows[str(line)] = {"voter_id": str(number)} | row
     faults.refuse_if_any()
-    if not found.rows:
-        raise FormError(_("This table names nobody."), "table")
-    return found
+    table.asks_weights = any(row.get("weight", "1") != "1" for row in table.rows.values())
+    return table
 
 
 def _cell_error(cell: str) -> BadLine | None:
@@ -132,17 +146,33 @@ def _cell_error(cell: str) -> BadLine | None:
 
 def _tidied(cell: str) -> str:
     """Return a spreadsheet cell's cleaned text; an unusable cell is only stripped, for the organiser to correct."""
-    return cell.strip() if _cell_error(cell) else clean_cell(cell)
+    try:
+        return clean_cell(cell)
+    except BadLine:
+        return cell.strip()
 
 
 def apply_corrections(table: VoterTable, form: Mapping[str, Any]) -> None:
     """Update an uploaded table of voters with the row corrections and removals that the organiser submitted."""
+    columns = table.labels
     for line in [column for column in table.rows if f"{column}-name" in form]:
         row = table.rows[line]
         row.pop("doubt", None)
-        row |= {item.name: _tidied(form[key]) for item in COLUMNS if (key := f"{line}-{item.name}") in form}
+        row |= {column: _tidied(form[key]) for column in columns if (key := f"{line}-{column}") in form}
         if f"{line}-remove" in form:
             del table.rows[line]
+
+
+def assign_colleges(table: VoterTable, colleges: Mapping[str, str | None]) -> None:
+    """Replace values of the college column by the colleges that the organiser chose; None is for no elector."""
+    for line, row in list(table.rows.items()):
+        if (value := row.get("college", "")) not in colleges:
+            continue
+        if (college := colleges[value]) is None:
+            table.excluded.append([int(line), row["voter_id"], full_name(row), value or _("No college"), 0])
+            del table.rows[line]
+        else:
+            row["college"] = college
 
 
 def full_name(row: Row) -> str:
@@ -150,63 +180,59 @@ def full_name(row: Row) -> str:
     return f"{row.get('first_name', '')} {row['name']}".strip()
 
 
-def row_errors(table: VoterTable, election: Election, *, second_round: bool = False) -> Iterator[RowError]:
-    """Yield the first error of every invalid row of a voter table."""
+def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, list[RowError]]:
+    """Return the roll that a table gives, and the first error of every invalid row.
+
+    Raises `ParameterError` if its rules name a ballot that the election no longer has.
+    """
+    builder, errors = RollBuilder(election, table.eligibility_rules), []
     doctors, lines = table.are_doctors, dict[object, str]()
-    several = len({_words(row.get("contests", "")) for row in table.rows.values()} - {frozenset()}) > 1
-    needs_college = len(election.contests) > 1 or second_round  # which may be for one college
+    texts: dict[object, str] = {}
     for line, row in table.rows.items():
         try:
-            for column in (contest for contest in VOTER_HEADINGS if contest in row):
-                if damage := _cell_error(row[column]):
-                    raise FormError(as_sentence(damage.phrase), column)
-            if "doubt" in row:
-                words = _("This line has more cells than there are columns: “%(cells)s”. Check each field.")
-                raise FormError(words % {"cells": row["doubt"]}, "name")
-            number = _validate_row(defaultdict(str, row), election, doctors=doctors)
-            if several and needs_college and not named_contests(row.get("contests", ""), election):
-                words = _(
-                    "This college has no ballots of its own. Name it on the page of ballots, or remove this column "
-                    "if everybody has the same ballots."
-                )
-                raise FormError(words, "contests")
-            same = (
-                _words(f"{row['name']} {row.get('first_name', '')}"),
+            _verify_cells(row)
+            if builder.add(int(line), row) is None:
+                continue
+            number = _validate_account(defaultdict(str, row), doctors=doctors)
+            person = table.numbered and (
+                name_key(full_name(row)),
                 row.get("email", "").lower(),
                 row.get("phone"),
             )
-            if table.numbered and (first := lines.setdefault(same, line)) != line:
+            if person and (first := lines.setdefault(person, line)) != line:
                 raise FormError(_("This person is already on line %(line)s.") % {"line": first}, "name")
             if (first := lines.setdefault(number, line)) != line:
                 raise FormError(_("This number is already on line %(line)s.") % {"line": first}, "voter_id")
+        except BadLine as fault:
+            if (key := line if fault.unknown is None else (fault.column, fault.unknown)) not in texts:
+                texts[key] = as_sentence(with_headings(fault, VOTER_HEADINGS).phrase)
+            errors.append(RowError(line, row, fault.column, texts[key], fault.unknown))
         except FormError as form_error:
-            yield RowError(line, row, form_error.field_id, str(form_error))
+            errors.append(RowError(line, row, form_error.field_id, str(form_error)))
+    return builder.result(), errors
 
 
-def _validate_row(row: Row, election: Election, *, doctors: bool) -> str:
-    """Validate a row of the voters' spreadsheet and return the normalised number that the voter signs in with.
-
-    Raise a FormError that names the column if the row is invalid.
-    """
-    if not row["name"] or len(row["first_name"] + row["name"]) > 150:
+def _verify_cells(row: Row) -> None:
+    if "doubt" in row:
+        words = _("This line has more cells than there are columns: “%(cells)s”. Check each field.")
+        raise FormError(words % {"cells": row["doubt"]}, "name")
+    for column, cell in row.items():
+        if column not in _CONTACTS and (damage := _cell_error(cell)):
+            raise FormError(as_sentence(damage.phrase), column)
+    if not (row["name"] or is_total_row(row)) or len(row.get("first_name", "") + row["name"]) > 150:
         raise FormError(_("The name is missing, or far too long."), "name")
+
+
+def _validate_account(row: Row, *, doctors: bool) -> str:
+    """Validate what an elector needs to sign in, and return their normalised number."""
     column = "voter_id"
     try:
         number = sign_in_number(row["voter_id"], doctors=doctors)
-        column = "email" if "email" in row else "phone"
-        if not row["email"] and not row["phone"]:
-            words = _(
-                "Enter an email address or, failing that, a mobile number: the sign-in code is sent there. A letter "
-                "alone does not let this person sign in."
-            )
-            raise FormError(words, column)
-        for column, read in (("email", mail_address), ("phone", phone_number)):
+        for column, read in _CONTACTS.items():
             if row[column]:
-                read(row[column])
-        column = "contests"
-        read_voter(roll_row(row, election), election)
+                read(clean_cell(row[column]))
     except BadLine as fault:
-        raise FormError(as_sentence(with_headings(fault, VOTER_HEADINGS).phrase), column) from None
+        raise fault.at(column) from None
     except (ValueError, ValidationError):
         raise FormError(_invalid_message(column), column) from None
     return number
@@ -226,59 +252,16 @@ def sign_in_number(cell: str, *, doctors: bool) -> str:
     return cell if doctors else plain_number(cell)
 
 
-def roll_row(row: Row, election: Election) -> Row:
-    """Convert a row of the voters' spreadsheet into the columns that the import of the electoral roll expects."""
-    cells_by_column = {name: row.get(name, "") for name in ("voter_id", "name", "first_name", "section")}
-    return cells_by_column | {
-        "weight": row.get("weight") or "1",
-        "contests": contest_ids(row.get("contests", ""), election),
-    }
-
-
-def contest_ids(cell: str, election: Election) -> str:
-    """Return the ids of the contests that a voter may vote in, joined by semicolons, from their spreadsheet cell.
-
-    If the cell names none, a voter gets every contest when there is one electoral college; otherwise FormError.
-    """
-    colleges = list(dict.fromkeys(contest.college for contest in election.contests))
-    if (named := named_contests(cell, election)) or len(colleges) == 1:
-        return ";".join(named or (contest.id for contest in election.contests))
-    words = _("Say which college this person belongs to: %(colleges)s.")
-    raise FormError(words % {"colleges": ", ".join(colleges)}, "contests")
-
-
-def named_contests(cell: str, election: Election) -> list[str]:
-    """Return the ids of the contests that a spreadsheet cell names by electoral college, title or id.
-
-    The list is empty unless every name in the cell matches in full.
-    """
-    found = []
-    for item in filter(str.strip, cell.split(";")):
-        words, name = _words(item), id_from_cell(item.partition(":")[0])
-        colleges = [contest for contest in election.contests if _words(contest.college) == words]
-        titled = [contest.id for contest in election.contests if _words(contest.title) == words]
-        if len({contest.college for contest in colleges}) == 1:
-            found += [word.id for word in colleges]
-        elif any(contest.id == name for contest in election.contests):
-            found.append(item.strip())
-        elif len(titled) == 1:
-            found += titled
-        else:
-            return []
-    return list(dict.fromkeys(found))
-
-
-@lru_cache(maxsize=1024)
-def _words(text: str) -> frozenset[str]:
-    """Return the set of a name's words for loose matching, without a plural "s" and without the word «college»."""
-    return frozenset(item.removesuffix("s") for item in plain_words(text)) - {"college"}
-
-
 def table_warnings(table: VoterTable) -> Iterator[str]:
     """Yield warnings about voters who have no email address, or who share one."""
     by_address: dict[str, list[str]] = defaultdict(list)
+    by_letter: list[str] = []
     for row in table.rows.values():
-        by_address[row.get("email", "").lower()].append(full_name(row))
+        has_contact = row.get("email") or row.get("phone")
+        (by_address[row.get("email", "").lower()] if has_contact else by_letter).append(full_name(row))
+    if by_letter:
+        words = _("On the roll, and reached by letter, since they have neither email nor phone: %s.")
+        yield words % _abbreviated(by_letter)
     if without := by_address.pop("", None):
         words = _(
             "No email address, so they need their voter ID by letter, and a site that sends text messages: %s."
@@ -292,17 +275,6 @@ def table_warnings(table: VoterTable) -> Iterator[str]:
 
 def _abbreviated(names: list[str]) -> str:
     return ", ".join(names[:10]) + f" (+{len(names) - 10})" * (len(names) > 10)
-
-
-def voters_per_contest(table: VoterTable, election: Election) -> list[tuple[str, int]]:
-    """Return each contest's title, and how many may vote in it."""
-    items = (
-        item
-        for row in table.rows.values()
-        for item in contest_ids(row.get("contests", ""), election).split(";")
-    )
-    voters = Counter(id_from_cell(college.partition(":")[0]) for college in items)
-    return [(title, voters[name]) for name, title in titles_of(election).items()]
 
 
 def template_csv(election: Election) -> bytes:

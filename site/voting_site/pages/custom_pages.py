@@ -24,6 +24,7 @@ from evote.errors import EvoteError
 from evote.storage import read_bounded
 from voting_site import theme_colour_contrast
 from voting_site.asset_digests import PACKAGE, static_file
+from voting_site.pages.eligibility_rules import published_rules
 from voting_site.security_headers import CSP_HEADER, content_policy
 from voting_site.time_formatting import language
 from voting_site.votes import current_vote
@@ -55,6 +56,11 @@ class PageText:
         return any(
             " ".join(placeholder.split()) in text for placeholder in re.findall(r"\[[^\]]+\]", default)
         )
+
+    @property
+    def is_default(self) -> bool:
+        """Whether this is the built-in text, because the organiser has written none."""
+        return self.file.is_relative_to(PACKAGE)
 
     @property
     def html(self) -> SafeString:
@@ -95,7 +101,12 @@ def _default_text(page: str, code: str) -> PageText:
 @require_GET
 def text_page(request: HttpRequest, page: str = "legal-notice") -> HttpResponse:
     """Show one of the organiser's Markdown pages, such as the legal notice."""
-    return render(request, "custom-page.html", {"title": TITLES[page], "text": page_text(page, language())})
+    rules = published_rules() if page == "eligibility" else []
+    return render(
+        request,
+        "custom-page.html",
+        {"title": TITLES[page], "text": page_text(page, language()), "rules": rules},
+    )
 
 
 def emblem_file() -> tuple[bytes, str]:

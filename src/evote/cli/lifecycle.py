@@ -28,9 +28,11 @@ from evote.manifest.templates import QUESTION_TEMPLATES, cspm_2024, small_list_e
 from evote.manifest.voter_anonymity_check import ballots_to_cast, describe_turnout_risks
 from evote.office.organiser_api import Office
 from evote.office.setup.election_folder_creation import create_from_rehearsal
+from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
 from evote.office.setup.pre_sealing_checklist import candidate_warnings
 from evote.office.setup.second_round import create_second_round
 from evote.phrases import Phrase
+from evote.storage.files import write_durably
 from evote.translatable_count_phrases import ballots_in_words
 from evote.wizard.prompts import confirm, show_lines
 from evote.wizard.sealing import show_check_list
@@ -64,7 +66,7 @@ def new(directory: Path, template: str, rehearsal: Path | None, first: Path | No
         create_from_rehearsal(directory, rehearsal)
         say(
             "Created {directory}/manifest.json from the rehearsal {rehearsal}, in REAL mode. Edit its "
-            "times. Nothing else was copied: import the roll, and deal a new key.",
+            "times. Neither roll nor key was copied: import the roll, and deal a new key.",
             directory=directory,
             rehearsal=rehearsal,
         )
@@ -79,6 +81,9 @@ def new(directory: Path, template: str, rehearsal: Path | None, first: Path | No
         directory=directory,
         template=template,
     )
+    if template == "cspm-2024":
+        write_durably(directory / RULES_FILE, EligibilityRules.of_cspm_2024().to_csv())
+        say("{path} says who is an elector; edit it in a spreadsheet.", path=directory / RULES_FILE)
     say("Next: evote roll import {directory} voters.csv", directory=directory)
 
 

@@ -4,19 +4,29 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import Any, Final
 
 import click
 
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import is_key_dealt
-from evote.cli.terminal.console import say, say_digest, say_json
+from evote.cli.terminal.console import progress_bar, say, say_digest, say_json, spinner
+from evote.cli.terminal.i18n import language_in_use, translated
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument, json_option
-from evote.manifest import roll_digest
+from evote.cli.terminal.table_options import reading_table, table_options
+from evote.manifest import Draft, roll_digest
 from evote.manifest.voter_anonymity_check import ballots_to_cast
 from evote.office.organiser_api import Office
 from evote.office.setup.election_folder_creation import roll_commitments
+from evote.office.setup.eligibility_rules import EligibilityRules
+from evote.office.setup.prepared_roll import PreparedRoll
+from evote.office.setup.roll_details import default_rules
+from evote.office.setup.roll_import import MAX_ROLL_BYTES, read_roll
+from evote.storage.files import write_durably
 from evote.translatable_count_phrases import ballots_in_words, voters_in_words
+
+_MAX_EXCLUDED_SHOWN: Final = 20
 
 
 @click.group(cls=OrderedGroup)
@@ -27,19 +37,61 @@ def roll() -> None:
 @roll.command(name="import")
 @folder_argument
 @click.argument("voters", type=FILE_PATH)
+@click.option("--rules", "rules_file", type=FILE_PATH,
+              help="Table of eligibility rules. By default DIR/eligibility.csv, if it fits VOTERS.")  # fmt: skip
+@click.option(
+    "--excluded",
+    type=FILE_PATH,
+    help="Write those whom the rules exclude to this CSV file, with the reasons.",
+)
+@click.option(
+    "--save", type=FILE_PATH, help="Write the resulting roll to this CSV file, for the bureau's check."
+)
+@click.option("--dry-run", is_flag=True, help="Show how the file is understood, and import nothing.")
+@table_options
 @actor_option
-def import_(directory: Path, voters: Path, actor: str) -> None:
-    """Import the roll from a CSV or .xlsx file with the columns voter_id,name,contests.
+def import_(
+    directory: Path,
+    voters: Path,
+    rules_file: Path | None,
+    excluded: Path | None,
+    save: Path | None,
+    actor: str,
+    *,
+    dry_run: bool,
+    **options: Any,
+) -> None:
+    """Import the roll from a CSV, .xlsx, .xls or .ods file, such as a personnel export.
 
-    The third holds contest[:section[:weight]] items, separated by semicolons. If any line is invalid, nothing is
-    imported and every invalid line is reported.
+    It needs the columns voter_id and name, under these or their usual headings. Who votes where comes from the rules,
+    from a column college, or from a column contests of contest[:section[:weight]] items, separated by semicolons. If
+    any line is invalid, nothing is imported.
 
     Example: evote roll import election voters.csv
     """
-    sealed = ElectionFolder(directory).is_sealed
-    counted = Office(directory, actor).import_roll(voters)
+    inputs = {path.resolve() for path in (voters, rules_file) if path}
+    if any(path and path.resolve() in inputs for path in (excluded, save)):
+        raise click.UsageError(translated("--excluded and --save must not name a file that is read."))
+    sealed, draft = ElectionFolder(directory).is_sealed, read_draft(directory)
+    with (
+        reading_table(voters, MAX_ROLL_BYTES, **options) as reader,
+        progress_bar("Reading the table") as progress,
+    ):
+        reader.progress = progress
+        rules = EligibilityRules.read(rules_file) if rules_file else default_rules(directory, reader)
+        prepared = read_roll(reader, draft, rules, numbering=True)
+    _report(prepared, draft, names_excluded=excluded is None)
+    if excluded:
+        write_durably(excluded, prepared.exclusions_csv(language_in_use()), mode=0o600)
+    if save:
+        write_durably(save, prepared.to_csv(), mode=0o600)
+    if dry_run:
+        say("Nothing was imported.")
+        return
+    with spinner("Saving the roll"):
+        counted = Office(directory, actor).import_roll(prepared)
     commitments = roll_commitments(directory)
-    ballots = ballots_in_words(ballots_to_cast(read_draft(directory), commitments))
+    ballots = ballots_in_words(ballots_to_cast(draft, commitments))
     say("{voters} imported, {ballots} to cast.", voters=voters_in_words(counted.voters), ballots=ballots)
     say_digest(roll_digest(commitments), "Digest of the roll:")
     if sealed:
@@ -51,6 +103,24 @@ def import_(directory: Path, voters: Path, actor: str) -> None:
         say("Next: evote seal {directory} --check", directory=directory)
     else:
         say("Next: evote ceremony deal {directory} --out SHARES, on an offline machine", directory=directory)
+
+
+def _report(prepared: PreparedRoll, draft: Draft, *, names_excluded: bool) -> None:
+    """Print the effect of a table: electors by college, weights and exclusions."""
+    for sentence in (*prepared.describe_colleges(draft), *prepared.describe_exclusions()):
+        say(sentence)
+    for person in prepared.excluded[:_MAX_EXCLUDED_SHOWN] if names_excluded else ():
+        say(
+            "  line {line}, {name}: {reason}",
+            line=person.line,
+            name=person.name or person.voter,
+            reason=person.reason,
+        )
+    if names_excluded and len(prepared.excluded) > _MAX_EXCLUDED_SHOWN:
+        say("For all who are excluded, add: --excluded FILE")
+    if weights := prepared.describe_weights():
+        say(weights)
+        say("To ignore a column of weights, add: --column weight=")
 
 
 @roll.command()

@@ -23,7 +23,9 @@ if TYPE_CHECKING:
     from evote.office.remote_client.server_state import RemotePerson, RemoteState
     from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
     from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES, in_drawn_order
-    from evote.office.setup.election_folder_creation import Table, import_roll
+    from evote.office.setup.contest_names import id_from_cell
+    from evote.office.setup.election_folder_creation import import_roll
+    from evote.office.setup.eligibility_rules import MAX_RULES_BYTES, EligibilityRule, EligibilityRules
     from evote.office.setup.first_round_winners import (
         follows_first_round,
         reelection_errors,
@@ -31,19 +33,29 @@ if TYPE_CHECKING:
     )
     from evote.office.setup.list_import import LIST_COLUMNS, MAX_LISTS_BYTES, ImportedLists
     from evote.office.setup.pre_sealing_checklist import CheckItem, CheckList
-    from evote.office.setup.roll_import import ROLL_COLUMNS, id_from_cell, read_voter
+    from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
+    from evote.office.setup.roll_columns import ROLL_COLUMNS
+    from evote.office.setup.roll_import import (
+        FIRST_VOTER_NUMBER,
+        MAX_ROLL_BYTES,
+        RollBuilder,
+        is_total_row,
+        read_roll,
+    )
     from evote.office.setup.sealing import seal_election
+    from evote.office.setup.table_input import Table
     from evote.office.status_and_next_step import Agenda, Wait
     from evote.office.trustee_api import Duty, Proposal
     from evote.office.trustee_usb_file_exchange import Collected, Exported
 
 
 __all__ = [
-    "LIST_COLUMNS", "MAX_LISTS_BYTES", "MAX_PROFESSION_BYTES", "ROLL_COLUMNS", "AgeColumn", "Agenda", "Alert",
-    "Archived", "CheckItem", "CheckList", "Clock", "Collected", "DrawingTable", "Duty", "Exchange", "ExchangeRefusal",
-    "ExchangeStatus", "Exported", "ImportedLists", "Language", "Outcome", "Participant", "Proposal", "RemoteDuty",
-    "RemoteElection", "RemotePerson", "RemoteState", "Seat", "Settings", "Synced", "Table", "Wait",
-    "follows_first_round", "id_from_cell", "import_roll", "in_drawn_order", "publishable_remarks", "read_voter",
-    "reelection_errors", "reelection_warnings", "seal_election", "tidy_remarks",
+    "FIRST_VOTER_NUMBER", "LIST_COLUMNS", "MAX_LISTS_BYTES", "MAX_PROFESSION_BYTES", "MAX_ROLL_BYTES",
+    "MAX_RULES_BYTES", "ROLL_COLUMNS", "AgeColumn", "Agenda", "Alert", "Archived", "CheckItem", "CheckList", "Clock",
+    "Collected", "DrawingTable", "Duty", "EligibilityRule", "EligibilityRules", "Exchange", "ExchangeRefusal",
+    "ExchangeStatus", "Exclusion", "Exported", "ImportedLists", "Language", "Outcome", "Participant", "PreparedRoll",
+    "Proposal", "RemoteDuty", "RemoteElection", "RemotePerson", "RemoteState", "RollBuilder", "Seat", "Settings",
+    "Synced", "Table", "Wait", "follows_first_round", "id_from_cell", "import_roll", "in_drawn_order", "is_total_row",
+    "publishable_remarks", "read_roll", "reelection_errors", "reelection_warnings", "seal_election", "tidy_remarks",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -49,16 +49,18 @@ from evote.office.setup.candidate_list_editing import (
     verify_lists_editable,
 )
 from evote.office.setup.election_folder_creation import (
-    Table,
     configure_stores,
     create_election_folder,
     import_roll,
     read_voters,
-    table_bytes,
 )
+from evote.office.setup.eligibility_rules import EligibilityRules
 from evote.office.setup.list_import import MAX_LISTS_BYTES, ImportedLists, declare_no_candidates, import_lists
 from evote.office.setup.pre_sealing_checklist import CheckList, check_set_up
+from evote.office.setup.prepared_roll import PreparedRoll
+from evote.office.setup.roll_details import read_applied_rules
 from evote.office.setup.sealing import seal_election
+from evote.office.setup.table_input import Table, table_reader
 from evote.office.status_and_next_step import Agenda, read_agenda
 from evote.office.trustee_api import Trustee
 from evote.office.trustee_usb_file_exchange import Collected, Exported, collect_posts, export_election
@@ -230,13 +232,18 @@ class Office(Generic[LocationT_co]):
         """
         configure_stores(self.folder, register, box, str(spare))
 
-    def import_roll(self, table: Table) -> Roll:
-        """Replace the electoral roll with a table: the path, bytes or text of a CSV or `.xlsx` file, or dictionaries.
+    def import_roll(self, table: Table | PreparedRoll) -> Roll:
+        """Replace the electoral roll with a table: the path, bytes or text of a CSV file or workbook, or dictionaries.
 
-        The columns are `voter_id`, `name` and, if there are several, `contests`. A bad row imports nothing (BOX-1);
-        errors count the header as line 1.
+        The columns are `voter_id`, `name` and, with several colleges, `contests` or `college`. A bad row imports
+        nothing (BOX-1); errors count the header as line 1. To apply eligibility rules, or to see the effect first, pass
+        the result of `evote.office.read_roll`.
         """
         return import_roll(self.folder, table, actor=self.actor, clock=self.clock)
+
+    def eligibility_rules(self) -> EligibilityRules | None:
+        """Return the rules with which the roll was imported, if any."""
+        return read_applied_rules(self.folder)
 
     def voters(self) -> list[RegisteredVoter]:
         """Return all voters on the roll, with their contests and weights; none if no roll was imported."""
@@ -263,7 +270,7 @@ class Office(Generic[LocationT_co]):
                 it they are removed, and named in the result and in a logged warning.
             add: Whether to keep the lists that the table omits; by default only in a second round.
         """
-        data = table_bytes(table, MAX_LISTS_BYTES)
+        data = table_reader(table, MAX_LISTS_BYTES)
         return import_lists(
             self.folder, data, two_people=namesakes, removing=removing, add=add, clock=self.clock
         )

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from difflib import get_close_matches
 from operator import itemgetter
-from typing import Final, LiteralString
+from typing import Final, LiteralString, Self
 
 from evote.errors import ParameterError
 from evote.phrases import Joined, Phrase
@@ -21,11 +21,24 @@ _MOST_LINES: Final = 1000
 
 
 class BadLine(Exception):
-    """An error in one line of a table."""
+    """An error in one line of a table.
+
+    Attributes:
+        column: The name of the column to correct, if it is known.
+        unknown: The cell's value, if the error is that it means nothing here. Many lines then share the error.
+    """
+
+    column: str = ""
+    unknown: str | None = None
 
     def __init__(self, template: LiteralString, **values: object) -> None:
         super().__init__(template)
         self._template, self._values = template, values
+
+    def at(self, column: str, *, unknown: str | None = None) -> Self:
+        """Set the attributes `column` and `unknown`, and return the error."""
+        self.column, self.unknown = column, unknown
+        return self
 
     @property
     def phrase(self) -> Phrase:

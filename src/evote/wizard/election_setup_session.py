@@ -55,6 +55,7 @@ from evote.wizard.prompts import (
     waiting,
     wording_for_ui,
 )
+from evote.wizard.roll_reading import read_roll_asking
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep, QuitSession, SessionPlan, run_session
 from evote.wizard.sealing import SealingSteps
 from evote.wizard.share_operations import ConcurrentChange, SharePrompt, take_part_in_drill
@@ -154,7 +155,7 @@ class CeremonySession:
 
     def _import_roll(self) -> None:
         path = current_ui().ask_path(Phrase("Electoral roll file (CSV or .xlsx):"), "roll")
-        counted = self.office.import_roll(path)
+        counted = self.office.import_roll(read_roll_asking(self.office, path))
         ballots = ballots_to_cast(self.office.draft, roll_commitments(self.office.folder))
         voters = voters_in_words(counted.voters)
         tell("On the roll: {voters}, {ballots} to cast.", voters=voters, ballots=ballots_in_words(ballots))

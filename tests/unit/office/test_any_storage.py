@@ -119,6 +119,7 @@ class SignedElection:
         roll = b"voter_id,name,contests\nada,Ada,council;board\nbea,Bea,council;meeting\ncyd,Cyd,council\n"
         copy_files({"roll.csv": roll, "x.TXT": b"Vote for us.", "budget.txt": b"The budget."}, self.files)
         office.import_roll(self.files / "roll.csv")
+        assert office.eligibility_rules() is None
         office.import_lists("contest,list,candidate\ncouncil,X,Four\ncouncil,Y,Five\n", removing=bool)
         assert office.declare_no_candidates("board", removing=bool) == ("Three",)
         assert office.add_profession("council", "x", self.files / "x.TXT").file.endswith(".txt")

@@ -14,7 +14,7 @@ from evote.office.setup.roll_import import parse_roll
 from evote.record.ballot import Slot
 from evote.record.roll import Roll
 from evote.tables import FIRST_NAME, row_errors
-from evote.tables.reading import Header
+from evote.tables.header import Header
 from support.small_election import ROLL, make_draft
 
 DRAFT = make_draft()

@@ -102,6 +102,21 @@ async function follow(work) {
 }
 if (one("#work")) follow(one("#work")).catch(() => pause(2000)).then(() => location.reload());
 
+// A large table takes a while. The page stays until the answer comes, and meanwhile asks how far the reading is.
+if (one("#reading")) {
+  const [reading, bar] = [one("#reading"), one("#reading progress")];
+  addEventListener("submit", async () => {
+    for (;;) {
+      await pause(1000);
+      reading.hidden = false;
+      const done = await fetch(reading.dataset.from).then((answer) => answer.json()).catch(() => null);
+      if (done) bar.value = done;
+      else bar.removeAttribute("value");
+    }
+  }, { once: true });
+}
+if (one(".in-doubt")) one(".table-preview").scrollLeft = one(".in-doubt").offsetLeft - 40;
+
 /** Show the trial site's messages as they come. */
 async function listen(list) {
   for (let before = list.innerHTML.trim(); ; await pause(1000)) {

@@ -6,10 +6,8 @@ Spec: BOX-12, BOX-19
 
 from __future__ import annotations
 
-import csv
-import io
 import secrets
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Final
 
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft, verify_not_frozen, write_draft
@@ -21,21 +19,24 @@ from evote.box.service_keys import create_service_keys
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import StoreLocations, has_stores_file, warn_if_remote
 from evote.clock import Clock, system_clock
-from evote.errors import ParameterError, StateError
+from evote.errors import StateError
 from evote.manifest import DEFAULT_PARAMETERS, Draft, RollCommitment, verify_election
+from evote.notices import notice
 from evote.office.setup.candidate_list_editing import profession_files
-from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
+from evote.office.setup.eligibility_rules import MAX_RULES_BYTES, RULES_FILE
+from evote.office.setup.prepared_roll import PreparedRoll
+from evote.office.setup.roll_details import forget_details, save_details
+from evote.office.setup.roll_import import read_roll, roll_faults
 from evote.office.setup.sealing import verify_not_opened
+from evote.office.setup.table_input import Table
 from evote.office.setup.validation import plan_with_roll, verify_separate_database_users
-from evote.phrases import printable
+from evote.phrases import Phrase, printable
 from evote.record.log_entry import LogPhase
 from evote.record.roll import RegisteredVoter, Roll
 from evote.storage.file_location_type import Location, LocationLike, as_location, locate
 from evote.storage.files import exists, is_file, make_folder, read_bounded, storing, write_durably
 from evote.storage.memory import MemoryStorage
 
-Table = Location | str | bytes | Iterable[Mapping[str, object]]
-"""A table to import: the path or bytes of a CSV or `.xlsx` file, CSV text, or rows as dictionaries."""
 _SALT_BYTES: Final = 32
 
 
@@ -98,7 +99,7 @@ def configure_stores(directory: LocationLike, register: str, box: str, spare: st
 
 def import_roll(
     directory: LocationLike,
-    data: Table,
+    data: Table | PreparedRoll,
     *,
     places: StoreLocations | None = None,
     actor: str = SERVICE,
@@ -108,7 +109,7 @@ def import_roll(
 
     Args:
         directory: The election folder.
-        data: CSV or `.xlsx` as bytes or a path, multi-line text, or rows as dictionaries; untrusted.
+        data: An untrusted table, or the result of `read_roll`.
         places: Overrides the store locations set in the folder.
         actor: Who imports it; published in the log of operations.
         clock: Dates the operation.
@@ -120,13 +121,20 @@ def import_roll(
     Spec: BOX-1, BOX-3
     """
     directory = as_location(directory)
-    roll = parse_roll(table_bytes(data, MAX_ROLL_BYTES), read_draft(directory))
+    prepared = data if isinstance(data, PreparedRoll) else read_roll(data, read_draft(directory))
+    roll = prepared.roll
+    if not roll.entries:
+        raise roll_faults().error(Phrase("it names no voter"))
     with BoxContext.open(directory, places, clock) as context, locks.all_locks(context.private):
         verify_not_opened(context)
         verify_not_frozen(directory)
         detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
         context.record_operation("roll-imported", actor=actor, detail=detail)
+        forget_details(directory)
         context.register.import_roll(roll.entries, secrets.token_bytes(_SALT_BYTES))
+        save_details(directory, prepared)
+    if prepared is not data and (weights := prepared.describe_weights()):
+        notice("{remark}", remark=weights)
     return roll
 
 
@@ -165,28 +173,13 @@ def roll_commitments(
         return context.roll(manifest).commitments(manifest, context.register.roll_salt())
 
 
-def table_bytes(table: Table, limit: int) -> bytes:
-    """Return a table as CSV or `.xlsx` bytes, given bytes, a path (read up to `limit`), multi-line text or rows."""
-    if isinstance(table, bytes | bytearray):
-        return table
-    if isinstance(table, str) and "\n" in table:
-        return table.encode()
-    if isinstance(table, str | Location):
-        return read_bounded(table, limit)
-    rows, text = list(table), io.StringIO()
-    if not all(isinstance(row, Mapping) for row in rows):
-        raise ParameterError("Give each row as a dictionary whose keys name the columns.")
-    writer = csv.DictWriter(text, list(dict.fromkeys(key for row in rows for key in row)))
-    writer.writeheader()
-    writer.writerows(rows)
-    return text.getvalue().encode()
-
-
 def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
     """Create a real election's folder from a test election; return its draft manifest, whose times must be set.
 
-    The manifest and professions de foi are copied, in REAL mode, without drawings or `accept_small` (which a rehearsal
-    needs for its few voters). The service keys are new, and the roll, key, drill, box and record are left behind, so
+    The manifest, eligibility rules and professions de foi are copied, in REAL mode, without drawings or `accept_small`
+    (which a rehearsal needs for its few voters).
+
+    The service keys are new, and the roll, key, drill, box and record are left behind, so
     that nothing from a rehearsal can count.
 
     Raises:
@@ -211,4 +204,6 @@ def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
         draft = draft.with_question(name, question.replace(drawing=())) if question.drawing else draft
     verify_election(draft)
     create_election_folder(directory, draft, profession_files(rehearsal, draft))
+    if is_file(rehearsal / RULES_FILE):
+        write_durably(directory / RULES_FILE, read_bounded(rehearsal / RULES_FILE, MAX_RULES_BYTES))
     return draft

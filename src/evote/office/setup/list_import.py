@@ -39,11 +39,20 @@ from evote.manifest.candidate_checks import (
 from evote.notices import notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together
 from evote.office.setup.candidate_list_editing import in_drawn_order, verify_lists_editable
+from evote.office.setup.contest_names import id_from_cell
 from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
-from evote.office.setup.roll_import import id_from_cell
 from evote.phrases import Joined, Phrase
 from evote.storage.file_location_type import Location, LocationLike, as_location
-from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_rows, whole_number
+from evote.tables import (
+    FIRST_NAME,
+    BadLine,
+    Column,
+    Faults,
+    TableReader,
+    UnknownName,
+    read_rows,
+    whole_number,
+)
 from evote.tables.birth_date_parsing import contains_date, parse_birth_date
 
 MAX_LISTS_BYTES: Final = 16 << 20
@@ -96,7 +105,7 @@ class ImportedLists:
 
 def import_lists(
     directory: LocationLike,
-    data: bytes,
+    data: bytes | TableReader,
     *,
     two_people: Callable[[Phrase], bool] = lambda _: False,
     removing: Removing | None = None,
@@ -280,7 +289,7 @@ def _append_candidates(option: Option, more: Option, entered: _ParsedList) -> Op
 
 
 def _parse_lists(
-    data: bytes, draft: Draft, faults: Faults, clock: Clock
+    data: bytes | TableReader, draft: Draft, faults: Faults, clock: Clock
 ) -> tuple[dict[str, dict[str, _ParsedList]], AgeColumn]:
     """Parse a spreadsheet of candidates; return its lists, by question name and list id, and the candidates' ages.
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Importing the electoral roll from a spreadsheet. Bad lines are reported and prevent the whole import.
+"""Making the electoral roll from a table of people. Bad lines are reported and prevent the whole import.
 
 Spec: BOX-1
 """
@@ -7,52 +7,228 @@ Spec: BOX-1
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from functools import lru_cache
 from typing import Final
 
-from evote.encoding.text_decoding import plain_words
-from evote.errors import ParameterError
-from evote.manifest import AnyContest, Election
+from evote.encoding.text_decoding import name_key, plain_words
+from evote.manifest import AnyContest, Election, is_second_round
+from evote.notices import notice
+from evote.office.setup.contest_names import (
+    contest_family,
+    find_contests,
+    find_in_family,
+    find_section,
+    id_from_cell,
+    split_names,
+    unknown_contest,
+)
+from evote.office.setup.eligibility_rules import EligibilityRule, EligibilityRules
+from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
+from evote.office.setup.roll_columns import ROLL_COLUMNS
+from evote.office.setup.table_input import Table, table_reader
 from evote.phrases import Phrase
 from evote.record.attendance import MAX_VOTER_ID_LENGTH
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter, Roll
-from evote.tables import FIRST_NAME, BadLine, Column, Faults, UnknownName, read_id, read_rows, whole_number
+from evote.tables import BadLine, Column, Faults, TableReader, read_id, read_sex, whole_number
 from evote.tables.cell_text_cleaning import Verbatim
 
 MAX_ROLL_BYTES: Final = 256 << 20
+"""The size limit of a table of electors, also once unpacked."""
+FIRST_VOTER_NUMBER: Final = 1001
+"""The id of the first voter of a table that has no ids."""
 MAX_WEIGHT: Final = 10**6
 _MAX_NAME: Final = 200
-_ID: Final = re.compile("[a-z0-9-]+")
-_BETWEEN_ITEMS: Final = re.compile(";|,(?![0-9])")  # not the comma of a decimal weight
-ROLL_COLUMNS: Final = (
-    Column(
-        "voter_id",
-        (
-            "voter",
-            "id",
-            "n° électeur",
-            "numéro d'électeur",
-            "n° adhérent",
-            "numéro d'adhérent",
-            "identifiant",
-            "matricule",
-        ),
-    ),
-    Column("name", ("last name", "full name", "nom complet", "nom et prénom", "nom")),
-    FIRST_NAME,
-    Column("section", optional=True),
-    Column("weight", ("poids",), optional=True, filled=True),
+_MAY_BE_TOTAL: Final = re.compile("(?i)tota|nombre|effectif|somme|nb")
+_TOTAL: Final = "(sous |sub ?|grand )?(total|totaux)|nombre|nb|effectifs?|somme"
+_ONLY_TOTAL: Final = re.compile(
+    r"(sous |sub ?)total.*|(grand |effectif |nombre )?(total|totaux)( general)?( [0-9].*)?"
 )
-"""The columns of an electoral roll, except `contests`, for `evote.tables.read_rows`."""
+_WITH_TOTAL: Final = re.compile(f"({_TOTAL})( .*)?|.* total")
 
 
-def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Roll:
-    """Parse an electoral roll with columns `voter_id,name,contests`; `;` separates `contest[:section[:weight]]`.
+def is_total_row(row: Mapping[str, str]) -> bool:
+    """Tell whether a row, given by column name, is a spreadsheet's total or subtotal rather than a person."""
+    name = row.get("name", "")
+    for column, cell in row.items():
+        if not _MAY_BE_TOTAL.search(cell) or isinstance(cell, Verbatim) or "@" in cell:
+            continue
+        words = " ".join(plain_words(cell))
+        if column in ("voter_id", "name") and _ONLY_TOTAL.fullmatch(words):
+            return True
+        # «Total Immobilier» may be a member, so a longer label counts only on a row that describes nobody.
+        if column == "name":
+            is_nobody = words.startswith("total ") and not all(row.values())
+        else:
+            is_nobody = name[:1].isdigit() or (column == "voter_id" and (" " in cell or not name))
+        if is_nobody and _WITH_TOTAL.fullmatch(words):
+            return True
+    return False
+
+
+class RollBuilder:
+    """Turns rows into an electoral roll, one at a time, so that a front end can offer each bad row for correction.
+
+    Raises `ParameterError` if the rules name a contest that the election lacks.
+
+    Attributes:
+        columns: The columns to read from the table.
+    """
+
+    def __init__(self, election: Election, rules: EligibilityRules | None = None) -> None:
+        if rules:
+            rules.verify_contests(election)
+        self._election, self._rules = election, rules
+        self._colleges = list(dict.fromkeys(contest.college for contest in election.contests))
+        unused = {"college"} if len(election.contests) == 1 and not is_second_round(election) else set()
+        if not rules and all(len(contest.sections) == 1 for contest in election.contests):
+            unused.add("section")
+        if not any(question.strike for question in election.questions.values()):
+            unused.add("sex")  # only works councils need it
+        columns = [column for column in ROLL_COLUMNS if column.name not in unused]
+        self.columns: list[Column] = rules.with_columns(columns) if rules else columns
+        self._reads_college = any(column.name == "college" for column in self.columns)
+        self._voters: list[RegisteredVoter] = []
+        self._excluded: list[Exclusion] = []
+        self._lines: dict[str, int] = {}
+        self._sexes = Counter[tuple[str, str]]()
+        self._slots = lru_cache(1 << 14)(self._read_slots)  # most voters have the same as many others
+
+    def lacks_colleges(self, reader: TableReader) -> bool:
+        """Tell whether neither the rules nor a column of an opened table say who votes where, although it matters."""
+        is_left_open = not self._rules or any(rule.keeps_ballots for rule in self._rules.rules)
+        return (
+            len(self._colleges) > 1
+            and is_left_open
+            and not {"contests", "college"} & set(reader.header.positions)
+        )
+
+    def add(self, line: int, row: Mapping[str, str], *, exact_id: bool = False) -> RegisteredVoter | None:
+        """Add a row of cleaned cells by column name; return its voter, or None if a rule excludes the person.
+
+        Ids that differ in letter case are one voter entered twice, unless `exact_id`. Raises `BadLine`.
+        """
+        if is_total_row(row):
+            raise BadLine("it looks like a total, not a person; leave it out").at("name")
+        name = f"{row.get('first_name', '')} {row['name']}".strip()
+        rule = self._rules.rule_for(row) if self._rules else None
+        if self._rules and rule and rule.excludes:
+            values = self._rules.describe_values(row, list(rule.conditions))
+            self._excluded.append(
+                Exclusion(line, row["voter_id"], name, rule.reason or str(values), rule.line)
+            )
+            return None
+        try:
+            voter_id = read_id(row["voter_id"], "voter_id", MAX_VOTER_ID_LENGTH)
+        except BadLine as fault:
+            raise fault.at("voter_id") from None
+        if len(name) > _MAX_NAME:
+            raise BadLine("the name has more than {most} characters", most=_MAX_NAME).at("name")
+        if (first := self._lines.setdefault(voter_id if exact_id else voter_id.casefold(), line)) != line:
+            raise BadLine("voter {voter} is already on line {first}", voter=voter_id, first=first).at(
+                "voter_id"
+            )
+        self._voters.append(voter := RegisteredVoter(voter_id, name, self._slots_of(row, rule)))
+        if "sex" in row:
+            self._sexes.update((slot.contest, read_sex(row["sex"])) for slot in voter.slots)
+        return voter
+
+    def result(self) -> PreparedRoll:
+        """Return the roll of the rows that were added."""
+        return PreparedRoll(Roll(tuple(self._voters)), tuple(self._excluded), self._rules, dict(self._sexes))
+
+    def _slots_of(self, row: Mapping[str, str], rule: EligibilityRule | None) -> tuple[Slot, ...]:
+        granted = rule.ballots if rule and not rule.keeps_ballots else ""
+        section = (rule and rule.section) or row.get("section", "")
+        college = row.get("college") if self._reads_college else None
+        return self._slots(granted, row.get("contests"), college, section, row.get("weight"))
+
+    def _read_slots(
+        self, granted: str, contests: str | None, college: str | None, section: str, weight: str | None
+    ) -> tuple[Slot, ...]:
+        """Return a voter's rights from their rule's ballots or else their own cells; None stands for no such column."""
+        if granted:
+            items = list(self._granted(granted, section, contests))
+        elif contests is not None:
+            items = list(self._named(contests, "contests"))
+        elif college is not None:
+            items = list(self._named(college, "college"))
+        elif len(self._colleges) == 1:
+            items = [(contest, "") for contest in self._election.contests]
+        else:
+            raise self._unknown_college("")
+        slots: dict[str, Slot] = {}
+        for contest, item in items:
+            if contest.id in slots:
+                raise BadLine("contest {contest} appears twice", contest=contest.id).at("contests")
+            slots[contest.id] = self._read_slot(contest, item, section, weight)
+        return tuple(slots.values())
+
+    def _granted(self, ballots: str, section: str, own: str | None) -> Iterator[tuple[AnyContest, str]]:
+        """Yield a rule's contests. The voter's own cell can only add sections and weights to them."""
+        election = self._election
+        items = {contest.id: item for contest, item in self._named(own, "contests")} if own else {}
+        for name in split_names(ballots, election):
+            contests = find_contests(name, election, colleges_first=name != id_from_cell(name))
+            if not contests:
+                named = [contest for contest in contest_family(name, election) if contest.id in items]
+                contests = (
+                    named if len(named) == 1 and not section else [find_in_family(name, section, election)]
+                )
+            yield from ((contest, items.get(contest.id, "")) for contest in contests)
+
+    def _named(self, cell: str, column: str) -> Iterator[tuple[AnyContest, str]]:
+        """Yield each contest that a cell names, with the item `contest[:section[:weight]]` that names it."""
+        election, is_college = self._election, column == "college"
+        if is_college and (whole := find_contests(cell, election, colleges_first=True)):
+            yield from ((contest, "") for contest in whole)  # a college's name may have a colon
+            return
+        for item in split_names(cell, election) or [""]:
+            name = item.partition(":")[0]
+            if not (contests := find_contests(name, election, colleges_first=is_college)):
+                raise (
+                    self._unknown_college(cell) if is_college else unknown_contest(name, election).at(column)
+                )
+            yield from ((contest, item) for contest in contests)
+
+    def _unknown_college(self, cell: str) -> BadLine:
+        known = ", ".join(self._colleges)
+        return BadLine("{cell!r} is none of the colleges ({known})", cell=cell[:100], known=known).at(
+            "college", unknown=cell
+        )
+
+    def _read_slot(self, contest: AnyContest, item: str, section: str, weight: str | None) -> Slot:
+        if item.count(":") > 2:
+            raise BadLine("{item!r} is not contest[:section[:weight]]", item=item).at("contests")
+        own_section, own_weight = (part.strip() for part in [*item.split(":"), "", ""][1:3])
+        if own_weight and weight and whole_number(own_weight) != whole_number(weight):
+            raise BadLine("{item!r} disagrees with the weight column", item=item).at("weight")
+        text = own_weight or ("1" if weight is None else weight)
+        if not 1 <= (votes := whole_number(text) or 0) <= MAX_WEIGHT:
+            raise BadLine(
+                "the weight {weight!r} is not a number from 1 to {most}", weight=text, most=MAX_WEIGHT
+            ).at("weight")
+        section = find_section(own_section or (section if len(contest.sections) > 1 else ""), contest)
+        return Slot(contest.id, section, self._election.unit_of(contest.id, section).id, votes)
+
+
+def read_roll(
+    table: Table,
+    election: Election,
+    rules: EligibilityRules | None = None,
+    *,
+    numbering: bool = False,
+    verbatim: bool = False,
+) -> PreparedRoll:
+    """Read an electoral roll, and change nothing: look at the result, then give it to `Office.import_roll`.
 
     Args:
-        data: CSV or `.xlsx`, at most 256 MiB; untrusted.
+        table: At most 256 MiB; untrusted.
+        rules: Decide who is an elector, and for which ballots.
+        numbering: Number the voters from 1001 if no column even resembles their ids, or none is chosen.
         verbatim: Leave ids and names untidied, to compare them with a roll imported that way.
 
     Raises:
@@ -60,87 +236,54 @@ def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Ro
 
     Spec: BOX-1
     """
-    faults = Faults("The roll was not imported: {reason}.", "BOX-1", "roll")
-    voters: list[RegisteredVoter] = []
-    lines: dict[str, int] = {}
-    columns = [
-        *ROLL_COLUMNS,
-        Column(
-            "contests", ("contest", "scrutin", "scrutins"), optional=len(election.contests) == 1, filled=True
-        ),
-    ]
+    faults, reader, builder = roll_faults(), table_reader(table, MAX_ROLL_BYTES), RollBuilder(election, rules)
+    columns = builder.columns
     if verbatim:
         columns = [replace(column, tidy=lambda cell: Verbatim(cell.strip())) for column in columns]
-    for line, row in read_rows(data, columns, faults, MAX_ROLL_BYTES):
+    rows, header = reader.open(columns, faults, MAX_ROLL_BYTES), reader.header
+    is_numbered = "voter_id" not in header.positions
+    header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))
+    header.missing += ["contests"] * builder.lacks_colleges(reader)
+    unknown: set[tuple[str, str | None]] = set()
+    for number, (line, row) in enumerate(
+        reader.clean_rows(rows, faults, 2 - is_numbered), FIRST_VOTER_NUMBER
+    ):
         try:
-            voter = read_voter(row, election)
-            first = lines.setdefault(voter.id if verbatim else voter.id.casefold(), line)
-            if first != line:
-                raise BadLine("voter {voter} is already on line {first}", voter=voter.id, first=first)
-            voters.append(voter)
+            builder.add(line, {"voter_id": str(number), **row}, exact_id=verbatim)
         except BadLine as fault:
-            faults.add(line, fault)
+            if (
+                fault.unknown is None or (fault.column, fault.unknown) not in unknown
+            ):  # each value is named once
+                unknown.add((fault.column, fault.unknown))
+                faults.add(line, fault)
     faults.refuse_if_any()
-    if not voters:
-        raise faults.error(Phrase("it names no voter"))
-    return Roll(tuple(voters))
+    prepared = builder.result()
+    if not prepared.roll.entries:
+        raise faults.error(
+            Phrase("the rules exclude everybody") if prepared.excluded else Phrase("it names no voter")
+        )
+    if is_numbered:
+        _note_numbering(prepared.roll)
+    return prepared
 
 
-def read_voter(row: Mapping[str, str], election: Election) -> RegisteredVoter:
-    """Parse one row of the roll, given by column name, into a voter; raise `BadLine` if it is invalid."""
-    voter = read_id(row["voter_id"], "voter_id", MAX_VOTER_ID_LENGTH)
-    name = f"{row['first_name']} {row['name']}".strip()
-    if len(name) > _MAX_NAME:
-        raise BadLine("the name has more than {most} characters", most=_MAX_NAME)
-    slots: dict[str, Slot] = {}
-    for item in filter(str.strip, _BETWEEN_ITEMS.split(row["contests"] or election.contests[0].id)):
-        slot = _read_slot(item, row, election)
-        if slot.contest in slots:
-            raise BadLine("contest {contest} appears twice", contest=slot.contest)
-        slots[slot.contest] = slot
-    if not slots:
-        raise BadLine("{column} has no value", column="contests")
-    return RegisteredVoter(voter, name, tuple(slots.values()))
+def _note_numbering(roll: Roll) -> None:
+    notice(
+        "The table has no voter ids, so its rows were numbered from {first}.", first=str(FIRST_VOTER_NUMBER)
+    )
+    times = Counter(name_key(voter.name) for voter in roll.entries)
+    if repeated := [voter.name for voter in roll.entries if times.pop(name_key(voter.name), 0) > 1]:
+        notice(
+            "Check that these names, each on several rows, are different people: {names}.",
+            names=", ".join(repeated[:30]),
+        )
 
 
-def _read_slot(item: str, row: Mapping[str, str], election: Election) -> Slot:
-    """Parse a voter's right to vote in one contest, written `contest[:section[:weight]]`."""
-    if item.count(":") > 2:
-        raise BadLine("{item!r} is not contest[:section[:weight]]", item=item)
-    name, section, weight = [*item.split(":"), "", ""][:3]
-    contest = find_contest(election, name)
-    if weight.strip() and row["weight"] and whole_number(weight.strip()) != whole_number(row["weight"]):
-        raise BadLine("{item!r} disagrees with the weight column", item=item)
-    if len(contest.sections) > 1:
-        section = section.strip() or row["section"]
-        if not section:
-            raise BadLine("{contest} has several sections; specify one", contest=contest.id)
-    section = id_from_cell(section) if section.strip() else contest.sections[0].id
-    try:
-        unit = election.unit_of(contest.id, section)
-    except ParameterError:
-        kind = Phrase("section of {contest}", contest=contest.id)
-        raise UnknownName(kind, section, [known.id for known in contest.sections]) from None
-    return Slot(contest.id, section, unit.id, _read_weight(weight.strip() or row["weight"] or "1"))
+def parse_roll(data: bytes, election: Election, *, verbatim: bool = False) -> Roll:
+    """Return the roll that `read_roll` reads without rules."""
+    return read_roll(data, election, verbatim=verbatim).roll
 
 
-def _read_weight(text: str) -> int:
-    weight = whole_number(text) or 0
-    if not 1 <= weight <= MAX_WEIGHT:
-        raise BadLine("the weight {weight!r} is not a number from 1 to {most}", weight=text, most=MAX_WEIGHT)
-    return weight
-
-
-def find_contest(election: Election, cell: str) -> AnyContest:
-    """Return the contest that a spreadsheet cell names, or raise `BadLine`."""
-    try:
-        return election.contest(id_from_cell(cell))
-    except ParameterError:
-        raise UnknownName(
-            Phrase("contest"), cell.strip(), [contest.id for contest in election.contests]
-        ) from None
-
-
-def id_from_cell(cell: str) -> str:
-    """Turn a spreadsheet cell into an identifier: "Comité A" becomes `comite-a`."""
-    return cell.strip() if _ID.fullmatch(cell.strip()) else "-".join(plain_words(cell))
+def roll_faults() -> Faults:
+    """Return a collector for the errors in a table of electors."""
+    return Faults("The roll was not imported: {reason}.", "BOX-1", "roll")

@@ -45,7 +45,11 @@ from evote.office.setup.first_round_winners import (
     follows_first_round,
     standing_again,
 )
+from evote.office.setup.prepared_roll import PreparedRoll
+from evote.office.setup.roll_details import read_applied_rules, read_sexes
 from evote.phrases import Joined, Phrase, printable
+from evote.record.ballot import Slot
+from evote.record.roll import RegisteredVoter, Roll
 from evote.record.tally import AnyOutcome, QuestionOutcome
 from evote.seats.elected_candidates import double_mandates, elected_names, order_names
 from evote.storage.file_location_type import Location
@@ -122,7 +126,7 @@ def create_second_round(directory: Location, first: Location) -> Draft:
     """
     plan = plan_second_round(first)
     draft = plan.draft
-    roll = list(_roll_rows(first, draft))
+    roll = _remaining_roll(first, draft)
     if _lacks_roll(directory, draft.origin):
         draft = read_draft(directory)
     else:
@@ -252,17 +256,20 @@ def _remaining_options(first: FilledSeats) -> Iterator[Option]:
                 yield option.replace(candidates=left)
 
 
-def _roll_rows(first: Location, draft: Draft) -> Iterator[dict[str, str]]:
-    """Yield a row of the roll for each first-round voter who can vote in the second round."""
-    contests = {contest.id for contest in draft.contests}
+def _remaining_roll(first: Location, draft: Draft) -> PreparedRoll:
+    """Return the first round's roll, with its details, for the contests of the second."""
+    units = {(unit.contest, section): unit.id for unit in draft.counting.units for section in unit.sections}
+    contests, voters = {contest.id for contest in draft.contests}, []
     with BoxContext.open(first) as context:
         for voter in context.register.voters():
-            if items := [
-                f"{slot.contest}:{slot.section}:{slot.weight}"
-                for slot in voter.slots
-                if slot.contest in contests
-            ]:
-                yield {"voter_id": voter.id, "name": voter.name, "contests": ";".join(items)}
+            kept = (slot for slot in voter.slots if slot.contest in contests)
+            if slots := tuple(
+                Slot(slot.contest, slot.section, units[slot.contest, slot.section], slot.weight)
+                for slot in kept
+            ):
+                voters.append(RegisteredVoter(voter.id, voter.name, slots))
+    sexes = {key: electors for key, electors in read_sexes(first).items() if key[0] in contests}
+    return PreparedRoll(Roll(tuple(voters)), (), read_applied_rules(first), sexes)
 
 
 @dataclass(frozen=True, slots=True)

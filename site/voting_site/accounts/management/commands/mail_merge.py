@@ -12,6 +12,7 @@ from evote.errors import StorageError
 from evote.storage import write_durably
 from evote.tables import write_table
 from voting_site.accounts.models import Account
+from voting_site.accounts.sign_in_codes import letter_password
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.management.vote_option import add_vote_option, chosen_vote
 
@@ -44,12 +45,14 @@ class Command(BaseCommand):
             .select_related("user")
             .order_by("user__last_name", "pk")
         )
-        rows = [
-            (voter_id(account.user, chosen), account.user.get_full_name(), account.identifier)
-            for account in accounts
-        ]
+        rows = [["voter", "name", "identifier", "password"]]
+        for account in accounts:
+            identifier = account.identifier or ""
+            password = letter_password(chosen.key, identifier) if account.is_reached_by_letter else ""
+            rows.append([voter_id(account.user, chosen), account.user.get_full_name(), identifier, password])
+        width = 4 if any(row[3] for row in rows[1:]) else 3  # released programs read three columns
         table = write_table(
-            [("voter", "name", "identifier"), *rows], separator=";" if excel else ",", mark=mark or excel
+            (row[:width] for row in rows), separator=";" if excel else ",", mark=mark or excel
         )
         try:
             write_durably(file, table, mode=0o600)

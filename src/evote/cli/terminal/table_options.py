@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The options by which a command is told how to read a table, and its report on how it did."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+import click
+
+from evote.cli.terminal.console import say
+from evote.cli.terminal.i18n import translated
+from evote.notices import notice
+from evote.storage.files import read_bounded
+from evote.tables import TableReader
+
+
+def _parse_choices(_context: click.Context, _option: click.Parameter, given: Sequence[str]) -> dict[str, str]:
+    if not all("=" in choice for choice in given):
+        raise click.BadParameter(translated("Write NAME=HEADING, such as name=B."))
+    return {name.strip(): heading.strip() for name, _, heading in (choice.partition("=") for choice in given)}
+
+
+def table_options(command: Callable[..., None]) -> Callable[..., None]:
+    """Add the options that `reading_table` takes as keyword arguments."""
+    options = (
+        click.option("--column", "choices", multiple=True, callback=_parse_choices, metavar="NAME=HEADING",
+                     help="Read the column with this heading or letter as NAME; NAME= reads none. May be repeated."),
+        click.option("--sheet", default="", help="The workbook's sheet to read."),
+        click.option("--header-line", type=click.IntRange(0, 100), default=0,
+                     help="The line of the headings; by default it is searched for."),
+        click.option("--skip-line", "skip_lines", type=int, multiple=True,
+                     help="Leave out this line, such as a total. May be repeated."),
+        click.option("--skip-hidden", is_flag=True, help="Leave out the rows that are hidden, as by a filter."),
+    )  # fmt: skip
+    for option in reversed(options):
+        command = option(command)
+    return command
+
+
+@contextmanager
+def reading_table(file: Path, limit: int, **options: Any) -> Iterator[TableReader]:
+    """Yield a reader for a file. Afterwards say which columns were read, and name the options that may help."""
+    reader = TableReader(read_bounded(file, limit), **options)
+    try:
+        yield reader
+    finally:
+        if reader.header.positions:
+            say(reader.describe_columns())
+        if reader.is_sheet_unclear:
+            notice("To choose the sheet, add: --sheet NAME")
+        elif unclear := [*reader.header.missing, *reader.header.doubts]:
+            notice(
+                "To choose a column by its heading or letter, add for example: --column {column}=B",
+                column=unclear[0],
+            )
+        if reader.hidden_rows and not reader.skip_hidden:
+            notice("To leave hidden rows out, add: --skip-hidden")

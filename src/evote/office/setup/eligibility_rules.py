@@ -1,0 +1,272 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Eligibility rules: a table that says, from a person's category and position, which ballots they have.
+
+Spec: BOX-1
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import lru_cache
+from importlib.resources import files
+from typing import Final, Self
+
+from evote.manifest import Election
+from evote.office.setup.contest_names import (
+    contest_family,
+    find_contests,
+    id_from_cell,
+    split_names,
+    unknown_contest,
+)
+from evote.office.setup.roll_columns import ROLL_COLUMNS
+from evote.office.setup.rule_conditions import ANY, Condition, value_key
+from evote.office.setup.table_input import Table, table_reader
+from evote.phrases import Joined, Phrase
+from evote.tables import EMAIL, PHONE, BadLine, Column, Faults, Header, clean_cell, write_table
+from evote.tables.header import heading_key, heading_words
+
+MAX_RULES_BYTES: Final = 4 << 20
+"""The size limit of a table of eligibility rules."""
+RULES_FILE: Final = "eligibility.csv"
+_MAX_RULES: Final = 2000
+_OUTCOME: Final = (
+    Column("ballots", ("contests", "contest", "scrutin", "collège", "collèges", "scrutins")),
+    Column("section", optional=True),
+    Column("reason", ("raison", "motif"), optional=True),
+)
+_COMMENT: Final = re.compile("(comment|commentaire|note|remarque|observation)s?")
+_NONE: Final = frozenset({"aucun", "non", "non electeur", "none", "no", "not an elector"})
+_ALL: Final = frozenset({"tous", "oui", "all", "yes"})
+_SYNONYMS: Final = (
+    "category|status|categorie( professionnelle| socio ?professionnelle)?|statut|csp",
+    "position( administrative| statutaire)?|situation( administrative)?",
+)
+_PERSONAL: Final = frozenset({"voter_id", "name", "first_name", "email", "phone"})
+
+
+@dataclass(frozen=True, slots=True)
+class EligibilityRule:
+    """One line of a table of eligibility rules.
+
+    Attributes:
+        conditions: Column name -> what the person's cell must be, as written.
+        ballots: Contests or colleges as written, or a word for none or for all.
+        section: The section in which these electors vote, if the rule sets it.
+        reason: The organiser's explanation.
+    """
+
+    line: int
+    conditions: Mapping[str, str]
+    ballots: str
+    section: str = ""
+    reason: str = ""
+
+    @property
+    def excludes(self) -> bool:
+        """Whether those to whom it applies are not electors."""
+        return heading_words(self.ballots) in _NONE
+
+    @property
+    def keeps_ballots(self) -> bool:
+        """Whether it only admits people, and leaves their ballots to their own row."""
+        return heading_words(self.ballots) in _ALL
+
+    @property
+    def is_personal(self) -> bool:
+        """Whether it names individuals, and so must not be published."""
+        return not _PERSONAL.isdisjoint(self.conditions)
+
+    def ballot_titles(self, election: Election) -> list[str]:
+        """Return the titles of the contests that it gives; for one contest per section, what their titles share."""
+        titles = []
+        for name in split_names(self.ballots, election):
+            if contests := find_contests(name, election, colleges_first=name != id_from_cell(name)):
+                titles += [
+                    " – ".join(dict.fromkeys((contest.title, contest.college))) for contest in contests
+                ]
+            elif family := contest_family(name, election):
+                shared = (
+                    word
+                    for word in family[0].body.split()
+                    if all(word in other.body.split() for other in family)
+                )
+                titles.append(" ".join(shared).strip(" ,–-") or name)
+        return titles
+
+
+class EligibilityRules:
+    """A table of eligibility rules. The first rule whose conditions all hold decides.
+
+    Attributes:
+        headings: Column name -> the heading under which the rules test it.
+        rules: In the table's order.
+    """
+
+    def __init__(self, headings: Mapping[str, str], rules: Sequence[EligibilityRule]) -> None:
+        self.headings, self.rules = headings, rules
+        self._conditions = [
+            {name: Condition.parse(cell) for name, cell in rule.conditions.items()} for rule in rules
+        ]
+        self._by_column = {
+            name: {rule[name] for rule in self._conditions if name in rule} for name in headings
+        }
+        self._known = {
+            name: {key for condition in self._by_column[name] for key in condition.values}
+            for name in headings
+        }
+        for name in _PERSONAL & self._known.keys():
+            self._known[name].add(ANY)  # an exception for one person need not list all the others
+        self._holds = lru_cache(1 << 16)(self._test)  # a roll has few distinct values
+
+    @classmethod
+    def read(cls, table: Table) -> Self:
+        """Read a table of rules, or raise a `ParameterError` that names its bad lines (BOX-1)."""
+        faults = _faults()
+        reader = table_reader(table, MAX_RULES_BYTES)
+        rows, header = reader.open(_OUTCOME, faults, MAX_RULES_BYTES), reader.header
+        if reader.is_unclear:
+            reader.verify_header(faults)
+        places, rules = _condition_places(header, faults), []
+        for line, cells in rows:
+            try:
+                rules.append(_read_rule(line, cells, header, places))
+            except BadLine as fault:
+                faults.add(line, fault)
+            if len(rules) > _MAX_RULES:
+                raise faults.error(Phrase("it has more than {most} rules", most=_MAX_RULES))
+        faults.refuse_if_any()
+        if not rules:
+            raise faults.error(Phrase("it has no rule"))
+        used = {name for rule in rules for name in rule.conditions}
+        return cls({name: header.headings[place] for name, place in places.items() if name in used}, rules)
+
+    @classmethod
+    def of_cspm_2024(cls) -> Self:
+        """Return the rules of the template `cspm-2024`: the annex of that election's voter guide."""
+        return cls.read(files("evote.office.setup").joinpath("cspm-2024-eligibility.csv").read_bytes())
+
+    def to_csv(self) -> bytes:
+        """Return the rules as a table for a French spreadsheet, each on its own line number, for `read`."""
+        by_line = {
+            rule.line: [
+                *(rule.conditions.get(name, "") for name in self.headings),
+                rule.ballots,
+                rule.section,
+                rule.reason,
+            ]
+            for rule in self.rules
+        }
+        rows = (by_line.get(line, ()) for line in range(2, max(by_line) + 1))
+        return write_table(
+            [[*self.headings.values(), "Scrutins", "Section", "Motif"], *rows], separator=";", mark=True
+        )
+
+    def verify_contests(self, election: Election) -> None:
+        """Raise `ParameterError` if a rule names a contest or a college that the election lacks (BOX-1)."""
+        faults = _faults()
+        for rule in self.rules:
+            for name in () if rule.excludes or rule.keeps_ballots else split_names(rule.ballots, election):
+                if not find_contests(name, election) and not contest_family(name, election):
+                    faults.add(rule.line, unknown_contest(name, election))
+        faults.refuse_if_any()
+
+    def with_columns(self, columns: Sequence[Column]) -> list[Column]:
+        """Return a roll's columns, with those that the rules test.
+
+        One that only refines some rules, such as a share of time, is not required until such a rule applies.
+        """
+        found = {column.name: column for column in columns}
+        if not any(rule.keeps_ballots for rule in self.rules):
+            found.pop("college", None)
+        for name, heading in self.headings.items():
+            synonyms = tuple(
+                pattern for pattern in _SYNONYMS if re.fullmatch(pattern, heading_words(heading))
+            )
+            column = found.get(name) or Column(name, similar=synonyms)
+            is_required = all(name in rule for rule in self._conditions) or [name] in map(
+                list, self._conditions
+            )
+            found[name] = replace(
+                column, also=(*column.also, heading), optional=not is_required and name != "name"
+            )
+        return list(found.values())
+
+    def rule_for(self, row: Mapping[str, str]) -> EligibilityRule:
+        """Return the rule that decides on a person, given their cells by column name; raise `BadLine` if none does."""
+        for rule, conditions in zip(self.rules, self._conditions, strict=True):
+            unknown = []
+            for name, condition in conditions.items():
+                if (holds := self._holds(name, condition, row[name]) if name in row else None) is False:
+                    break
+                unknown += [name] * (holds is None)
+            else:
+                if unknown:
+                    raise self._uncovered(row, unknown[:1])
+                return rule
+        raise self._uncovered(row, [name for name in self.headings if name in row] or list(self.headings))
+
+    def _test(self, name: str, condition: Condition, cell: str) -> bool | None:
+        holds = condition.holds(cell, self._known[name])
+        if (
+            holds is None
+            and not condition.ranges
+            and any(other.compares(cell) for other in self._by_column[name])
+        ):
+            return False
+        return holds
+
+    def _uncovered(self, row: Mapping[str, str], names: Sequence[str]) -> BadLine:
+        if names[0] not in row:
+            return BadLine("the rules need the column {heading!r}", heading=self.headings[names[0]]).at(
+                names[0], unknown=""
+            )
+        values = self.describe_values(row, names)
+        return BadLine("no rule covers {values}", values=values).at(names[0], unknown=value_key(str(values)))
+
+    def describe_values(self, row: Mapping[str, str], names: Sequence[str]) -> Phrase:
+        """Name a person's values in these columns."""
+        return Joined(
+            ", ",
+            (
+                Phrase("{heading} = {value!r}", heading=self.headings[name], value=row[name][:100])
+                for name in names
+            ),
+        )
+
+
+def _faults() -> Faults:
+    return Faults("The eligibility rules are refused: {reason}.", "BOX-1", "rules")
+
+
+def _condition_places(header: Header, faults: Faults) -> dict[str, int]:
+    """Return the index of each column of conditions, under the name that it has in the roll's rows."""
+    places: dict[str, int] = {}
+    for place, heading in enumerate(header.headings):
+        if (
+            place in header.positions.values()
+            or not heading_key(heading)
+            or _COMMENT.fullmatch(heading_key(heading))
+        ):
+            continue
+        name = next(
+            iter(Header(0, [heading], (*ROLL_COLUMNS, EMAIL, PHONE)).positions), id_from_cell(heading)
+        )
+        if places.setdefault(name, place) != place:
+            faults.add(header.line, BadLine("the header has the column {columns} twice", columns=heading))
+    return places
+
+
+def _read_rule(line: int, cells: Sequence[str], header: Header, places: Mapping[str, int]) -> EligibilityRule:
+    outcome = header.read(cells, least=0)
+    if not outcome["ballots"].strip(";, "):
+        raise BadLine("it names no ballot; write 'none' for people who are not electors")
+    if any(cell.strip() and not heading for cell, heading in zip(cells, header.headings, strict=False)):
+        raise BadLine("it has a value in a column without a heading")
+    written = {name: clean_cell(cells[place]) for name, place in places.items() if place < len(cells)}
+    conditions = {name: cell for name, cell in written.items() if cell}
+    for cell in conditions.values():
+        Condition.parse(cell)
+    return EligibilityRule(line, conditions, outcome["ballots"], outcome["section"], outcome["reason"])

@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A roll that was read from a table, with what the organiser should check before and after importing it."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple
+
+from evote.languages import Language, translate
+from evote.manifest import Election
+from evote.office.setup.eligibility_rules import EligibilityRules
+from evote.phrases import Phrase
+from evote.record.roll import Roll
+from evote.tables import write_table
+from evote.translatable_count_phrases import voters_in_words
+
+_MAX_REASONS_SHOWN: Final = 30
+
+
+class Exclusion(NamedTuple):
+    """A person who is in the table, but is not an elector.
+
+    Attributes:
+        line: Their line in the table.
+        reason: The rule's reason, or else the values that made it apply.
+        rule: The line of that rule.
+    """
+
+    line: int
+    voter: str
+    name: str
+    reason: str
+    rule: int
+
+
+@dataclass(frozen=True, slots=True)
+class PreparedRoll:
+    """An electoral roll that is ready to be imported.
+
+    Attributes:
+        excluded: Those whom the rules leave out. The reasons are personal data.
+        rules: The rules that were applied.
+        sexes: (contest, "F", "M" or "" for unknown) -> number of electors; empty if the table has no such column.
+    """
+
+    roll: Roll
+    excluded: tuple[Exclusion, ...] = ()
+    rules: EligibilityRules | None = None
+    sexes: Mapping[tuple[str, str], int] = field(default_factory=dict)
+
+    def describe_colleges(self, election: Election) -> Iterator[Phrase]:
+        """Say how many electors each college has, empty ones included."""
+        college_of = {contest.id: contest.college for contest in election.contests}
+        voters = Counter(
+            college
+            for voter in self.roll.entries
+            for college in {college_of[slot.contest] for slot in voter.slots}
+        )
+        for college in dict.fromkeys(college_of.values()):
+            yield Phrase("{college}: {voters}", college=college, voters=voters_in_words(voters[college]))
+
+    def describe_weights(self) -> Phrase | None:
+        """Say how many votes the electors have, each at their greatest weight; None if each has one."""
+        weights = [max(slot.weight for slot in voter.slots) for voter in self.roll.entries]
+        if max(weights, default=1) == 1:
+            return None
+        return Phrase(
+            "Votes are weighted: {total:,} in all, from {least:,} to {most:,} for one elector.",
+            total=sum(weights),
+            least=min(weights),
+            most=max(weights),
+        )
+
+    def describe_exclusions(self) -> Iterator[Phrase]:
+        """Say how many people are excluded for each reason, the most frequent first."""
+        for reason, people in Counter(person.reason for person in self.excluded).most_common(
+            _MAX_REASONS_SHOWN
+        ):
+            yield Phrase(
+                "{number:,} person is not an elector: {reason}",
+                "{number:,} people are not electors: {reason}",
+                people,
+                reason=reason,
+            )
+
+    def exclusions_csv(self, language: Language = "en") -> bytes:
+        """Return a table of those who are excluded, each with the reason."""
+        headings = (
+            Phrase("Line"),
+            Phrase("Number"),
+            Phrase("Name"),
+            Phrase("Reason"),
+            Phrase("Line of the rule"),
+        )
+        return write_table(
+            [[translate(language, heading) for heading in headings], *self.excluded], separator=";", mark=True
+        )
+
+    def to_csv(self) -> bytes:
+        """Return the roll as a plain table, which needs no rules or choices, for the bureau's check (ATT-10)."""
+        rows = (
+            (
+                voter.id,
+                voter.name,
+                ";".join(f"{slot.contest}:{slot.section}:{slot.weight}" for slot in voter.slots),
+            )
+            for voter in self.roll.entries
+        )
+        return write_table([("voter_id", "name", "contests"), *rows], separator=";", mark=True)

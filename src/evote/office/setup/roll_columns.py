@@ -1,0 +1,33 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The columns of an electoral roll."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final
+
+from evote.tables import FIRST_NAME, LAST_NAME, SEX, VOTER_ID, Column
+
+ROLL_COLUMNS: Final = (
+    replace(VOTER_ID, optional=True),
+    LAST_NAME,
+    FIRST_NAME,
+    Column("contests", ("contest", "scrutin", "scrutins"), optional=True, filled=True, similar=("ballots?",)),
+    Column(
+        "college",
+        ("collège",),
+        optional=True,
+        similar=("((n|no|numero|code|libelle)( d[eu])? )?college( electoral| cse)?",),
+    ),
+    Column("section", optional=True, similar=("discipline",)),
+    Column(
+        "weight",
+        ("poids",),
+        optional=True,
+        filled=True,
+        similar=("(nombre|nb|nbre)( de)? voix|number of votes|voting weight",),
+        possible=r"\b(voix|votes|tantiemes?|milliemes?|parts|ponderation)\b",
+    ),
+    SEX,
+)
+"""The columns of an electoral roll, for `evote.tables.read_rows`."""

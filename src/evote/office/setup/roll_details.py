@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What an election's folder keeps beside the roll: its eligibility rules, and its numbers of women and men."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from typing import ClassVar, Final, Literal
+
+from evote.board.record_folder import ElectionFolder
+from evote.encoding import Count, Document, Identifier, Part
+from evote.errors import ParameterError
+from evote.notices import notice
+from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
+from evote.office.setup.prepared_roll import PreparedRoll
+from evote.office.setup.roll_columns import ROLL_COLUMNS
+from evote.office.setup.roll_import import MAX_ROLL_BYTES, roll_faults
+from evote.phrases import printable
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file, read_document, remove_file, write_durably
+from evote.tables import TableReader
+
+_SEXES_FILE: Final = "electorate.json"
+
+
+class _SexCount(Part):
+    contest: Identifier
+    sex: Literal["F", "M", ""]
+    electors: Count
+
+
+class _Electorate(Document):
+    max_bytes: ClassVar[int] = 1 << 20
+
+    type: Literal["evote/electorate"] = "evote/electorate"
+    version: Literal[1] = 1
+    counts: tuple[_SexCount, ...]
+
+
+def forget_details(directory: Location) -> None:
+    """Remove the details of a roll that is about to be replaced, so that they never describe another."""
+    for name in (RULES_FILE, _SEXES_FILE):
+        if is_file(path := ElectionFolder(directory).private / name):
+            remove_file(path)
+
+
+def save_details(directory: Location, prepared: PreparedRoll) -> None:
+    """Keep the details of the roll that was just imported."""
+    private = ElectionFolder(directory).private
+    if prepared.rules:
+        write_durably(private / RULES_FILE, prepared.rules.to_csv(), mode=0o600)
+    if prepared.sexes:
+        counts = [
+            {"contest": contest, "sex": sex, "electors": number}
+            for (contest, sex), number in prepared.sexes.items()
+        ]
+        write_durably(private / _SEXES_FILE, _Electorate.make(counts=counts).to_bytes(), mode=0o600)
+
+
+def read_applied_rules(directory: Location) -> EligibilityRules | None:
+    """Return the rules with which the roll was imported, if any."""
+    path = ElectionFolder(directory).private / RULES_FILE
+    return EligibilityRules.read(path) if is_file(path) else None
+
+
+def read_sexes(directory: Location) -> dict[tuple[str, str], int]:
+    """Return the roll's `PreparedRoll.sexes`."""
+    path = ElectionFolder(directory).private / _SEXES_FILE
+    counts = read_document(path, _Electorate).counts if is_file(path) else ()
+    return {(count.contest, count.sex): count.electors for count in counts}
+
+
+def default_rules(directory: Location, reader: TableReader) -> EligibilityRules | None:
+    """Return the rules in the folder's `eligibility.csv`, unless the table has none of the columns that they test.
+
+    A table that names each voter's contests is a finished roll, and must have all that they require.
+    """
+    if not is_file(path := directory / RULES_FILE):
+        return None
+    rules, probe = EligibilityRules.read(path), replace(reader, progress=None)
+    with suppress(ParameterError):  # the import itself says why
+        probe.open(rules.with_columns(ROLL_COLUMNS), roll_faults(), MAX_ROLL_BYTES)
+    header = probe.header
+    if rules.headings.keys().isdisjoint([*header.positions, *header.doubts]):
+        return None
+    if "contests" in header.positions and header.missing:
+        notice(
+            "The rules in {path} were not applied: the table lacks a column that they test.",
+            path=printable(path),
+        )
+        return None
+    notice("The eligibility rules are those in {path}.", path=printable(path))
+    return rules

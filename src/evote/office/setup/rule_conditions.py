@@ -1,0 +1,113 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The conditions in a table of eligibility rules: lists of values, and comparisons of numbers or dates."""
+
+from __future__ import annotations
+
+import operator
+import re
+from collections.abc import Callable, Container
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Final, Literal, NamedTuple, Self
+
+from evote.clock import system_clock
+from evote.encoding.text_decoding import plain_words
+from evote.tables import BadLine, parse_birth_date
+
+ANY: Final = "*"
+_EMPTY: Final = ("(vide)", "(empty)")
+_OPERATORS: Final = {
+    "<=": operator.le,
+    "≤": operator.le,
+    ">=": operator.ge,
+    "≥": operator.ge,
+    "<": operator.lt,
+    ">": operator.gt,
+}
+_COMPARISON: Final = re.compile(f"({'|'.join(_OPERATORS)})")
+_NUMBER: Final = re.compile(r"(-?[0-9]{1,15}(?:[.,][0-9]{1,20})?) ?(%?)")
+_TEN_YEARS: Final = 10 * 365 * 86_400
+
+
+def value_key(text: str) -> str:
+    """Reduce a value for comparison, ignoring case, accents, punctuation and plurals. «A+» stays apart from «A»."""
+    words = (word.removesuffix("s") if len(word) > 4 else word for word in plain_words(text))
+    return " ".join(words) + "+" * text.count("+") or text
+
+
+def _day(text: str) -> Decimal | None:
+    day = parse_birth_date(
+        text, clock=lambda: system_clock() + _TEN_YEARS
+    )  # a contract may end in the future
+    return None if day is None else Decimal(day.toordinal())
+
+
+class _Bound(NamedTuple):
+    compare: Callable[[Decimal, Decimal], bool]
+    limit: Decimal
+    unit: Literal["", "%", "day"]
+
+    def admits(self, cell: str) -> bool | None:
+        """Compare a cell with the limit; None if it is not clearly of the same unit."""
+        if self.unit == "day":
+            return None if (day := _day(cell)) is None else self.compare(day, self.limit)
+        if not (found := _NUMBER.fullmatch(cell)):
+            return None
+        number = Decimal(found[1].replace(",", "."))
+        if found[2] != self.unit and 0 < (self.limit if found[2] else number) <= 1:
+            return None  # 0.6 may be 60% or 0.6%
+        return self.compare(number, self.limit)
+
+
+def _parse_bounds(text: str) -> tuple[_Bound, ...]:
+    """Parse comparisons that must all hold, as in «>= 3 et < 12»."""
+    _, *pieces = _COMPARISON.split(text)
+    bounds = []
+    for sign, piece in zip(pieces[::2], pieces[1::2], strict=True):
+        limit = piece.strip().removesuffix(" et").removesuffix(" and")
+        if found := _NUMBER.fullmatch(limit):
+            bounds.append(
+                _Bound(_OPERATORS[sign], Decimal(found[1].replace(",", ".")), "%" if found[2] else "")
+            )
+        elif day := _day(limit):
+            bounds.append(_Bound(_OPERATORS[sign], day, "day"))
+        else:
+            raise BadLine("{cell!r} is no comparison with a number, a percentage or a date", cell=text[:60])
+    return tuple(bounds)
+
+
+@dataclass(frozen=True, slots=True)
+class Condition:
+    """One cell of a rule: alternatives, separated by semicolons."""
+
+    values: frozenset[str]
+    ranges: tuple[tuple[_Bound, ...], ...]
+
+    @classmethod
+    def parse(cls, cell: str) -> Self:
+        """Parse a cell, or raise `BadLine`."""
+        items = [item.strip() for item in cell.split(";") if item.strip()]
+        values = (
+            "" if item.lower() in _EMPTY else value_key(item) for item in items if not _COMPARISON.match(item)
+        )
+        return cls(frozenset(values), tuple(_parse_bounds(item) for item in items if _COMPARISON.match(item)))
+
+    def holds(self, cell: str, known: Container[str]) -> bool | None:
+        """Tell whether a person's value meets the condition; None if no rule knows that value.
+
+        Otherwise «Retraitée» would slip past a rule that excludes «Retraité». `known` has the values of all the
+        conditions on this column.
+        """
+        key = value_key(cell)
+        if key in self.values or ANY in self.values:
+            return True
+        results = [[bound.admits(cell) for bound in bounds] for bounds in self.ranges]
+        if any(map(all, results)):
+            return True
+        if results:
+            return None if key not in known and any(None in result for result in results) else False
+        return False if key in known or ANY in known else None
+
+    def compares(self, cell: str) -> bool:
+        """Tell whether a value is a number or a date that this condition can compare."""
+        return any(bound.admits(cell) is not None for bounds in self.ranges for bound in bounds)

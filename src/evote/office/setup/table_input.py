@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The forms in which a caller may give a table."""
+
+from __future__ import annotations
+
+import csv
+import io
+from collections.abc import Iterable, Mapping
+
+from evote.errors import ParameterError
+from evote.storage.file_location_type import Location
+from evote.storage.files import read_bounded
+from evote.tables import TableReader
+
+Table = TableReader | Location | str | bytes | Iterable[Mapping[str, object]]
+"""A table to import: the path or bytes of a CSV file or a workbook, CSV text, dictionaries, or a `TableReader`."""
+
+
+def table_reader(table: Table, limit: int) -> TableReader:
+    """Return a reader for a table in any form; a file is read up to `limit` bytes."""
+    if isinstance(table, TableReader):
+        return table
+    if isinstance(table, bytes | bytearray):
+        return TableReader(bytes(table))
+    if isinstance(table, str) and "\n" in table:
+        return TableReader(table.encode())
+    if isinstance(table, str | Location):
+        return TableReader(read_bounded(table, limit))
+    rows, text = list(table), io.StringIO()
+    if not all(isinstance(row, Mapping) for row in rows):
+        raise ParameterError("Give each row as a dictionary whose keys name the columns.")
+    writer = csv.DictWriter(text, list(dict.fromkeys(key for row in rows for key in row)))
+    writer.writeheader()
+    writer.writerows(rows)
+    return TableReader(text.getvalue().encode())

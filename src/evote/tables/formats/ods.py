@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading OpenDocument spreadsheets (`.ods`) as a stream of XML. ADR 13 says why no spreadsheet library does it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Final
+from xml.etree.ElementTree import Element
+from zipfile import ZipFile
+
+from defusedxml.ElementTree import iterparse
+
+from evote.tables.formats.sheet import (
+    ENCRYPTED,
+    MAX_CELLS,
+    MAX_COLUMNS,
+    MAX_ELEMENTS,
+    MAX_ROWS,
+    MAX_SHEETS,
+    TOO_LARGE,
+    Sheet,
+    Unreadable,
+    cell_text,
+    read_part,
+)
+
+MANIFEST: Final = "META-INF/manifest.xml"
+_OFFICE, _STYLE, _TABLE, _TEXT = (
+    f"{{urn:oasis:names:tc:opendocument:xmlns:{name}:1.0}}" for name in ("office", "style", "table", "text")
+)
+_SHEET, _ROW, _DEFINITION = f"{_TABLE}table", f"{_TABLE}table-row", f"{_STYLE}style"
+_SPACES: Final = {f"{_TEXT}s": " ", f"{_TEXT}tab": " ", f"{_TEXT}line-break": "\n"}
+_ZERO_PADDED: Final = re.compile(r"[^0-9]*0(?![.,]0*$)[-0-9 ./]+")
+
+
+def read_sheets(archive: ZipFile, limit: int) -> dict[str, Sheet]:
+    """Return the visible sheets of a workbook, by name. With their repetitions, they may have `limit` characters."""
+    if b"encryption-data" in read_part(archive, MANIFEST):
+        raise Unreadable(ENCRYPTED)
+    sheets: dict[str, Sheet] = {}
+    hidden_styles = set()
+    rows: list[tuple[int, list[str]]] = []
+    hidden: set[int] = set()
+    line = cells_read = 0
+    for element in _elements(archive):
+        if element.tag == _ROW:
+            cells, times = _cells(element), max(1, int(element.get(f"{_TABLE}number-rows-repeated", 1)))
+            lines, line = range(line + 1, line + 1 + times * bool(cells)), line + times
+            cells_read += len(lines) * max(len(cells), 10)  # a row takes as much memory as ten cells
+            limit -= len(lines) * sum(map(len, cells))
+            if cells_read > MAX_CELLS or limit < 0 or (cells and line > MAX_ROWS) or len(sheets) > MAX_SHEETS:
+                raise Unreadable(TOO_LARGE)
+            rows += ((number, cells) for number in lines)
+            if element.get(f"{_TABLE}visibility", "visible") != "visible":
+                hidden.update(lines)
+        elif element.tag == _SHEET:
+            if element.get(f"{_TABLE}style-name") not in hidden_styles:
+                sheets[element.get(f"{_TABLE}name", "")] = Sheet(
+                    iter(rows), rows[-1][0] if rows else 0, hidden
+                )
+            rows, hidden, line = [], set(), 0
+        elif any(properties.get(f"{_TABLE}display") == "false" for properties in element):
+            hidden_styles.add(element.get(f"{_STYLE}name"))
+    return sheets
+
+
+def _elements(archive: ZipFile) -> Iterator[Element]:
+    """Yield each style, row and sheet as it ends, and then free it."""
+    held = seen = 0
+    with archive.open("content.xml") as content:
+        for event, element in iterparse(content, ("start", "end")):
+            if event == "start":
+                held += 1
+            elif element.tag in (_ROW, _SHEET, _DEFINITION):
+                yield element
+                held -= 1 if element.tag == _SHEET else sum(1 for _ in element.iter())
+                seen += 1
+                element.clear()
+            if held > MAX_ELEMENTS or seen > MAX_ROWS:
+                raise Unreadable(TOO_LARGE)
+
+
+def _cells(row: Element) -> list[str]:
+    cells: list[str] = []
+    place = 0
+    for cell in row:
+        times = min(max(1, int(cell.get(f"{_TABLE}number-columns-repeated", 1))), MAX_COLUMNS - place)
+        if times and (text := _cell_text(cell)):
+            cells += [""] * (place - len(cells)) + [text] * times
+        place += times
+    return cells
+
+
+def _cell_text(cell: Element) -> str:
+    shown = "\n".join(
+        _text(child) for child in cell if child.tag == f"{_TEXT}p"
+    )  # not a comment's paragraphs
+    match cell.get(f"{_OFFICE}value-type"):
+        case "date":
+            return cell.attrib[f"{_OFFICE}date-value"][:10]
+        case "boolean":
+            return str(cell.get(f"{_OFFICE}boolean-value") == "true")
+        case "float" | "currency" | "percentage" as kind if not shown.startswith(("#", "Err")):
+            value = float(cell.attrib[f"{_OFFICE}value"])
+            is_code = _ZERO_PADDED.fullmatch(shown) or re.fullmatch("[A-Za-z]+-?[0-9]+", shown)
+            return (
+                shown if is_code and not value % 1 else cell_text(value, "0%" if kind == "percentage" else "")
+            )
+    return shown or cell.get(f"{_OFFICE}string-value", "")
+
+
+def _text(element: Element) -> str:
+    children = (_SPACES.get(child.tag, "") + _text(child) + (child.tail or "") for child in element)
+    return (element.text or "") + "".join(children)

@@ -1,0 +1,240 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading `.xlsx` workbooks with openpyxl.
+
+It refuses Strict workbooks, and any with a style, property or print setting that it does not know. So it is given a
+copy that holds only the cells and their number formats. Making that copy also enforces the limits.
+"""
+
+from __future__ import annotations
+
+import io
+import re
+from collections.abc import Iterator
+from itertools import chain, pairwise
+from typing import Any, Final
+from xml.etree.ElementTree import Element, SubElement, tostring
+from zipfile import ZIP_DEFLATED, ZipFile
+
+from defusedxml.ElementTree import fromstring
+from openpyxl import load_workbook
+
+from evote.notices import notice
+from evote.tables.formats.sheet import (
+    DAMAGED,
+    MAX_CELLS,
+    MAX_COLUMNS,
+    MAX_ELEMENTS,
+    MAX_ROWS,
+    MAX_SHEETS,
+    TOO_LARGE,
+    Rows,
+    Sheet,
+    Unreadable,
+    cell_text,
+    guarded,
+    read_part,
+)
+
+_MAIN: Final = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
+_STRICT: Final = b"http://purl.oclc.org/ooxml/spreadsheetml/main"
+_RELATIONS: Final = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
+_TYPE: Final = "application/vnd.openxmlformats-officedocument.spreadsheetml."
+_PREFIX: Final = rb"(?:\w{1,20}:)?"
+_ROOT: Final = re.compile(rb"<(%b)(worksheet|sst)\b[^<>]*>" % _PREFIX)
+_HIDDEN: Final = re.compile(rb"""\shidden=["'](?:1|true)""")
+_LINE: Final = re.compile(rb"""\sr=["']([0-9]{1,9})""")
+_NOT_COMPUTED: Final = re.compile(rb'>(?<!t="str">)<f\b[^<]*</f>(<v ?/>|<v></v>)?</c>')
+_MAX_STRINGS: Final = 3_000_000
+
+
+def read_sheets(archive: ZipFile) -> dict[str, Sheet]:
+    """Return the visible sheets of a workbook, by name."""
+    package = _Package(archive)
+    copy, sheets = io.BytesIO(), {}
+    with ZipFile(copy, "w", ZIP_DEFLATED, compresslevel=1) as target:
+        for number, (name, path) in enumerate(package.sheets.items()):
+            sheets[name] = _copy_sheet(read_part(archive, path), target, f"xl/{number}.xml")
+        _copy_strings(package.read("sharedStrings"), target)
+        for path, root in package.outline():
+            target.writestr(path, tostring(root))
+    book = load_workbook(copy, read_only=True, data_only=True)
+    return {
+        name: Sheet(guarded(_rows(sheet)), *sheets[name])
+        for name, sheet in zip(sheets, book.worksheets, strict=True)
+    }
+
+
+def _rows(sheet: Any) -> Rows:
+    sheet.reset_dimensions()
+    for line, row in enumerate(sheet.iter_rows(), 1):
+        yield line, [_text(cell) for cell in row[:MAX_COLUMNS]]
+
+
+def _text(cell: Any) -> str:
+    value = cell.value
+    if value is None or isinstance(value, str):
+        return (value or "").replace("_x000D_", "")
+    return cell_text(value, cell.number_format)
+
+
+class _Package:
+    """Finds the parts of a workbook by their relationships, in either namespace.
+
+    Attributes:
+        sheets: The path of each visible sheet, by name.
+    """
+
+    def __init__(self, archive: ZipFile) -> None:
+        self._archive = archive
+        self._names = {name.replace("\\", "/").lower(): name for name in archive.namelist()}
+        path = dict(self._relations("").values())["officeDocument"]
+        self._workbook, self._parts = _parse(read_part(archive, path)), self._relations(path)
+        self.sheets: dict[str, str] = {}
+        for sheet in self._workbook.iterfind("{*}sheets/{*}sheet"):
+            relation = next(value for key, value in sheet.items() if key.endswith("}id"))
+            kind, path = self._parts.get(relation, ("", ""))
+            if kind == "worksheet" and sheet.get("state", "visible") == "visible":
+                self.sheets[sheet.attrib["name"]] = path
+        if len(self.sheets) > min(MAX_SHEETS, len(set(self.sheets.values()))):
+            raise Unreadable(TOO_LARGE)
+
+    def _relations(self, path: str) -> dict[str, tuple[str, str]]:
+        """Return the type and the path of each part that a part refers to, by the relationship's id."""
+        folder, slash, name = path.replace("\\", "/").lower().rpartition("/")
+        found = {}
+        for relation in _parse(read_part(self._archive, self._names[f"{folder}{slash}_rels/{name}.rels"])):
+            target = relation.attrib["Target"].lower().removeprefix("./")
+            target = target[1:] if target.startswith("/") else f"{folder}{slash}{target}"
+            found[relation.attrib["Id"]] = (
+                relation.attrib["Type"].rpartition("/")[2],
+                self._names.get(target, ""),
+            )
+        return found
+
+    def read(self, kind: str) -> bytes:
+        """Return the workbook's part of this type; empty if it has none."""
+        path = dict(self._parts.values()).get(kind) or self._names.get(f"xl/{kind.lower()}.xml")
+        return read_part(self._archive, path) if path else b""
+
+    def outline(self) -> Iterator[tuple[str, Element]]:
+        """Yield the parts of the copy that hold no cells: its index, its list of sheets and its number formats."""
+        types, relations, workbook = Element("Types"), Element("Relationships"), Element("workbook")
+        for name, kind in (("workbook", "sheet.main"), ("strings", "sharedStrings")):
+            SubElement(types, "Override", PartName=f"/xl/{name}.xml", ContentType=f"{_TYPE}{kind}+xml")
+        from_1904 = any(
+            found.get("date1904") in ("1", "true") for found in self._workbook.iterfind("{*}workbookPr")
+        )
+        SubElement(workbook, "workbookPr", date1904=str(int(from_1904)))
+        sheets = SubElement(workbook, "sheets")
+        for number in map(str, range(len(self.sheets))):
+            SubElement(sheets, "sheet", {f"{{{_RELATIONS}}}id": number}, name=number, sheetId=number)
+            SubElement(relations, "Relationship", Id=number, Type="worksheet", Target=f"{number}.xml")
+        yield "[Content_Types].xml", types
+        yield "xl/_rels/workbook.xml.rels", relations
+        yield "xl/workbook.xml", workbook
+        yield "xl/styles.xml", _number_formats(_parse(self.read("styles") or b"<styleSheet/>"))
+
+
+def _number_formats(styles: Element) -> Element:
+    """Return a style sheet with nothing but the number formats."""
+    kept = Element("styleSheet")
+    formats, cell_styles = SubElement(kept, "numFmts"), SubElement(kept, "cellXfs")
+    for found in styles.iterfind("{*}numFmts/{*}numFmt"):
+        SubElement(
+            formats,
+            "numFmt",
+            numFmtId=found.get("numFmtId", "0"),
+            formatCode=found.get("formatCode", "")[:255],
+        )
+    for found in styles.iterfind("{*}cellXfs/{*}xf"):
+        SubElement(cell_styles, "xf", numFmtId=found.get("numFmtId", "0"))
+    SubElement(SubElement(kept, "fonts"), "font")
+    SubElement(SubElement(kept, "fills"), "fill").append(Element("patternFill"))
+    SubElement(SubElement(kept, "borders"), "border")
+    return kept
+
+
+def _parse(data: bytes) -> Element:
+    _verify_small(data, 0, len(data))
+    root: Element = fromstring(data)
+    return root
+
+
+def _verify_small(data: bytes, start: int, end: int) -> None:
+    """Refuse a stretch of XML that is too large to be held as a tree."""
+    if end - start > 32 * MAX_ELEMENTS or (
+        end - start > MAX_ELEMENTS and data.count(b"<", start, end) > MAX_ELEMENTS
+    ):
+        raise Unreadable(TOO_LARGE)
+
+
+def _root_of(data: bytes) -> re.Match[bytes]:
+    if (root := _ROOT.search(data, 0, 1 << 16)) is None:
+        raise Unreadable(DAMAGED)
+    return root
+
+
+def _verify_items(data: bytes, name: bytes, start: int, end: int, most: int) -> None:
+    """Bound the rows or strings of a part, and what lies outside them: the parser frees an item only at its end."""
+    opening, closing = b"<" + name, b"</" + name + b">"
+    if data.count(opening, start, end) > most or data.count(closing, start, end) > most:
+        raise Unreadable(TOO_LARGE)
+    ends = (found.end() for found in re.compile(closing).finditer(data, start, end))
+    outside = 0
+    for first, last in pairwise(chain([start], ends, [end])):
+        item = (
+            last
+            if last == end and not data.endswith(closing, first, last)
+            else data.rfind(opening, first, last)
+        )
+        if item < 0:
+            raise Unreadable(DAMAGED)
+        _verify_small(data, item, last)
+        outside += data.count(b"<", first, item) + data.count(b"=", first, item) // 8
+        if outside > 2 * MAX_ROWS:  # formatted rows without cells
+            raise Unreadable(TOO_LARGE)
+
+
+def _write(target: ZipFile, path: str, root: re.Match[bytes], *pieces: bytes | memoryview) -> None:
+    with target.open(path, "w") as part:
+        for piece in (root[0].replace(_STRICT, _MAIN.encode()), *pieces):
+            part.write(piece)
+
+
+def _copy_strings(data: bytes, target: ZipFile) -> None:
+    root = _root_of(data := data or b"<sst/>")
+    _verify_items(data, root[1] + b"si", root.end(), len(data), _MAX_STRINGS)
+    _write(target, "xl/strings.xml", root, memoryview(data)[root.end() :])
+
+
+def _copy_sheet(data: bytes, target: ZipFile, path: str) -> tuple[int, set[int]]:
+    """Copy a sheet's cells; return its last line and its hidden lines."""
+    root = _root_of(data)
+    prefix = root[1]
+    start = data.index(b">", data.index(b"<%bsheetData" % prefix)) + 1
+    end = start if data[start - 2] == ord("/") else data.rindex(b"</%bsheetData>" % prefix)
+    if data.count(b"<%bc" % prefix, start, end) > MAX_CELLS:
+        raise Unreadable(TOO_LARGE)
+    _verify_items(data, prefix + b"row", start, end, MAX_ROWS)
+    if b"</f>" in data and _NOT_COMPUTED.search(data):
+        notice(
+            "Some formulas were never computed, and read as empty; open the workbook in a spreadsheet and save it."
+        )
+    line, hidden = 0, set()
+    for row in re.compile(rb"<%brow\b[^<>]*" % prefix).finditer(data, start, end):
+        previous, line = line, int(found[1]) if (found := _LINE.search(row[0])) else line + 1
+        if not previous < line <= MAX_ROWS:  # openpyxl would drop a row that is out of order
+            raise Unreadable(DAMAGED)
+        if _HIDDEN.search(row[0]):
+            hidden.add(line)
+    # Without a dimension, openpyxl parses the whole sheet once more to look for one.
+    before = b'<%bdimension ref="A1"/><%bsheetData>' % (prefix, prefix)
+    _write(
+        target,
+        path,
+        root,
+        before,
+        memoryview(data)[start:end],
+        b"</%bsheetData></%bworksheet>" % (prefix, prefix),
+    )
+    return line, hidden

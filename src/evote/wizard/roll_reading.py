@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading the electoral roll in a guided session, which asks wherever the file is unclear."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from evote.errors import ParameterError
+from evote.office.organiser_api import Office
+from evote.office.setup.prepared_roll import PreparedRoll
+from evote.office.setup.roll_details import default_rules
+from evote.office.setup.roll_import import MAX_ROLL_BYTES, read_roll
+from evote.office.setup.table_input import table_reader
+from evote.phrases import Phrase, printable
+from evote.tables import TableReader
+from evote.wizard.prompts import choose, confirm, tell, tell_each
+
+
+def read_roll_asking(office: Office, file: Path) -> PreparedRoll:
+    """Read a roll and show its effect. Ask for an unclear sheet or column, and before weighting votes."""
+    reader, draft = table_reader(file, MAX_ROLL_BYTES), office.draft
+    rules = default_rules(office.folder, reader)
+    while True:
+        try:
+            prepared = read_roll(reader, draft, rules, numbering=True)
+        except ParameterError:
+            if _ask_what_is_unclear(reader):
+                continue
+            raise
+        tell(reader.describe_columns())
+        if weights := prepared.describe_weights():
+            tell(weights)
+            heading = reader.header.heading_of("weight")
+            if heading and not confirm(
+                Phrase("Is {heading!r} each elector's number of votes?", heading=heading)
+            ):
+                reader.choices = {**reader.choices, "weight": ""}
+                continue
+        tell_each([*prepared.describe_colleges(draft), *prepared.describe_exclusions()])
+        return prepared
+
+
+def _ask_what_is_unclear(reader: TableReader) -> bool:
+    """Ask for the sheet, or for one missing column; return whether there is an answer to try."""
+    header = reader.header
+    if reader.is_sheet_unclear:
+        reader.sheet = reader.sheets[choose("Which sheet holds the electors?", _entries(reader.sheets))]
+        return True
+    wanted = next(iter([*header.missing, *header.twice]), "")
+    free = [
+        place
+        for place, heading in enumerate(header.headings)
+        if heading and place not in header.positions.values()
+    ]
+    if not wanted or wanted in reader.choices or not free or len(header.headings) < 2:
+        return False
+    entries = [*_entries([reader.list_headings([place]) for place in free]), Phrase("None of them")]
+    chosen = choose(Phrase("Which column is {column}?", column=wanted), entries)
+    reader.choices = {**reader.choices, wanted: free[chosen] if chosen < len(free) else ""}
+    return True
+
+
+def _entries(names: list[str]) -> list[Phrase]:
+    return [Phrase("{name}", name=printable(name)) for name in names]

@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Workbooks read alike in every format; other files, and those past the limits, are refused with their cause."""
+
+from __future__ import annotations
+
+import io
+import random
+import zipfile
+
+import pytest
+
+from evote.errors import ParameterError
+from evote.tables import LAST_NAME, VOTER_ID, Faults, TableReader
+from evote.tables.formats import ods, xlsx
+from support.spreadsheets import TABLES
+
+SHEET = "xl/worksheets/sheet1.xml"
+ROWS = [
+    (4, ["0012", "Lefèvre  Zoé", "2001-08-02", "60%", "1000", "#N/A"]),
+    (5, ["0013", "Masqué", "1999-01-31", "50%", "2", "2"]),
+    (6, ["0250", "Roux", "", "50.5%", "3", "1.5"]),
+]
+
+
+def rows_of(data: bytes, **options):
+    return list(
+        TableReader(data, **options).open([VOTER_ID, LAST_NAME], Faults("{reason}", "", ""), 16 << 20)
+    )
+
+
+def changed(kind: str, part: str, change) -> bytes:
+    with (
+        zipfile.ZipFile(TABLES / f"formatted.{kind}") as book,
+        zipfile.ZipFile(file := io.BytesIO(), "w") as copy,
+    ):
+        for name in book.namelist():
+            copy.writestr(name, change(book.read(name)) if name == part else book.read(name))
+    return file.getvalue()
+
+
+def replaced(kind: str, part: str, old: bytes, new: bytes) -> bytes:
+    def change(data: bytes) -> bytes:
+        assert old in data
+        return data.replace(old, new, 1)
+
+    return changed(kind, part, change)
+
+
+@pytest.mark.parametrize("kind", ["xlsx", "xls", "ods"])
+def test_workbook_keeps_zeros_dates_percentages_errors_and_hidden_rows(kind: str) -> None:
+    data = (TABLES / f"formatted.{kind}").read_bytes()
+    assert rows_of(data) == ROWS
+    assert rows_of(data, skip_hidden=True) == ROWS[::2]
+    with pytest.raises(ParameterError, match="no sheet 'Ancien', but Personnel"):
+        rows_of(data, sheet="Ancien")
+
+
+@pytest.mark.parametrize(
+    ("part", "old", "new"),
+    [
+        ("xl/styles.xml", b"<fill>", b"<fill/><fill>"),
+        ("xl/styles.xml", b"<font>", b'<font><color rgb="red"/>'),
+        ("xl/workbook.xml", b"<workbookView ", b'<workbookView WindowWidth="1" '),
+        ("docProps/core.xml", b"</cp:coreProperties>", b"<"),
+        (SHEET, b"<pageMargins ", b'<pageMargins other="" '),
+    ],
+)
+def test_xlsx_is_read_despite_faults_outside_its_cells(part: str, old: bytes, new: bytes) -> None:
+    assert rows_of(replaced("xlsx", part, old, new)) == ROWS
+
+
+@pytest.mark.parametrize(
+    ("kind", "part", "old", "new", "cause"),
+    [
+        ("xlsx", SHEET, b'<row r="6"', b'<row r="2"', "damaged"),
+        ("xlsx", SHEET, b'<row r="6"', b'<row r="999999999"', "damaged"),
+        ("xlsx", SHEET, b"</row>", b"<c/>" * 2000 + b"</row>", "too many"),
+        ("xlsx", "xl/sharedStrings.xml", b"<si>", b"<si>" + b"<r/>" * 2000, "too many"),
+        ("xlsx", "xl/styles.xml", b"</cellXfs>", b"<xf/>" * 2000 + b"</cellXfs>", "too many"),
+        (
+            "ods",
+            "content.xml",
+            b"<table:table-row ",
+            b'<table:table-row table:number-rows-repeated="999999999" ',
+            "too many",
+        ),
+        ("ods", "content.xml", b"<text:p>", b"<text:p>" + b"<text:s/>" * 2000, "too many"),
+        ("ods", "content.xml", b"?>", b'?><!DOCTYPE a [<!ENTITY b "c">]>', "damaged"),
+        ("ods", ods.MANIFEST, b"</manifest:manifest>", b"<manifest:encryption-data/>", "password"),
+    ],
+    ids=range(9),
+)
+def test_hostile_workbook_is_refused(kind, part, old, new, cause, monkeypatch: pytest.MonkeyPatch) -> None:
+    for module in (ods, xlsx):
+        monkeypatch.setattr(module, "MAX_ELEMENTS", 1000)
+    assert rows_of(changed(kind, part, bytes)) == ROWS
+    with pytest.raises(ParameterError, match=cause):
+        rows_of(replaced(kind, part, old, new))
+
+
+@pytest.mark.parametrize("kind", ["xlsx", "xls", "ods"])
+@pytest.mark.parametrize("trials", [30, pytest.param(3000, marks=pytest.mark.exhaustive)])
+def test_fuzzed_workbook_is_read_or_refused(kind: str, trials: int) -> None:
+    dice, refused = random.Random(kind), 0
+
+    def damage(data: bytes) -> bytes:
+        damaged = bytearray(data)
+        for _ in range(3 if kind == "xls" else 1):
+            damaged[dice.randrange(len(data))] = dice.choice(b'\x00\xff09-<"')
+        return bytes(damaged)
+
+    for _ in range(trials):
+        part = SHEET if kind == "xlsx" else "content.xml"
+        try:
+            rows_of(
+                damage((TABLES / "formatted.xls").read_bytes())
+                if kind == "xls"
+                else changed(kind, part, damage)
+            )
+        except ParameterError:
+            refused += 1
+    assert 0 < refused < trials
