@@ -248,7 +248,8 @@ evote/seal:3  digest circle
 signature  id trustee; bytes64 signature
 evote/manifest  =REAL|TEST mode; text parameters event title; origin origin; =fr|en*1-2 languages; timetable
     timetable; publication publication; =register eligibility; contest*1-1000 contests; policy policy;
-    counting counting; witness*0-50 witnesses; 0-50 witness_quorum; roll*0-1000 roll; software software
+    counting counting; witness*0-50 witnesses; 0-50 witness_quorum; roll*0-1000 roll; software software;
+    1-100 proxy_limit
 evote/manifest:2  roll:2*0-1000 roll
 evote/manifest:3  3-3 version
 timetable  time opens closes grace_ends
@@ -319,7 +320,7 @@ state  count size; digest root
 mark  id unit; count voters weight; digest root
 mark:2  sharing*0-100000 weights
 sharing  positive weight voters
-turnout  id contest; cell*1-400 cells
+turnout  id contest; cell*1-400 cells; count represented
 cell  hour start end; count voters
 evote/amend  digest election; 1-100 number; time time; text reason; change change; signature*0-200 signatures
 change:reference-key  =reference-key what; text key; =lost|stolen cause
@@ -374,11 +375,13 @@ for line in TABLE.strip().replace("\n    ", " ").split("\n"):
     OBJECTS[title] = {field: kind for field, kind in fields.items() if kind != "-"}
 SORTS = {"change": "what", "contest": "ballot", "decision": "rule"}  # the field that tells the sort
 OPTIONAL = {
+    "proxy_limit",
+    "represented",
     "substitutes_of",
     "details",
     "attachment",
     "abstentions",
-}  # ENC-5: only in version 3 of a manifest
+}  # ENC-5: only with version 3 of a manifest
 LIMITS = {
     "manifest": 2**22,
     "drill": 2**26,
@@ -404,7 +407,7 @@ PATTERNS = {
     "rule": "president-holds|secretary-holds|delegates-two-thirds|two-at-most|one-in-a-quorum|no-technician",
     "operation": "roll-imported|key-dealt|drill-passed|sealed|opened|closed|published|amended|tally-started|"
     "tally-finished|share-destroyed|act-withdrawn|settled|attendance-exported|integrity-checked|"
-    "alert",
+    "proxies-changed|alert",
 }
 SCALAR = r'(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|\w++)'
 first_copy = lru_cache(4096)(str)  # of a text that was seen lately
@@ -1034,7 +1037,7 @@ class Verifier:
             c.version, c.questions = 1 if c.ballot == "list" else 2, questions(c)
             check(c.version <= m.version, f"ENC-5 {c.id} (questions in version 1)")
         self.questions = [q for c in m.contests for q in c.questions]
-        for item in [*m.contests, *self.questions, *(q.result for q in self.questions)]:
+        for item in [m, *m.contests, *self.questions, *(q.result for q in self.questions)]:
             later = OPTIONAL & item.keys() or item.get("options") == [] or item.get("of") == "voters"
             check(m.version == 3 or not later, "ENC-5 manifest.json (needs version 3)")
         self.professions = {
@@ -1609,7 +1612,8 @@ class Verifier:
             check(marks == ballots, f"ACT-4 {mark.unit} (number, weight: marks {marks}, ballots {ballots})")
             check(close.version == 1 or marked == box.sharing, f"WGT-3 {mark.unit}")
         check([turnout.contest for turnout in close.turnout] == [*self.contests], "ACT-9 turnout")
-        for c, cells in zip(self.manifest.contests, [turnout.cells for turnout in close.turnout]):
+        for c, turnout in zip(self.manifest.contests, close.turnout):
+            cells, limit, by_proxy = turnout.cells, self.manifest.get("proxy_limit", 0), turnout.get("represented", 0)
             c.cells, c.marks = cells, [mark for mark in close.marks if self.units[mark.unit] in c.units]
             hours = [self.open.time // 3600 * 3600, *(cell.end for cell in cells)]
             check(
@@ -1622,6 +1626,9 @@ class Verifier:
             check(all(cell.voters >= minimum for cell in cells), f"ACT-9 {c.id} (minimum)")
             voters = sum(mark.voters for mark in c.marks)
             check(sum(cell.voters for cell in cells) == voters, f"ACT-9 {c.id} (sum)")
+            others = sum(roll.voters for roll in self.manifest.roll if self.units[roll.unit] in c.units) - by_proxy
+            check(("represented" in turnout) == (limit > 0), f"PRX-4 {c.id} (field)")
+            check(by_proxy <= min(voters, limit * others), f"PRX-4 {c.id} (number)")
         size = self.place["close"] + 1
         self.closed = {"closing_size": size, "closing_root": merkle(self.leaves[:size])}
         *state, cosigned = self.checkpoint(at, "ACT-5")

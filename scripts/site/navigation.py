@@ -9,14 +9,15 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
     "README": {
         "Start": "docs/README docs/glossary docs/limitations",
         "Commissioners": """
-            docs/how-to/desk docs/how-to/roll docs/how-to/laptop docs/tutorial/first-election docs/how-to/ballots
+            docs/how-to/desk docs/how-to/roll docs/how-to/proxies
+            docs/how-to/laptop docs/tutorial/first-election docs/how-to/ballots
             docs/how-to/rehearsal docs/how-to/acts docs/how-to/lots docs/how-to/trustee-page docs/how-to/trustee
             docs/how-to/circle
             docs/how-to/incident docs/how-to/lost-shares docs/how-to/minutes
             docs/how-to/archive
         """,
         "En français": """
-            docs/tutorial/seance docs/fr/poste docs/fr/liste-electorale
+            docs/tutorial/seance docs/fr/poste docs/fr/liste-electorale docs/fr/procurations
             docs/fr/portable docs/fr/bulletins docs/fr/repetition docs/fr/actes
             docs/fr/tirage-au-sort docs/fr/page-du-detenteur
             docs/fr/detenteur docs/fr/cercle docs/fr/incident docs/fr/fragments-perdus
@@ -44,7 +45,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/spec/manifest docs/spec/questions
             docs/spec/selection docs/spec/ballot docs/spec/board docs/spec/witness
             docs/spec/reference docs/spec/box docs/spec/office docs/spec/storage
-            docs/spec/weights docs/spec/attendance docs/spec/amendments docs/spec/web
+            docs/spec/weights docs/spec/attendance docs/spec/proxies docs/spec/amendments docs/spec/web
             docs/spec/exchange docs/spec/remote docs/spec/archive docs/spec/tally docs/spec/seats docs/spec/drawing
             docs/spec/record docs/spec/acts docs/spec/checks
             docs/spec/answers docs/spec/documents docs/spec/languages

@@ -8,8 +8,9 @@ import re
 import time
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
+from functools import cached_property
 from typing import Any, cast
 
 from django.conf import settings
@@ -19,11 +20,11 @@ from django.urls import reverse
 from django.utils.crypto import salted_hmac
 from django.utils.timezone import get_current_timezone_name
 
-from evote.box import Phase, VoterStatus
+from evote.box import Phase
 from evote.errors import NotEligible, NotOpen
 from evote.manifest import AnyContest
 from voting_site import site_settings
-from voting_site.accounts.voter_usernames import voter_id
+from voting_site.accounts.voter_usernames import full_name_of, voter_id
 from voting_site.middleware import TEXT_SIZES
 from voting_site.question_text import Subject, subject_of
 from voting_site.served_election_registry import ServedElection, served_elections
@@ -113,7 +114,8 @@ class VoterContest:
         served: The election that the contest belongs to.
         state: "not voted", "in progress" or "voted".
         vote_status: That election's phase and timetable.
-        voter: The voter's id on the roll.
+        voter: The id on the roll of the elector whose ballot it is.
+        holder: The signed-in voter's id, if they cast it by proxy.
     """
 
     served: ServedElection
@@ -121,13 +123,26 @@ class VoterContest:
     state: str
     vote_status: VoteStatus
     voter: str
+    holder: str | None = None
+
+    @cached_property
+    def giver_name(self) -> str:
+        """The name of the elector for whom the ballot is cast by proxy; "" for the voter's own."""
+        return (full_name_of(self.voter) or self.voter) if self.holder else ""
+
+    @property
+    def proxy_key(self) -> str:
+        """Tells a holder's pages for one contest apart, without putting the giver into the browser's history."""
+        return self.storage_secret("address")[:16] if self.holder else ""
 
     def storage_secret(self, purpose: str) -> str:
         """Derive the storage name or the encryption key under which the browser keeps this voter's ballots.
 
         `purpose` is "place" for the name and "key" for the key. Neither reveals who the voter is.
         """
-        owner = json.dumps([self.served.public.id.hex(), self.contest.id, self.voter])
+        owner = json.dumps(
+            [self.served.public.id.hex(), self.contest.id, self.voter, *filter(None, [self.holder])]
+        )
         return salted_hmac(f"{purpose} of kept ballots", owner, algorithm="sha256").hexdigest()
 
     @property
@@ -142,6 +157,8 @@ class VoterContest:
     @property
     def url(self) -> str:
         """The URL of the contest's voting page."""
+        if self.holder:
+            return reverse("vote-by-proxy", args=(self.served.name, self.contest.id, self.proxy_key))
         return reverse("vote", args=(self.served.name, self.contest.id))
 
     @property
@@ -162,34 +179,34 @@ class VoterContest:
 
 
 def voter_contests(request: HttpRequest) -> Iterator[VoterContest]:
-    """Yield the contests in which the signed-in voter may vote, in the order that the elections list them."""
-    voter = voter_id(request.user)
-    for served in served_elections() if voter else ():
-        vote_status = vote_status_of(served)
-        with suppress(NotEligible):
-            states = served.box.status(voter)
-            if (
-                vote_status.phase == "open"
-                and vote_status.closes.timestamp() - time.time() < settings.SESSION_COOKIE_AGE
-            ):
-                states = mark_connected(served, voter, states)
-            for contest in served.public.manifest.contests:
-                if contest.id in states:
-                    yield VoterContest(served, contest, states[contest.id], vote_status, voter)
+    """Yield the ballots that are the signed-in voter's to cast.
 
-
-def mark_connected(
-    served: ServedElection, voter: str, states: dict[str, VoterStatus]
-) -> dict[str, VoterStatus]:
-    """Mark the contests in which a voter has not voted yet as in progress, and return their updated states.
-
-    This lets the voter finish during the grace period after the closing time (BOX-8).
+    Shortly before the closing they are marked as in progress, so that the voter may finish in the grace period (BOX-8).
     """
-    waiting = [contest for contest, state in states.items() if state == "not voted"]
-    for contest in waiting:
-        with suppress(NotOpen):  # it is suspended
-            served.box.slot(voter, contest)
-    return served.box.status(voter) if waiting else states
+    for ballot in ballots_of(voter_id(request.user)):
+        status, box, state = ballot.vote_status, ballot.served.box, ballot.state
+        is_late = (
+            status.phase == "open" and status.closes.timestamp() - time.time() < settings.SESSION_COOKIE_AGE
+        )
+        if is_late and state == "not voted":
+            with suppress(NotOpen, NotEligible):  # it is suspended, or its proxy was just revoked
+                box.slot(ballot.voter, ballot.contest.id, holder=ballot.holder)
+                state = box.status(ballot.voter)[ballot.contest.id]
+        yield replace(ballot, state=state)
+
+
+def ballots_of(voter: str) -> Iterator[VoterContest]:
+    """Yield a voter's own ballots except those given away, then those that they hold by proxy."""
+    for served in served_elections() if voter else ():
+        vote_status, manifest = vote_status_of(served), served.public.manifest
+        proxies = {proxy.giver: proxy for proxy in served.box.proxies(voter)} if manifest.proxy_limit else {}
+        for owner in dict.fromkeys([voter, *proxies]):
+            with suppress(NotEligible):
+                states, holder = served.box.status(owner), None if owner == voter else voter
+                for contest in manifest.contests:
+                    is_given = owner in proxies and proxies[owner].covers(contest.id)
+                    if contest.id in states and is_given == bool(holder):
+                        yield VoterContest(served, contest, states[contest.id], vote_status, owner, holder)
 
 
 def event_subject() -> Subject:

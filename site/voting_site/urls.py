@@ -20,6 +20,7 @@ from voting_site.pages import (
     candidate_and_motion_downloads,
     custom_pages,
     offline_check_page,
+    proxies,
     results,
     software_digests_page,
     views,
@@ -32,6 +33,8 @@ urlpatterns = [
     path("", include("voting_site.accounts.urls")),
     path("scrutins/", views.dashboard, name="dashboard"),
     path("scrutins/<slug:election>/<slug:contest>/", views.vote, name="vote"),
+    path("scrutins/<slug:election>/<slug:contest>/proxy/<slug:proxy>/", views.vote, name="vote-by-proxy"),
+    path("proxy/<slug:election>/revoke/", proxies.revoke, name="revoke-proxy"),
     path(
         "scrutins/<slug:election>/<slug:contest>/attendance/",
         attendance_proof_views.by_mail,

@@ -125,6 +125,7 @@ def _write_draft_and_inputs(_: StepResult) -> None:
     texts = {
         "roll.csv": "voter_id,name,contests\n"
         + "".join(f"{one},{one},one\n" for one in ("ada", "bea", "cyd")),
+        "proxies.csv": "giver,holder\nada,bea\n",
         "lists.csv": "contest,list,name,affiliation,unions,candidate,age\none,a,A,,,Anne A,1\none,b,B,,,Bob B,2\n",
         "codes": "".join(f"{one}\thidden words number {n}\n" for n, one in enumerate(TRUSTEES)),
         "b.pdf": "%PDF-1.4\n%%EOF\n",
@@ -216,6 +217,10 @@ STEPS = [
     Step("draw by-hand e --contest one --order b,a --witness Ada"),
     Step("roll import e roll.csv"),
     Step("roll show e"),
+    Step("proxies allow e --limit 1"),
+    Step("proxies import e proxies.csv"),
+    Step("proxies show e"),
+    Step("proxies revoke e --giver ada"),
     Step("ceremony deal e --out shares --codes codes"),
     Step(f"share show shares/{FIRST_TRUSTEE}.share"),
     *_per_trustee("ceremony check e"),
@@ -280,6 +285,7 @@ STEPS = [
     Step("attendance check proof --record e/record"),
     Step("attendance export e --reason why --out attendance"),
     Step("attendance check-list attendance --record e/record"),
+    Step("attendance print e --reason why --out attendance.html"),
     Step("tally start e --workers 1"),
     Step("export e stick", then=lambda _: Path("stick.names").write_text("\n".join(file_names("stick")))),
     Step(f"sync {LINK} synced"),

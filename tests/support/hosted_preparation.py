@@ -42,7 +42,7 @@ class Preparation:
     zone: str = "UTC"
     seen: Callable[[str], object] = lambda _name: None
 
-    def general_meeting(self) -> None:
+    def general_meeting(self, proxies: dict[str, str] | None = None) -> None:
         """A motion (`comptes`: `yes` or `no`) and one seat (`comite`: `ada-roy` or `bo-duc`); the server holds the key."""
         self._name("association", MEETING_TITLE)
         self._fill(
@@ -57,6 +57,15 @@ class Preparation:
         self._hours_and_electors()
         self.page.locator("[name=key_holder][value=server]").check()
         self._save("bureau")
+        if proxies:
+            self.page.locator("a[href$='/proxies/']").click()
+            self._fill({"limit": "2"})
+            self.page.get_by_role("button", name="Save the limit").click()
+            for giver, holder in proxies.items():
+                self._fill({"giver": giver, "holder": holder})
+                self.page.get_by_role("button", name="Add the proxy").click()
+                self.page.locator(f"[name=revoke][value='{giver}']").wait_for()
+            self.page.get_by_role("link", name="Back to the review").click()
         self._submit()
 
     def works_council(self) -> None:

@@ -32,13 +32,13 @@ export class BackgroundClient {
    * @param {import("./settings.js").ClientOptions & { worker?: Worker }} [options] `worker` replaces the built-in worker with a
    *   new one of yours, whose script imports `@evote/client/worker`. `close` terminates it.
    */
-  constructor(api, { worker, voter, timeout } = {}) {
-    verifySettings(api, { timeout });
+  constructor(api, { worker, voter, holder, timeout } = {}) {
+    verifySettings(api, { voter, holder, timeout });
     if (typeof location === "undefined") {
       this.#end(new DeviceError("Unsupported", "BackgroundClient needs a browser. On a server, use Client."));
       return;
     }
-    const start = { call: 0, method: "start", given: [new URL(api, location.href).href, { voter, timeout }] };
+    const start = { call: 0, method: "start", given: [new URL(api, location.href).href, { voter, holder, timeout }] };
     this.#connect(start, worker).catch(() => this.#end(unsupported()));
   }
 

@@ -80,6 +80,7 @@ const MOVED = "The service changed the voter, counting unit or weight of this vo
 export class Client {
   #service;
   #voter;
+  #holder;
   /** @type {Election | undefined} */
   #election;
   /**
@@ -102,11 +103,12 @@ export class Client {
    * @param {typeof fetch} [request]
    * @param {import("./settings.js").ClientOptions} [options]
    */
-  constructor(api, request = (...given) => fetch(...given), { voter, timeout } = {}) {
-    verifySettings(api, { timeout });
+  constructor(api, request = (...given) => fetch(...given), { voter, holder, timeout } = {}) {
+    verifySettings(api, { voter, holder, timeout });
     if (typeof request !== "function") throw new TypeError("The second argument must be a fetch function. Options come third.");
     this.#service = new Service(api, (...given) => request(...given), timeout); // browsers reject fetch called as a method
     this.#voter = voter;
+    this.#holder = holder;
   }
 
   /**
@@ -199,7 +201,7 @@ export class Client {
    * @returns {Promise<import("./ballot.js").Slot>}
    */
   async #slot(service, contest) {
-    const slot = /** @type {import("./ballot.js").Slot} */ (await service.json("slot", { contest }, this.#voter));
+    const slot = /** @type {import("./ballot.js").Slot} */ (await service.json("slot", { contest }, this.#voter, this.#holder));
     const own = this.#voter === undefined || [undefined, this.#voter].includes(slot.voter);
     require(own, "WGT-4", "The service returned another voter's entry on the roll.");
     if (this.#opened.manifest.version > 1) await verifyPlace(this.#opened, slot);
@@ -229,7 +231,7 @@ export class Client {
     this.#sent.set(ballot.contest, ballot);
     let answer;
     try {
-      answer = await service.json("ballot", ballot.bytes, this.#voter ?? (ballot.voter || undefined));
+      answer = await service.json("ballot", ballot.bytes, this.#voter ?? (ballot.voter || undefined), this.#holder);
     } catch (refused) {
       const told = refused instanceof ServiceError && !refused.passing && refused.check !== "BAL-4";
       if (!told) throw refused;

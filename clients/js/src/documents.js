@@ -57,12 +57,13 @@ export class Kind {
    * @param {Record<string, Shape>} fields Without `type` and `version`.
    * @param {number} limit In bytes.
    * @param {Record<number, Record<string, Shape>>} [later] The fields of each later version.
+   * @param {Record<number, Record<string, Shape>>} [optional] The fields that a version may also have.
    */
-  constructor(type, fields, limit = 1 << 20, later = {}) {
+  constructor(type, fields, limit = 1 << 20, later = {}, optional = {}) {
     this.type = type;
     this.limit = limit;
     const versions = Object.entries({ 1: fields, ...later });
-    this.shape = either(...versions.map(([one, own]) => object({ type: oneOf(type), version: integer(+one, +one), ...own })));
+    this.shape = either(...versions.map(([one, own]) => object({ type: oneOf(type), version: integer(+one, +one), ...own }, optional[+one])));
   }
 }
 

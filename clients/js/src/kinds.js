@@ -170,6 +170,7 @@ const UNIT = object({
 /**
  * @typedef {object} Manifest
  * @property {1 | 2 | 3} version
+ * @property {number} [proxy_limit] The most proxies that one elector may hold.
  * @property {"REAL" | "TEST"} mode
  * @property {string} parameters
  * @property {string} origin
@@ -211,6 +212,7 @@ export const MANIFEST = new Kind(
     2: { ...ELECTION, contests: contests(false), roll: WEIGHED_ROLL },
     3: { ...ELECTION, contests: contests(true), roll: WEIGHED_ROLL },
   },
+  { 3: { proxy_limit: integer(1, 100) } },
 );
 
 /** @typedef {{ index: number, id: string, name: string, role: string, key: string }} Trustee */

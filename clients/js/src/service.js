@@ -69,18 +69,20 @@ export class Service {
    * @param {string} path
    * @param {Uint8Array | object} [body] Sent as JSON.
    * @param {string} [voter] The expected voter. The request is refused if somebody else is signed in (WEB-9).
+   * @param {string} [holder] Who is signed in instead, and holds that voter's proxy (PRX-3).
    * @returns {Promise<Record<string, any>>}
    */
-  async json(path, body, voter) {
-    return objectIn((await this.#request(path, body, voter)).bytes);
+  async json(path, body, voter, holder) {
+    return objectIn((await this.#request(path, body, voter, holder)).bytes);
   }
 
-  /** Send a request, retrying temporary failures. @param {string} path @param {Uint8Array | object} [body] @param {string} [voter] */
-  async #request(path, body, voter) {
+  /** Send a request, retrying temporary failures. @param {string} path @param {Uint8Array | object} [body] @param {string} [voter] @param {string} [holder] */
+  async #request(path, body, voter, holder) {
     const data = body === undefined || body instanceof Uint8Array ? body : utf8(JSON.stringify(body));
     /** @type {Record<string, string>} */
     const headers = data ? { "Content-Type": "application/json" } : {};
-    if (voter !== undefined) headers["Evote-Voter"] = encodeURIComponent(voter);
+    if (voter !== undefined) headers["Evote-Voter"] = encodeURIComponent(holder ?? voter);
+    if (voter !== undefined && holder !== undefined) headers["Evote-For"] = encodeURIComponent(voter);
     /** @type {RequestInit} */
     const options = { credentials: SIGNED_IN.includes(path) ? "same-origin" : "omit", headers };
     if (CHANGING.includes(path)) options.cache = "no-store";

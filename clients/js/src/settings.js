@@ -5,6 +5,7 @@
  * @typedef {object} ClientOptions
  * @property {string} [voter] Id of the voter the page was rendered for. If somebody else signs in meanwhile, no ballot is cast
  *   in their name: the call fails with a `ServiceError` of kind `AnotherVoter`.
+ * @property {string} [holder] Id of the elector who is signed in instead, and casts the ballot of `voter` by proxy.
  * @property {number} [timeout] Milliseconds to wait for a silent server; 10,000 by default. Uploads get extra time, and each
  *   timeout doubles the next wait, up to a minute.
  */
@@ -12,7 +13,8 @@
 /** @typedef {[expected?: string | { unpinned: true }, options?: import("./cancel.js").CallOptions]} OpenArguments */
 
 /** @param {string} api @param {ClientOptions} options */
-export function verifySettings(api, { timeout }) {
+export function verifySettings(api, { voter, holder, timeout }) {
+  if (holder !== undefined && voter === undefined) throw new TypeError("With `holder`, `voter` must name the giver of the proxy.");
   if (api === undefined || api === null) throw new TypeError('The URL of the web API is missing, for example "/vote/v1".');
   if (timeout !== undefined && !(typeof timeout === "number" && timeout > 0 && timeout <= 86_400_000))
     throw new TypeError("The timeout must be a positive number of milliseconds, at most a day.");

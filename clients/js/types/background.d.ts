@@ -8,7 +8,7 @@ export class BackgroundClient {
      * @param {import("./settings.js").ClientOptions & { worker?: Worker }} [options] `worker` replaces the built-in worker with a
      *   new one of yours, whose script imports `@evote/client/worker`. `close` terminates it.
      */
-    constructor(api: string, { worker, voter, timeout }?: import("./settings.js").ClientOptions & {
+    constructor(api: string, { worker, voter, holder, timeout }?: import("./settings.js").ClientOptions & {
         worker?: Worker;
     });
     /** Check that this browser can vote. Call it before showing a form. @type {Client["verifyDevice"]} */

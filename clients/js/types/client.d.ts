@@ -52,7 +52,7 @@ export class Client {
      * @param {typeof fetch} [request]
      * @param {import("./settings.js").ClientOptions} [options]
      */
-    constructor(api: string, request?: typeof fetch, { voter, timeout }?: import("./settings.js").ClientOptions);
+    constructor(api: string, request?: typeof fetch, { voter, holder, timeout }?: import("./settings.js").ClientOptions);
     /**
      * Check that this browser can vote. Call it before showing a form.
      *

@@ -178,6 +178,10 @@ export type Software = {
 };
 export type Manifest = {
     version: 1 | 2 | 3;
+    /**
+     * The most proxies that one elector may hold.
+     */
+    proxy_limit?: number | undefined;
     mode: "REAL" | "TEST";
     parameters: string;
     origin: string;

@@ -32,9 +32,10 @@ export class Service {
      * @param {string} path
      * @param {Uint8Array | object} [body] Sent as JSON.
      * @param {string} [voter] The expected voter. The request is refused if somebody else is signed in (WEB-9).
+     * @param {string} [holder] Who is signed in instead, and holds that voter's proxy (PRX-3).
      * @returns {Promise<Record<string, any>>}
      */
-    json(path: string, body?: Uint8Array | object, voter?: string): Promise<Record<string, any>>;
+    json(path: string, body?: Uint8Array | object, voter?: string, holder?: string): Promise<Record<string, any>>;
     #private;
 }
 export function pause(attempt: number, signal?: AbortSignal): Promise<any>;

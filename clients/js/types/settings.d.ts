@@ -2,12 +2,13 @@
  * @typedef {object} ClientOptions
  * @property {string} [voter] Id of the voter the page was rendered for. If somebody else signs in meanwhile, no ballot is cast
  *   in their name: the call fails with a `ServiceError` of kind `AnotherVoter`.
+ * @property {string} [holder] Id of the elector who is signed in instead, and casts the ballot of `voter` by proxy.
  * @property {number} [timeout] Milliseconds to wait for a silent server; 10,000 by default. Uploads get extra time, and each
  *   timeout doubles the next wait, up to a minute.
  */
 /** @typedef {[expected?: string | { unpinned: true }, options?: import("./cancel.js").CallOptions]} OpenArguments */
 /** @param {string} api @param {ClientOptions} options */
-export function verifySettings(api: string, { timeout }: ClientOptions): void;
+export function verifySettings(api: string, { voter, holder, timeout }: ClientOptions): void;
 /**
  * Return the election id that `open` must insist on, or undefined if the caller opted out.
  *
@@ -20,6 +21,10 @@ export type ClientOptions = {
      * in their name: the call fails with a `ServiceError` of kind `AnotherVoter`.
      */
     voter?: string | undefined;
+    /**
+     * Id of the elector who is signed in instead, and casts the ballot of `voter` by proxy.
+     */
+    holder?: string | undefined;
     /**
      * Milliseconds to wait for a silent server; 10,000 by default. Uploads get extra time, and each
      * timeout doubles the next wait, up to a minute.

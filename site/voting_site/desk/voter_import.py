@@ -10,6 +10,7 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import lru_cache
 from typing import Final
 
 from django.conf import settings
@@ -176,10 +177,18 @@ def accounts_of(desk_election: DeskElection) -> dict[str, dict[str, str]]:
 
     The sign-in identifier is derived from a secret of the election and the voter's number, email and phone.
     """
-    table = imported_table(desk_election)
-    if table is None:
+    if not is_file(desk_election.desk_path(IMPORTED_FILE)):
         return {}
-    key, doctors, found = desk_election.secret("identifiers"), table.are_doctors, {}
+    accounts = _derive_accounts(
+        desk_election, desk_election.secret("identifiers"), *stored_digest(desk_election)
+    )
+    return {voter: dict(fields) for voter, fields in accounts.items()}
+
+
+@lru_cache(maxsize=2)  # the overview asks at every change, and 100,000 accounts take seconds
+def _derive_accounts(desk_election: DeskElection, key: bytes, *_digests: bytes) -> dict[str, dict[str, str]]:
+    table = imported_table(desk_election) or VoterTable("")
+    doctors, found = table.are_doctors, {}
     for cells_by_column in table.rows.values():
         row = defaultdict(str, cells_by_column)
         number = sign_in_number(row["voter_id"], doctors=doctors)

@@ -7,9 +7,10 @@ the answer reaches the next page in a cookie that holds no name.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable
-from contextlib import suppress
 from functools import wraps
+from itertools import product
 from typing import Final
 
 from django.conf import settings
@@ -18,10 +19,11 @@ from django.core import signing
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.urls import reverse
+from django.utils.translation import ngettext
 
-from evote.errors import EvoteError, NotEligible
+from evote.errors import EvoteError
 from voting_site.accounts.voter_usernames import voter_id
-from voting_site.page_context import vote_status_of
+from voting_site.page_context import ballots_of
 from voting_site.served_election_registry import served_elections
 from voting_site.votes import current_vote
 
@@ -30,6 +32,7 @@ TOKEN_SECONDS: Final = 3600
 COOKIE_SECONDS: Final = 120
 """The cookie's lifetime: enough for a detour to the OpenID provider or a change of language, and no longer."""
 KIOSK_WARNING_SECONDS: Final = 20
+_BY_PROXY: Final = "+"  # after the id of a contest
 
 BallotStates = list[tuple[str, str, bool]]
 """For each of a voter's ballots: name of the election, contest id, and whether they have voted."""
@@ -142,24 +145,25 @@ def _ballot_states(voter: str) -> BallotStates | None:
 
     Such a failure must not prevent signing out.
     """
-    ballot_states: BallotStates = []
     try:
-        for served in served_elections() if voter else ():
-            with suppress(NotEligible):
-                states = {} if vote_status_of(served).phase == "before" else served.box.status(voter)
-                ballot_states += [
-                    (served.name, contest, state == "voted") for contest, state in states.items()
-                ]
+        ballots = [ballot for ballot in ballots_of(voter) if ballot.vote_status.phase != "before"]
     except (EvoteError, OSError):
         return None
-    return ballot_states
+    return [
+        (ballot.served.name, ballot.contest.id + _BY_PROXY * bool(ballot.holder), ballot.state == "voted")
+        for ballot in ballots
+    ]
 
 
 def _titles(ballot_states: BallotStates) -> dict[str, list[str]]:
-    known = {(name, contest): voted for name, contest, voted in ballot_states}
+    """Name the ballots that are recorded and those that are not. The page is public, so it counts proxies unnamed."""
+    known = Counter((name, contest, voted) for name, contest, voted in ballot_states)
     titles: dict[str, list[str]] = {"recorded": [], "missing": []}
     for served in served_elections() if known else ():
-        for contest in served.public.manifest.contests:
-            if (voted := known.get((served.name, contest.id))) is not None:
-                titles["recorded" if voted else "missing"].append(contest.title)
+        for contest, voted in product(served.public.manifest.contests, (True, False)):
+            listed = titles["recorded" if voted else "missing"]
+            listed += [contest.title] * known[served.name, contest.id, voted]
+            if count := known[served.name, contest.id + _BY_PROXY, voted]:
+                words = ngettext("%(title)s (%(count)s proxy)", "%(title)s (%(count)s proxies)", count)
+                listed.append(words % {"title": contest.title, "count": count})
     return titles

@@ -22,6 +22,7 @@ from voting_site.pages.ballot_counting_unit_lookup import has_whole_log
 from voting_site.pages.ballot_status_after_sign_out import delete_summary_cookie
 from voting_site.pages.custom_pages import page_text
 from voting_site.pages.offline_check_page import page_settings
+from voting_site.pages.proxies import proxy_notices
 from voting_site.pages.visited_ballot_pages import mark_opened, opened_urls
 from voting_site.question_text import subject_of
 from voting_site.served_election_registry import ServedElection, election_or_404, served_elections
@@ -49,6 +50,7 @@ def dashboard(request: HttpRequest) -> HttpResponse:
         "all": len(own),
         "opened": opened_urls(request, own),
         "without_candidates": list(_without_candidates(request)),
+        "proxies": list(proxy_notices(request)),
     }
     response = render(request, "dashboard.html", context)
     delete_summary_cookie(response)  # every sign-in leads here
@@ -64,10 +66,15 @@ def _without_candidates(request: HttpRequest) -> Iterator[AnyContest]:
 
 @require_GET
 @login_required
-def vote(request: HttpRequest, election: str, contest: str) -> HttpResponse:
+def vote(request: HttpRequest, election: str, contest: str, proxy: str = "") -> HttpResponse:
     """Show a contest's voting page. Choice, review, encryption and receipt then happen in the browser."""
-    others = {(option.served.name, option.contest.id): option for option in voter_contests(request)}
-    voter_contest = others.pop((election, contest), None)
+    others = {
+        (option.served.name, option.contest.id, option.proxy_key): option
+        for option in voter_contests(request)
+    }
+    voter_contest = others.pop((election, contest, proxy), None)
+    if voter_contest is None and proxy:  # revoked; the list of ballots says so
+        return redirect("dashboard")
     if voter_contest is None:
         raise Http404
     if voter_contest.open:
@@ -77,6 +84,7 @@ def vote(request: HttpRequest, election: str, contest: str) -> HttpResponse:
         "election": voter_contest.served.public.id.hex(),
         "contest": voter_contest.contest.id,
         "voter": voter_contest.voter,
+        "holder": voter_contest.holder,
         "open": voter_contest.open,
         "voted": voter_contest.state == "voted",
         "place": voter_contest.storage_name,

@@ -14,7 +14,7 @@ from contextlib import suppress
 from django.conf import settings
 from django.http import HttpRequest
 
-from evote.errors import NotOpen
+from evote.errors import NotEligible, NotOpen
 from voting_site.page_context import VoterContest
 
 _OPENED_KEY = "opened"
@@ -24,8 +24,10 @@ _OPENED_KEY = "opened"
 def mark_opened(request: HttpRequest, voter_contest: VoterContest) -> None:
     """Record that the voter has opened a contest's voting page, in the attendance register and in their session."""
     if voter_contest.state == "not voted":
-        with suppress(NotOpen):  # it has just been suspended
-            voter_contest.served.box.slot(voter_contest.voter, voter_contest.contest.id)
+        with suppress(NotOpen, NotEligible):  # it has just been suspended, or its proxy revoked
+            voter_contest.served.box.slot(
+                voter_contest.voter, voter_contest.contest.id, holder=voter_contest.holder
+            )
     _remember(request, [voter_contest])
 
 

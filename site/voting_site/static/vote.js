@@ -47,7 +47,7 @@ const controller = new Controller(settings, {
   hold: (held) => document.body.toggleAttribute("data-keep", held),
   announce: () => dispatchEvent(new Event("news")),
   async connect() {
-    const client = new BackgroundClient(settings.api, { voter: settings.voter });
+    const client = new BackgroundClient(settings.api, { voter: settings.voter, holder: settings.holder ?? undefined });
     await rehearse();
     offer(() => controller.taken());
     await client.verifyDevice();

@@ -15,6 +15,7 @@ from evote.box import locks
 from evote.box.election_phase import Phase
 from evote.box.integrity_problem_types import AlertKind, make_alert
 from evote.box.proof_verification_pool import verify_proof
+from evote.box.proxies import verify_may_act
 from evote.box.roll_proofs import slot_with_proof
 from evote.box.scheduled_ballot_publishing import publication_slot
 from evote.box.service_keys import REFERENCE_KEY
@@ -45,7 +46,7 @@ class _Unsettled(Exception):
     """Raised when casting a ballot recorded nothing, and can be retried once other unfinished work is settled."""
 
 
-def cast_ballot(context: BoxContext, voter: str, data: bytes) -> Receipt:
+def cast_ballot(context: BoxContext, voter: str, data: bytes, holder: str | None = None) -> Receipt:
     """Verify a voter's encrypted ballot, store it, mark the voter as having voted, and return the receipt.
 
     See `BallotBox.cast`.
@@ -60,6 +61,7 @@ def cast_ballot(context: BoxContext, voter: str, data: bytes) -> Receipt:
     except REFUSALS as error:
         raise invalid_ballot(error) from None
     # 2. Eligibility. 3. One ballot each: a ballot sent again gets its receipt, at any time.
+    verify_may_act(context, voter, ballot.contest, holder)
     right = _settled_entitlement(context, voter, ballot.contest)
     verify_has_candidates(context, ballot.contest)
     if right.state == Attendance.VOTED:
@@ -71,18 +73,19 @@ def cast_ballot(context: BoxContext, voter: str, data: bytes) -> Receipt:
     # Store the mark and the ballot.
     for _ in range(_ATTEMPTS):
         with suppress(_Unsettled):
-            slot = _store_mark_and_ballot(context, voter, ballot.contest, data, square)
+            slot = _store_mark_and_ballot(context, voter, ballot.contest, data, square, holder)
             return make_receipt(context.election, context.signer(REFERENCE_KEY), ballot, slot)
         if _settle(context, voter, ballot.contest).state == Attendance.VOTED:
             return _existing_receipt(context, data)
     raise CouldNotCheck("The box is busy; cast the same ballot again.", check="BOX-6")
 
 
-def connect_voter(context: BoxContext, voter: str, contest: str) -> Slot:
+def connect_voter(context: BoxContext, voter: str, contest: str, holder: str | None = None) -> Slot:
     """Mark a voter as connected, and return the counting unit and weight for their ballot; see `BallotBox.slot`.
 
     Spec: BOX-8, BOX-16
     """
+    verify_may_act(context, voter, contest, holder)
     right = context.entitlement(voter, contest)
     verify_has_candidates(context, contest)
     verify_not_suspended(context, contest)
@@ -111,7 +114,9 @@ def _settle(context: BoxContext, voter: str, contest: str) -> Entitlement:
         return context.entitlement(voter, contest)
 
 
-def _store_mark_and_ballot(context: BoxContext, voter: str, contest: str, data: bytes, square: bytes) -> int:
+def _store_mark_and_ballot(
+    context: BoxContext, voter: str, contest: str, data: bytes, square: bytes, holder: str | None
+) -> int:
     """Durably mark a voter as having voted and store their ballot; return the time at which it will be published.
 
     Raises `_Unsettled` if nothing was recorded and the cast must be retried.
@@ -120,7 +125,8 @@ def _store_mark_and_ballot(context: BoxContext, voter: str, contest: str, data: 
     """
     register, ballots = context.register, context.ballots
     with locks.shared_lock(context.private):
-        # Again, since the vote may have been closed while the proof was verified.
+        # Again, since the vote may have been closed, or a proxy revoked, while the proof was verified.
+        verify_may_act(context, voter, contest, holder)
         _verify_may_cast_now(context, contest, context.entitlement(voter, contest))
         verify_not_handed_over(context.private)  # a ballot stored here would never be counted
         context.signer(REFERENCE_KEY)  # accept no ballot unless its receipt can be signed

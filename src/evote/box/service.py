@@ -26,6 +26,7 @@ from evote.box.attendance_and_turnout import VoterStatus, turnout_by_contest, tu
 from evote.box.election_integrity_check import check_integrity
 from evote.box.election_phase import Phase
 from evote.box.integrity_problem_types import Alert, IntegrityReport, log_alert
+from evote.box.proxies import Proxy, read_proxies, revoke_proxy
 from evote.box.roll_proofs import cache_missing_trees
 from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import verify_at_start
@@ -149,7 +150,7 @@ class BallotBox:
 
     # Voters
 
-    def slot(self, voter: str, contest: str) -> Slot:
+    def slot(self, voter: str, contest: str, *, holder: str | None = None) -> Slot:
         """Return the counting unit and weight of a voter's ballot, with proof of their entry on the sealed roll.
 
         While the vote is open, this also marks the voter as connected, which lets them finish in the grace period.
@@ -157,6 +158,7 @@ class BallotBox:
         Args:
             voter: Authenticated by the caller.
             contest: Contest id.
+            holder: Who is authenticated instead, and holds the voter's proxy.
 
         Raises:
             UnknownContest: The election has no such contest (BOX-7).
@@ -166,14 +168,15 @@ class BallotBox:
 
         Spec: BOX-8, BOX-16, WGT-4
         """
-        return casting.connect_voter(self._context, voter, contest)
+        return casting.connect_voter(self._context, voter, contest, holder)
 
-    def cast(self, voter: str, ballot: bytes) -> Receipt:
+    def cast(self, voter: str, ballot: bytes, *, holder: str | None = None) -> Receipt:
         """Record a voter's ballot and attendance together, or neither. A cast ballot is final.
 
         Args:
             voter: Authenticated by the caller.
             ballot: The ballot's bytes; untrusted.
+            holder: Who is authenticated instead, and holds the voter's proxy.
 
         Returns:
             The receipt. Casting the same ballot again returns the same receipt.
@@ -182,16 +185,16 @@ class BallotBox:
             InvalidBallot: `check` is the rule; nothing was recorded.
             NotOpen: Outside voting hours, or first connected in the grace period (BOX-8); suspended (BOX-16);
                 no candidates (BOX-7).
-            NotEligible: Not on the roll of the ballot's contest (BOX-7).
+            NotEligible: Not on the roll of the ballot's contest (BOX-7), or it is somebody else's to cast (PRX-3).
             AlreadyVoted: Another ballot of this voter is in the box (BOX-7).
             StorageError: The ballot may or may not be recorded; it is safe to cast the same one again.
 
         Spec: BOX-6, BOX-7, BOX-8
         """
         with locks.cast_in_progress(self._context.private):
-            return casting.cast_ballot(self._context, voter, ballot)
+            return casting.cast_ballot(self._context, voter, ballot, holder)
 
-    async def cast_async(self, voter: str, ballot: bytes) -> Receipt:
+    async def cast_async(self, voter: str, ballot: bytes, *, holder: str | None = None) -> Receipt:
         """Run `cast` in one of this object's eight threads, without blocking the asyncio event loop.
 
         Arguments, result and errors are those of `cast`. If the task is cancelled, a cast that has not started is
@@ -203,7 +206,7 @@ class BallotBox:
         from evote.box.async_calls import run_to_completion  # loads asyncio
 
         _ = self._context  # a closed box raises `StateError`, before its thread pool can refuse
-        return await run_to_completion(self._cast_threads, lambda: self.cast(voter, ballot))
+        return await run_to_completion(self._cast_threads, lambda: self.cast(voter, ballot, holder=holder))
 
     def receipt(self, ballot: bytes) -> Receipt:
         """Return the receipt of a cast ballot, given its bytes. Available until the vote is closed.
@@ -232,6 +235,25 @@ class BallotBox:
         Spec: BOX-7
         """
         return attendance_and_turnout.contests_without_candidates(self._context, voter)
+
+    def proxies(self, voter: str) -> tuple[Proxy, ...]:
+        """Return the proxy that a voter has given, or those that they hold; `Proxy.covers` tells for which contests."""
+        return tuple(
+            proxy
+            for proxy in read_proxies(self._context.private).values()
+            if voter in (proxy.giver, proxy.holder)
+        )
+
+    def revoke_proxy(self, giver: str) -> None:
+        """Let an authenticated voter take back their proxy, for the ballots that its holder has not cast.
+
+        Unlike `Office.revoke_proxy` it is not logged, since the log tells nothing of when voters act.
+
+        Raises:
+            ParameterError: They have given none (PRX-3).
+            StateError: The vote is closed (PRX-3).
+        """
+        revoke_proxy(self._context, giver)
 
     def attendance_note(self, voter: str, contest: str) -> bytes:
         """Return a note, signed by the voter register, stating that a voter has voted.

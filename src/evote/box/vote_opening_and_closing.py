@@ -17,6 +17,7 @@ from evote.box import locks
 from evote.box.attendance_and_turnout import turnout_cells
 from evote.box.election_phase import log_phase
 from evote.box.log_repair import repair_log
+from evote.box.proxies import count_represented, verify_proxies
 from evote.box.roll_proofs import build_unit_trees, cache_missing_trees
 from evote.box.scheduled_ballot_publishing import publish_rest
 from evote.box.service_keys import REGISTER_KEY
@@ -150,6 +151,7 @@ def _verify_openable(context: BoxContext) -> PublicElection:
         raise StateError("The vote is already open.", check="ACT-2")
     register, manifest = context.register, election.manifest
     verify_empty(context)
+    verify_proxies(context, context.manifest)
     if context.roll(manifest).commitments(manifest, register.roll_salt()) != manifest.roll:
         raise StateError(
             "The register's roll is not the sealed one; seal again.", check="ACT-2", subject="roll"
@@ -297,6 +299,12 @@ def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: i
     opening = context.record.read(paths.OPEN, Opening)
     now = max(moment, opening.time)
     span = turnout_span(opening.time, now, hours.grace_ends)
+    turnout = turnout_cells(manifest, context.register.marks(), span)
+    if manifest.proxy_limit:
+        by_proxy = count_represented(
+            context.private, (line for tree in trees.values() for line in tree.lines)
+        )
+        turnout = tuple(contest.replace(represented=by_proxy[contest.contest]) for contest in turnout)
     bare = Closing.make(
         election=election.id,
         time=now,
@@ -309,7 +317,7 @@ def _make_closing(context: BoxContext, trees: Mapping[str, UnitTrees], moment: i
             UnitMarks.of(unit, tree.marked, tree.attendance_root(election.id), sealed=manifest.seals_weights)
             for unit, tree in trees.items()  # in the order of the plan
         ),
-        turnout=turnout_cells(manifest, context.register.marks(), span),
+        turnout=turnout,
     )
     return bare.replace(register_signature=context.signer(REGISTER_KEY).key.sign(bare.register_bytes()))
 

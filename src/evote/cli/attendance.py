@@ -13,9 +13,10 @@ from evote.box.attendance_and_turnout import export_attendance, prove_attendance
 from evote.box.shared_box_resources import BoxContext
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_digest, say_json
-from evote.cli.terminal.i18n import Misuse
+from evote.cli.terminal.i18n import Misuse, language_chosen, translated
 from evote.errors import REFUSALS, TooEarly
 from evote.manifest import Manifest, verify_manifest
+from evote.office.organiser_api import Office
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
 from evote.phrases import Phrase, printable
 from evote.record import paths
@@ -151,6 +152,25 @@ def export(directory: Path, out: Path, reason: str, actor: str) -> None:
         path=printable(out),
         record=printable(ElectionFolder(directory).record.path),
     )
+
+
+@attendance.command(name="print", short_help="Write the attendance list to print and sign.")
+@options.folder_argument
+@click.option("--out", required=True, type=options.FILE_PATH, help="File to write, ending in .pdf or .html.")
+@click.option("--reason", required=True, help="Why the list is exported; published in the log of operations.")
+@options.actor_option
+def print_(directory: Path, out: Path, reason: str, actor: str) -> None:
+    """Write the attendance list to print and sign, once the vote is closed. It is confidential.
+
+    Example: evote attendance print election --out attendance.pdf --reason "for the bureau's signatures"
+    """
+    if (form := out.suffix.lower()) not in (".pdf", ".html"):
+        raise click.UsageError(translated("The file name must end in .html or .pdf."))
+    data = Office(directory, actor).attendance_list(
+        reason=reason, language=language_chosen(), pdf=form == ".pdf"
+    )
+    write_durably(out, data, mode=0o600)
+    say("Wrote {path}, readable only by you.", path=printable(out))
 
 
 @attendance.command(short_help="Check the bureau's list against the seal and closing; offline.")

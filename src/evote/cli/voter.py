@@ -54,6 +54,7 @@ from evote.storage.files import exists, read_document, write_durably
     help="Save the reference's QR code to this file, .svg or .png (extra evote[qr]); needs --host.",
 )
 @click.option("--host", default="", help="Host of the page that checks references, e.g. vote.example.org.")
+@click.option("--holder", help="Id of the elector who casts this voter's ballot by proxy.")
 def vote(
     directory: Path,
     voter: str,
@@ -62,6 +63,7 @@ def vote(
     ballot_file: Path | None,
     qr_file: Path | None,
     host: str,
+    holder: str | None,
 ) -> None:
     """Encrypt a choice here, cast it, check the receipt, and print the code and reference.
 
@@ -79,7 +81,7 @@ def vote(
     with BallotBox.open(directory) as box:
         box.publish()  # any ballots that are due
         saved = ballot_file and exists(ballot_file) and _receipt_of_saved_ballot(box, ballot_file, contest)
-        ballot, receipt = saved or _cast(box, voter, contest, choice, ballot_file)
+        ballot, receipt = saved or _cast(box, voter, contest, choice, ballot_file, holder)
         replace(ballot, election=box.public).check_receipt(receipt)  # with any amendment made meanwhile
     lines = (
         Phrase("Your ballot is in the box. The receipt is checked: keep it."),
@@ -98,7 +100,7 @@ def vote(
 
 
 def _cast(
-    box: BallotBox, voter: str, contest: str, choice: str, ballot_file: Path | None
+    box: BallotBox, voter: str, contest: str, choice: str, ballot_file: Path | None, holder: str | None
 ) -> tuple[EncryptedBallot, Receipt]:
     """Read the voter's choice, encrypt it and cast it; return the ballot and its receipt."""
     election = box.public
@@ -106,7 +108,7 @@ def _cast(
     if not asking and offered.has_candidates:  # otherwise the box says that nobody stands
         chosen = Choice.from_text(choice or sys.stdin.readline(), offered)
         chosen.answers_to(offered)  # before anything is marked
-    slot = box.slot(voter=voter, contest=contest)
+    slot = box.slot(voter=voter, contest=contest, holder=holder)
     if box.status(voter)[contest] == "voted":
         raise AlreadyVoted(
             "This voter has already voted in this contest; a vote is final.", check="BOX-7", subject=contest
@@ -119,14 +121,14 @@ def _cast(
     ballot = encrypt_ballot(election, slot, chosen)
     _save_ballot(ballot_file, ballot)
     try:
-        receipt = box.cast(voter=voter, ballot=ballot.to_bytes())
+        receipt = box.cast(voter=voter, ballot=ballot.to_bytes(), holder=holder)
     except InvalidBallot as refusal:
         if refusal.check != "BAL-4":
             raise
         say("Somebody has cast a copy of your ballot: report it. Yours is being re-encrypted.")
         ballot = encrypt_ballot(election, slot, chosen)
         _save_ballot(ballot_file, ballot)
-        receipt = box.cast(voter=voter, ballot=ballot.to_bytes())
+        receipt = box.cast(voter=voter, ballot=ballot.to_bytes(), holder=holder)
     return ballot, receipt
 
 

@@ -26,6 +26,7 @@ if TYPE_CHECKING:
         valid_votes_label,
         winning_options,
     )
+    from evote.documents.proxy_text import describe_proxies
     from evote.documents.question_text import (
         contest_name,
         describe_affiliation,
@@ -51,9 +52,9 @@ if TYPE_CHECKING:
 __all__ = [
     "MAX_CHART_SEATS", "ContestResult", "QuestionResult", "SeatLayout", "audience_title", "contest_name",
     "decision_thresholds", "describe_affiliation", "describe_audience_basis", "describe_candidate_tie",
-    "describe_list_ties", "describe_mandates", "describe_no_candidates", "describe_quorum", "describe_seats",
-    "describe_strike_out_rule", "describe_valid_votes", "describe_verdict", "describe_winning_rule", "join_sentences",
-    "lay_out_seats", "missing_fonts", "percent_in_words", "quorum_needed", "read_contest_result",
+    "describe_list_ties", "describe_mandates", "describe_no_candidates", "describe_proxies", "describe_quorum",
+    "describe_seats", "describe_strike_out_rule", "describe_valid_votes", "describe_verdict", "describe_winning_rule",
+    "join_sentences", "lay_out_seats", "missing_fonts", "percent_in_words", "quorum_needed", "read_contest_result",
     "render_candidate_lists", "render_documents", "role_name", "rounded_percent", "translate_event_detail",
     "valid_votes_label", "winning_options",
 ]  # fmt: skip

@@ -178,7 +178,7 @@ def _turnout_blocks(reading: RecordContents, counted: ContestResult) -> Iterator
     minutes = counted.minutes
     rows: list[tuple[Cell, ...]] = [
         (Phrase("Registered voters"), minutes.registered),
-        (Phrase("Voters (attendance marks)"), minutes.voters),
+        *_attendance_rows(reading, counted),
         (Phrase("Turnout"), turnout(counted)),
     ]
     if minutes.weight != minutes.voters:
@@ -191,6 +191,18 @@ def _turnout_blocks(reading: RecordContents, counted: ContestResult) -> Iterator
         yield Paragraph(_why_withheld(reading, counted))
     elif isinstance(outcome, SeatsRecord):
         yield _reconciliation(counted, outcome)
+
+
+def _attendance_rows(reading: RecordContents, counted: ContestResult) -> Iterator[tuple[Cell, ...]]:
+    voters, limit = counted.minutes.voters, reading.election.manifest.proxy_limit
+    if not limit:
+        yield Phrase("Voters (attendance marks)"), voters
+        return
+    own = (turnout for turnout in reading.closing.turnout if turnout.contest == counted.contest.id)
+    represented = sum(turnout.represented or 0 for turnout in own)
+    yield Phrase("Present (voted themselves)"), voters - represented
+    yield Phrase("Represented (proxies, at most {limit} for one holder)", limit=limit), represented
+    yield Phrase("Present or represented"), voters
 
 
 def _reconciliation(counted: ContestResult, outcome: SeatsRecord) -> Paragraph:

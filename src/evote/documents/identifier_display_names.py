@@ -69,6 +69,7 @@ OPERATIONS: Final = {
     "share-destroyed": Phrase("Key share destroyed"),
     "act-withdrawn": Phrase("Proposed act withdrawn"),
     "settled": Phrase("Interrupted votes settled"),
+    "proxies-changed": Phrase("Proxies changed"),
     "attendance-exported": Phrase("Attendance list exported"),
     "integrity-checked": Phrase("Integrity checked"),
     "alert": Phrase("ALERT"),

@@ -9,6 +9,7 @@ from typing import Final
 
 from evote.board.record_folder import RecordFolder
 from evote.documents.outcome_text import describe_outcome
+from evote.documents.proxy_text import describe_proxies
 from evote.documents.question_text import (
     contest_name,
     describe_joint_list,
@@ -171,6 +172,7 @@ def describe_minimum(manifest: Manifest) -> Lines:
         )
     if few := describe_exposed_voters(manifest):
         yield Phrase("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
+    yield from describe_proxies(manifest)
 
 
 def group_by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contest], list[Phrase]]]:

@@ -111,9 +111,13 @@ class Software(Part):
 
 
 class Election(Document):
-    """An election's definition: the fields shared by the editable `Draft` and the sealed `Manifest`."""
+    """An election's definition: the fields shared by the editable `Draft` and the sealed `Manifest`.
+
+    `proxy_limit` is the most proxies that one elector may hold; without it, there are none (PRX-1).
+    """
 
     max_bytes: ClassVar[int] = 16 << 20
+    optional: ClassVar[frozenset[str]] = frozenset({"proxy_limit"})
 
     version: Literal[1, 2, 3] = 1
     mode: Mode
@@ -130,6 +134,7 @@ class Election(Document):
     counting: CountingPlan
     witnesses: Annotated[tuple[Witness, ...], Field(max_length=MAX_WITNESSES)]
     witness_quorum: Annotated[Count, Field(le=MAX_WITNESSES)]
+    proxy_limit: Annotated[Count, Field(ge=1, le=100)] | None = None
 
     @property
     def seals_weights(self) -> bool:
@@ -178,8 +183,9 @@ class Election(Document):
     @property
     def needs_version_3(self) -> bool:
         """Whether the election uses a field or value that was introduced in format version 3."""
-        paired = any(contest.substitutes_of for contest in self.contests)
-        return paired or any(question.needs_version_3 for question in self.questions.values())
+        if self.proxy_limit or any(contest.substitutes_of for contest in self.contests):
+            return True
+        return any(question.needs_version_3 for question in self.questions.values())
 
     @property
     def witness_keys(self) -> tuple[WitnessKey, ...]:

@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     from evote.office.setup.list_import import LIST_COLUMNS, MAX_LISTS_BYTES, ImportedLists
     from evote.office.setup.pre_sealing_checklist import CheckItem, CheckList
     from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
+    from evote.office.setup.proxy_import import MAX_PROXIES_BYTES
     from evote.office.setup.roll_columns import ROLL_COLUMNS
     from evote.office.setup.roll_import import (
         FIRST_VOTER_NUMBER,
@@ -50,12 +51,13 @@ if TYPE_CHECKING:
 
 
 __all__ = [
-    "FIRST_VOTER_NUMBER", "LIST_COLUMNS", "MAX_LISTS_BYTES", "MAX_PROFESSION_BYTES", "MAX_ROLL_BYTES",
-    "MAX_RULES_BYTES", "ROLL_COLUMNS", "AgeColumn", "Agenda", "Alert", "Archived", "CheckItem", "CheckList", "Clock",
-    "Collected", "DrawingTable", "Duty", "EligibilityRule", "EligibilityRules", "Exchange", "ExchangeRefusal",
-    "ExchangeStatus", "Exclusion", "Exported", "ImportedLists", "Language", "Outcome", "Participant", "PreparedRoll",
-    "Proposal", "RemoteDuty", "RemoteElection", "RemotePerson", "RemoteState", "RollBuilder", "Seat", "Settings",
-    "Synced", "Table", "Wait", "follows_first_round", "id_from_cell", "import_roll", "in_drawn_order", "is_total_row",
-    "publishable_remarks", "read_roll", "reelection_errors", "reelection_warnings", "seal_election", "tidy_remarks",
+    "FIRST_VOTER_NUMBER", "LIST_COLUMNS", "MAX_LISTS_BYTES", "MAX_PROFESSION_BYTES", "MAX_PROXIES_BYTES",
+    "MAX_ROLL_BYTES", "MAX_RULES_BYTES", "ROLL_COLUMNS", "AgeColumn", "Agenda", "Alert", "Archived", "CheckItem",
+    "CheckList", "Clock", "Collected", "DrawingTable", "Duty", "EligibilityRule", "EligibilityRules", "Exchange",
+    "ExchangeRefusal", "ExchangeStatus", "Exclusion", "Exported", "ImportedLists", "Language", "Outcome",
+    "Participant", "PreparedRoll", "Proposal", "RemoteDuty", "RemoteElection", "RemotePerson", "RemoteState",
+    "RollBuilder", "Seat", "Settings", "Synced", "Table", "Wait", "follows_first_round", "id_from_cell",
+    "import_roll", "in_drawn_order", "is_total_row", "publishable_remarks", "read_roll", "reelection_errors",
+    "reelection_warnings", "seal_election", "tidy_remarks",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -15,6 +15,8 @@ from evote.board.file_repair import repair_acts
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
+from evote.box.locks import sequencer_lock
+from evote.box.proxies import Proxy, read_proxies, revoke_proxy, verify_proxies
 from evote.box.service_keys import secrets_key_path
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import private_folder
@@ -40,6 +42,7 @@ from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.manual_drawing_correction import correct_drawing
+from evote.office.setup import proxy_import
 from evote.office.setup.candidate_list_editing import (
     apply_drawing,
     attach_text,
@@ -248,6 +251,43 @@ class Office(Generic[LocationT_co]):
     def voters(self) -> list[RegisteredVoter]:
         """Return all voters on the roll, with their contests and weights; none if no roll was imported."""
         return read_voters(self.folder)
+
+    def allow_proxies(self, limit: int) -> None:
+        """Let an elector hold up to `limit` proxies, at most 100; 0 allows none. The seal fixes it (PRX-1)."""
+        draft = self.draft.replace(proxy_limit=limit or None)
+        with BoxContext.open(self.folder) as context:
+            verify_proxies(context, draft)
+        self.revise(draft)
+
+    def add_proxy(self, giver: str, holder: str) -> Proxy:
+        """Register a proxy, until the vote opens. Name each elector by id, or by a name that only they have (PRX-2)."""
+        with BoxContext.open(self.folder, clock=self.clock) as context:
+            return proxy_import.add_proxy(context, giver, holder, self.actor)
+
+    def import_proxies(self, table: Table) -> list[Proxy]:
+        """Do `add_proxy` for each row of a table with the columns `giver` and `holder`. A bad row adds nothing."""
+        with BoxContext.open(self.folder, clock=self.clock) as context:
+            return proxy_import.import_proxies(context, table, self.actor)
+
+    def revoke_proxy(self, giver: str) -> None:
+        """Give an elector back the ballots that their holder has not cast, until the vote closes (PRX-3)."""
+        with BoxContext.open(self.folder, clock=self.clock) as context, sequencer_lock(context.private):
+            revoke_proxy(context, giver, self.actor)
+
+    def proxies(self) -> dict[str, str]:
+        """Return the proxies in force: id of the giver -> id of the holder."""
+        stored = read_proxies(private_folder(self.folder))
+        return {giver: proxy.holder for giver, proxy in stored.items() if not proxy.revoked}
+
+    def attendance_list(self, *, reason: str, language: Language | None = None, pdf: bool = False) -> bytes:
+        """Return the attendance list to print and sign, as HTML or PDF, once the vote is closed (ATT-11).
+
+        It is confidential, and the log of operations records its export.
+        """
+        from evote.office.count.attendance_printing import print_attendance
+
+        with BoxContext.open(self.folder, clock=self.clock) as context:
+            return print_attendance(context, actor=self.actor, reason=reason, language=language, pdf=pdf)
 
     def connected_voters(self) -> int:
         """Return how many voters have signed in and not finished; they may vote until the grace period ends."""

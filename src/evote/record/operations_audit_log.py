@@ -22,6 +22,7 @@ from evote.record.signatures import SignedAct
 MINUTE: Final = 60
 Operation = Literal[
     "roll-imported",
+    "proxies-changed",
     "key-dealt",
     "drill-passed",
     "sealed",
@@ -128,6 +129,7 @@ _TRANSLATIONS: Final[dict[str, _Translator]] = {
     r"(\d+) ballots, before the sealed time \(mode TEST\)\.": lambda found, _: Phrase(
         "{ballots}, before the sealed time (mode TEST).", ballots=_ballots(found[1])
     ),
+    r"Proxies in force: (\d+)\.": lambda found, _: Phrase("Proxies in force: {count}.", count=found[1]),
     r"Election ([0-9a-f]{16})\.": lambda found, _: Phrase("Election {id}.", id=found[1]),
     r"Key ([0-9a-f]{16})\.": lambda found, _: Phrase("Key {id}.", id=found[1]),
     r"Act ([a-z0-9-]+), ([0-9a-f]+)\.": lambda found, _: Phrase(

@@ -44,11 +44,15 @@ class TurnoutCell(Part):
 class ContestTurnout(Part):
     """A contest's turnout over time, in consecutive periods.
 
-    No period has fewer voters than the sealed minimum, unless the whole contest has.
+    No period has fewer voters than the sealed minimum, unless the whole contest has. Where proxies are allowed,
+    `represented` is how many of the ballots their holders cast (PRX-4).
     """
+
+    optional: ClassVar[frozenset[str]] = frozenset({"represented"})
 
     contest: Identifier
     cells: Annotated[tuple[TurnoutCell, ...], Field(min_length=1, max_length=MAX_CELLS)]
+    represented: Count | None = None
 
 
 def turnout_span(opened: int, closed: int, grace_ends: int) -> tuple[int, int]:

@@ -19,6 +19,7 @@ _ERROR: Final = re.compile(
 _GARBLED: Final = re.compile("Ã[\u0080-\u00bf‰ˆ‡€]|â€|√[©®´ß]|\ufffd")
 _SCIENTIFIC: Final = re.compile(r"[0-9]([.,][0-9]+[Ee]\+?|[Ee]\+)[0-9]{1,3}")
 _FORMATTED: Final = re.compile(r"[0-9]+[.,]0+|[1-9][0-9]{0,2}([ ,.'’][0-9]{3})+([.,]0+)?")
+_FULL_WIDTH_DIGITS: Final = str.maketrans("０１２３４５６７８９", "0123456789")
 _WHOLE: Final = re.compile(r"([0-9]{1,15}|[1-9][0-9]{0,2}(?: [0-9]{3}){1,4})(?:[.,]00?)?")
 
 
@@ -78,7 +79,7 @@ def read_id(text: str, column: str, most: int) -> str:
             column=column,
             cell=text,
         )
-    return text
+    return text.translate(_FULL_WIDTH_DIGITS)
 
 
 def whole_number(text: str) -> int | None:

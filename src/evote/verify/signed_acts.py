@@ -247,6 +247,24 @@ def verify_turnout(manifest: Manifest, act: Closing) -> None:
             raise _turnout_error(
                 turnout, "Turnout by hour does not add up to the number of attendance marks."
             )
+        _verify_represented(manifest, turnout, marked)
+
+
+def _verify_represented(manifest: Manifest, turnout: ContestTurnout, marked: int) -> None:
+    """Check that the ballots cast by proxy are stated if proxies are allowed, and that holders can have cast them.
+
+    Spec: PRX-4
+    """
+    limit, represented = manifest.proxy_limit or 0, turnout.represented
+    holders = manifest.voters_of(turnout.contest) - (
+        represented or 0
+    )  # at most, since no giver holds a proxy
+    if (represented is None) == bool(limit) or (represented or 0) > min(marked, limit * holders):
+        raise VerificationError(
+            "The number of ballots cast by proxy does not fit the sealed limit or the attendance.",
+            check="PRX-4",
+            subject=turnout.contest,
+        )
 
 
 def _turnout_error(turnout: ContestTurnout, sentence: LiteralString) -> VerificationError:

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import hashlib
 import io
+from collections.abc import Callable
 from dataclasses import asdict, replace
 from functools import partial
-from typing import Annotated, Any, BinaryIO, Final
+from typing import Annotated, Any, BinaryIO, Final, TypeVar
 
 from fastapi import APIRouter, Path
 from starlette.requests import Request
@@ -30,7 +31,7 @@ from evote.storage.files import open_plain
 from evote.verify.file_inventory import is_known_file
 from evote.web import schemas
 from evote.web.errors import NotFound
-from evote.web.route_dependencies import Body, CurrentService, Voter
+from evote.web.route_dependencies import Body, CurrentService, Place, Voter
 
 voter_router = APIRouter(tags=["voters"])
 ContestId = Annotated[str, Path(pattern=r"^[a-z0-9](?:[a-z0-9-]{0,62}[a-z0-9])?$", examples=["cspm-2"])]
@@ -38,6 +39,7 @@ public_router = APIRouter(tags=["everybody"])
 CodeText = Annotated[str, Path(max_length=40, examples=["DJJK-XMZX-XEQE"])]
 file_router = APIRouter(tags=["files"])
 RecordName = Annotated[str, Path(max_length=200, examples=["checkpoint", "tile/0/000"])]
+_Result = TypeVar("_Result")
 _CHUNK: Final = 1 << 16
 _SEALED_FILES: Final = frozenset({paths.SEAL, *paths.SET_UP_FILES, paths.CIRCLE, paths.README})
 _CACHE_FOREVER: Final = "public, max-age=31536000, immutable"
@@ -69,13 +71,14 @@ async def status(service: CurrentService, voter: Voter) -> schemas.VoterAnswer:
     openapi_extra=schemas.json_body(schemas.SlotQuestion),
     response_model_exclude_none=True,
 )
-async def slot(service: CurrentService, voter: Voter, body: Body) -> schemas.SlotAnswer:
+async def slot(service: CurrentService, place: Place, body: Body) -> schemas.SlotAnswer:
     """Return the unit and weight of the voter's ballot, with their proof.
 
     While the vote is open, this marks the voter as «in progress».
     """
     contest = schemas.SlotQuestion.from_edited_text(body).contest
-    found = await service.call(service.box.slot, voter, contest)
+    voter, holder = place
+    found = await service.call(_as_holder(service.box.slot, holder), voter, contest)
     return schemas.SlotAnswer.make(
         **{name: value for name, value in asdict(found).items() if found.voter or value}
     )
@@ -86,12 +89,13 @@ async def slot(service: CurrentService, voter: Voter, body: Body) -> schemas.Slo
     responses=schemas.error_responses(400, 401, 403, 409, 412, 415, 422),
     openapi_extra=schemas.ballot_body(),
 )
-async def cast(service: CurrentService, voter: Voter, body: Body) -> schemas.ReceiptAnswer:
+async def cast(service: CurrentService, place: Place, body: Body) -> schemas.ReceiptAnswer:
     """Cast the voter's ballot, given as canonical bytes. The cast is atomic and final.
 
     The same bytes sent again give the same receipt.
     """
-    return receipt_answer(await service.call(service.box.cast, voter, body), service.host)
+    voter, holder = place
+    return receipt_answer(await service.call(_as_holder(service.box.cast, holder), voter, body), service.host)
 
 
 @voter_router.get(
@@ -110,6 +114,11 @@ async def attendance(service: CurrentService, voter: Voter, contest: ContestId) 
     """Return a note, signed by the register's key, that the voter has voted; it reveals nothing about the ballot."""
     note = await service.call(service.box.attendance_note, voter, contest, absent="BOX-7")
     return PlainTextResponse(note)
+
+
+def _as_holder(method: Callable[..., _Result], holder: str | None) -> Callable[..., _Result]:
+    """Pass `holder` only if there is one: a subclass of the box that was written earlier does not take it."""
+    return method if holder is None else partial(method, holder=holder)
 
 
 def receipt_answer(receipt: Receipt, host: str) -> schemas.ReceiptAnswer:

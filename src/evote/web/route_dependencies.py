@@ -182,6 +182,16 @@ async def _voter(
     return voter
 
 
+async def _place(
+    voter: Annotated[str, Depends(_voter)],
+    evote_for: Annotated[
+        str | None, Header(description="The elector whose proxy the voter uses: their id, percent-encoded.")
+    ] = None,
+) -> tuple[str, str | None]:
+    """Return whose ballot a request is about, and who claims to hold their proxy; the box checks that (PRX-3)."""
+    return (voter, None) if evote_for is None else (unquote(evote_for), voter)
+
+
 async def _body(request: Request) -> bytes:
     """Return the request's body, requiring the JSON media type, which a cross-site form cannot send."""
     kind = request.headers.get("content-type", "").partition(";")[0].strip().lower()
@@ -191,4 +201,5 @@ async def _body(request: Request) -> bytes:
 
 
 Voter = Annotated[str, Depends(_voter)]
+Place = Annotated[tuple[str, str | None], Depends(_place)]
 Body = Annotated[bytes, Depends(_body)]

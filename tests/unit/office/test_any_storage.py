@@ -126,6 +126,14 @@ class SignedElection:
         office.attach_text("meeting.budget", self.files / "budget.txt")
         assert sorted(office.attachments().values()) == [b"The budget.", b"Vote for us."]
         assert [voter.id for voter in office.voters()] == ["ada", "bea", "cyd"]
+        office.allow_proxies(1)
+        assert office.import_proxies("giver,holder\ncyd,ada\n") == [office.add_proxy("Cyd", "Ada")]
+        with BallotBox.open(office.folder) as box:
+            box.revoke_proxy(box.proxies("ada")[0].giver)
+        office.revoke_proxy(office.add_proxy("cyd", "bea").giver)
+        assert office.proxies() == {}
+        with pytest.raises(StateError, match="once the vote is closed"):
+            office.attendance_list(reason="Too early")
         drawing = office.drawing("council")
         for name in ("Ada", "Bea"):
             drawing.commit(name, "words")

@@ -109,7 +109,10 @@ def test_csn_has_a_section_for_each_of_seven_disciplines() -> None:
         ("PH;", "Position = ''"),
         ("PADHUE;Disponibilité", "Catégorie = 'PADHUE', Position = 'Disponibilité'"),
         ("PH;Mise à disposition;;État", "Quotité de mise à disposition = ''"),
-        ("PH;Mise à disposition;0,6;État", "Quotité de mise à disposition = '0,6'"),
+        (
+            "PH;Mise à disposition;0,6;État",
+            "Quotité de mise à disposition = '0,6', which is not written like",
+        ),
         ("PH;Mise à disposition;60;Ministère", "Organisme d’accueil = 'Ministère'"),
     ],
 )
@@ -142,7 +145,7 @@ def test_conditions_compare_numbers_and_dates() -> None:
 
 
 def test_rule_sets_the_section_or_leaves_the_ballots_to_the_row() -> None:
-    rules = EligibilityRules.read("Site;Scrutins;Section;Remarque\nLille;council;North;vu\nNice;tous\n")
+    rules = EligibilityRules.read("Site;Scrutins;Section;Remarks\nLille;council;North;vu\nNice;tous\n")
     table = TableReader(b"id,nom,Lieu,scrutins\n1,A,Lille,board\n2,B,Nice,board\n", {"Site": "Lieu"})
     first, second = read_roll(table, SMALL, rules).roll.entries
     assert [(slot.contest, slot.section) for slot in (*first.slots, *second.slots)] == [

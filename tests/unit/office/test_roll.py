@@ -174,3 +174,7 @@ def test_first_name_column_is_recognized_under_common_headings(heading: str) -> 
     header = Header(1, ["name", heading], [FIRST_NAME])
     assert (header.positions, header.unread) == ({"first_name": 1}, ["name"])
     assert Header(1, ["name"], [FIRST_NAME]).missing == []
+
+
+def test_full_width_digits_in_an_id_are_ordinary_digits() -> None:
+    assert parse_roll(f"{HEAD}１２,Ada,board\n".encode(), DRAFT).entries[0].id == "12"

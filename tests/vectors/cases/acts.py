@@ -45,7 +45,7 @@ def acts() -> VectorFile:
         "acts",
         "An act and the name of its proposal; the 32 bytes that trustees sign, those that the register's key signs, "
         "and what an event says that takes the act back.",
-        ("ACT-2", "ACT-3", "ACT-8", "ACT-9", "ACT-11"),
+        ("ACT-2", "ACT-3", "ACT-8", "ACT-9", "ACT-11", "PRX-4"),
     )
     _, closing = TOY.log
     file.accept("opening", election="toy-512", name="open", act=plain(TOY.opening))
@@ -69,6 +69,8 @@ def acts() -> VectorFile:
         "ACT-3", "no weight is left for the absent", ["act"], _closing(marks=(heavy, *closing.marks[1:]))
     )
     file.reject("ACT-9", "turnout without a contest", ["act"], _closing(turnout=closing.turnout[:1]))
+    by_proxy = [turnout.replace(represented=0) for turnout in closing.turnout]
+    file.reject("PRX-4", "ballots by proxy, though none are allowed", ["act"], _closing(turnout=by_proxy))
     minutes = MinutesAct.make(
         election=TOY.election.id,
         time=CLOSES + 60,

@@ -51,6 +51,7 @@ export function describeElection(manifest) {
         [t("Closes", "Clôture"), moment(timetable.closes)],
         timetable.grace_ends > timetable.closes && [t("Connected voters may finish until", "Les électeurs connectés peuvent terminer jusqu'au"), moment(timetable.grace_ends)],
         [t("Needed to count", "Quorum pour dépouiller"), describePolicy(manifest.policy)],
+        manifest.proxy_limit !== undefined && [t("Most proxies that one elector may hold", "Nombre maximal de procurations par électeur"), number(manifest.proxy_limit)],
       ),
       details(
         t("Technical settings", "Réglages techniques"),

@@ -80,17 +80,20 @@ function fitsRoll(marks, roll) {
 /** Return the closing's marks in the units of a contest. @param {Closing} act @param {import("./manifest.js").Counting} counting */
 export const marksOf = (act, { units }) => act.marks.filter((marks) => units.some((unit) => unit.id === marks.unit));
 
-/** Spec: ACT-9. @param {Setup} setup @param {Opening} opening @param {Closing} act @param {string} name */
+/** Spec: ACT-9, PRX-4. @param {Setup} setup @param {Opening} opening @param {Closing} act @param {string} name */
 function verifyTurnout({ manifest, countings, election }, opening, act, name) {
   ensure(isSame(act.turnout.map((turnout) => turnout.contest), manifest.contests.map((contest) => contest.id)), "ACT-9", name);
   const hourOf = (/** @type {number} */ time) => time - (time % HOUR);
   const [first, last] = [hourOf(opening.time), hourOf(Math.min(act.time, election.inForce.graceEnds)) + HOUR];
-  for (const [i, { contest, cells }] of act.turnout.entries()) {
+  for (const [i, { contest, cells, represented }] of act.turnout.entries()) {
     const contiguous = cells.every((cell, j) => cell.start === (j ? cells[j - 1].end : first) && cell.start < cell.end);
     ensure(contiguous && cells[cells.length - 1].end === last, "ACT-9", contest);
     ensure(cells.length === 1 || cells.every((cell) => cell.voters >= manifest.counting.minimum), "ACT-9", contest);
     const marked = total(marksOf(act, countings[i]).map((marks) => marks.voters));
     ensure(total(cells.map((cell) => cell.voters)) === marked, "ACT-9", contest);
+    const [limit, byProxy] = [manifest.proxy_limit ?? 0, represented ?? 0];
+    const possible = Math.min(marked, limit * (countings[i].voters - byProxy));
+    ensure((represented === undefined) === (limit === 0) && byProxy <= possible, "PRX-4", contest);
   }
 }
 

@@ -43,7 +43,7 @@ export const OPENING = new Kind("evote/open", { ...BY_REGISTER, ballots: integer
  *   version: number,
  *   ballots: { size: number, root: string },
  *   marks: Commitment[],
- *   turnout: { contest: string, cells: { start: number, end: number, voters: number }[] }[],
+ *   turnout: { contest: string, represented?: number, cells: { start: number, end: number, voters: number }[] }[],
  * }} Closing
  */
 
@@ -52,7 +52,7 @@ const WEIGHTS = list(object({ weight: positive, voters: positive }), 0, 100_000)
 const CELL = object({ start: timeInStepsOf(3600), end: timeInStepsOf(3600), voters: count });
 const CLOSED = {
   ...BY_REGISTER, ballots: object({ size: count, root: digest }),
-  turnout: list(object({ contest: identifier, cells: list(CELL, 1, 400) }), 0, 1000),
+  turnout: list(object({ contest: identifier, cells: list(CELL, 1, 400) }, { represented: count }), 0, 1000),
 }; // prettier-ignore
 
 /** @type {Kind<Closing>} */
@@ -67,6 +67,7 @@ export const EVENT = new Kind("evote/event", {
   operation: oneOf(
     "roll-imported", "key-dealt", "drill-passed", "sealed", "opened", "closed", "published", "amended", "tally-started",
     "tally-finished", "share-destroyed", "act-withdrawn", "settled", "attendance-exported", "integrity-checked", "alert",
+    "proxies-changed",
   ),
 }, 16 << 10); // prettier-ignore
 

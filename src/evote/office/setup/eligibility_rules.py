@@ -37,7 +37,7 @@ _OUTCOME: Final = (
     Column("section", optional=True),
     Column("reason", ("raison", "motif"), optional=True),
 )
-_COMMENT: Final = re.compile("(comment|commentaire|note|remarque|observation)s?")
+_COMMENT: Final = re.compile("(comment|commentaire|note|remark|remarque|observation)s?")
 _NONE: Final = frozenset({"aucun", "non", "non electeur", "none", "no", "not an elector"})
 _ALL: Final = frozenset({"tous", "oui", "all", "yes"})
 _SYNONYMS: Final = (
@@ -224,7 +224,17 @@ class EligibilityRules:
                 names[0], unknown=""
             )
         values = self.describe_values(row, names)
-        return BadLine("no rule covers {values}", values=values).at(names[0], unknown=value_key(str(values)))
+        fault = BadLine("no rule covers {values}", values=values)
+        conditions, cell = self._by_column[names[0]], row[names[0]]
+        if (
+            cell
+            and any(other.ranges for other in conditions)
+            and not any(other.compares(cell) for other in conditions)
+        ):
+            fault = BadLine(
+                "no rule covers {values}, which is not written like 12, 60% or 31/12/2026", values=values
+            )
+        return fault.at(names[0], unknown=value_key(str(values)))
 
     def describe_values(self, row: Mapping[str, str], names: Sequence[str]) -> Phrase:
         """Name a person's values in these columns."""

@@ -11,6 +11,7 @@ import hashlib
 from evote.board import ElectionFolder, read_bounded
 from evote.board.manifest_draft_file import read_draft
 from evote.board.unsealed_key_record_reader import ceremony_folder
+from evote.box.proxies import verify_proxies
 from evote.box.shared_box_resources import BoxContext
 from evote.encoding import encode_base64url
 from evote.errors import StateError
@@ -32,6 +33,7 @@ def build_manifest(context: BoxContext, *, check_candidates: bool = True) -> Man
     if check_candidates:
         verify_candidates(draft)
         verify_none_barred(context.directory, draft)
+    verify_proxies(context, draft)
     return make_manifest(draft, roll, software())
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import io
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import chain, pairwise
 from typing import Any, Final
 from xml.etree.ElementTree import Element, SubElement, tostring
@@ -44,6 +44,8 @@ _ROOT: Final = re.compile(rb"<(%b)(worksheet|sst)\b[^<>]*>" % _PREFIX)
 _HIDDEN: Final = re.compile(rb"""\shidden=["'](?:1|true)""")
 _LINE: Final = re.compile(rb"""\sr=["']([0-9]{1,9})""")
 _NOT_COMPUTED: Final = re.compile(rb'>(?<!t="str">)<f\b[^<]*</f>(<v ?/>|<v></v>)?</c>')
+_INLINE_TEXT: Final = re.compile(rb't="inlineStr"><is><t(?: xml:space="preserve")?>([^<]*)</t></is>')
+_CHUNK: Final = 1 << 20
 _MAX_STRINGS: Final = 3_000_000
 
 
@@ -195,16 +197,16 @@ def _verify_items(data: bytes, name: bytes, start: int, end: int, most: int) -> 
             raise Unreadable(TOO_LARGE)
 
 
-def _write(target: ZipFile, path: str, root: re.Match[bytes], *pieces: bytes | memoryview) -> None:
+def _write(target: ZipFile, path: str, root: re.Match[bytes], pieces: Iterable[bytes | memoryview]) -> None:
     with target.open(path, "w") as part:
-        for piece in (root[0].replace(_STRICT, _MAIN.encode()), *pieces):
+        for piece in chain([root[0].replace(_STRICT, _MAIN.encode())], pieces):
             part.write(piece)
 
 
 def _copy_strings(data: bytes, target: ZipFile) -> None:
     root = _root_of(data := data or b"<sst/>")
     _verify_items(data, root[1] + b"si", root.end(), len(data), _MAX_STRINGS)
-    _write(target, "xl/strings.xml", root, memoryview(data)[root.end() :])
+    _write(target, "xl/strings.xml", root, [memoryview(data)[root.end() :]])
 
 
 def _copy_sheet(data: bytes, target: ZipFile, path: str) -> tuple[int, set[int]]:
@@ -229,12 +231,8 @@ def _copy_sheet(data: bytes, target: ZipFile, path: str) -> tuple[int, set[int]]
             hidden.add(line)
     # Without a dimension, openpyxl parses the whole sheet once more to look for one.
     before = b'<%bdimension ref="A1"/><%bsheetData>' % (prefix, prefix)
-    _write(
-        target,
-        path,
-        root,
-        before,
-        memoryview(data)[start:end],
-        b"</%bsheetData></%bworksheet>" % (prefix, prefix),
-    )
+    # It reads a plain value much faster than inline text. A cell that two chunks share just stays as it is.
+    chunks = (data[first : min(first + _CHUNK, end)] for first in range(start, end, _CHUNK))
+    cells = (_INLINE_TEXT.sub(lambda text: b't="str"><v>%b</v>' % text[1], chunk) for chunk in chunks)
+    _write(target, path, root, chain([before], cells, [b"</%bsheetData></%bworksheet>" % (prefix, prefix)]))
     return line, hidden

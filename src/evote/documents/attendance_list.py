@@ -1,0 +1,117 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The attendance list (liste d'émargement) as a document to print and sign: one chapter for each contest."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+
+from evote.documents.building_blocks import (
+    Caution,
+    Cell,
+    Chapter,
+    Column,
+    DateTime,
+    Paragraph,
+    Printout,
+    Section,
+    Signatures,
+    Table,
+    ZoneName,
+    number_columns,
+    prose,
+)
+from evote.documents.question_text import contest_name
+from evote.manifest import AnyContest, Manifest
+from evote.phrases import Phrase
+from evote.record.attendance import AttendanceLine
+from evote.record.sealed_election_data import PublicElection
+
+HolderOf = Callable[[AttendanceLine], str | None]
+
+
+def attendance_printout(
+    election: PublicElection, lines: Sequence[AttendanceLine], holder_of: HolderOf
+) -> Printout:
+    """Return the document for a list that matches the closing. `holder_of` says who voted at an elector's place."""
+    manifest = election.manifest
+    by_contest: dict[str, list[AttendanceLine]] = {
+        contest.id: [] for contest in manifest.contests if contest.has_candidates
+    }
+    for line in sorted(lines, key=lambda line: (len(line.voter), line.voter)):  # 9 before 10
+        by_contest.get(line.contest, []).append(line)
+    voted = Phrase("Present or represented") if manifest.proxy_limit else Phrase("Voters")
+    summary = Table(
+        Phrase("Turnout"),
+        (Column(Phrase("Contest"), width=1), *number_columns(Phrase("Registered voters"), voted)),
+        [
+            (contest_name(manifest, contest), len(own), sum(line.voted for line in own))
+            for contest, own in by_contest.items()
+        ],
+    )
+    test = Caution(Phrase("TEST"), Phrase("This is a test election: it binds nobody."))
+    return Printout(
+        title=Phrase("Attendance list"),
+        event=manifest.event,
+        election=manifest.title,
+        cautions=(test,) if manifest.mode == "TEST" else (),
+        lead=(
+            Paragraph(Phrase("Confidential: this list shows who voted. It is not published."), kind="strong"),
+            prose(
+                "Who voted was checked against the signed closing. Names, times ({zone}) "
+                "and any proxies come from the register.",
+                zone=ZoneName(),
+            ),
+            summary,
+        ),
+        chapters=[
+            _chapter(manifest, manifest.contest(contest), own, holder_of)
+            for contest, own in by_contest.items()
+        ],
+        fingerprint=election.id,
+    )
+
+
+def _chapter(
+    manifest: Manifest, contest: AnyContest, lines: list[AttendanceLine], holder_of: HolderOf
+) -> Chapter:
+    is_weighted, names = any(line.weight > 1 for line in lines), {line.voter: line.name for line in lines}
+
+    def cells(line: AttendanceLine) -> Iterator[Cell]:
+        yield from (line.voter, line.name)
+        yield from [line.weight] * is_weighted
+        if not line.voted:
+            yield from (Phrase("Did not vote"), "")
+            return
+        if holder := holder_of(line):
+            yield Phrase("Represented by {holder}", holder=f"{names[holder]} ({holder})")
+        else:
+            yield Phrase("Present") if manifest.proxy_limit else Phrase("Voted")
+        yield DateTime(line.minute)
+
+    columns = (
+        Column(Phrase("No. on the roll")),
+        Column(Phrase("Name"), width=1),
+        *number_columns(Phrase("Votes")) * is_weighted,
+        Column(Phrase("Attendance"), width=1),
+        Column(Phrase("Time of voting")),
+    )
+    sections = [
+        Section(
+            Phrase("Electors"), [Table(Phrase("Electors"), columns, [tuple(cells(line)) for line in lines])]
+        )
+    ]
+    signers = (
+        ["", ""]
+        if manifest.policy.is_server_held
+        else [member.name for _group, member in manifest.policy.members]
+    )
+    sections.append(Section(Phrase("Signatures"), [Signatures(tuple((name, "", "") for name in signers))]))
+    title = Phrase("Attendance list")
+    return Chapter(
+        title,
+        contest.title,
+        (contest.body, contest.college),
+        (),
+        sections,
+        contest_name(manifest, contest.id),
+    )

@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Printing the attendance list, after checking it against the signed closing.
+
+Spec: ATT-7, ATT-11, PRX-4
+"""
+
+from __future__ import annotations
+
+from evote.box.attendance_and_turnout import export_attendance
+from evote.box.proxies import count_represented, holder_of, read_proxies
+from evote.box.roll_proofs import is_closed
+from evote.box.shared_box_resources import BoxContext
+from evote.documents.attendance_list import attendance_printout
+from evote.documents.formatting import LocaleFormatter
+from evote.documents.pdf import render_pdf
+from evote.documents.render import render_html
+from evote.documents.template_context import compose
+from evote.errors import StateError
+from evote.languages import Language, display_zone
+from evote.record.attendance import read_attendance_list
+from evote.verify.claims.attendance_proof_checks import read_closing, verify_attendance_list
+
+
+def print_attendance(
+    context: BoxContext, *, actor: str, reason: str, language: Language | None, pdf: bool
+) -> bytes:
+    """Return the attendance list as a document; see `Office.attendance_list`."""
+    if not is_closed(context):
+        raise StateError("The attendance list can be printed once the vote is closed.", check="ATT-11")
+    election, proxies = context.election, read_proxies(context.private)
+    lines = read_attendance_list(export_attendance(context, actor=actor, reason=reason))
+    closing, by_proxy = read_closing(context.record, election), count_represented(context.private, lines)
+    verify_attendance_list(election, closing, lines)
+    if any(by_proxy[turnout.contest] != (turnout.represented or 0) for turnout in closing.turnout):
+        raise StateError("The proxies in this folder are not those of the closing.", check="PRX-4")
+    printout = attendance_printout(election, lines, lambda line: holder_of(proxies, line.voter, line.contest))
+    document = compose(printout, LocaleFormatter(language or election.manifest.languages[0], display_zone()))
+    return render_pdf(document) if pdf else render_html(document)

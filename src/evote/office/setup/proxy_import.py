@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Registering proxies, one at a time or from a table, until the vote opens.
+
+Spec: PRX-2
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from typing import Final
+
+from evote.board.manifest_draft_file import read_draft
+from evote.box import locks
+from evote.box.election_phase import Phase
+from evote.box.proxies import Proxy, ProxyChecker, read_proxies, write_proxies
+from evote.box.shared_box_resources import BoxContext
+from evote.encoding.text_decoding import name_key
+from evote.errors import ParameterError, StateError
+from evote.office.setup.table_input import Table, table_reader
+from evote.phrases import Phrase
+from evote.record.roll import RegisteredVoter
+from evote.tables import BadLine, Column, Faults, read_rows
+
+MAX_PROXIES_BYTES: Final = 16 << 20
+"""The size limit of a table of proxies."""
+_COLUMNS: Final = (
+    Column(
+        "giver",
+        ("grantor", "représenté", "mandant"),
+        filled=True,
+        similar=("(n|numero|matricule)( du)? mandant", "nom( du)? mandant"),
+    ),
+    Column(
+        "holder",
+        ("proxy", "représenté par", "mandataire"),
+        filled=True,
+        similar=("(n|numero|matricule)( du)? mandataire", "nom( du)? mandataire"),
+    ),
+)
+
+
+class _VoterIndex:
+    """Finds electors by id or by whole name, since a mandate on paper often has only the name."""
+
+    def __init__(self, voters: Iterable[RegisteredVoter]) -> None:
+        self._ids: set[str] = set()
+        self._by_name: dict[tuple[str, ...], list[str]] = defaultdict(list)
+        for voter in voters:
+            self._ids.add(voter.id)
+            self._by_name[name_key(voter.name)].append(voter.id)
+
+    def find(self, cell: str) -> str:
+        """Return the id that a cell names, or raise `BadLine`."""
+        found = [str(cell)] if cell in self._ids else name_key(cell) and self._by_name.get(name_key(cell))
+        if not found:
+            raise BadLine("{voter} is not on the roll", voter=repr(cell[:100]))
+        if len(found) > 1:
+            raise BadLine("several electors are called {name}; give the number", name=cell[:100])
+        return found[0]
+
+
+@contextmanager
+def _registering(context: BoxContext, actor: str) -> Iterator[ProxyChecker]:
+    """Yield a checker that has the election's proxies, and then store what it has accepted."""
+    with locks.all_locks(context.private):
+        # Later, a refusal would tell who has voted, and abstainers' ballots could be handed out at the last minute.
+        if context.phase not in (Phase.DRAFT, Phase.SEALED):
+            raise StateError("The vote has opened, so no more proxies can be given.", check="PRX-2")
+        if not (limit := read_draft(context.directory).proxy_limit):
+            raise StateError("This election allows no proxies; first set their limit.", check="PRX-1")
+        checker = ProxyChecker(context.register.voters(), limit)
+        checker.add_stored(read_proxies(context.private).values())
+        yield checker
+        write_proxies(context, list(checker.accepted.values()), actor)
+
+
+def _add(checker: ProxyChecker, index: _VoterIndex, giver: str, holder: str) -> Proxy:
+    proxy = Proxy.make(giver=index.find(giver), holder=index.find(holder))
+    if checker.accepted.get(proxy.giver) != proxy and (
+        fault := checker.add(proxy)
+    ):  # a repetition is harmless
+        raise BadLine("{fault}", fault=fault)
+    return proxy
+
+
+def add_proxy(context: BoxContext, giver: str, holder: str, actor: str) -> Proxy:
+    """Register one proxy; see `Office.add_proxy`."""
+    with _registering(context, actor) as checker:
+        try:
+            return _add(checker, _VoterIndex(checker.voters.values()), giver, holder)
+        except BadLine as fault:
+            raise ParameterError(
+                "This proxy is refused: {reason}.", reason=fault.phrase, check="PRX-2"
+            ) from None
+
+
+def import_proxies(context: BoxContext, table: Table, actor: str) -> list[Proxy]:
+    """Register the proxies of a table; see `Office.import_proxies`."""
+    faults, added = Faults("The proxies were not imported: {reason}.", "PRX-2", "proxies"), []
+    rows = list(
+        read_rows(table_reader(table, MAX_PROXIES_BYTES), _COLUMNS, faults, MAX_PROXIES_BYTES, least=1)
+    )
+    with _registering(context, actor) as checker:
+        index = _VoterIndex(checker.voters.values())
+        for line, row in rows:
+            try:
+                added.append(_add(checker, index, row["giver"], row["holder"]))
+            except BadLine as fault:
+                faults.add(line, fault)
+        faults.refuse_if_any()
+        if not added:
+            raise faults.error(Phrase("it names no voter"))
+    return added
