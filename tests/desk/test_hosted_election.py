@@ -142,7 +142,8 @@ def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
     desk.save(works_council.BALLOTS | works_council.LAST_LIST).save(HOURS).read(
         works_council.ELECTORS.encode()
     )
-    assert "3 electors were read" in desk.text
+    assert "3 electors" in desk.text
+    desk.press("Continue")  # after checking the colleges
     assert not desk.page.select("[name=key_holder]:is([value=server], [checked])")
     desk.save(BUREAU).press(SUBMIT)
     assert "Link sent to paul@home.example." in desk.text
@@ -659,8 +660,8 @@ def test_elector_without_email_is_given_a_phone_number_on_the_page(site: Site) -
     from django.test import override_settings
 
     desk = site.desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS)
-    assert "failing that, a mobile number" in desk.read(f"{MEMBERS}8;M8;\n".encode()).text
-    desk.fill({"9-phone": "06 12 34 56 78"}).press("Save the corrections")
+    assert "not an email address" in desk.read(f"{MEMBERS}8;M8;none\n".encode()).text
+    desk.fill({"9-email": "", "9-phone": "06 12 34 56 78"}).press("Save the corrections")
     assert ("8 electors" in desk.step("electors/").text, "cannot sign in" in desk.text) == (True, False)
     with override_settings(SEND_TEXT=""):
         assert "cannot sign in (1)" in desk.step("electors/").text

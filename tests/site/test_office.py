@@ -164,9 +164,7 @@ def test_missing_site_setting_exits_with_one_line_error(tmp_path: Path) -> None:
 def test_account_import_reports_missing_column(site: LocalSite, tmp_path: Path) -> None:
     roll = tmp_path / "voters.csv"
     roll.write_text("voter_id,name,contests\n1001,Ada Martin,csn\n", encoding="utf-8")
-    with pytest.raises(
-        CommandError, match=re.escape("has no column identifier / identifiant. Nothing was loaded.")
-    ):
+    with pytest.raises(CommandError, match=r"has no column email / courriel .* Nothing was loaded\."):
         site.manage("load_accounts", roll)
     assert (site.folder / "site.db").stat().st_mode & 0o077 == 0
 

@@ -29,7 +29,8 @@ WITHOUT_COOKIES = ("proof/", "proof/offline.html", "proof/units.json", "r")  # n
 SIGNED_IN = {
     **dict.fromkeys(("profile/", "scrutins/", "scrutins/*/*/", "scrutins/*/*/attendance.pdf"), GET),
     **dict.fromkeys(("profile/passkeys/", "profile/passkeys/options/", "profile/passkeys/remove/"), POST),
-    **dict.fromkeys(("scrutins/*/*/attendance/", "copied/"), POST),
+    **dict.fromkeys(("scrutins/*/*/attendance/", "copied/", "proxy/*/revoke/"), POST),
+    "scrutins/*/*/proxy/*/": GET,
     "office/": BOTH,
 }
 DUTIES = {"bureau/": ("member", "cell"), "help-desk/": ("helper",), "office/desk/": ("organiser",)}

@@ -145,7 +145,7 @@ AVOIDED = {  # a pattern in either language -> what to write instead
     r"You are voting blank": "You are casting a blank vote",
     r"voting identifier": "voter ID",
     r"proofs? of attendance": "proof of voting",
-    r"\bholders?\b|porteurs? d": "trustee; détenteur",
+    r"(?<![Pp]roxy )\bholders?\b|porteurs? d": "trustee; détenteur",
     r"votes cast": "valid votes, or ballots cast",
     r"evote attendance check": "a link",
 }

@@ -250,6 +250,7 @@ class SignedElection:
         self.trustees[0].destroy(workers=2)
         office.collect(self.usb_drive)
         assert office.write_minutes(self.files / "minutes.html", language="en")
+        assert b"Cyd" in office.attendance_list(reason="To sign")
         assert b"Five" in read_files(self.files)["minutes.html"]
         with pytest.raises(ParameterError, match="disk"):
             office.archive(self.files / "archive.tar", CODES)

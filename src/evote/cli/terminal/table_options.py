@@ -12,7 +12,9 @@ import click
 
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated
+from evote.errors import ParameterError
 from evote.notices import notice
+from evote.phrases import Joined, Phrase
 from evote.storage.files import read_bounded
 from evote.tables import TableReader
 
@@ -46,15 +48,25 @@ def reading_table(file: Path, limit: int, **options: Any) -> Iterator[TableReade
     reader = TableReader(read_bounded(file, limit), **options)
     try:
         yield reader
+    except ParameterError as error:
+        if (hint := _hint(reader)) and (reason := error.phrase.values.get("reason")):
+            phrase = error.phrase.filled(reason=Joined("; ", (reason, hint)))
+            raise ParameterError(phrase, check=error.check, subject=error.subject) from None
+        raise
     finally:
         if reader.header.positions:
             say(reader.describe_columns())
-        if reader.is_sheet_unclear:
-            notice("To choose the sheet, add: --sheet NAME")
-        elif unclear := [*reader.header.missing, *reader.header.doubts]:
-            notice(
-                "To choose a column by its heading or letter, add for example: --column {column}=B",
-                column=unclear[0],
-            )
-        if reader.hidden_rows and not reader.skip_hidden:
-            notice("To leave hidden rows out, add: --skip-hidden")
+    if hint := _hint(reader):
+        notice("{remark}", remark=hint)
+    if reader.hidden_rows and not reader.skip_hidden:
+        notice("To leave hidden rows out, add: --skip-hidden")
+
+
+def _hint(reader: TableReader) -> Phrase | None:
+    if reader.is_sheet_unclear:
+        return Phrase("the option is --sheet NAME")
+    if unclear := [*reader.header.missing, *reader.header.doubts]:
+        return Phrase(
+            "choose a column by its heading or letter, as in --column {column}=B", column=unclear[0]
+        )
+    return None

@@ -34,7 +34,7 @@ _COLUMNS: Final = (
     ),
     Column(
         "holder",
-        ("proxy", "représenté par", "mandataire"),
+        ("proxy", "proxy holder", "représenté par", "mandataire"),
         filled=True,
         similar=("(n|numero|matricule)( du)? mandataire", "nom( du)? mandataire"),
     ),
