@@ -261,7 +261,8 @@ contest:questions  id id; text title body college; =questions ballot; question*1
 question  id id; text title; option*0-255 options; evote/drawing*0-1 drawing; 0-255 least; 1-255 most; bool
     blank strike; decision result; text*1-100 details; profession attachment
 decision:seats  =seats rule; 1-1000 seats; =highest-average|largest-remainder method; tie*1-4 tie_rule;
-    =vacant|second incomplete; ratio quorum; =behind|by-votes? struck
+    =vacant|second incomplete; ratio quorum; =behind|by-votes? struck; reserve*1-20 reserved
+reserve  text category; 1-1000 seats
 decision:most-votes  =most-votes rule; 1-1000 seats; ratio majority; =valid|voters|registered of;
     =oldest-candidate|lot*1-1 tie_rule
 decision:answer  =answer rule; ratio majority quorum; =valid|voters|registered of; id*1-254 abstentions
@@ -273,7 +274,7 @@ section  id id; text name
 list  id id; text name affiliation; union*0-20 unions; candidate*1-1000 candidates; profession*0-1
     professions
 union  text name; 1-1000000 parts
-candidate  text name; positive age_rank
+candidate  text name category; positive age_rank
 profession  file file; digest digest
 policy  group*1-10 groups; rule*0-6 shape_rules; bool accept_disjoint_quorums
 group  id id; text name; 1-20 threshold; member*1-60 members
@@ -378,6 +379,8 @@ OPTIONAL = {
     "details",
     "attachment",
     "abstentions",
+    "reserved",
+    "category",
 }  # ENC-5: only in version 3 of a manifest
 LIMITS = {
     "manifest": 2**22,
@@ -810,6 +813,35 @@ def union_votes(q: Object, votes: list[int], version: int) -> Counter:
     return unions
 
 
+def reserve(rule: Object, lists: list[Object], means: list[Fraction], elected: list[list[str]]) -> None:
+    """SEA-23: change who is elected from each list, until every reserved seat is filled or set aside."""
+    due, aside = {x.category: x.seats for x in rule.get("reserved", ())}, Counter()
+    for category, number in due.items():
+        while True:
+            inside = [[x for x in item.candidates if x.name in names] for item, names in zip(lists, elected)]
+            have = Counter(x.get("category") for people in inside for x in people)
+            if have[category] + aside[category] >= number:
+                break
+            loose = [[x for x in xs if have[x.get("category")] > due.get(x.get("category"), 0)] for xs in inside]
+            offers = []
+            for i, item in enumerate(lists):
+                waiting = [x for x in item.candidates[: item.free] if x.name not in elected[i]]
+                able = [x for x in waiting if x.get("category") == category and item.votes[x.name] > 0]
+                offers += [(not loose[i], -item.votes[x.name], x.age_rank, i, x.name) for x in able[:1]]
+            foreign, _, _, taker, name = min(offers, default=(True, 0, 0, 0, None))
+            if not foreign:
+                elected[taker].remove(loose[taker][-1].name)
+            elif have.total() + aside.total() == rule.seats:
+                *_, giver = min(
+                    (means[i] / len(inside[i]), means[i], -xs[-1].age_rank, i) for i, xs in enumerate(loose) if xs
+                )
+                elected[giver].remove(loose[giver][-1].name)
+            if offers:
+                elected[taker] = [x.name for x in lists[taker].candidates if x.name in (name, *elected[taker])]
+            else:
+                aside[category] += 1
+
+
 def seats(q: Object, found: Object, version: int, full: set[str]) -> list[str]:
     """SEA-8, SEA-13 to SEA-15, SEA-19: add lists, steps and unions to what was found; who drew lots.
 
@@ -821,11 +853,14 @@ def seats(q: Object, found: Object, version: int, full: set[str]) -> list[str]:
         order = sorted(range(len(item.candidates)), key=lambda i: behind[i] if behind else 0)
         people = sorted((item.candidates[i] for i in order), key=lambda x: x.name in full)
         lists.append(Object(id=item.id, candidates=people, free=sum(x.name not in full for x in people)))
+        lists[-1].votes = {x.name: ballots - times for x, times in zip(item.candidates, struck)}
         means.append((ballots - Fraction(sum(struck), len(order))) * found.quorum)
     quotient, won, found.steps, drew = allocate(rule, lists, means, sum(found.votes), found.lots)
     elected = [
         [x.name for x in item.candidates[: min(number, item.free)]] for item, number in zip(lists, won)
     ]
+    if found.quorum:
+        reserve(rule, lists, means, elected)
     found.lists = [
         Object(
             list=item.id,
@@ -1034,7 +1069,8 @@ class Verifier:
             c.version, c.questions = 1 if c.ballot == "list" else 2, questions(c)
             check(c.version <= m.version, f"ENC-5 {c.id} (questions in version 1)")
         self.questions = [q for c in m.contests for q in c.questions]
-        for item in [*m.contests, *self.questions, *(q.result for q in self.questions)]:
+        people = [x for q in self.questions for item in q.options for x in item.candidates]
+        for item in [*m.contests, *self.questions, *people, *(q.result for q in self.questions)]:
             later = OPTIONAL & item.keys() or item.get("options") == [] or item.get("of") == "voters"
             check(m.version == 3 or not later, "ENC-5 manifest.json (needs version 3)")
         self.professions = {
@@ -1120,7 +1156,7 @@ class Verifier:
             check(all(here[name] == there[name] == 1 for name in here & there), f"MAN-17 {c.id}")
 
     def question_rules(self, c: Object, q: Object, room: int) -> None:
-        """QST-1 to QST-5, QST-7, QST-9, QST-10, which a contest of lists keeps by itself."""
+        """QST-1 to QST-5, QST-7, QST-9 to QST-11, which a contest of lists keeps by itself."""
         rule, size = q.result, len(q.options)
         check(q.least <= q.most <= max(1, size) and len(q.name) <= 95, f"QST-1 {q.name}")
         check(
@@ -1131,6 +1167,17 @@ class Verifier:
         check(
             not apart or apart == [x for x in ids(q.options) if x in apart] and len(apart) < size,
             f"QST-10 {q.name}",
+        )
+        reserved, people = rule.get("reserved", []), [x.candidates for x in q.options]
+        categories = [x.category for x in reserved]
+        check(all(x.get("category") in (None, *categories) for xs in people for x in xs), f"QST-11 {q.name}")
+        check(
+            not reserved
+            or distinct(categories, *([x.name for x in xs] for xs in people))
+            and sum(x.seats for x in reserved) <= rule.seats
+            and q.strike
+            and "oldest-candidate" in rule.tie_rule,
+            f"QST-11 {q.name}",
         )
         check(q.least or not q.blank, f"QST-2 {q.name}")
         check(q.least < size or q.blank, f"QST-3 {q.name}")

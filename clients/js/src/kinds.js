@@ -55,14 +55,14 @@ const drawing = (version, contest) => object({
 }); // prettier-ignore
 const DRAWN = list(either(drawing(1, identifier), drawing(2, QUESTION_NAME)), 0, 1);
 
-const CANDIDATE = object({ name: words, age_rank: positive });
+const PERSON = { name: words, age_rank: positive };
 const FILE = object({ file: matching(/^[a-z0-9][a-z0-9._-]{0,99}$/), digest });
 const OPTION = {
-  id: identifier, name: words, affiliation: words, candidates: list(CANDIDATE, 0, 1000),
+  id: identifier, name: words, affiliation: words,
   unions: list(object({ name: words, parts: integer(1, 1_000_000) }), 0, 20),
   professions: list(FILE, 0, 1),
 }; // prettier-ignore
-const LIST = object({ ...OPTION, candidates: list(CANDIDATE, 1, 1000) });
+const LIST = object({ ...OPTION, candidates: list(object(PERSON), 1, 1000) });
 
 const SEATS = {
   seats: integer(1, 1000), method: oneOf("highest-average", "largest-remainder"),
@@ -74,11 +74,13 @@ const THRESHOLD = object({ numerator: integer(0, 1000), denominator: integer(1, 
 /** @param {boolean} third Whether the manifest has version 3. */
 function question(third) {
   const majority = { majority: THRESHOLD, of: oneOf("valid", "registered", ...(third ? ["voters"] : [])) };
+  const candidates = list(object(PERSON, third ? { category: words } : {}), 0, 1000);
+  const reserved = list(object({ category: words, seats: SEATS.seats }), 1, 20);
   return object({
-    id: identifier, title: words, options: list(object(OPTION), third ? 0 : 1, 255), drawing: DRAWN,
+    id: identifier, title: words, options: list(object({ ...OPTION, candidates }), third ? 0 : 1, 255), drawing: DRAWN,
     least: integer(0, 255), most: integer(1, 255), blank: flag, strike: flag,
     result: either(
-      object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }),
+      object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }, third ? { reserved } : {}),
       object({ rule: oneOf("most-votes"), seats: SEATS.seats, ...majority, tie_rule: list(oneOf("oldest-candidate", "lot"), 1, 1) }),
       object({ rule: oneOf("answer"), ...majority, quorum: THRESHOLD }, third ? { abstentions: list(identifier, 1, 254) } : {}),
       object({ rule: oneOf("counts"), grades: flag }),
@@ -108,7 +110,7 @@ const UNIT = object({
   id: identifier, contest: identifier, sections: list(identifier, 1, 1000), merge_into: either(identifier, empty),
 }); // prettier-ignore
 
-/** @typedef {{ name: string, age_rank: number }} Candidate */
+/** @typedef {{ name: string, age_rank: number, category?: string }} Candidate */
 
 /**
  * A list, or an option of a question, which may have no candidates.
@@ -129,7 +131,8 @@ const UNIT = object({
 /**
  * How a question is decided.
  *
- * @typedef {{ rule: "seats", seats: number, quorum: Threshold, struck: "behind" | "by-votes" | "" }
+ * @typedef {{ rule: "seats", seats: number, quorum: Threshold, struck: "behind" | "by-votes" | "",
+ *     reserved?: { category: string, seats: number }[] }
  *   | { rule: "most-votes", seats: number, majority: Threshold, of: Base }
  *   | { rule: "answer", majority: Threshold, of: Base, quorum: Threshold, abstentions?: string[] }
  *   | { rule: "counts", grades: boolean }} Result

@@ -56,6 +56,7 @@ export type Seal = {
 export type Candidate = {
     name: string;
     age_rank: number;
+    category?: string;
 };
 /**
  * A list, or an option of a question, which may have no candidates.
@@ -90,6 +91,10 @@ export type Result = {
     seats: number;
     quorum: Threshold;
     struck: "behind" | "by-votes" | "";
+    reserved?: {
+        category: string;
+        seats: number;
+    }[];
 } | {
     rule: "most-votes";
     seats: number;

@@ -29,6 +29,7 @@ from evote.documents.building_blocks import (
 )
 from evote.documents.question_minutes import text_blocks
 from evote.documents.question_text import (
+    candidate_label,
     describe_affiliation,
     describe_joint_list,
     describe_question,
@@ -144,4 +145,4 @@ def _question_blocks(contest: AnyContest, question: Question) -> Iterator[Block]
 def _candidate_blocks(option: Option) -> Iterator[Block]:
     if said := tuple(describe_affiliation(option)):
         yield Paragraph(Lines(said))
-    yield Items(tuple(Item(candidate.name) for candidate in option.candidates))
+    yield Items(tuple(Item(candidate_label(candidate)) for candidate in option.candidates))

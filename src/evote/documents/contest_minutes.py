@@ -32,7 +32,7 @@ from evote.documents.question_minutes import question_blocks
 from evote.documents.question_text import contest_name, describe_second_round, join_sentences
 from evote.documents.record_reader import ContestResult, RecordContents
 from evote.documents.server_key_text import server_decryption_summary
-from evote.documents.works_council_results_text import describe_double_mandates, describe_passed_over
+from evote.documents.works_council_results_text import describe_double_mandates, describe_seat_changes
 from evote.manifest import QuestionContest, SeatsRule
 from evote.phrases import Phrase
 from evote.record.reseal_and_amendment_incidents import suspensions
@@ -92,7 +92,7 @@ def _result_sections(reading: RecordContents, counted: ContestResult) -> Iterato
     questions = counted.questions
     twice = describe_double_mandates(reading.election.manifest, reading.outcomes, counted.contest.id)
     mandates = [
-        *map(Paragraph, describe_passed_over(counted.contest, counted.outcome)),
+        *map(Paragraph, describe_seat_changes(counted.contest, reading.outcomes)),
         *(Paragraph(sentence, kind="warning") for sentence in twice),
     ]
     for result in questions:

@@ -38,7 +38,7 @@ from evote.documents.identifier_display_names import (
     display_name,
 )
 from evote.documents.outcome_text import describe_vacancies
-from evote.documents.question_text import describe_joint_list, join_sentences, seats_in_words
+from evote.documents.question_text import candidate_label, describe_joint_list, join_sentences, seats_in_words
 from evote.documents.record_reader import QuestionResult
 from evote.documents.too_few_candidates_text import describe_short_lists, has_no_candidate_left
 from evote.manifest import Drawing, SeatsRule
@@ -93,7 +93,7 @@ def _candidates_table(result: QuestionResult, index: int) -> Table:
     rows = [
         (
             str(place + 1),
-            candidate.name,
+            candidate_label(candidate),
             struck,
             ballots - struck,
             Phrase("yes") if is_demoted(struck, ballots) else "–",

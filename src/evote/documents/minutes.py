@@ -50,7 +50,7 @@ from evote.documents.works_council_results_text import (
     audience_title,
     describe_audience_basis,
     describe_double_mandates,
-    describe_passed_over,
+    describe_seat_changes,
 )
 from evote.manifest import Question
 from evote.phrases import Phrase
@@ -229,7 +229,7 @@ def _decided_rows(reading: RecordContents) -> Iterator[tuple[Cell, ...]]:
             if any(outcome.won for _, outcome in result.lists):
                 said = (
                     *describe_list_ties(result.question, result.outcome),
-                    *describe_passed_over(counted.contest, counted.outcome),
+                    *describe_seat_changes(counted.contest, reading.outcomes),
                 )
             else:
                 said = (

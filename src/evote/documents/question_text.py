@@ -12,7 +12,16 @@ from typing import Final
 
 from evote.documents.formatting import rounded_percent
 from evote.documents.identifier_display_names import STRIKE_OUT_RULES
-from evote.manifest import AnswerRule, Election, MostVotesRule, Option, Question, SeatsRule, is_second_round
+from evote.manifest import (
+    AnswerRule,
+    Candidate,
+    Election,
+    MostVotesRule,
+    Option,
+    Question,
+    SeatsRule,
+    is_second_round,
+)
 from evote.manifest.questions import HALF
 from evote.phrases import Joined, Phrase
 
@@ -156,6 +165,22 @@ def how_to_vote(question: Question) -> Phrase:
     return Phrase("Choose {number}.", number=number)
 
 
+def candidate_label(candidate: Candidate) -> str:
+    """Return a candidate's name, with their category if seats are reserved for it."""
+    return f"{candidate.name} ({candidate.category})" if candidate.category else candidate.name
+
+
+def describe_reservations(question: Question) -> Iterator[Phrase]:
+    """Yield a sentence for each category of staff for which seats are reserved."""
+    for category, seats in question.reserved.items():
+        yield Phrase(
+            "{number} seat is reserved for the category '{category}'.",
+            "{number} seats are reserved for the category '{category}'.",
+            seats,
+            category=category,
+        )
+
+
 def describe_winning_rule(question: Question) -> Iterator[Phrase]:
     """Yield sentences for voters on a question's seats, quorum and required majority."""
     rule = question.result
@@ -163,6 +188,7 @@ def describe_winning_rule(question: Question) -> Iterator[Phrase]:
         yield Phrase("{number} pair is to be elected.", "{number} pairs are to be elected.", question.seats)
     elif question.seats:
         yield Phrase("{number} seat is to be filled.", "{number} seats are to be filled.", question.seats)
+    yield from describe_reservations(question)
     if not question.options:
         return
     if isinstance(rule, MostVotesRule):

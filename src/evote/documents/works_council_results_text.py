@@ -8,23 +8,61 @@ Spec: DOC-5, SEA-19, SEA-21
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 
 from evote.documents.outcome_text import describe_list_ties
 from evote.documents.question_text import contest_name, join_sentences, percent_in_words
-from evote.manifest import AnyContest, Election
+from evote.manifest import AnyContest, Election, Question
 from evote.phrases import Phrase
-from evote.record.tally import AnyOutcome
-from evote.seats.elected_candidates import double_mandates, passed_over_places
+from evote.record.tally import AnyOutcome, QuestionOutcome
+from evote.seats.elected_candidates import double_mandates, elected_names, passed_over_places
+from evote.seats.reserved_seats import contenders, fill_reserved_seats
 from evote.seats.trade_union_vote_shares import Audience, UnionAudience, union_audience
 
 
-def describe_passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[Phrase]:
+def full_members_of(contest: AnyContest, outcomes: Mapping[str, AnyOutcome]) -> list[str]:
+    """Return the names of those who take no seat in this contest of substitutes, because they are full members."""
+    return elected_names(outcomes[contest.substitutes_of]) if contest.substitutes_of in outcomes else []
+
+
+def describe_reserved_seats(
+    question: Question, outcome: QuestionOutcome, full_members: Collection[str]
+) -> Iterator[Phrase]:
+    """Yield a sentence for each reserved seat that changed who is elected, or that stays vacant (SEA-23)."""
+    if not (question.reserved and outcome.quorum):
+        return
+    lists = contenders(question, outcome.votes, outcome.struck, full_members)
+    for category, *people in fill_reserved_seats(question, lists, [party.won for party in outcome.lists])[1]:
+        entering, leaving = (
+            each and f"{each.person.name} ({question.options[each.party].name})" for each in people
+        )
+        seat = (
+            Phrase(
+                "A seat reserved for the category '{category}' goes to {name}.",
+                category=category,
+                name=entering,
+            )
+            if entering
+            else Phrase("A seat reserved for the category '{category}' stays vacant.", category=category)
+        )
+        yield (
+            join_sentences([seat, Phrase("{name} is therefore not elected.", name=leaving)])
+            if leaving
+            else seat
+        )
+
+
+def describe_passed_over(
+    contest: AnyContest, outcome: AnyOutcome, full_members: Collection[str] = ()
+) -> Iterator[Phrase]:
     """Yield, per list, a sentence on who loses a substitute's seat by being elected a full member, and who gets it."""
     question, counted = contest.questions[0], outcome.questions[0]
     for index, won in enumerate(counted.lists if contest.substitutes_of else ()):
         party = question.options[index]
-        names = [party.candidates[place].name for place in passed_over_places(question, counted, index)]
+        names = [
+            party.candidates[place].name
+            for place in passed_over_places(question, counted, index, full_members)
+        ]
         if not names:
             continue
         why = Phrase(
@@ -34,6 +72,9 @@ def describe_passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[P
             names=", ".join(names),
             list=party.name,
         )
+        if question.reserved:  # the seat need not go to the next on the list
+            yield why
+            continue
         if left := min(won.won, len(party.candidates)) - won.seats:
             then = Phrase(
                 "That list has nobody else for {number} seat, which stays vacant.",
@@ -47,6 +88,14 @@ def describe_passed_over(contest: AnyContest, outcome: AnyOutcome) -> Iterator[P
                 len(names),
             )
         yield join_sentences([why, then])
+
+
+def describe_seat_changes(contest: AnyContest, outcomes: Mapping[str, AnyOutcome]) -> Iterator[Phrase]:
+    """Yield why a contest's elected are not simply the first of their lists: full members, and reserved seats."""
+    full_members, outcome = full_members_of(contest, outcomes), outcomes[contest.id]
+    yield from describe_passed_over(contest, outcome, full_members)
+    for question, counted in zip(contest.questions, outcome.questions, strict=True):
+        yield from describe_reserved_seats(question, counted, full_members)
 
 
 def describe_double_mandates(
@@ -71,7 +120,7 @@ def describe_double_mandates(
 def describe_mandates(
     election: Election, outcomes: Mapping[str, AnyOutcome], contest_id: str
 ) -> Iterator[Phrase]:
-    """Yield notes on a contest's seats: ties between lists, skipped substitutes, and people elected twice.
+    """Yield notes on a contest's seats: ties, skipped substitutes, reserved seats, and people elected twice.
 
     `outcomes` has the outcomes, by contest id, of this contest and of the others in its college.
     """
@@ -80,7 +129,7 @@ def describe_mandates(
         for tie in describe_list_ties(question, counted):
             several = len(contest.questions) > 1
             yield Phrase("{name}: {detail}", name=question.title, detail=tie) if several else tie
-    yield from describe_passed_over(contest, outcome)
+    yield from describe_seat_changes(contest, outcomes)
     yield from describe_double_mandates(election, outcomes, contest_id)
 
 

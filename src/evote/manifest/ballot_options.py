@@ -7,7 +7,7 @@ Spec: MAN-1, QST
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Annotated, Any
+from typing import Annotated, Any, ClassVar
 
 from evote.encoding import Count, Digest, Field, Identifier, Part, Text
 
@@ -18,10 +18,16 @@ FileName = Annotated[str, Field(pattern=r"^[a-z0-9][a-z0-9._-]{0,99}$")]
 
 
 class Candidate(Part):
-    """A candidate in an election; `age_rank`, which breaks ties, is 1 for the contest's oldest candidate."""
+    """A candidate in an election; `age_rank`, which breaks ties, is 1 for the contest's oldest candidate.
+
+    `category` is their category of staff, if seats are reserved for it.
+    """
+
+    optional: ClassVar[frozenset[str]] = frozenset({"category"})
 
     name: Text
     age_rank: Positive
+    category: Text | None = None
 
 
 class Profession(Part):

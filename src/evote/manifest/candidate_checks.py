@@ -66,7 +66,7 @@ def namesake_warnings(questions: Mapping[str, Question]) -> Iterator[Phrase]:
 
 def is_invented(candidate: Candidate) -> bool:
     """Tell whether a candidate is a fictitious one from an election template, recognised by name and age rank."""
-    return invent_candidates(candidate.age_rank, 1) == (candidate,)
+    return invent_candidates(candidate.age_rank, 1)[0].name == candidate.name
 
 
 def is_stand_in(option: Option, *, second_round: bool) -> bool:

@@ -70,8 +70,17 @@ def _options(names: Sequence[str]) -> list[Option]:
     return [Option.make(id=id_of(name) or f"option-{at}", name=name) for at, name in enumerate(names, 1)]
 
 
+class ReservedSeats(Part):
+    """How many of a question's seats only candidates of one category of staff can fill (SEA-23)."""
+
+    category: Text
+    seats: Seats
+
+
 class SeatsRule(Part):
     """Result rule that allocates seats proportionally among lists; `struck` says how strike-outs reorder a list."""
+
+    optional: ClassVar[frozenset[str]] = frozenset({"reserved"})
 
     rule: Literal["seats"]
     seats: Seats
@@ -80,6 +89,7 @@ class SeatsRule(Part):
     incomplete: Literal["vacant", "second"]
     quorum: Threshold
     struck: Literal["", "behind", "by-votes"]
+    reserved: Annotated[tuple[ReservedSeats, ...], Field(min_length=1, max_length=20)] | None = None
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -268,6 +278,17 @@ class Question(Part):
         return (self.result.abstentions or ()) if isinstance(self.result, AnswerRule) else ()
 
     @property
+    def reserved(self) -> dict[str, int]:
+        """The number of seats reserved for each category of staff."""
+        reserved = self.result.reserved if isinstance(self.result, SeatsRule) else None
+        return {entry.category: entry.seats for entry in reserved or ()}
+
+    @property
+    def categories(self) -> set[str]:
+        """The categories of staff that the question's candidates have."""
+        return {person.category for option in self.options for person in option.candidates if person.category}
+
+    @property
     def minority_wins(self) -> bool:
         """Whether an answer needs less than half of the votes, so that several may reach the threshold (SEA-16)."""
         return isinstance(self.result, AnswerRule) and self.result.majority.fraction < HALF.fraction
@@ -284,6 +305,8 @@ class Question(Part):
         """Whether the question uses a field or value that was introduced in format version 3."""
         rule = self.result
         of_voters = isinstance(rule, AnswerRule | MostVotesRule) and rule.of == "voters"
+        if self.reserved or self.categories:
+            return True
         return bool(self.details or self.attachment or not self.options or of_voters or self.abstentions)
 
     @property

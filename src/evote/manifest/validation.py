@@ -18,6 +18,7 @@ from evote.manifest.lot_drawing_model import verify_drawing
 from evote.manifest.model import MAX_GRACE, Election, Manifest, Unit
 from evote.manifest.question_validation import verify_questions, verify_size, verify_unweighted
 from evote.manifest.questions import Question
+from evote.manifest.reserved_seats import verify_reserved_seats
 from evote.manifest.substitute_contest_pairing import verify_pairs
 from evote.manifest.trustee_threshold_policy import refuse, verify_policy
 from evote.manifest.voter_anonymity_check import verify_anonymity_sets
@@ -208,6 +209,7 @@ def _verify_options(name: str, question: Question, files: dict[str, bytes]) -> N
     _verify_unique("list", name, question.ids)
     if "blank" in question.ids:
         raise refuse_contest("MAN-1", name, "{contest}: 'blank' is the blank vote; give the list another id.")
+    verify_reserved_seats(name, question)
     ranks = (candidate.age_rank for option in question.options for candidate in option.candidates)
     _verify_unique("age rank", name, ranks)
     professions = [profession for option in question.options for profession in option.professions]

@@ -44,6 +44,7 @@ from evote.seats.majority_and_motion_results import (
     most_votes,
     winning_answer,
 )
+from evote.seats.reserved_seats import contenders, fill_reserved_seats
 from evote.seats.trade_union_vote_shares import union_parts
 
 
@@ -172,7 +173,7 @@ def derive_outcome(
         TallyMismatch: Lots were drawn without a tie (SEA-8).
         VerificationError: A drawing is invalid or has another subject (LOT).
 
-    Spec: SEA-1 to SEA-19
+    Spec: SEA-1 to SEA-19, SEA-23
     """
     ties, context, outcomes = (
         find_ties(election, counted, earlier),
@@ -259,7 +260,11 @@ def _allocate_to_lists(
     allocation = allocate_seats(
         rule.seats, tallies, rule.tie_rule, method=rule.method, incomplete=rule.incomplete, lots=lots
     )
-    outcomes = tuple(_list_outcomes(lists, count.votes, names, allocation))
+    elected = [in_order[:won] for in_order, won in zip(names, allocation.won, strict=True)]
+    if rule.reserved and quorum:
+        able = contenders(question, count.votes, count.struck, context.full_members)
+        elected, _ = fill_reserved_seats(question, able, allocation.won)
+    outcomes = tuple(_list_outcomes(lists, count.votes, elected, allocation))
     return {
         "quorum": quorum,
         "lists": outcomes,
@@ -280,7 +285,7 @@ def _list_outcomes(
 ) -> Iterable[ListOutcome]:
     """Yield each list's votes, seats and elected candidates in published form."""
     for index, option in enumerate(lists):
-        elected = tuple(names[index][: allocation.won[index]])
+        elected = tuple(names[index])
         yield ListOutcome.make(
             list=option.id,
             votes=votes[index],

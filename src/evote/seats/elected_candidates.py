@@ -7,7 +7,7 @@ Spec: SEA-14, SEA-19
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from evote.manifest import Election, Question, SeatsRule, is_proportional
@@ -34,8 +34,19 @@ def elected_places(question: Question, outcome: QuestionOutcome, index: int) -> 
     return tuple(place for place, elected in _seat_offers(question, outcome, index) if elected)
 
 
-def passed_over_places(question: Question, outcome: QuestionOutcome, index: int) -> tuple[int, ...]:
-    """Return the list positions of candidates skipped for a substitute's seat as they were elected full members."""
+def passed_over_places(
+    question: Question, outcome: QuestionOutcome, index: int, full_members: Collection[str] = ()
+) -> tuple[int, ...]:
+    """Return the list positions of candidates skipped for a substitute's seat as they were elected full members.
+
+    With reserved seats others are skipped too, so the names of the `full_members` must be given.
+    """
+    if question.reserved:
+        people, skipped = question.options[index].candidates, list[int]()
+        for turn, (place, _) in enumerate(_seat_offers(question, outcome, index)):
+            if people[place].name in full_members and turn - len(skipped) < outcome.lists[index].won:
+                skipped.append(place)
+        return tuple(skipped)
     return tuple(place for place, elected in _seat_offers(question, outcome, index) if not elected)
 
 
@@ -46,7 +57,7 @@ def _seat_offers(question: Question, outcome: QuestionOutcome, index: int) -> It
     people, won, filled = question.options[index].candidates, outcome.lists[index], 0
     struck = outcome.struck[index] if outcome.struck else [0] * len(people)
     for place in order_names(struck, won.votes, question.result.struck):
-        if filled == won.won:
+        if filled == won.won and not question.reserved:  # a reserved seat may come on top of those won
             return
         elected = filled < won.seats and won.elected[filled] == people[place].name
         filled += elected

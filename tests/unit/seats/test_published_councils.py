@@ -88,7 +88,7 @@ def test_works_council_seats_match_2008_court_ruling() -> None:
     https://juricaf.org/arret/FRANCE-COURDECASSATION-20080416-0760408
     https://aglavocats.typepad.fr/travail_et_droit/2008/05/chsct.html
     Published: 6 seats, a list of six names with 8 votes and one of four with 7, and the lower court's count, which comes
-    to three seats each. Supplied: no name is struck. Two seats were reserved for managers, which we do not model.
+    to three seats each. Supplied: no name is struck. Two seats were reserved for managers, which are left out here.
 
     The steps DISAGREE. The ruling reports 2 and 3 seats by quotient, and the sixth for the first list. With a quotient
     of 2.5, its own votes give 3 and 2, and the sixth to the second list.

@@ -17,6 +17,7 @@ from evote.manifest import (
     Question,
     SeatsRule,
     Threshold,
+    with_reserved_seats,
 )
 from evote.manifest.contests import AnyContest
 from evote.manifest.questions import HALF
@@ -31,6 +32,7 @@ from vectors.library_outputs import plain, text_of
 
 FULL, SUBSTITUTES, EMPTY, MOTION = (["manifest", "contests", index] for index in range(4))
 ASKED, NOBODY = [*MOTION, "questions", 0], [*EMPTY, "questions", 0]
+RULE, PEOPLE = [*FULL, "questions", 0, "result"], [*FULL, "questions", 0, "options", 1, "candidates"]
 
 
 def files() -> Iterator[VectorFile]:
@@ -47,6 +49,20 @@ def _lists(name: str, *lists: str, seats: int = 2, **fields: Any) -> AnyContest:
     ]
     result = SeatsRule.make(seats=seats, quorum=HALF, struck="behind", **rule)
     return contest(asked.replace(options=options, result=result), id=name).replace(**fields)
+
+
+def _reserving(lists: AnyContest, managers: str) -> AnyContest:
+    """Reserve one seat for the candidates with these letters."""
+    (asked,) = lists.questions
+    options = [
+        option.replace(
+            candidates=[
+                one.replace(category="Cadres") if one.name in managers else one for one in option.candidates
+            ]
+        )
+        for option in asked.options
+    ]
+    return lists.with_question(with_reserved_seats(asked.replace(options=options), {"Cadres": 1}))
 
 
 def _motion(numerator: int, denominator: int, of: str) -> Question:
@@ -69,7 +85,7 @@ def _with_every_field() -> Manifest:
         details=["First paragraph.", "Second paragraph."], attachment=text
     )
     return _manifest(
-        _lists("full", "PQ", "RS"),
+        _reserving(_lists("full", "PQ", "RS"), "S"),
         _lists("substitutes", "QT", "UV", substitutes_of="full"),
         _lists("empty"),
         contest(motion, id="meeting"),
@@ -96,6 +112,8 @@ def add_elections(file: VectorFile) -> None:
     file.reject("ENC-5", "details without a paragraph", [*ASKED, "details"], [])
     file.reject("ENC-5", "no abstentions", [*ASKED, "result", "abstentions"], [])
     file.reject("ENC-5", "substitutes of an empty name", [*SUBSTITUTES, "substitutes_of"], "")
+    file.reject("ENC-5", "no reserved seats", [*RULE, "reserved"], [])
+    file.reject("ENC-5", "an empty category", [*PEOPLE, 1, "category"], "")
     file.accept("a seal of version 3", **_of_a_circle(made_in_a_circle(small_bureau()).finished.circle))
     file.reject("ENC-5", "without the circle's digest", ["seal", "circle"])
     file.reject("ENC-5", "it claims version 1", ["seal", "version"], 1)
@@ -124,6 +142,15 @@ def add_manifests(file: VectorFile) -> None:
     file.reject("QST-10", "abstentions out of order", [*ASKED, "result", "abstentions"], ["o3", "o2"])
     file.reject("QST-10", "an abstention twice", [*ASKED, "result", "abstentions"], ["o3", "o3"])
     file.reject("QST-10", "only an abstention", [*ASKED, "options"], motion["options"][2:])
+    reserve = {"category": "Cadres", "seats": 1}
+    file.reject("QST-11", "a category without a seat", [*PEOPLE, 0, "category"], "Ouvriers")
+    file.reject("QST-11", "a category is reserved twice", [*RULE, "reserved"], [reserve, reserve])
+    file.reject("QST-11", "more seats are reserved than there are", [*RULE, "reserved", 0, "seats"], 3)
+    file.reject("QST-11", "reserved seats, and ties by lot", [*RULE, "tie_rule"], ["lot"])
+    file.reject("QST-11", "reserved seats, and namesakes on a list", [*PEOPLE, 0, "name"], "S")
+    file.accept("version 2, with lists", manifest=plain(_manifest(_lists("full", "PQ", "RS"))))
+    file.reject("ENC-5", "reserved seats", [*RULE, "reserved"], [reserve])
+    file.reject("ENC-5", "a category", [*PEOPLE, 0, "category"], "Cadres")
     file.accept(
         "version 2, with a motion",
         manifest=plain(_manifest(contest(question([0, 0], result=AnswerRule.make())))),
@@ -143,7 +170,7 @@ def _outcomes() -> VectorFile:
         "contest-outcomes",
         "A manifest and the votes of each question give the published seats, under an election id of 32 zero bytes, "
         "and each union's share and weight as fractions.",
-        ("SEA-6", "SEA-11", "SEA-15", "SEA-16", "SEA-19", "SEA-21"),
+        ("SEA-6", "SEA-11", "SEA-15", "SEA-16", "SEA-19", "SEA-21", "SEA-23"),
     )
 
     def add(name: str, manifest: Manifest, *votes: list[int], blank: int = 0) -> None:
@@ -165,6 +192,19 @@ def _outcomes() -> VectorFile:
     tie_rule = [*FULL, "questions", 0, "result", "tie_rule"]
     file.reject("SEA-6", "by lot, and none is drawn", tie_rule, ["lot"])
     add("no candidates for full members", pair([], "PQ"), [9], [])
+
+    for name, managers, votes in (
+        ("is filled by the ordinary rules", "R", [6, 4, 1]),
+        ("goes to the candidate with most votes, on a list that has a seat", "QST", [6, 4, 1]),
+        ("goes to a list without seats", "T", [6, 4, 1]),
+        ("stays vacant if its candidate has no vote", "T", [6, 4, 0]),
+        ("is not filled without the quorum", "T", [2, 1, 1]),
+    ):
+        add(
+            f"a reserved seat {name}", _manifest(_reserving(_lists("full", "PQ", "RS", "T"), managers)), votes
+        )
+    second = _reserving(_lists("substitutes", "PQ", "RS", substitutes_of="full"), "QS")
+    add("a full member takes no reserved seat", _manifest(second, _lists("full", "Q")), [6, 4], [9])
 
     first = _lists("full", "A", "B", "C", "D")
     a, b, c, d = first.questions[0].options

@@ -89,6 +89,7 @@ def manifests() -> VectorFile:
             "QST-7",
             "QST-9",
             "QST-10",
+            "QST-11",
             "ATT-2",
             "WGT-1",
             "ENC-1",

@@ -136,10 +136,11 @@ const atLeast = ({ numerator, denominator }) =>
 const majorityOf = (threshold) => (2 * threshold.numerator === threshold.denominator ? t("more than half", "plus de la moitié") : atLeast(threshold));
 
 /** @param {any} result A question's `result`, or a contest of lists. */
-function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, abstentions }) {
+function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, abstentions, reserved = [] }) {
   return sentences(
     seats && plural(seats, t("One seat is to be filled.", "Un siège est à pourvoir."), t("{seats} seats are to be filled.", "{seats} sièges sont à pourvoir.", { seats })),
     rule === "seats" && t("Seats are shared in proportion to the votes, {method}.", "Les sièges sont répartis à la proportionnelle, {method}.", { method: RULES[method] }),
+    ...reserved.map((/** @type {{ category: string, seats: number }} */ entry) => t("Seats reserved for the category “{category}”: {seats}.", "Sièges réservés à la catégorie « {category} » : {seats}.", entry)),
     rule === "most-votes" && t("Those with the most votes are elected.", "Sont élus ceux qui ont le plus de voix."),
     rule === "counts" && t("The votes are only counted.", "Les voix sont seulement décomptées."),
     majority?.numerator > 0 && t("Winning takes {part} {base}.", "Pour l'emporter, il faut {part} {base}.", { part: majorityOf(majority), base: RULES[of] }),
@@ -158,7 +159,7 @@ function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quoru
 
 /** @param {import("../../src/kinds.js").BallotList} option */
 function describeOption({ name, affiliation, unions, candidates, professions }) {
-  const names = candidates.map((candidate) => candidate.name);
+  const names = candidates.map((candidate) => (candidate.category ? `${candidate.name} (${candidate.category})` : candidate.name));
   return [
     strong(name),
     affiliation !== name && ` (${affiliation})`,

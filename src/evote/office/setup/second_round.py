@@ -7,6 +7,7 @@ Spec: BOX-21
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -34,6 +35,7 @@ from evote.manifest import (
 )
 from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID, SECOND_ROUND_SUFFIX, with_options
 from evote.manifest.questions import NOTHING
+from evote.manifest.reserved_seats import with_reserved_seats
 from evote.notices import notice
 from evote.office.setup.candidate_list_editing import profession_files
 from evote.office.setup.election_folder_creation import count_roll, create_election_folder, import_roll
@@ -51,7 +53,7 @@ from evote.phrases import Joined, Phrase, printable
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter, Roll
 from evote.record.tally import AnyOutcome, QuestionOutcome
-from evote.seats.elected_candidates import double_mandates, elected_names, order_names
+from evote.seats.elected_candidates import double_mandates, elected_names, elected_places, order_names
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, write_durably
 from evote.verify.options_and_state import VerifyOptions
@@ -244,7 +246,8 @@ def _second_round_question(first: FilledSeats, to_fill_in: str) -> Question:
     )
     freed = {SeatsRule: "quorum", MostVotesRule: "majority"}[type(question.result)]
     result = question.result.replace(seats=first.vacant, **{freed: NOTHING})
-    return with_options(question.replace(result=result, most=min(question.most, first.vacant)), options)
+    again = with_options(question.replace(result=result, most=min(question.most, first.vacant)), options)
+    return with_reserved_seats(again, first.reserved)
 
 
 def _remaining_options(first: FilledSeats) -> Iterator[Option]:
@@ -280,12 +283,14 @@ class FilledSeats:
         elected: The names of the winners.
         leaving: Option id -> positions of its candidates who do not stand again. Options that won whole are absent.
         vacant: The number of seats left vacant.
+        reserved: How many of these are reserved, by category.
     """
 
     question: Question
     elected: tuple[str, ...]
     leaving: Mapping[str, set[int]]
     vacant: int
+    reserved: Mapping[str, int]
 
 
 def fill_seats(sealed: Election, outcomes: Mapping[str, AnyOutcome]) -> dict[str, FilledSeats]:
@@ -308,6 +313,7 @@ def _fill_question(
 ) -> FilledSeats:
     """Allocate one question's seats, skipping `members`: the people who already won a full seat."""
     rule, elected, leaving = question.result, list[str](), {}
+    reserved = Counter(question.reserved)
     for index, option in enumerate(question.options):
         names = [candidate.name for candidate in option.candidates]
         if option.id in outcome.winners:
@@ -318,10 +324,13 @@ def _fill_question(
             struck, won = outcome.struck[index] if outcome.struck else [0] * len(names), outcome.lists[index]
             order = order_names(struck, won.votes, rule.struck)
             positions = [position for position in order if position not in leaving[option.id]][: won.won]
+            if rule.reserved:
+                positions = list(elected_places(question, outcome, index))
+                reserved -= Counter(option.candidates[position].category or "" for position in positions)
             elected += [names[position] for position in positions]
             leaving[option.id].update(positions)
     vacant = rule.seats - len(elected) if isinstance(rule, SeatsRule) else outcome.vacant
-    return FilledSeats(question, tuple(elected), leaving, vacant)
+    return FilledSeats(question, tuple(elected), leaving, vacant, reserved)
 
 
 def double_seat_warnings(
