@@ -822,7 +822,9 @@ def reserve(rule: Object, lists: list[Object], means: list[Fraction], elected: l
             have = Counter(x.get("category") for people in inside for x in people)
             if have[category] + aside[category] >= number:
                 break
-            loose = [[x for x in xs if have[x.get("category")] > due.get(x.get("category"), 0)] for xs in inside]
+            loose = [
+                [x for x in xs if have[x.get("category")] > due.get(x.get("category"), 0)] for xs in inside
+            ]
             offers = []
             for i, item in enumerate(lists):
                 waiting = [x for x in item.candidates[: item.free] if x.name not in elected[i]]
@@ -833,11 +835,15 @@ def reserve(rule: Object, lists: list[Object], means: list[Fraction], elected: l
                 elected[taker].remove(loose[taker][-1].name)
             elif have.total() + aside.total() == rule.seats:
                 *_, giver = min(
-                    (means[i] / len(inside[i]), means[i], -xs[-1].age_rank, i) for i, xs in enumerate(loose) if xs
+                    (means[i] / len(inside[i]), means[i], -xs[-1].age_rank, i)
+                    for i, xs in enumerate(loose)
+                    if xs
                 )
                 elected[giver].remove(loose[giver][-1].name)
             if offers:
-                elected[taker] = [x.name for x in lists[taker].candidates if x.name in (name, *elected[taker])]
+                elected[taker] = [
+                    x.name for x in lists[taker].candidates if x.name in (name, *elected[taker])
+                ]
             else:
                 aside[category] += 1
 

@@ -10,13 +10,14 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
         "Start": "docs/README docs/glossary docs/limitations",
         "Commissioners": """
             docs/how-to/desk docs/how-to/roll docs/how-to/laptop docs/tutorial/first-election docs/how-to/ballots
+            docs/how-to/works-council
             docs/how-to/rehearsal docs/how-to/acts docs/how-to/lots docs/how-to/trustee-page docs/how-to/trustee
             docs/how-to/circle
             docs/how-to/incident docs/how-to/lost-shares docs/how-to/minutes
             docs/how-to/archive
         """,
         "En français": """
-            docs/tutorial/seance docs/fr/poste docs/fr/liste-electorale
+            docs/tutorial/seance docs/fr/poste docs/fr/liste-electorale docs/fr/cse
             docs/fr/portable docs/fr/bulletins docs/fr/repetition docs/fr/actes
             docs/fr/tirage-au-sort docs/fr/page-du-detenteur
             docs/fr/detenteur docs/fr/cercle docs/fr/incident docs/fr/fragments-perdus
@@ -48,7 +49,7 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/spec/exchange docs/spec/remote docs/spec/archive docs/spec/tally docs/spec/seats docs/spec/drawing
             docs/spec/record docs/spec/acts docs/spec/checks
             docs/spec/answers docs/spec/documents docs/spec/languages
-            docs/spec/tables docs/spec/sessions docs/spec/desk docs/spec/site
+            docs/spec/tables docs/spec/works-councils docs/spec/sessions docs/spec/desk docs/spec/site
         """,
     },
     "docs/reference/python": {

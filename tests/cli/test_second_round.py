@@ -235,7 +235,10 @@ def test_status_and_checklist_report_contest_awaiting_candidates(second: Office)
 def test_no_further_round_is_suggested_after_second_round(second: Office, tmp_path: Path) -> None:
     first = tmp_path / "first"
     said = succeed("tally", "finish", first)
-    assert (f"--second-round {first}\n" in said, f"evote results {first} --cerfa" in said) == (True, True)
+    assert (f"--second-round {first}\n" in said, f"evote council sheets {first} --out" in said) == (
+        True,
+        True,
+    )
     second.import_lists(HEAD + "suppleants-c,Libre,Hal,1\n")
     second.declare_no_candidates("suppleants-b")
     opened(second)

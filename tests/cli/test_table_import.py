@@ -279,7 +279,7 @@ def test_verbatim_roll_import_keeps_voter_ids_and_names_unchanged() -> None:
     _compare_with_file([*roll.lines(bytes(32))], data, present_draft())
 
 
-def test_lists_import_accepts_french_spreadsheet_and_rejects_unsorted_rows(at) -> None:
+def test_lists_import_accepts_french_spreadsheet_and_sorts_rows_by_position(at) -> None:
     folder, head = at("ready"), ["Scrutin", "Liste", "Rang", "Nom", "Prénom", "Né(e) le"]
     rows = [
         ["one", "Cœur d'été", "1", "LE GALL", "Zoé", "31/05/64"],
@@ -287,4 +287,4 @@ def test_lists_import_accepts_french_spreadsheet_and_rejects_unsorted_rows(at) -
     ]
     (made,) = import_lists(folder, as_xlsx([head, *rows])).contests["one"]
     assert (made.id, made.name, made.candidates[0].name) == ("coeur-d-ete", "Cœur d'été", "Zoé LE GALL")
-    assert "sort the lines" in load(folder, "lists", [head, *rows[::-1]]).stderr
+    assert import_lists(folder, as_xlsx([head, *rows[::-1]])).contests["one"] == (made,)

@@ -10,6 +10,7 @@ import pytest
 from evote.errors import EvoteError
 from evote.manifest import Draft
 from evote.manifest.templates import QUESTION_TEMPLATES, invent_candidates, small_list_election
+from evote.tables import TableReader
 from support.desk_client import NOW
 from voting_site.desk import ballot_form
 from voting_site.desk.ballot_form import BallotForm, OptionForm, QuestionForm
@@ -29,7 +30,7 @@ def page_of(draft: Draft) -> list[BallotForm]:
 def read(ballots: list[BallotForm], *rows: str) -> int:
     """Read a table into a template's page, whose candidates give way."""
     invented = {one.name for one in invent_candidates(1, 30)}
-    return len(fill_from_table(ballots, "\n".join(rows).encode(), invented).names)
+    return len(fill_from_table(ballots, TableReader("\n".join(rows).encode()), invented).names)
 
 
 def lists_of(ballot: BallotForm) -> list[tuple[str, list[str]]]:

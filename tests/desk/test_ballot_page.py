@@ -27,7 +27,7 @@ EXAMPLES = {
 """The result rules of each ballot of a new election."""
 ADDED = {"answers": "answer", "names": "most-votes", "grades": "counts"}
 TEMPLATES = QUESTION_TEMPLATES | {"lists": small_list_election}
-OPTIONAL = ("most", "other_majority", "other_quorum", "details", "affiliation", "unions")
+OPTIONAL = ("most", "other_majority", "other_quorum", "details", "affiliation", "unions", "reserved")
 Shape = list[list[tuple[str, int]]]
 """For each question of each ballot, its rule and its number of options."""
 

@@ -312,6 +312,10 @@ STEPS = [
     Step("archive e --out bundle.tar --codes codes --workers 1"),
     Step("archive verify bundle.tar"),
     Step(f"archive open-roll bundle.tar --out roll --code-file {FIRST_TRUSTEE}.code"),
+    Step("council sheets e --out sheets --html --workers 1", 1),
+    Step("new cse --template works-council"),
+    Step("council details cse idcc=1486 share=40"),
+    Step("council balance cse"),
     Step("purge e --delete --yes", at=NOW + 10**8),
 ]
 

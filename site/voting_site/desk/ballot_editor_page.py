@@ -5,14 +5,17 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
-from evote.documents import missing_fonts
+from evote.documents import CouncilDetails, council_contests, missing_fonts
 from evote.encoding import name_key
+from evote.errors import ParameterError
 from evote.manifest import (
     PLACEHOLDER_OPTION_ID,
     AnyContest,
@@ -22,11 +25,13 @@ from evote.manifest import (
     is_invented,
     verify_election,
 )
-from evote.office import MAX_LISTS_BYTES, MAX_PROFESSION_BYTES
+from evote.notices import collect_notices
+from evote.office import MAX_PROFESSION_BYTES, WorksCouncil
 from voting_site.desk import ballot_form, majority_quorum_fields, voter_import
 from voting_site.desk.ballot_form_to_draft import with_ballots
 from voting_site.desk.ballot_option_parsing import SpecialNames, people_of_list
 from voting_site.desk.candidates_table import fill_from_table, sample_names
+from voting_site.desk.candidates_upload import CandidatesUpload, earlier_menus
 from voting_site.desk.draft_pdf_attachments import is_stored, save_pdf
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_stage_and_next_step import ElectionStatus
@@ -45,7 +50,7 @@ def initial_form(status: ElectionStatus) -> list[ballot_form.BallotForm]:
     draft = status.desk_election.office.draft
     if _has_template_ballots(status):
         return ballot_form.from_template(draft, TEMPLATES[status.notes.example])
-    return ballot_form.from_draft(draft)
+    return ballot_form.from_draft(draft, WorksCouncil(status.desk_election.folder).details().sexes)
 
 
 @setup_step
@@ -66,6 +71,7 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
         invented | sample_names() if draft.mode == "REAL" else (),
         {candidate.name for candidate in people} if desk_election.is_second_round else (),
     )
+    council = WorksCouncil(desk_election.folder)
     try:
         collect_errors(
             *(
@@ -73,11 +79,12 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
                 for part in ballot_form.attachable_parts(ballots)
             )
         )
-        if "table" in request.FILES or form.get("do") == "read":
-            table = read_upload(request.FILES.get("table"), MAX_LISTS_BYTES, "table")
-            context["filled"] = filled = fill_from_table(ballots, table, invented)
-            context["fonts"] = missing_fonts(filled.names)
-            _verify_imported_lists(ballot_form.assign_keys(ballots), names)
+        if "table" in request.FILES or form.get("do") in ("read", "columns"):
+            if _read_table(request, desk_election, ballots, invented, context):
+                _verify_imported_lists(ballot_form.assign_keys(ballots), names)
+                with suppress(FormError):  # until the form is complete, the review does this check
+                    unsaved = with_ballots(desk_election.folder, draft, ballots, names)
+                    context["balance"] = council.balance(unsaved, _with_sexes(council, unsaved, ballots))
         elif form.get("do"):
             context["focus"] = ballot_form.rearrange(ballots, form["do"])
         elif form:
@@ -95,10 +102,54 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
                 context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
                 return False
             _save(desk_election, draft, changed)
+            if council_contests(changed):
+                council.save(_with_sexes(council, changed, ballots))
             return True
         return False
     finally:
         context |= _context(status, draft, ballot_form.assign_keys(ballots))
+
+
+def _read_table(
+    request: HttpRequest,
+    desk_election: DeskElection,
+    ballots: list[ballot_form.BallotForm],
+    invented: set[str],
+    context: dict[str, Any],
+) -> bool:
+    """Fill the form from a spreadsheet; return False if the organiser must first say what its columns hold."""
+    context |= earlier_menus(request)
+    upload = CandidatesUpload.of(request, ballot_form.to_form(ballots))
+    ballots[:], trial = ballot_form.from_form(upload.fields), ballot_form.from_form(upload.fields)
+    try:
+        with collect_notices(alone=True) as noticed:
+            filled = fill_from_table(
+                trial, upload.reader, invented, may_add=not desk_election.is_second_round
+            )
+        if not upload.reader.is_unclear:
+            ballots[:] = trial
+            context |= {
+                "filled": filled,
+                "fonts": missing_fonts(filled.names),
+                "remarks": noticed.sentences.values(),
+            }
+    except ParameterError:
+        if not (upload.reader.is_unclear and upload.reader.header.headings):
+            raise
+    finally:
+        context |= upload.context(has_filled="filled" in context)
+    return "filled" in context
+
+
+def _with_sexes(council: WorksCouncil, draft: Draft, ballots: list[ballot_form.BallotForm]) -> CouncilDetails:
+    """Return a works council's details with the sexes in the form from which this draft was made."""
+    sexes = {
+        (contest.id, name): line.sex
+        for contest, ballot in zip(draft.contests, ballots, strict=True)
+        for entry in ballot.parts[0].parts
+        for name, line in ballot.parts[0].details_in(entry.people).items()
+    }
+    return replace(council.details(), sexes=sexes)
 
 
 def _context(status: ElectionStatus, draft: Draft, ballots: list[ballot_form.BallotForm]) -> dict[str, Any]:

@@ -25,6 +25,7 @@ from evote.manifest import (
     is_titled_substitutes,
 )
 from voting_site.desk import majority_quorum_fields
+from voting_site.desk.candidate_lines import CandidateLine, candidate_line, reserved_text, split_line
 from voting_site.desk.election_templates import ElectionTemplate
 from voting_site.desk.form_validation import clean_line
 from voting_site.desk.tie_rule_text import ties_in_words
@@ -73,6 +74,7 @@ class QuestionForm:
     kind: str = "answers"
     title: str = ""
     seats: str = ""
+    reserved: str = ""
     most: str = ""
     method: str = "highest-average"
     struck: str = ""
@@ -94,6 +96,16 @@ class QuestionForm:
     def has_people(self) -> bool:
         """Whether the ballot question is a choice of candidates or candidate lists, as opposed to answers or grades."""
         return self.kind in ("lists", "names")
+
+    def people_in(self, text: str) -> list[tuple[str, str]]:
+        """Return the name and age of each candidate in one of the question's fields."""
+        lines = (split_line(line).person if self.struck else line for line in text.splitlines())
+        return [candidate for line in lines for candidate in candidates_in(line)]
+
+    def details_in(self, text: str) -> dict[str, CandidateLine]:
+        """Return the sex and category of each candidate in a field, by name; only a works council has them."""
+        lines = map(split_line, text.splitlines() if self.struck else ())
+        return {name: line for line in lines for name, _age in candidates_in(line.person)}
 
     @property
     def first_in_a_tie(self) -> str:
@@ -144,8 +156,13 @@ def question_kind(question: Question) -> Kind:
     return "answers" if isinstance(rule, AnswerRule) else "grades"
 
 
-def _candidate_lines(people: tuple[Candidate, ...], *, ages: bool) -> Iterator[str]:
-    return (f"{candidate.name} ; {candidate.age_rank}" if ages else candidate.name for candidate in people)
+def _candidate_lines(people: tuple[Candidate, ...], sexes: Mapping[str, str], *, ages: bool) -> Iterator[str]:
+    return (
+        candidate_line(
+            person.name, str(person.age_rank) * ages, sexes.get(person.name, ""), person.category or ""
+        )
+        for person in people
+    )
 
 
 def final_abstention(question: Question) -> Option | None:
@@ -154,28 +171,30 @@ def final_abstention(question: Question) -> Option | None:
     return next((option for option in last if option.name == "Abstention"), None)  # in both languages
 
 
-def _option_form(option: Option, *, is_list: bool, ages: bool) -> OptionForm:
+def _option_form(option: Option, sexes: Mapping[str, str], *, is_list: bool, ages: bool) -> OptionForm:
     entry = OptionForm(
         was=option.id,
         name=option.name,
         statement="".join(profession.file for profession in option.professions),
     )
     if is_list:
-        entry.people = "\n".join(_candidate_lines(option.candidates, ages=ages))
+        entry.people = "\n".join(_candidate_lines(option.candidates, sexes, ages=ages))
         entry.affiliation = "" if option.affiliation == option.name else option.affiliation
         entry.unions = "\n".join(f"{union.name} ; {union.parts}" for union in option.unions)
     return entry
 
 
-def from_question(question: Question) -> QuestionForm:
+def from_question(question: Question, sexes: Mapping[str, str] | None = None) -> QuestionForm:
     """Return the fields of the ballot-editing form filled in from one question of the election draft."""
     rule, kind, ages = question.result, question_kind(question), OLDEST in question.tie_rule
     abstention = final_abstention(question)
     options = [
         option for option in question.options if option.id != PLACEHOLDER_OPTION_ID and option != abstention
     ]
-    entries = [_option_form(option, is_list=kind == "lists", ages=ages) for option in options]
-    lines = (" + ".join(_candidate_lines(option.candidates, ages=ages)) or option.name for option in options)
+    entries = [_option_form(option, sexes or {}, is_list=kind == "lists", ages=ages) for option in options]
+    lines = (
+        " + ".join(_candidate_lines(option.candidates, {}, ages=ages)) or option.name for option in options
+    )
     majority, other_majority = majority_quorum_fields.to_fields(getattr(rule, "majority", None))
     quorum, other_quorum = majority_quorum_fields.to_fields(getattr(rule, "quorum", None))
     is_usual = question.most == min(question.seats, len(question.options) or 1)
@@ -184,6 +203,7 @@ def from_question(question: Question) -> QuestionForm:
         kind=kind,
         title=question.title,
         seats=str(question.seats or ""),
+        reserved=reserved_text(question.reserved),
         most="" if kind != "names" or is_usual else str(question.most),
         method=getattr(rule, "method", QuestionForm.method),
         struck=getattr(rule, "struck", ""),
@@ -203,12 +223,15 @@ def from_question(question: Question) -> QuestionForm:
     )
 
 
-def from_draft(draft: Draft) -> list[BallotForm]:
-    """Return the form for editing ballots, filled in from an election draft."""
-    return [
-        _ballot_form(draft, contest, list(map(from_question, contest.questions)))
-        for contest in draft.contests
-    ]
+def from_draft(draft: Draft, sexes: Mapping[tuple[str, str], str] | None = None) -> list[BallotForm]:
+    """Return the form for editing ballots, filled in from an election draft and its `CouncilDetails.sexes`."""
+    ballots = []
+    for contest in draft.contests:
+        own = {name: sex for (contest_id, name), sex in (sexes or {}).items() if contest_id == contest.id}
+        ballots.append(
+            _ballot_form(draft, contest, [from_question(question, own) for question in contest.questions])
+        )
+    return ballots
 
 
 def _ballot_form(draft: Draft, contest: AnyContest, questions: list[QuestionForm]) -> BallotForm:
@@ -230,7 +253,7 @@ def emptied(question_form: QuestionForm) -> QuestionForm:
     tie = (
         question_form.tie if question_form.struck else "lot"
     )  # the law gives a works council's seat to the oldest
-    texts = dict.fromkeys(("title", "seats", "most", "nobody", "details", "statement"), "")
+    texts = dict.fromkeys(("title", "seats", "reserved", "most", "nobody", "details", "statement"), "")
     return replace(question_form, tie=tie, lines=lines, parts=lists, **texts)
 
 
@@ -268,6 +291,14 @@ def from_form(form: Mapping[str, Any]) -> list[BallotForm]:
         return found
 
     return read((BallotForm, QuestionForm, OptionForm), "b")
+
+
+def to_form(ballots: list[BallotForm]) -> dict[str, str]:
+    """Return the POST data that `from_form` would parse into these ballots."""
+    parts: list[Any] = [*ballots, *attachable_parts(ballots)]
+    return {
+        f"{part.key}-{name}": text for part in parts for name, text in vars(part).items() if name != "parts"
+    }
 
 
 def rearrange(ballots: list[BallotForm], command: str) -> str:

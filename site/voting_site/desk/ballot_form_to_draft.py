@@ -22,12 +22,15 @@ from evote.manifest import (
     Option,
     Question,
     abstention_options,
+    with_reserved_seats,
     without_candidates,
 )
-from evote.office import in_drawn_order
+from evote.office import in_drawn_order, parse_reserved_seats
+from evote.tables import BadLine
 from voting_site.desk import majority_quorum_fields
 from voting_site.desk.ballot_form import (
     FULL,
+    OLDEST,
     SUBSTITUTES,
     BallotForm,
     QuestionForm,
@@ -37,7 +40,14 @@ from voting_site.desk.ballot_form import (
 from voting_site.desk.ballot_option_parsing import SpecialNames, make_options
 from voting_site.desk.draft_pdf_attachments import attachment_entry
 from voting_site.desk.election_folders import claim_unique_name, slug
-from voting_site.desk.form_validation import FormError, clean_line, collect_errors, parse_number, parse_text
+from voting_site.desk.form_validation import (
+    FormError,
+    as_sentence,
+    clean_line,
+    collect_errors,
+    parse_number,
+    parse_text,
+)
 
 _MAX_SEATS: Final = 1000
 _MAX_PARAGRAPHS, _MAX_PARAGRAPH_LENGTH = 100, 1000
@@ -196,6 +206,7 @@ class _ContestParser:
             partial(_counting_rules, old, question_form),
         )
         question = old.replace(options=options, drawing=(), result=old.result.replace(**seats, **rules))
+        question = with_reserved_seats(question, _reserved_seats(question, question_form))
         if not question_form.has_people:
             attachment = attachment_entry(self.folder, question_form.statement, [old.attachment])
             question = _with_abstention(
@@ -235,6 +246,21 @@ def _seat_rules(old: Question, question_form: QuestionForm) -> dict[str, object]
     if question_form.tie != from_question(old).tie:
         found["tie_rule"] = (*from_question(old).tie_first.split(), question_form.tie)
     return found
+
+
+def _reserved_seats(question: Question, question_form: QuestionForm) -> dict[str, int]:
+    field_id = f"{question_form.key}-reserved"
+    try:
+        reserved = parse_reserved_seats(clean_line(question_form.reserved))
+    except BadLine as fault:
+        raise FormError(as_sentence(fault.phrase), field_id) from None
+    if sum(reserved.values()) > question.seats:
+        raise FormError(_("More seats are reserved than there are to fill."), field_id)
+    if reserved and not (question.strike and OLDEST in question.tie_rule):
+        raise FormError(
+            _("Seats can be reserved only in a works council, with ties going to the oldest."), field_id
+        )
+    return {parse_text(category, field_id, missing=""): seats for category, seats in reserved.items()}
 
 
 def _max_ticks(question_form: QuestionForm) -> int:

@@ -150,7 +150,7 @@ def people_of_list(
     question_form: QuestionForm, entry: OptionForm, names: SpecialNames
 ) -> list[tuple[str, str]]:
     """Parse and validate the candidates typed for one list; return pairs of name and age (birth date or age rank)."""
-    people, field_id = _people_in(entry.people), f"{entry.key}-people"
+    people, field_id = question_form.people_in(entry.people), f"{entry.key}-people"
     if not people:
         raise FormError(_("Enter the candidates of this list."), field_id)
     collect_errors(
@@ -158,10 +158,6 @@ def people_of_list(
         partial(_verified_people, question_form, people, field_id, names),
     )
     return people
-
-
-def _people_in(text: str) -> list[tuple[str, str]]:
-    return [candidate for line in text.splitlines() for candidate in candidates_in(line)]
 
 
 def _verify_length(
@@ -249,9 +245,15 @@ def make_options(
             id=claim_unique_name(slug(parsed.name) or "option", taken), name=parsed.name
         )
         file = attachment_entry(folder, parsed.entry.statement, was.professions)
+        categories = {
+            name: line.category for name, line in question_form.details_in(parsed.entry.people).items()
+        }
         changed = {
             "name": parsed.name,
-            "candidates": [Candidate.make(name=name, age_rank=next(ranks)) for name, _age in parsed.people],
+            "candidates": [
+                Candidate.make(name=name, age_rank=next(ranks), category=categories.get(name) or None)
+                for name, _age in parsed.people
+            ],
             "professions": [file] if file else [],
         }
         kind = CandidateList if isinstance(was, CandidateList) else Option
@@ -266,7 +268,7 @@ def _ranks(old: Question, question_form: QuestionForm) -> Iterable[int]:
     """
 
     def people_on(page: QuestionForm) -> object:
-        return page.lines, [entry.people for entry in page.parts], page.tie
+        return page.lines, [page.people_in(entry.people) for entry in page.parts], page.tie
 
     if people_on(question_form) == people_on(from_question(old)):
         return [candidate.age_rank for option in old.options for candidate in option.candidates]
@@ -279,6 +281,6 @@ def _ranks(old: Question, question_form: QuestionForm) -> Iterable[int]:
         [
             CandidateAge(field_id, *candidate)
             for field_id, text in fields.items()
-            for candidate in _people_in(text)
+            for candidate in question_form.people_in(text)
         ],
     )

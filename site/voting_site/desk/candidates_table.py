@@ -1,19 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Imports a spreadsheet of candidates into the ballot form, and generates its blank template."""
+"""Fills the ballot form from a spreadsheet of candidates that the library has read, and generates a blank one."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field, replace
 
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.encoding import name_key, plain_words
-from evote.office import LIST_COLUMNS, MAX_LISTS_BYTES
-from evote.phrases import Phrase
-from evote.tables import BadLine, UnknownName, read_rows, whole_number, write_table
-from voting_site.desk.ballot_form import BallotForm, OptionForm, QuestionForm, candidates_in
+from evote.office import CandidateTarget, TableList, read_candidates, seat_kind
+from evote.tables import TableReader, write_table
+from voting_site.desk.ballot_form import FULL, BallotForm, OptionForm, QuestionForm, candidates_in, emptied
+from voting_site.desk.candidate_lines import candidate_line, reserved_text
 from voting_site.desk.form_validation import FormError
 from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS, FaultsWithHeadings
 
@@ -26,89 +26,114 @@ class ImportSummary:
         names: The candidates in the spreadsheet.
         kept: Lists and people that the spreadsheet does not name, and that stay.
         dropped: People who were on a list that the spreadsheet replaced.
+        made: The ballots that were added.
+        empty: The ballots of full members or substitutes that still have nobody.
+        lost_affiliations: Whether people without a list had an affiliation, for which the form has no field.
     """
 
     names: list[str] = field(default_factory=list)
     kept: list[str] = field(default_factory=list)
     dropped: list[str] = field(default_factory=list)
+    made: list[str] = field(default_factory=list)
+    empty: list[str] = field(default_factory=list)
+    lost_affiliations: bool = False
 
 
-def fill_from_table(ballots: list[BallotForm], table: bytes, invented: Collection[str] = ()) -> ImportSummary:
+def fill_from_table(
+    ballots: list[BallotForm], reader: TableReader, invented: Collection[str] = (), *, may_add: bool = True
+) -> ImportSummary:
     """Add a spreadsheet's candidates to the ballot-editing form, and return a summary of the changes.
 
-    They replace the candidate lists of the same name, and the sample candidates named in `invented`.
+    They replace the candidate lists of the same name, and the sample candidates named in `invented`. With `may_add`,
+    ballots are made for new colleges and kinds of seat.
     """
-    targets = [
-        (ballot, question_form)
+    forms = {
+        _target(ballot, question_form): question_form
         for ballot in ballots
         for question_form in ballot.parts
         if question_form.has_people
-    ]
-    if not targets:
-        raise FormError(_("No question here has candidates."))
-    optional = {
-        "contest": len(targets) == 1,
-        "list": any(question_form.kind == "names" for _ballot, question_form in targets),
     }
-    columns = [
-        replace(column, optional=True, filled=False) if optional.get(column.name) else column
-        for column in LIST_COLUMNS
-    ]
+    if not forms:
+        raise FormError(_("No question here has candidates."))
+    models = [ballot for ballot in ballots if [part.kind for part in ballot.parts] == ["lists"]]
     faults = FaultsWithHeadings("The lists were not imported: {reason}.", "", "", headings=CANDIDATE_HEADINGS)
-    found: dict[int, dict[str, list[tuple[int, str]]]] = {}
-    for line, row in read_rows(table, columns, faults, MAX_LISTS_BYTES, least=1):
-        typed = " ; ".join(
-            filter(None, (f"{row['first_name']} {row['candidate']}".strip(), row["born"] or row["age"]))
-        )
-        try:
-            index = _target_of(targets, row["contest"])
-        except BadLine as fault:
-            faults.add(line, fault)
-            continue
-        name = row["name"] or row["list"] or (typed if targets[index][1].kind == "names" else "")
-        lists = found.setdefault(index, {})
-        name = next((known_name for known_name in lists if known_name.casefold() == name.casefold()), name)
-        lists.setdefault(name, []).append((whole_number(row["position"]) or line, typed))
+    table = read_candidates(reader, list(forms), faults, may_add=may_add and bool(models))
     faults.refuse_if_any()
     summary = ImportSummary()
-    for index, lists in found.items():
-        ordered = {
-            name: [candidate for _position, candidate in sorted(people)] for name, people in lists.items()
-        }
-        question_form = targets[index][1]
-        question_form.nobody = ""
-        summary.names += _names(line for people in ordered.values() for line in people)
-        (_fill_lists if question_form.kind == "lists" else _fill_names)(
-            question_form, ordered, invented, summary
-        )
+    if _is_untouched(ballots, invented) and all(
+        target.is_new and target.college != ballots[0].college for target in table
+    ):
+        ballots.clear()
+    for target, contest in table.items():
+        if target.is_new:
+            made = _add_ballot(ballots, models[0], target)
+            forms[target] = made.parts[0]
+            summary.made.append(f"{made.title} ({made.college})")
+        question_form = forms[target]
+        question_form.seats = str(contest.seats or question_form.seats)
+        question_form.reserved = reserved_text(contest.reserved) or question_form.reserved
+        if contest.lists:
+            question_form.nobody = ""
+            summary.names += [person.name for person in contest.candidates]
+            (_fill_lists if target.kind else _fill_names)(
+                question_form, contest.lists.values(), invented, summary
+            )
+    summary.empty = [
+        f"{ballot.title} ({ballot.college})"
+        for ballot in ballots
+        if ballot.role and not any(part.nobody or _people_on(part) for part in ballot.parts)
+    ]
     return summary
 
 
-def _target_of(targets: list[tuple[BallotForm, QuestionForm]], cell: str) -> int:
-    """Return the index of the ballot question that a cell of the candidates' spreadsheet refers to.
+def _target(ballot: BallotForm, question_form: QuestionForm) -> CandidateTarget:
+    kind = (ballot.role or seat_kind(ballot.title) or FULL) if question_form.kind == "lists" else ""
+    name = ballot.was and f"{ballot.was}.{question_form.was}"
+    return CandidateTarget(name, (ballot.title, question_form.title or ballot.title), ballot.college, kind)
 
-    That is the only question whose titles contain all words of the cell. Raise UnknownName if none or several do.
-    """
-    if len(targets) == 1:
-        return 0
-    words = set(plain_words(cell))
-    names = [
-        " ".join((ballot.title, ballot.college, question_form.title, ballot.was or ballot.like))
-        for ballot, question_form in targets
-    ]
-    exact = [
-        index
-        for index, (ballot, _asked) in enumerate(targets)
-        if words in (set(plain_words(ballot.title)), set(plain_words(f"{ballot.title} {ballot.college}")))
-    ]
-    found = (
-        exact
-        if len(exact) == 1
-        else [index for index, title in enumerate(names) if words <= set(plain_words(title))]
+
+def _people_on(question_form: QuestionForm) -> list[str]:
+    return [name for entry in question_form.parts for name, _age in question_form.people_in(entry.people)]
+
+
+def _is_untouched(ballots: list[BallotForm], invented: Collection[str]) -> bool:
+    """Tell whether the form has only a template's single college, which a file's own colleges replace."""
+    parts = [part for ballot in ballots for part in ballot.parts]
+    people, colleges = (
+        {name for part in parts for name in _people_on(part)},
+        {ballot.college for ballot in ballots},
     )
-    if len(found) != 1:
-        raise UnknownName(Phrase("contest"), cell, [ballot.title for ballot, _asked in targets])
-    return found[0]
+    if len(colleges) > 1 or any(part.kind != "lists" or part.nobody for part in parts):
+        return False
+    return people <= set(invented) if people else colleges <= {"", _("All voters")}
+
+
+def _add_ballot(ballots: list[BallotForm], model: BallotForm, target: CandidateTarget) -> BallotForm:
+    """Add a ballot with the model's rules. Its seats are left empty, so that nobody saves it without giving them."""
+    title = _("Full members") if target.kind == FULL else _("Substitutes")
+    for ballot in ballots:  # the two kinds are paired by their roles
+        if ballot.college == target.college and [part.kind for part in ballot.parts] == ["lists"]:
+            ballot.role = _target(ballot, ballot.parts[0]).kind
+    ballots.append(
+        replace(
+            model,
+            was="",
+            title=title,
+            college=target.college,
+            role=target.kind,
+            parts=[emptied(model.parts[0])],
+        )
+    )
+    return ballots[-1]
+
+
+def _lines(question_form: QuestionForm, entered: TableList) -> list[str]:
+    return [
+        candidate_line(
+            person.name, person.age, *((person.sex, person.category) if question_form.struck else ())
+        )
+        for person in entered.candidates.values()
+    ]
 
 
 def _names(lines: Iterable[str]) -> list[str]:
@@ -117,11 +142,13 @@ def _names(lines: Iterable[str]) -> list[str]:
 
 def _fill_names(
     question_form: QuestionForm,
-    groups: Mapping[str, list[str]],
+    groups: Collection[TableList],
     invented: Collection[str],
     summary: ImportSummary,
 ) -> None:
-    lines = [" + ".join(people) for people in groups.values()]
+    lines = [" + ".join(_lines(question_form, entered)) for entered in groups]
+    if any(entered.texts["affiliation"] or entered.unions for entered in groups):
+        summary.lost_affiliations = True
     read = set(map(name_key, _names(lines)))
     kept = []
     for line in question_form.lines.splitlines():
@@ -137,28 +164,40 @@ def _fill_names(
 
 def _fill_lists(
     question_form: QuestionForm,
-    lists: Mapping[str, list[str]],
+    lists: Collection[TableList],
     invented: Collection[str],
     summary: ImportSummary,
 ) -> None:
-    read = {name_key(person_name) for people in lists.values() for person_name in _names(people)}
-    given = {tuple(plain_words(name)) or (name,): name for name in lists}
+    read = {name_key(name) for entered in lists for name in entered.people.values()}
+    given = {entered.line: entered for entered in lists}
+    lines = {_list_key(entered.texts["name"] or entered.texts["list"]): entered.line for entered in lists}
     entries = []
     for entry in question_form.parts:
-        people = [
-            person_name for person_name in _names(entry.people.splitlines()) if person_name not in invented
-        ]
-        if (name := given.pop(tuple(plain_words(entry.name)) or (entry.name,), None)) is not None:
-            summary.dropped += [person_name for person_name in people if name_key(person_name) not in read]
-            entries.append(replace(entry, name=name, people="\n".join(lists[name])))
+        people = [name for name, _age in question_form.people_in(entry.people) if name not in invented]
+        if entered := given.pop(lines.get(_list_key(entry.name), 0), None):
+            summary.dropped += [name for name in people if name_key(name) not in read]
+            entries.append(_filled(question_form, entry, entered))
         elif people:
             summary.kept.append(entry.name)
             entries.append(entry)
-    known = {known_entry.name for known_entry in entries}
-    new = [
-        OptionForm(name=name, people="\n".join(people)) for name, people in lists.items() if name not in known
+    question_form.parts = [
+        *entries,
+        *(_filled(question_form, OptionForm(), entered) for entered in given.values()),
     ]
-    question_form.parts = [*entries, *new]
+
+
+def _list_key(name: str) -> tuple[str, ...]:
+    return tuple(plain_words(name)) or (name,)
+
+
+def _filled(question_form: QuestionForm, entry: OptionForm, entered: TableList) -> OptionForm:
+    return replace(
+        entry,
+        name=entered.texts["name"] or entered.texts["list"],
+        people="\n".join(_lines(question_form, entered)),
+        affiliation=entered.texts["affiliation"] or entry.affiliation,
+        unions="\n".join(f"{union} ; {parts}" for union, parts in entered.unions) or entry.unions,
+    )
 
 
 def _sample_name(number: int) -> tuple[str, str]:
@@ -176,14 +215,20 @@ def sample_names() -> set[str]:
 
 def template_csv(ballots: list[BallotForm]) -> bytes:
     """Return a CSV template of candidates for the organiser to fill in."""
-    rows = [list(map(str, CANDIDATE_HEADINGS.values()))]
+    more = ("sex", "affiliation", "unions") if any(ballot.role for ballot in ballots) else ()
+    rows = [
+        [
+            str(CANDIDATE_HEADINGS[name])
+            for name in ("contest", "list", "candidate", "first_name", "born", *more)
+        ]
+    ]
     for ballot in ballots:
         kinds = {question_form.kind for question_form in ballot.parts}
         lists = (_("List A"), _("List A"), _("List B")) if "lists" in kinds else ("", "") * ("names" in kinds)
         is_shared = sum(other.title == ballot.title for other in ballots) > 1
         title = f"{ballot.title} – {ballot.college}" if is_shared else ballot.title
         rows += [
-            [title, list_name, *_sample_name(index), f"31/05/{1970 + index}"]
+            [title, list_name, *_sample_name(index), f"31/05/{1970 + index}", *[""] * len(more)]
             for index, list_name in enumerate(lists)
         ]
     return write_table(rows, separator=";", mark=True)

@@ -5,11 +5,13 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Final
 
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
+from evote.office import WorksCouncil
 from voting_site.desk import voter_import, voter_upload
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.form_validation import FormError
@@ -23,6 +25,7 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     "ballots": lambda desk_election: [
         contest.replace(accept_small=True).model_dump_json() for contest in desk_election.election.contests
     ],
+    "council": lambda desk_election: replace(WorksCouncil(desk_election.folder).details(), union_lists=set()),
     "hours": lambda desk_election: (desk_election.election.timetable, desk_election.notes.zone),
     "electors": lambda desk_election: (
         voter_import.stored_digest(desk_election),

@@ -26,9 +26,10 @@ from evote.manifest import (
     motion_answers,
     namesake_warnings,
     overlong_lists,
+    reserved_seat_warnings,
     spelling_variants,
 )
-from evote.office import reelection_errors, reelection_warnings
+from evote.office import WorksCouncil, reelection_errors, reelection_warnings
 from voting_site.desk import voter_import, voter_upload
 from voting_site.desk.ballot_form import question_kind
 from voting_site.desk.election_folders import DeskElection
@@ -85,6 +86,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
         context |= {
             "faults": list(_blocking_errors(desk_election, draft, long_lists_stay=long_lists_stay)),
             "doubts": list(_warnings(desk_election, draft, long_lists_stay=long_lists_stay)),
+            "balance": WorksCouncil(desk_election.folder).balance(draft),
             "both": _double_candidates(draft),
         }
     if not request.POST:
@@ -183,6 +185,7 @@ def _warnings(desk_election: DeskElection, draft: Draft, *, long_lists_stay: boo
         yield from _joint_list_warnings(title, question)
         yield from _motion_warnings(title, question)
     yield from map(as_sentence, namesake_warnings(questions))
+    yield from map(as_sentence, reserved_seat_warnings(questions))
     faults = set(map(as_sentence, reelection_errors(desk_election.folder, draft)))
     yield from (
         warning

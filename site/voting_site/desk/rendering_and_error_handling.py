@@ -19,6 +19,7 @@ from django.utils.timezone import override
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
+from evote.documents import council_contests
 from evote.errors import EvoteError
 from evote.languages import describe_error, display_zone, using_zone
 from voting_site.desk.election_folders import DeskElection, find_election
@@ -37,6 +38,7 @@ DISPLAYED_ERRORS: Final = (FormError, EvoteError, OSError)
 _FILES: Final = {"desk.css": "text/css", "desk.js": "text/javascript"}
 register = template.Library()
 register.filter(translated)
+register.filter(council_contests)
 register.filter(ties_in_words)
 register.filter(with_names)
 register.filter(server_rehearsal_of)

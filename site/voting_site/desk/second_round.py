@@ -43,6 +43,13 @@ def second_round_of(first: DeskElection) -> DeskElection | None:
     return found if found and found.is_second_round else None
 
 
+def other_round_of(desk_election: DeskElection) -> DeskElection | None:
+    """Return a first round's second round, or a second round's first, if it is on this desk."""
+    if desk_election.is_second_round:
+        return _with_origin(desk_election.election.origin.removesuffix(SECOND_ROUND_SUFFIX))
+    return second_round_of(desk_election)
+
+
 def existing_or_new(first: DeskElection) -> DeskElection | None:
     """Return an election's second round, creating it if need be; None unless it was counted and left seats vacant."""
     if first.is_copy or not is_published(first.folder) or not vacant_seats(first):

@@ -29,6 +29,17 @@ CANDIDATE_HEADINGS: Final = {
     "candidate": _("Last name"),
     "first_name": _("First name"),
     "born": _("Date of birth"),
+    "name": _("List name"),
+    "affiliation": _("Affiliation"),
+    "unions": _("Unions"),
+    "position": _("Position"),
+    "age": _("Age rank"),
+    "college": _("College"),
+    "seat": _("Kind of seat"),
+    "seats": _("Seats to fill"),
+    "reserved": _("Reserved seats"),
+    "category": _("Category"),
+    "sex": _("Sex"),
 }
 
 

@@ -7,6 +7,7 @@ from typing import Any
 
 from voting_site.desk import (
     ballot_editor_page,
+    council_page,
     draft_views,
     electors_page,
     pre_sealing_review_page,
@@ -32,6 +33,8 @@ COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("elections/<slug:name>/preview/<str:file>", draft_views.statement, "statement"),
     ("elections/<slug:name>/model/<slug:table>.csv", draft_views.spreadsheet_template, "model"),
     ("elections/<slug:name>/second-round/", draft_views.begin_second_round, "second-round"),
+    ("elections/<slug:name>/council/", council_page.details_page, "council"),
+    ("elections/<slug:name>/council/cerfa.<slug:form>", council_page.sheets, "council-sheets"),
     ("elections/<slug:name>/delete/", views.delete, "delete"),
     ("elections/<slug:name>/files/<str:file>", views.file, "file"),
     ("elections/<slug:name>/send/", transfer_views.send, "send"),

@@ -56,6 +56,7 @@ _SECTIONS: Final = {
         "tally": ("tally", Phrase("Guide the bureau from the closing to the result.")),
         "minutes": ("documents", Phrase("Write the minutes as HTML, PDF or PNG.")),
         "results": ("documents", Phrase("Print the results as CSV or JSON.")),
+        "council": ("council", Phrase("Check a works council's lists; fill in its forms.")),
         "attendance": ("attendance", Phrase("Prove, export or check who has voted.")),
         "archive": ("archive", Phrase("Make or verify the archive.")),
         "purge": ("archive", Phrase("Destroy what may no longer be kept.")),

@@ -13,7 +13,7 @@ import click
 from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.console import progress_bar, say
 from evote.cli.terminal.i18n import language_chosen, translated
-from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, workers_option
+from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, folder_argument, workers_option
 from evote.documents.building_blocks import Printout
 from evote.documents.candidate_lists import lists_printout
 from evote.documents.formatting import LocaleFormatter
@@ -26,6 +26,7 @@ from evote.documents.results_export import results_csv, results_json, results_ta
 from evote.documents.template_context import LayoutData, compose
 from evote.documents.works_council_form_figures import cerfa_csv
 from evote.languages import DEFAULT_ZONE, Language, zone_by_name
+from evote.manifest import is_second_round
 from evote.storage.files import paths_in, write_durably
 
 record_argument = click.argument("folder", metavar="RECORD|DIR", type=FOLDER_PATH)
@@ -153,6 +154,29 @@ def print_lists(
     election = RecordFolder(find_record(folder)).election()
     paper = lists_printout(election, contests or None)
     _write_documents(_compose_by_language(paper, "lists", election.manifest.languages, hours), forms, out)
+
+
+@click.command(name="sheets", short_help="Produce the sheets for the Cerfa forms.")
+@folder_argument
+@_out_option
+@_format_options
+@workers_option
+def council_sheets(
+    directory: Path, out: Path, forms: tuple[str, ...], zone: str, workers: int | None
+) -> None:
+    """Verify the record and produce a sheet in French for each college and kind of seat: by default HTML and PDF.
+
+    Exit status 1 if the record is not verified: the sheets say so, and replace no earlier ones.
+
+    Example: evote council sheets election --out sheets
+    """
+    from evote.office.setup.works_council import sheets_printout  # the other documents need no office
+
+    wording, reading = LocaleFormatter("fr", zone_by_name(zone)), _verify_and_read(directory, workers)
+    name = "cerfa-2" if is_second_round(reading.election.manifest) else "cerfa-1"
+    name += "" if reading.report.verified else ".unverified"
+    _write_documents({name: compose(sheets_printout(directory, reading), wording)}, forms, out)
+    _exit_if_unverified(reading)
 
 
 @click.command()

@@ -4,18 +4,25 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import Any
 
 import click
 
 from evote.cli.documents import print_lists
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument
+from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument, parse_assignments
 from evote.cli.terminal.prompts import confirm
 from evote.cli.terminal.raw_keyboard_input import is_interactive
+from evote.cli.terminal.table_options import reading_table, table_options
+from evote.documents.question_text import describe_joint_list, describe_reservations
+from evote.errors import ParameterError
 from evote.office.organiser_api import Office
+from evote.office.setup.candidate_cells import parse_reserved_seats, parse_seats
+from evote.office.setup.candidate_table import MAX_LISTS_BYTES
 from evote.office.setup.list_import import Removing
 from evote.phrases import Phrase
+from evote.tables import BadLine
 
 _yes_option = click.option(
     "--yes", "sure", is_flag=True, help="Take candidates off the ballot without asking."
@@ -45,14 +52,38 @@ def lists() -> None:
     default=None,
     help="Keep, or take off, the lists that the file does not have. By default only a second round keeps them.",
 )
+@click.option(
+    "--seats",
+    multiple=True,
+    metavar="COLLEGE=N",
+    callback=parse_assignments,
+    help="The seats of a college or a contest. May be repeated.",
+)
+@click.option(
+    "--reserve",
+    multiple=True,
+    metavar="COLLEGE=CATEGORY:N",
+    callback=parse_assignments,
+    help="The reserved seats of a college or a contest; separate categories by semicolons.",
+)
 @_yes_option
-def import_(directory: Path, file: Path, *, namesakes: bool, add: bool | None, sure: bool) -> None:
-    """Import lists from a CSV or .xlsx file with the columns contest,list,name,affiliation,unions,candidate,age.
+@table_options
+def import_(
+    directory: Path,
+    file: Path,
+    *,
+    namesakes: bool,
+    add: bool | None,
+    sure: bool,
+    seats: dict[str, str],
+    reserve: dict[str, str],
+    **options: Any,
+) -> None:
+    """Import lists from a CSV, .xlsx, .xls or .ods file with one candidate to a line.
 
-    One line per candidate, in the order of the list. Values for the whole list go on its first line. 'unions': for a
-    common list, e.g. 'Union A:3;Union B:2'; without numbers they share equally. 'age': the age rank in the contest (1
-    is the oldest), or the date of birth, of which only the rank is kept. For a contest of several questions, write
-    contest.question. If any line is invalid, nothing is imported and every invalid line is reported.
+    The columns are contest, list and candidate; others may be college, position, affiliation, unions (as in
+    'A:70;B:30'), sex, category and born, of which only the order of age is kept. Contests are made for new colleges
+    and kinds of seat, once you give their seats. If any line is invalid, nothing is imported.
 
     The file replaces the lists of every contest that it names; in a second round, it adds to them: new names go to the
     end of their list, unless the file repeats one of its names and so restates it. Whoever would be taken off a ballot
@@ -66,9 +97,23 @@ def import_(directory: Path, file: Path, *, namesakes: bool, add: bool | None, s
             is_interactive() and confirm(Phrase("{twice}. Are these two people?", twice=twice))
         )
 
-    found = Office(directory).import_lists(
-        file, namesakes=two_people, removing=_removal_prompt(sure=sure), add=add
-    )
+    try:
+        numbers = {name: parse_seats(number) for name, number in seats.items()}
+        reserved = {name: parse_reserved_seats(text) for name, text in reserve.items()}
+    except BadLine as fault:
+        raise ParameterError(
+            "The lists were not imported: {reason}.", reason=fault.phrase, check="MAN-16"
+        ) from None
+    with reading_table(file, MAX_LISTS_BYTES, **options) as reader:
+        found = Office(directory).import_lists(
+            reader,
+            namesakes=two_people,
+            removing=_removal_prompt(sure=sure),
+            add=add,
+            seats=numbers,
+            reserved=reserved,
+        )
+    questions = Office(directory).draft.questions
     for contest, entered in found.contests.items():
         candidates = sum(len(candidate_list.candidates) for candidate_list in entered)
         say(
@@ -77,13 +122,20 @@ def import_(directory: Path, file: Path, *, namesakes: bool, add: bool | None, s
             lists=Phrase("{number} list", "{number} lists", len(entered)),
             candidates=Phrase("{number} candidate", "{number} candidates", candidates),
         )
+        for sentence in describe_reservations(questions[contest]):
+            say(sentence)
+        for option in entered:
+            for split in describe_joint_list(option):
+                say("{list} – {split}", list=option.name, split=split)
         if contest in found.kept:
             say("Not in the file, and kept: {lists}.", lists=", ".join(found.kept[contest]))
-        if Office(directory).draft.questions[contest].drawing:
+        if questions[contest].drawing:
             say(
                 "They keep the order that was drawn before: {order}.",
                 order=", ".join(candidate_list.id for candidate_list in entered),
             )
+    for balance in found.balance:
+        say("{doubt}.", doubt=balance.describe())
     for contest in found.to_draw:
         say("The order of the lists of {contest} is not drawn yet. Next: evote draw commit {directory} "
 "--contest {contest} --participant NAME", contest=contest, directory=directory)  # fmt: skip

@@ -39,6 +39,13 @@ if TYPE_CHECKING:
     from evote.documents.record_reader import ContestResult, QuestionResult, read_contest_result
     from evote.documents.render import render_candidate_lists, render_documents
     from evote.documents.seat_chart_geometry import MAX_CHART_SEATS, SeatLayout, lay_out_seats
+    from evote.documents.works_council_details import (
+        COLLEGE_FIELDS,
+        EMPLOYER_FIELDS,
+        CouncilDetails,
+        DetailField,
+        council_contests,
+    )
     from evote.documents.works_council_results_text import (
         audience_title,
         describe_audience_basis,
@@ -49,12 +56,13 @@ if TYPE_CHECKING:
 
 
 __all__ = [
-    "MAX_CHART_SEATS", "ContestResult", "QuestionResult", "SeatLayout", "audience_title", "contest_name",
-    "decision_thresholds", "describe_affiliation", "describe_audience_basis", "describe_candidate_tie",
-    "describe_list_ties", "describe_mandates", "describe_no_candidates", "describe_quorum", "describe_seats",
-    "describe_strike_out_rule", "describe_valid_votes", "describe_verdict", "describe_winning_rule", "join_sentences",
-    "lay_out_seats", "missing_fonts", "percent_in_words", "quorum_needed", "read_contest_result",
-    "render_candidate_lists", "render_documents", "role_name", "rounded_percent", "translate_event_detail",
-    "valid_votes_label", "winning_options",
+    "COLLEGE_FIELDS", "EMPLOYER_FIELDS", "MAX_CHART_SEATS", "ContestResult", "CouncilDetails", "DetailField",
+    "QuestionResult", "SeatLayout", "audience_title", "contest_name", "council_contests", "decision_thresholds",
+    "describe_affiliation", "describe_audience_basis", "describe_candidate_tie", "describe_list_ties",
+    "describe_mandates", "describe_no_candidates", "describe_quorum", "describe_seats", "describe_strike_out_rule",
+    "describe_valid_votes", "describe_verdict", "describe_winning_rule", "join_sentences", "lay_out_seats",
+    "missing_fonts", "percent_in_words", "quorum_needed", "read_contest_result", "render_candidate_lists",
+    "render_documents", "role_name", "rounded_percent", "translate_event_detail", "valid_votes_label",
+    "winning_options",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -8,10 +8,8 @@ Spec: DOC-9
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 from fractions import Fraction
-from typing import Final
 
 from evote.documents.building_blocks import DateTime
 from evote.documents.formatting import LocaleFormatter, rounded_percent
@@ -20,12 +18,12 @@ from evote.documents.outcome_text import quorum_needed
 from evote.documents.question_text import describe_second_round
 from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
 from evote.documents.too_few_candidates_text import describe_short_lists, has_no_candidate_left
+from evote.documents.works_council_details import is_free_list
 from evote.documents.works_council_results_text import (
     audience_title,
     describe_audience_basis,
     describe_mandates,
 )
-from evote.encoding.text_decoding import plain_words
 from evote.errors import StateError
 from evote.languages import display_zone, translate, zone_in_words
 from evote.manifest import Option, SeatsRule
@@ -36,9 +34,6 @@ from evote.seats.trade_union_vote_shares import union_audience
 from evote.tables import write_table
 
 _Row = tuple[object, ...]
-_NO_UNION: Final = re.compile(
-    r"^(liste )?(sans etiquette|libre|independante?s?|non syndiques?|candidats? libres?)$"
-)
 
 
 def cerfa_csv(reading: RecordContents) -> bytes:
@@ -114,14 +109,14 @@ def _audience_rows(reading: RecordContents) -> Iterator[_Row]:
         ten, *others = (
             "oui" if is_so else "non" for is_so in (union.reaches_10, union.exceeds_30, union.exceeds_50)
         )
-        yield union.union, _decimal(union.votes), share, ten, weight if union.reaches_10 else "", *others
+        yield union.union, form_decimal(union.votes), share, ten, weight if union.reaches_10 else "", *others
 
 
 def _format_time(seconds: int) -> str:
     return LocaleFormatter("fr", display_zone()).write(DateTime(seconds))
 
 
-def _decimal(value: Fraction) -> str:
+def form_decimal(value: Fraction) -> str:
     """Format a fraction with a comma and two decimals, truncated as in the official example of the Cerfa form.
 
     The allocation of seats never depends on this.
@@ -141,13 +136,13 @@ def _figure_rows(contest: ContestResult, result: QuestionResult) -> Iterator[_Ro
     if isinstance(rule, SeatsRule) and rule.quorum.numerator:
         yield (
             f"Quorum (A × {rule.quorum.fraction})",
-            _decimal(rule.quorum.fraction * contest.minutes.registered),
+            form_decimal(rule.quorum.fraction * contest.minutes.registered),
         )
         yield "Suffrages requis pour le quorum", quorum_needed(result.question, result.registered)
         yield "Quorum atteint", "oui" if outcome.quorum else "non"
     yield "Listes présentées", len(result.lists)
     yield "Sièges à pourvoir (P)", result.question.seats
-    yield "Quotient électoral (G = D / P)", _decimal(Fraction(outcome.votes_cast, result.question.seats))
+    yield "Quotient électoral (G = D / P)", form_decimal(Fraction(outcome.votes_cast, result.question.seats))
     yield "Sièges restés vacants", outcome.vacant
     yield ()
     yield (
@@ -163,10 +158,11 @@ def _figure_rows(contest: ContestResult, result: QuestionResult) -> Iterator[_Ro
     yield from _french_rows(describe_short_lists(result))
 
 
-def _average_cell(result: QuestionResult, index: int, step: SeatStep) -> str:
+def average_cell(result: QuestionResult, index: int, step: SeatStep) -> str:
+    """Return a list's average for one of the seats that the quotient left, or why it has none."""
     for claim in step.claims:
         if claim.list == result.question.ids[index]:
-            return _decimal(Fraction(claim.numerator, claim.denominator))
+            return form_decimal(Fraction(claim.numerator, claim.denominator))
     exhausted = has_no_candidate_left(result, index, step.seat)
     return translate("fr", Phrase("no candidate left")) if exhausted else ""
 
@@ -175,10 +171,10 @@ def _candidate_rows(result: QuestionResult, index: int) -> Iterator[_Row]:
     """Yield a Cerfa form row for each candidate of a list; the first row also has the figures of the whole list."""
     party, won = result.lists[index]
     votes = [won.votes - struck for struck in result.struck(index)]
-    averages = [_average_cell(result, index, step) for step in result.outcome.steps]
+    averages = [average_cell(result, index, step) for step in result.outcome.steps]
     by_quotient = won.by_quotient if result.outcome.quorum else ""
-    before = (party.name, _affiliation_cell(party), won.votes)
-    after = (sum(votes), len(votes), _decimal(Fraction(sum(votes), len(votes))), by_quotient, *averages)
+    before = (party.name, affiliation_cell(party), won.votes)
+    after = (sum(votes), len(votes), form_decimal(Fraction(sum(votes), len(votes))), by_quotient, *averages)
     marks = dict.fromkeys(
         passed_over_places(result.question, result.outcome, index), "non (élu(e) titulaire)"
     )
@@ -191,11 +187,12 @@ def _candidate_rows(result: QuestionResult, index: int) -> Iterator[_Row]:
             yield candidate.name, *before, votes[place], *after, elected, won.seats
 
 
-def _affiliation_cell(party: Option) -> str:
+def affiliation_cell(party: Option) -> str:
+    """Return a list's union, or a joint list's unions and shares; "" for a list that says that it has none."""
     # A list that declares no affiliation has its own name there, which is mostly a union's.
     if not party.unions:
-        return "" if _NO_UNION.search(" ".join(plain_words(party.affiliation))) else party.affiliation
+        return "" if is_free_list(party) else party.affiliation
     parts = sum(union.parts for union in party.unions)
     return ", ".join(
-        f"{union.name} ({_decimal(Fraction(100 * union.parts, parts))} %)" for union in party.unions
+        f"{union.name} ({form_decimal(Fraction(100 * union.parts, parts))} %)" for union in party.unions
     )

@@ -22,7 +22,8 @@ from evote.seats.trade_union_vote_shares import Audience, UnionAudience, union_a
 
 def full_members_of(contest: AnyContest, outcomes: Mapping[str, AnyOutcome]) -> list[str]:
     """Return the names of those who take no seat in this contest of substitutes, because they are full members."""
-    return elected_names(outcomes[contest.substitutes_of]) if contest.substitutes_of in outcomes else []
+    full = outcomes.get(contest.substitutes_of or "")
+    return elected_names(full) if full else []
 
 
 def describe_reserved_seats(

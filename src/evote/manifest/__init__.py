@@ -66,7 +66,7 @@ if TYPE_CHECKING:
         SeatsRule,
         Threshold,
     )
-    from evote.manifest.reserved_seats import with_reserved_seats
+    from evote.manifest.reserved_seats import reserved_seat_warnings, with_reserved_seats
     from evote.manifest.roll_commitment import (
         RollCommitment,
         UnitCommitment,
@@ -102,8 +102,8 @@ __all__ = [
     "UnitCommitment", "WeightCount", "Witness", "abstention_options", "candidate_errors", "candidates_in_both",
     "check_capacity", "complete_draft", "count_weights", "daily_publication_times", "describe_overlong_list",
     "drawn_by_hand", "is_invented", "is_proportional", "is_second_round", "is_titled_substitutes",
-    "merge_small_units", "motion_answers", "namesake_warnings", "overlong_lists", "roll_digest",
-    "small_list_election", "spelling_variants", "toy_draft", "verify_drawing", "verify_drawn", "verify_election",
-    "verify_manifest", "with_reserved_seats", "without_candidates",
+    "merge_small_units", "motion_answers", "namesake_warnings", "overlong_lists", "reserved_seat_warnings",
+    "roll_digest", "small_list_election", "spelling_variants", "toy_draft", "verify_drawing", "verify_drawn",
+    "verify_election", "verify_manifest", "with_reserved_seats", "without_candidates",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

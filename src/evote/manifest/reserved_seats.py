@@ -6,11 +6,12 @@ Spec: QST-11
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from evote.encoding import plain_words
 from evote.manifest.contests import refuse_contest
 from evote.manifest.questions import Question, SeatsRule
+from evote.phrases import Phrase
 
 
 def _category_key(category: str | None) -> tuple[str, ...]:
@@ -69,3 +70,15 @@ def verify_reserved_seats(name: str, question: Question) -> None:
         raise refuse_contest(
             "QST-11", name, "{contest}: with reserved seats, the candidates of a list need distinct names."
         )
+
+
+def reserved_seat_warnings(questions: Mapping[str, Question]) -> Iterator[Phrase]:
+    """Yield a warning for each category that has reserved seats but no candidate; `questions` is keyed by name."""
+    for name, question in questions.items():
+        for category in question.reserved:
+            if question.options and category not in question.categories:
+                yield Phrase(
+                    "No candidate in {contest} has the category '{category}', so its reserved seats will stay vacant",
+                    contest=name,
+                    category=category,
+                )

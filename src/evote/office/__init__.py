@@ -22,7 +22,17 @@ if TYPE_CHECKING:
     from evote.office.remote_client.remote_election import RemoteElection, Synced
     from evote.office.remote_client.server_state import RemotePerson, RemoteState
     from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
+    from evote.office.setup.candidate_cells import parse_reserved_seats
     from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES, in_drawn_order
+    from evote.office.setup.candidate_table import (
+        LIST_COLUMNS,
+        MAX_LISTS_BYTES,
+        TableCandidate,
+        TableContest,
+        TableList,
+        read_candidates,
+    )
+    from evote.office.setup.candidate_targets import CandidateTarget, seat_kind
     from evote.office.setup.contest_names import id_from_cell
     from evote.office.setup.election_folder_creation import import_roll
     from evote.office.setup.eligibility_rules import MAX_RULES_BYTES, EligibilityRule, EligibilityRules
@@ -31,7 +41,8 @@ if TYPE_CHECKING:
         reelection_errors,
         reelection_warnings,
     )
-    from evote.office.setup.list_import import LIST_COLUMNS, MAX_LISTS_BYTES, ImportedLists
+    from evote.office.setup.list_balance import ListBalance
+    from evote.office.setup.list_import import ImportedLists
     from evote.office.setup.pre_sealing_checklist import CheckItem, CheckList
     from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
     from evote.office.setup.roll_columns import ROLL_COLUMNS
@@ -44,6 +55,7 @@ if TYPE_CHECKING:
     )
     from evote.office.setup.sealing import seal_election
     from evote.office.setup.table_input import Table
+    from evote.office.setup.works_council import WorksCouncil
     from evote.office.status_and_next_step import Agenda, Wait
     from evote.office.trustee_api import Duty, Proposal
     from evote.office.trustee_usb_file_exchange import Collected, Exported
@@ -51,11 +63,13 @@ if TYPE_CHECKING:
 
 __all__ = [
     "FIRST_VOTER_NUMBER", "LIST_COLUMNS", "MAX_LISTS_BYTES", "MAX_PROFESSION_BYTES", "MAX_ROLL_BYTES",
-    "MAX_RULES_BYTES", "ROLL_COLUMNS", "AgeColumn", "Agenda", "Alert", "Archived", "CheckItem", "CheckList", "Clock",
-    "Collected", "DrawingTable", "Duty", "EligibilityRule", "EligibilityRules", "Exchange", "ExchangeRefusal",
-    "ExchangeStatus", "Exclusion", "Exported", "ImportedLists", "Language", "Outcome", "Participant", "PreparedRoll",
-    "Proposal", "RemoteDuty", "RemoteElection", "RemotePerson", "RemoteState", "RollBuilder", "Seat", "Settings",
-    "Synced", "Table", "Wait", "follows_first_round", "id_from_cell", "import_roll", "in_drawn_order", "is_total_row",
-    "publishable_remarks", "read_roll", "reelection_errors", "reelection_warnings", "seal_election", "tidy_remarks",
+    "MAX_RULES_BYTES", "ROLL_COLUMNS", "AgeColumn", "Agenda", "Alert", "Archived", "CandidateTarget", "CheckItem",
+    "CheckList", "Clock", "Collected", "DrawingTable", "Duty", "EligibilityRule", "EligibilityRules", "Exchange",
+    "ExchangeRefusal", "ExchangeStatus", "Exclusion", "Exported", "ImportedLists", "Language", "ListBalance",
+    "Outcome", "Participant", "PreparedRoll", "Proposal", "RemoteDuty", "RemoteElection", "RemotePerson",
+    "RemoteState", "RollBuilder", "Seat", "Settings", "Synced", "Table", "TableCandidate", "TableContest",
+    "TableList", "Wait", "WorksCouncil", "follows_first_round", "id_from_cell", "import_roll", "in_drawn_order",
+    "is_total_row", "parse_reserved_seats", "publishable_remarks", "read_candidates", "read_roll",
+    "reelection_errors", "reelection_warnings", "seal_election", "seat_kind", "tidy_remarks",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -48,6 +48,7 @@ from evote.office.setup.candidate_list_editing import (
     profession_files,
     verify_lists_editable,
 )
+from evote.office.setup.candidate_table import MAX_LISTS_BYTES
 from evote.office.setup.election_folder_creation import (
     configure_stores,
     create_election_folder,
@@ -55,7 +56,7 @@ from evote.office.setup.election_folder_creation import (
     read_voters,
 )
 from evote.office.setup.eligibility_rules import EligibilityRules
-from evote.office.setup.list_import import MAX_LISTS_BYTES, ImportedLists, declare_no_candidates, import_lists
+from evote.office.setup.list_import import ImportedLists, declare_no_candidates, import_lists
 from evote.office.setup.pre_sealing_checklist import CheckList, check_set_up
 from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_details import read_applied_rules
@@ -261,18 +262,29 @@ class Office(Generic[LocationT_co]):
         namesakes: Callable[[Phrase], bool] = lambda _: False,
         removing: Callable[[Phrase], bool] | None = None,
         add: bool | None = None,
+        seats: Mapping[str, int] | None = None,
+        reserved: Mapping[str, Mapping[str, int]] | None = None,
     ) -> ImportedLists:
-        """Import candidate lists from a CSV or `.xlsx` table, for the contests that the table names (MAN-16).
+        """Import candidate lists from a table, making contests for any new colleges and kinds of seat (MAN-16).
 
         Args:
             namesakes: Called for a repeated name; returns whether these are two different people.
             removing: Called with the candidates who would be removed from a ballot; returns whether to go on. Without
                 it they are removed, and named in the result and in a logged warning.
             add: Whether to keep the lists that the table omits; by default only in a second round.
+            seats: College or contest id -> its seats. A contest that is made needs them, here or in the table.
+            reserved: College or contest id -> category of staff -> the seats reserved for it.
         """
         data = table_reader(table, MAX_LISTS_BYTES)
         return import_lists(
-            self.folder, data, two_people=namesakes, removing=removing, add=add, clock=self.clock
+            self.folder,
+            data,
+            two_people=namesakes,
+            removing=removing,
+            add=add,
+            seats=seats,
+            reserved=reserved,
+            clock=self.clock,
         )
 
     def declare_no_candidates(

@@ -39,7 +39,8 @@ def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
         )
     if any(question.strike for question in manifest.questions.values()):
         tell_in_terminal(
-            "The figures for the State's form: evote results {directory} --cerfa", directory=directory
+            "The figures for the State's form: evote council sheets {directory} --out sheets",
+            directory=directory,
         )
 
 

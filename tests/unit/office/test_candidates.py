@@ -59,7 +59,10 @@ def test_non_interactive_list_import_reports_removed_candidates() -> None:
     office = council()
     with collect_notices() as told:
         found = office.import_lists(NEWCOMER + "titulaires,Libre,CYD,1970-01-01\n")
-    assert list(told.sentences) == ["Taken off the ballot: Ada, Bea (titulaires.listes)."]
+    assert list(told.sentences) == [
+        "Taken off the ballot: Ada, Bea (titulaires.listes).",
+        "The file has nobody for suppleants; import its lists, or record that nobody stands (evote lists none).",
+    ]
     assert (found.removed, found.kept) == ({"titulaires.listes": ("Ada", "Bea")}, {})
 
 

@@ -16,7 +16,7 @@ from typing import ClassVar
 import click
 
 from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.cli.terminal.i18n import Misuse
+from evote.cli.terminal.i18n import Misuse, translated
 from evote.cli.terminal.raw_keyboard_input import keyboard
 from evote.errors import NoRecord, StateError, TooEarly
 from evote.phrases import printable
@@ -151,3 +151,15 @@ def verify_is_election(directory: Path, *, sealed: bool = False) -> None:
         raise Misuse(error)
     if sealed:
         open_record_argument(folder.record.path)
+
+
+def parse_assignments(
+    _context: click.Context, _option: click.Parameter, given: tuple[str, ...]
+) -> dict[str, str]:
+    """Turn repeated `NAME=VALUE` arguments into a dictionary; a callback for click."""
+    found = {
+        name.strip(): value.strip() for name, sign, value in (item.partition("=") for item in given) if sign
+    }
+    if len(found) < len(given) or "" in found:
+        raise click.BadParameter(translated("Write NAME=VALUE, and each name only once."))
+    return found

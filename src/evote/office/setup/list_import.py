@@ -7,13 +7,14 @@ Spec: MAN-16
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Final
 
 from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.clock import Clock, system_clock
 from evote.documents.missing_font_check import missing_fonts, printed_texts
+from evote.documents.question_text import seats_in_words
+from evote.documents.works_council_details import council_contests
 from evote.encoding.text_decoding import name_key
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import (
@@ -26,64 +27,35 @@ from evote.manifest import (
     SeatsRule,
     verify_election,
 )
-from evote.manifest.ballot_options import MAX_UNION_PARTS
 from evote.manifest.candidate_checks import (
     describe_overlong_list,
     is_stand_in,
     namesake_warnings,
     overlong_lists,
     removed_candidates,
+    short_name,
     with_options,
     without_candidates,
 )
+from evote.manifest.reserved_seats import reserved_seat_warnings, with_reserved_seats
 from evote.notices import notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together
 from evote.office.setup.candidate_list_editing import in_drawn_order, verify_lists_editable
-from evote.office.setup.contest_names import id_from_cell
+from evote.office.setup.candidate_table import TableContest, TableList, read_candidates
+from evote.office.setup.contests_from_table import set_seats, targets_of, with_contests
 from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
+from evote.office.setup.list_balance import ListBalance
+from evote.office.setup.works_council import WorksCouncil
 from evote.phrases import Joined, Phrase
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.tables import (
-    FIRST_NAME,
     BadLine,
-    Column,
     Faults,
     TableReader,
-    UnknownName,
-    read_rows,
-    whole_number,
 )
-from evote.tables.birth_date_parsing import contains_date, parse_birth_date
 
-MAX_LISTS_BYTES: Final = 16 << 20
-"""The size limit of a table of candidates."""
-LIST_COLUMNS: Final = (
-    Column("contest", ("scrutin",), filled=True),
-    Column("list", ("liste",), filled=True),
-    Column("name", ("list name", "nom de la liste"), optional=True),
-    Column("affiliation", ("appartenance",), optional=True),
-    Column("unions", ("syndicats",), optional=True),
-    Column("candidate", ("last name", "nom", "candidat"), filled=True),
-    FIRST_NAME,
-    Column("position", ("rank", "order", "ordre", "rang"), optional=True, filled=True),
-    Column("age", ("age rank", "rang d'âge"), optional=True),
-    Column(
-        "born", ("date of birth", "birth date", "naissance", "né(e) le", "date de naissance"), optional=True
-    ),
-)
-"""The columns of a table of candidates, for `evote.tables.read_rows`."""
-_LIST_COLUMNS: Final = ("list", "name", "affiliation", "unions")
 _MAX_NAMESAKES_SHOWN: Final = 10
 Removing = Callable[[Phrase], bool]
-
-
-@dataclass(slots=True)
-class _ParsedList:
-    """A candidate list as read from the file: its first line number, its fields, and its candidates by line."""
-
-    line: int
-    texts: dict[str, str]
-    people: dict[int, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,12 +67,14 @@ class ImportedLists:
         to_draw: Contests whose list order must be drawn or redrawn.
         removed: Contest id, or name of a question -> the candidates removed from its ballot, if any.
         kept: Contest id, or name of a question -> the lists that were kept although the file omits them.
+        balance: For a works council, whether each list has women and men as the law requires.
     """
 
     contests: Mapping[str, tuple[Option, ...]]
     to_draw: tuple[str, ...]
     removed: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
     kept: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
+    balance: tuple[ListBalance, ...] = field(default=(), compare=False)
 
 
 def import_lists(
@@ -110,20 +84,25 @@ def import_lists(
     two_people: Callable[[Phrase], bool] = lambda _: False,
     removing: Removing | None = None,
     add: bool | None = None,
+    seats: Mapping[str, int] | None = None,
+    reserved: Mapping[str, Mapping[str, int]] | None = None,
     clock: Clock = system_clock,
 ) -> ImportedLists:
     """Import candidate lists from a spreadsheet into the draft manifest, for the contests that the file names.
 
     Lists keep their professions de foi and, if the list ids are unchanged, their drawn order.
+    In a first round, contests are made for the colleges and kinds of seat that the draft lacks.
 
     Args:
-        data: CSV or `.xlsx` with the columns of `LIST_COLUMNS`, at most 16 MiB; untrusted.
+        data: A table with the columns of `LIST_COLUMNS`, at most 16 MiB; untrusted.
         two_people: Called for a name that appears twice in a contest; returns whether these are different people.
         removing: Called with a sentence that names who would be taken off a ballot; returns whether to go on. Without
             it they are taken off, and named in a notice.
         add: Whether the lists that the file does not have stay. By default they do in a second round only, where the
             first round's lists are deemed maintained. A template's invented lists never stay in a first round.
             When adding, lines for an existing list are appended to it, unless they repeat one of its names.
+        seats: College or contest id -> its seats. A contest that is made needs them, here or in the table.
+        reserved: College or contest id -> category of staff -> the seats reserved for it.
         clock: Dates of birth lie before its time.
 
     Raises:
@@ -137,12 +116,22 @@ def import_lists(
     verify_lists_editable(directory)
     draft = read_draft(directory)
     faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
-    entered, ages = _parse_lists(data, draft, faults, clock)
     second_round = follows_first_round(directory, draft)
     add = second_round if add is None else add
-    changed, contests, kept = draft, {}, {}
-    for name, lists in entered.items():
-        question = draft.questions[name]
+    reader = data if isinstance(data, TableReader) else TableReader(data)
+    table = read_candidates(reader, targets_of(draft), faults, may_add=not second_round, clock=clock)
+    ages = AgeColumn(
+        {person.line: person.age for each in table.values() for person in each.candidates}, faults, clock
+    )
+    faults.refuse_if_any()
+    try:
+        set_seats(table, seats or {}, reserved or {})
+        changed, entered = with_contests(draft, table)
+    except BadLine as fault:
+        raise faults.error(fault.phrase) from None
+    contests, kept = {}, {}
+    for name, lists in ((name, contest.lists) for name, contest in entered.items() if contest.lists):
+        question = changed.questions[name]
         staying = [
             option
             for option in question.options
@@ -160,13 +149,23 @@ def import_lists(
         raise faults.error(Phrase("{named}; if these are different people, add --namesakes", named=named))
     doubts = [*reelection_warnings(directory, changed), *missing_fonts(printed_texts(changed))]
     removed = _save_draft(directory, draft, changed, contests, removing)
+    _save_sexes(directory, changed, entered)
+    doubts += [
+        *_contest_changes(draft, changed),
+        *_left_waiting(changed, contests),
+        *reserved_seat_warnings(contests),
+    ]
     for doubt in doubts:
         notice("{doubt}.", doubt=doubt)
     undrawn = tuple(
         name for name, question in contests.items() if question.needs_drawing and not question.drawing
     )
     return ImportedLists(
-        {name: question.options for name, question in contests.items()}, undrawn, removed, kept
+        {name: question.options for name, question in contests.items()},
+        undrawn,
+        removed,
+        kept,
+        tuple(WorksCouncil(directory).balance(changed)),
     )
 
 
@@ -174,7 +173,7 @@ def _merge_lists(
     name: str,
     question: Question,
     staying: list[Option],
-    lists: dict[str, _ParsedList],
+    lists: dict[str, TableList],
     ages: AgeColumn,
     faults: Faults,
 ) -> tuple[Question, tuple[str, ...]]:
@@ -201,7 +200,7 @@ def _merge_lists(
         else option
         for option in others
     ]
-    merged = _replace_lists(question, (*others, *built.values()))
+    merged = with_reserved_seats(_replace_lists(question, (*others, *built.values())), question.reserved)
     for option in overlong_lists(merged):
         if given := lists.get(growing.get(option.id, option.id)):
             faults.add(given.line, BadLine("{fault}", fault=describe_overlong_list(name, question, option)))
@@ -249,7 +248,8 @@ def _save_draft(
     removed = {
         name: gone
         for name, question in questions.items()
-        if (gone := removed_candidates(draft.question(name)[1], question, invented=second_round))
+        if any(contest.id == name.partition(".")[0] for contest in draft.contests)
+        and (gone := removed_candidates(draft.question(name)[1], question, invented=second_round))
     }
     parts = (
         Phrase("{names} ({contest})", names=", ".join(gone), contest=name) for name, gone in removed.items()
@@ -263,7 +263,7 @@ def _save_draft(
     return removed
 
 
-def _id_in_file(option: Option, lists: Mapping[str, _ParsedList]) -> str:
+def _id_in_file(option: Option, lists: Mapping[str, TableList]) -> str:
     """Return the id that an existing candidate list has in the imported file, by id or name; "" if it is absent."""
     named = (
         key for key, entered in lists.items() if entered.texts["name"].casefold() == option.name.casefold()
@@ -271,7 +271,7 @@ def _id_in_file(option: Option, lists: Mapping[str, _ParsedList]) -> str:
     return option.id if option.id in lists else next(named, "")
 
 
-def _extends_list(question: Question, option: Option, entered: _ParsedList) -> bool:
+def _extends_list(question: Question, option: Option, entered: TableList) -> bool:
     """Tell whether imported candidates are to be appended to an existing candidate list, rather than replace it.
 
     They replace it if they repeat one of its names.
@@ -282,95 +282,63 @@ def _extends_list(question: Question, option: Option, entered: _ParsedList) -> b
     )
 
 
-def _append_candidates(option: Option, more: Option, entered: _ParsedList) -> Option:
+def _append_candidates(option: Option, more: Option, entered: TableList) -> Option:
     """Return a candidate list with the imported candidates appended, and any imported affiliation or unions."""
     given = {field: getattr(more, field) for field in ("affiliation", "unions") if entered.texts[field]}
     return option.replace(candidates=[*option.candidates, *more.candidates], **given)
 
 
-def _parse_lists(
-    data: bytes | TableReader, draft: Draft, faults: Faults, clock: Clock
-) -> tuple[dict[str, dict[str, _ParsedList]], AgeColumn]:
-    """Parse a spreadsheet of candidates; return its lists, by question name and list id, and the candidates' ages.
-
-    The lists keep their order in the file.
-    """
-    found: dict[str, dict[str, _ParsedList]] = {}
-    cells = {}
-    without_lists = {
-        name for name, question in draft.questions.items() if not isinstance(question.result, SeatsRule)
+def _save_sexes(directory: Location, draft: Draft, entered: Mapping[str, TableContest]) -> None:
+    """Keep the sex of a works council's candidates, privately. No other election needs it."""
+    sexes = {
+        (name.partition(".")[0], person.name): person.sex
+        for name, contest in entered.items()
+        for person in contest.candidates
+        if person.sex
     }
-    columns = [
-        replace(column, optional=True, filled=False)
-        if without_lists and column is LIST_COLUMNS[1]
-        else column
-        for column in LIST_COLUMNS
-    ]
-    for line, row in read_rows(data, columns, faults, MAX_LISTS_BYTES):
-        try:
-            name = _find_question(draft, row["contest"])
-            if name in without_lists and not row["list"]:  # a candidate who stands alone
-                row["list"] = f"{row['first_name']} {row['candidate']}".strip()
-            _add_row(found.setdefault(name, {}), line, row, clock)
-            cells[line] = row["born"] or row["age"]
-        except BadLine as fault:
-            faults.add(line, fault)
-    ages = AgeColumn(cells, faults, clock)
-    faults.refuse_if_any()
-    if not found:
-        raise faults.error(Phrase("it names no candidate"))
-    return found, ages
+    if council_contests(draft):
+        details = WorksCouncil(directory).details()
+        WorksCouncil(directory).save(replace(details, sexes=details.sexes | sexes))
 
 
-def _find_question(draft: Draft, cell: str) -> str:
-    """Return the name of the question that a spreadsheet cell refers to, or raise `BadLine`.
+def _contest_changes(before: Draft, after: Draft) -> Iterator[Phrase]:
+    """Yield a sentence for each contest that an import made or removed, or whose seats it changed."""
+    old, new = before.questions, after.questions
+    for contest in after.contests:
+        for name, question in contest.by_name.items():
+            seats = seats_in_words(question.seats)
+            if name not in old:
+                yield Phrase(
+                    "The contest {contest} was made: {title}, {college}, {seats}",
+                    contest=contest.id,
+                    title=contest.title,
+                    college=contest.college,
+                    seats=seats,
+                )
+            elif old[name].seats != question.seats:
+                yield Phrase("{contest} now has {seats}", contest=name, seats=seats)
+    for name in (name for name in old if name not in new):
+        yield Phrase("The template's contest {contest} was removed", contest=short_name(before, name))
+    if old.keys() != new.keys():
+        yield Phrase("The contests have changed: import the roll next, even if you did before")
 
-    The cell holds `contest.question`, or the name of a contest that has only one question.
-    """
-    prefix, dot, question = cell.rpartition(".")
-    if dot and (name := f"{id_from_cell(prefix)}.{id_from_cell(question)}") in draft.questions:
-        return name
-    with suppress(ParameterError):
-        return draft.question(id_from_cell(cell))[0]
-    for contest in draft.contests:
-        if contest.id == id_from_cell(prefix or cell) and len(contest.questions) > 1:
-            raise BadLine(
-                "{cell!r} names no single question; write one of {names}",
-                cell=cell.strip(),
-                names=", ".join(contest.by_name),
-            )
-    raise UnknownName(Phrase("contest"), cell.strip(), list(draft.questions))
 
-
-def _add_row(lists: dict[str, _ParsedList], line: int, row: dict[str, str], clock: Clock) -> None:
-    """Add the candidate in one spreadsheet row to their candidate list, or raise `BadLine`."""
-    row.setdefault("name", row["list"])
-    list_id, name = id_from_cell(row["list"]), f"{row['first_name']} {row['candidate']}".strip()
-    entered = lists.setdefault(list_id, _ParsedList(line, {column: row[column] for column in _LIST_COLUMNS}))
-    for column, before in entered.texts.items():
-        if row[column].casefold() not in ("", before.casefold()):
-            raise BadLine(
-                "the {column} of list {list} differs from line {line}",
-                column=column,
-                list=list_id,
-                line=entered.line,
-            )
-    if contains_date(name, clock) or any(
-        parse_birth_date(row[column], clock=clock) for column in ("candidate", "affiliation", "unions")
-    ):
-        raise BadLine("a name contains a date, which would be published; dates belong in the age column")
-    entered.people[line] = name
-    if row["position"] and whole_number(row["position"]) != len(entered.people):
-        raise BadLine(
-            "this is candidate {place} of list {list}, but its position says {position!r}; sort the lines by position",
-            place=len(entered.people),
-            list=list_id,
-            position=row["position"],
-        )
+def _left_waiting(draft: Draft, imported: Mapping[str, Question]) -> Iterator[Phrase]:
+    """Yield a sentence for each college of which an import filled only one of the two contests."""
+    for pair in draft.pairs.items():
+        both = dict(map(draft.question, pair))
+        for name, question in both.items():
+            is_waiting = any(is_stand_in(option, second_round=False) for option in question.options)
+            if is_waiting and name not in imported and both.keys() & imported.keys():
+                yield Phrase(
+                    "The file has nobody for {contest}; import its lists, or record that nobody stands "
+                    "(evote lists none)",
+                    contest=short_name(draft, name),
+                )
 
 
 def _build_lists(
-    question: Question, lists: Mapping[str, _ParsedList], ranks: Mapping[int, int], faults: Faults
+    question: Question, lists: Mapping[str, TableList], ranks: Mapping[int, int], faults: Faults
 ) -> Iterator[CandidateList]:
     """Yield the imported candidate lists as manifest objects, keeping their campaign statements.
 
@@ -378,41 +346,23 @@ def _build_lists(
     """
     professions = {option.id: option.professions for option in question.options}
     for list_id, entered in lists.items():
-        _, name, affiliation, unions = entered.texts.values()
+        _, name, affiliation, _ = entered.texts.values()
         try:
             yield CandidateList.make(
                 id=list_id,
                 name=name,
                 affiliation=affiliation or name,
-                unions=_parse_unions(unions),
+                unions=[Partner.make(name=union, parts=parts) for union, parts in entered.unions],
                 candidates=tuple(
-                    Candidate.make(name=who, age_rank=ranks[line]) for line, who in entered.people.items()
+                    Candidate.make(
+                        name=person.name, age_rank=ranks[person.line], category=person.category or None
+                    )
+                    for person in entered.candidates.values()
                 ),
                 professions=professions.get(list_id, ()),
             )
         except EncodingError as error:
             faults.add(entered.line, BadLine("list {list}: {problem}", list=list_id, problem=error))
-        except BadLine as fault:
-            faults.add(entered.line, fault)
-
-
-def _parse_unions(text: str) -> tuple[Partner, ...]:
-    """Parse the trade unions behind a candidate list, written `name[:parts]` and separated by semicolons.
-
-    `parts` is a union's relative share of the list's votes, by default 1.
-    """
-    if not text:
-        return ()
-    found = []
-    for item in filter(str.strip, text.split(";")):
-        name, colon, parts = item.strip().rpartition(":")
-        digits = parts.strip()
-        if not colon:
-            name, digits = digits, "1"
-        if not (digits.isascii() and digits.isdigit() and 1 <= int(digits[:9]) <= MAX_UNION_PARTS):
-            raise BadLine("{item!r} is not in the form union:parts", item=item.strip())
-        found.append(Partner.make(name=name.strip(), parts=int(digits)))
-    return tuple(found)
 
 
 def _replace_lists(question: Question, lists: Sequence[Option]) -> Question:

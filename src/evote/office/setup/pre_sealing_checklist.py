@@ -18,7 +18,7 @@ from evote.box.stores.database_locations import StoreLocations
 from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.languages import hour_in_words
-from evote.manifest import Draft, SeatsRule, complete_draft, roll_digest, verify_drawn
+from evote.manifest import Draft, SeatsRule, complete_draft, reserved_seat_warnings, roll_digest, verify_drawn
 from evote.manifest.candidate_checks import (
     describe_overlong_list,
     is_second_round,
@@ -44,6 +44,7 @@ from evote.office.setup.validation import (
     verify_no_votes,
     verify_separate_database_users,
 )
+from evote.office.setup.works_council import WorksCouncil
 from evote.phrases import Joined, Phrase
 from evote.protocol.drill_verification import required_quorums, verify_drill
 from evote.protocol.key_verification import verify_key_record
@@ -113,12 +114,14 @@ def check_set_up(
 
 
 def candidate_warnings(directory: Location, draft: Draft) -> Iterator[Phrase]:
-    """Yield warnings about the candidates: namesakes, first-round winners, overlong lists and empty contests.
+    """Yield warnings about the candidates: namesakes, first-round winners, unbalanced or long lists, empty contests.
 
     The folder is read only during iteration.
     """
     yield from namesake_warnings(draft.questions)
+    yield from reserved_seat_warnings(draft.questions)
     yield from reelection_warnings(directory, draft)
+    yield from (balance.describe() for balance in WorksCouncil(directory).balance(draft) if not balance)
     if is_second_round(draft):
         for name, question in draft.questions.items():
             yield from (describe_overlong_list(name, question, option) for option in overlong_lists(question))
@@ -196,7 +199,7 @@ def _check_lists(context: BoxContext, draft: Draft) -> Phrase:
     of_lists = [question for question in draft.questions.values() if isinstance(question.result, SeatsRule)]
     lists = sum(len(question.options) for question in of_lists)
     people = sum(len(option.candidates) for option in draft.options)
-    return Phrase(
+    summary = Phrase(
         "{contests}, {lists}, {files}",
         contests=Phrase("{number} contest", "{number} contests", len(draft.contests)),
         lists=Phrase("{number} list", "{number} lists", lists)
@@ -204,6 +207,14 @@ def _check_lists(context: BoxContext, draft: Draft) -> Phrase:
         else Phrase("{number} candidate", "{number} candidates", people),
         files=Phrase("{number} profession de foi", "{number} professions de foi", len(professions)),
     )
+    if right := sum(map(bool, WorksCouncil(context.directory).balance(draft))):
+        balanced = Phrase(
+            "{number} list meets the rule on women and men",
+            "{number} lists meet the rule on women and men",
+            right,
+        )
+        return Joined("; ", [summary, balanced])
+    return summary
 
 
 def _check_order(_context: BoxContext, draft: Draft) -> Phrase:

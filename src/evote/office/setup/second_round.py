@@ -49,6 +49,7 @@ from evote.office.setup.first_round_winners import (
 )
 from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_details import read_applied_rules, read_sexes
+from evote.office.setup.works_council import carry_details
 from evote.phrases import Joined, Phrase, printable
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter, Roll
@@ -134,6 +135,7 @@ def create_second_round(directory: Location, first: Location) -> Draft:
     else:
         create_election_folder(directory, draft, profession_files(first, draft))
     write_durably(directory / FIRST_ROUND_FILE, FirstRound.make(seated=plan.seated).to_bytes())
+    carry_details(first, directory)
     import_roll(directory, roll)
     for remark in plan.remarks:
         notice("{remark}", remark=remark)

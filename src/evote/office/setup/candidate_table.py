@@ -1,0 +1,296 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The reader of tables of candidates, for the library, the command line and the desk. It stores nothing.
+
+Spec: MAN-16
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cache
+from typing import Final
+
+from evote.clock import Clock, system_clock
+from evote.notices import notice
+from evote.office.setup.candidate_cells import parse_rank, parse_reserved_seats, parse_seats, parse_unions
+from evote.office.setup.candidate_targets import CandidateTarget, TargetFinder
+from evote.office.setup.contest_names import id_from_cell, name_words
+from evote.office.setup.roll_import import is_total_row
+from evote.phrases import Phrase
+from evote.tables import (
+    FIRST_NAME,
+    LAST_NAME,
+    SEX,
+    BadLine,
+    Column,
+    Faults,
+    TableReader,
+    contains_date,
+    parse_birth_date,
+    read_sex,
+)
+
+MAX_LISTS_BYTES: Final = 16 << 20
+"""The size limit of a table of candidates."""
+_UNION: Final = "syndicat|organisation( syndicale)?|etiquette( syndicale)?|(trade )?union"
+LIST_COLUMNS: Final = (
+    Column("contest", ("scrutin",), filled=True, similar=("ballot",)),
+    Column("list", ("liste",), filled=True, similar=("liste (de candidats|syndicale|presentee)", _UNION)),
+    Column("name", ("list name", "nom de la liste"), optional=True),
+    Column(
+        "affiliation",
+        ("appartenance",),
+        optional=True,
+        similar=("(affiliation|appartenance) syndicale", _UNION),
+        possible="affili",
+    ),
+    Column(
+        "unions",
+        ("syndicats",),
+        optional=True,
+        similar=("repartition( des (suffrages|voix))?",),
+        possible="liste commune|repartition",
+    ),
+    Column(
+        "candidate",
+        ("last name", "nom", "candidat"),
+        filled=True,
+        similar=(*LAST_NAME.similar, "nom complet|(full|candidate) name|candidate?s|candidat e"),
+    ),
+    FIRST_NAME,
+    Column(
+        "position",
+        ("rank", "order", "ordre", "rang"),
+        optional=True,
+        filled=True,
+        similar=(
+            "(rang|ordre|position|place) (sur la liste|dans la liste|de presentation)|(n|no|numero) d ordre",
+        ),
+        possible=r"\b(rang|ordre|place)\b",
+    ),
+    Column("age", ("age rank", "rang d'âge"), optional=True),
+    Column(
+        "born",
+        ("date of birth", "birth date", "naissance", "né(e) le", "date de naissance"),
+        optional=True,
+        similar=("date (de )?naiss(ance)?|nee? le|ddn|dob",),
+    ),
+    Column(
+        "college",
+        ("collège",),
+        optional=True,
+        filled=True,
+        similar=("college electoral|((n|no|numero|nom|libelle) )(d[eu] )?college",),
+        possible="college",
+    ),
+    Column(
+        "seat",
+        ("kind of seat", "T/S", "type de siège"),
+        optional=True,
+        filled=True,
+        similar=("titulaires? (ou )?suppleant(s| e)?|tit supp?",),
+        possible="titulaire|suppleant|^(siege|mandat|type|qualite)$",
+    ),
+    Column(
+        "seats",
+        ("nombre de sièges", "sièges", "sièges à pourvoir"),
+        optional=True,
+        similar=("nb (de )?sieges",),
+    ),
+    Column("reserved", ("reserved seats", "sièges réservés"), optional=True),
+    Column("category", ("catégorie",), optional=True, similar=("categorie professionnelle|csp",)),
+    SEX,
+)
+"""The columns of a table of candidates, for `evote.tables.read_rows`."""
+_OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
+
+
+@dataclass(frozen=True, slots=True)
+class TableCandidate:
+    """A candidate in a table. `age` is the cell with their date of birth or age rank; `sex` is "F", "M" or ""."""
+
+    line: int
+    name: str
+    age: str = field(repr=False)
+    sex: str
+    category: str
+
+
+@dataclass(slots=True)
+class TableList:
+    """A list in a table, or somebody who stands without one.
+
+    Attributes:
+        line: Its first line.
+        texts: Its cells `list`, `name`, `affiliation` and `unions`.
+        unions: A joint list's unions, each with its parts.
+        candidates: By position, in order.
+    """
+
+    line: int
+    texts: dict[str, str]
+    unions: list[tuple[str, int]] = field(default_factory=list)
+    candidates: dict[int, TableCandidate] = field(default_factory=dict)
+
+    @property
+    def people(self) -> dict[int, str]:
+        """The candidates' names by line, in the order of the list."""
+        return {person.line: person.name for person in self.candidates.values()}
+
+
+@dataclass(slots=True)
+class TableContest:
+    """What a table says of one question: its lists by id, its seats or 0, and its reserved seats by category."""
+
+    lists: dict[str, TableList] = field(default_factory=dict)
+    seats: int = 0
+    reserved: dict[str, int] = field(default_factory=dict)
+
+    @property
+    def candidates(self) -> list[TableCandidate]:
+        """The candidates of all its lists."""
+        return [person for entry in self.lists.values() for person in entry.candidates.values()]
+
+
+def read_candidates(
+    reader: TableReader,
+    targets: Sequence[CandidateTarget],
+    faults: Faults,
+    *,
+    may_add: bool = True,
+    clock: Clock = system_clock,
+) -> dict[CandidateTarget, TableContest]:
+    """Read a table of candidates, and return what it says of each target that it names or adds.
+
+    Args:
+        faults: Collects the bad lines; call its `refuse_if_any` before using the result.
+        may_add: Whether a college or kind of seat that no target has gives a new one. Such a target may have no lists.
+
+    Raises:
+        ParameterError: The file is unreadable, lacks a column, or names nobody (MAN-16).
+    """
+    rows, finder = list(_rows(reader, targets, faults)), TargetFinder(targets, may_add=may_add)
+    found, colleges, find = (
+        defaultdict[CandidateTarget, TableContest](TableContest),
+        defaultdict(set),
+        cache(finder.find),
+    )
+    for _, row in rows:
+        colleges[id_from_cell(row["contest"])].add(name_words(row["college"]))
+    for line, row in rows:
+        try:
+            _verify_person(row, clock)
+            is_only = len(colleges[id_from_cell(row["contest"])]) == 1
+            target = find(row["contest"], row["college"], row["seat"], is_only_college=is_only)
+            _read_seats(found[target], row)
+            _add_candidate(found[target].lists, line, row, has_lists=bool(target.kind))
+        except BadLine as fault:
+            faults.add(line, fault)
+    if not found and not faults.found:
+        raise faults.error(Phrase("it names no candidate"))
+    for target, contest in found.items():
+        _sort(contest, has_lists=bool(target.kind))
+    # A college has as many substitutes as full members, unless the table says otherwise.
+    seats = {
+        target.college: contest.seats for target, contest in found.items() if contest.seats and target.kind
+    }
+    for target in finder.targets[len(targets) :]:
+        found[target].seats = found[target].seats or seats.get(target.college, 0)
+    return {target: found[target] for target in finder.targets if target in found}
+
+
+def _rows(
+    reader: TableReader, targets: Sequence[CandidateTarget], faults: Faults
+) -> Iterator[tuple[int, dict[str, str]]]:
+    """Return the rows. Whether `contest` and `list` are required depends on the election and on the other columns."""
+
+    def columns(*, contest: bool, lists: bool) -> list[Column]:
+        of_contest, of_list, *others = LIST_COLUMNS
+        return [
+            replace(of_contest, optional=not contest, filled=len(targets) > 1),
+            # People who stand alone must not be grouped by their union.
+            replace(of_list, optional=not lists, filled=only_lists, similar=of_list.similar * lists),
+            *others,
+        ]
+
+    only_lists = all(target.kind for target in targets)
+    reader.open(columns(contest=False, lists=False), replace(faults, found=[]), MAX_LISTS_BYTES)
+    present = reader.header.positions.keys()
+    needed = columns(
+        contest=len(targets) > 1 and present.isdisjoint({"college", "seat"}),
+        lists=only_lists and "name" not in present,
+    )
+    return reader.clean_rows(reader.open(needed, faults, MAX_LISTS_BYTES), faults, least=1 + only_lists)
+
+
+def _verify_person(row: dict[str, str], clock: Clock) -> None:
+    cells = {column: row[column] for column in ("contest", "college", "list", "first_name")}
+    if is_total_row(cells | {"name": row["candidate"]}):
+        raise BadLine("it looks like a total, not a person; leave it out")
+    if contains_date(f"{row['first_name']} {row['candidate']}", clock) or any(
+        parse_birth_date(row[column], clock=clock) for column in ("candidate", "affiliation", "unions")
+    ):
+        raise BadLine("a name contains a date, which would be published; dates belong in the age column")
+    if row["sex"] and not read_sex(row["sex"]):
+        notice("{cell!r} was not understood as a sex; write F or M.", cell=row["sex"][:50])
+
+
+def _read_seats(contest: TableContest, row: dict[str, str]) -> None:
+    seats = parse_seats(row["seats"]) if row["seats"] else contest.seats
+    reserved = parse_reserved_seats(row["reserved"]) or contest.reserved
+    if contest.seats not in (0, seats) or contest.reserved not in ({}, reserved):
+        raise BadLine("its seats differ from those on an earlier line of the same contest")
+    contest.seats, contest.reserved = seats, reserved
+
+
+def _add_candidate(lists: dict[str, TableList], line: int, row: dict[str, str], *, has_lists: bool) -> None:
+    name, label = (
+        f"{row['first_name']} {row['candidate']}".strip(),
+        row["list"] or row.get("name", "") * has_lists,
+    )
+    if not label:
+        if has_lists:
+            raise BadLine("{column} is empty; fill it in on every line, without merged cells", column="list")
+        label, row["name"] = name, row["name"] or name
+        if earlier := lists.get(id_from_cell(name)):
+            raise BadLine("{name} is also on line {line}", name=name, line=earlier.line)
+    row["list"], list_id = label, id_from_cell(label)
+    row.setdefault("name", label)
+    entered = lists.setdefault(list_id, TableList(line, {column: row[column] for column in _OF_A_LIST}))
+    for column, before in entered.texts.items():
+        if before and row[column].casefold() not in ("", before.casefold()):
+            raise BadLine(
+                "the {column} of list {list} differs from line {line}",
+                column=column,
+                list=list_id,
+                line=entered.line,
+            )
+        entered.texts[column] = before or row[column]
+    entered.unions = entered.unions or parse_unions(row["unions"])
+    position = parse_rank(row["position"]) if row["position"] else len(entered.candidates) + 1
+    if other := entered.candidates.get(position):
+        raise BadLine(
+            "list {list} already has a candidate in position {position}, on line {line}",
+            list=label,
+            position=position,
+            line=other.line,
+        )
+    entered.candidates[position] = TableCandidate(
+        line, name, row["born"] or row["age"], read_sex(row["sex"]), row["category"]
+    )
+
+
+def _sort(contest: TableContest, *, has_lists: bool) -> None:
+    for entered in contest.lists.values():
+        entered.candidates = dict(sorted(entered.candidates.items()))
+        if has_lists and max(entered.candidates, default=0) > len(entered.candidates):
+            notice(
+                "The positions on list {list} have gaps; check that nobody is missing.",
+                list=entered.texts["list"],
+            )
+    if not has_lists:
+        contest.lists = dict(
+            sorted(contest.lists.items(), key=lambda item: min(item[1].candidates, default=0))
+        )

@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Giving a draft the contests and seats that a table of candidates calls for.
+
+Spec: MAN-16
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from itertools import chain, count
+
+from evote.languages import translate
+from evote.manifest import (
+    PLACEHOLDER_OPTION_ID,
+    AnyContest,
+    Candidate,
+    Contest,
+    Draft,
+    Option,
+    SeatsRule,
+    is_proportional,
+    is_titled_substitutes,
+    with_reserved_seats,
+)
+from evote.manifest.candidate_checks import is_stand_in
+from evote.manifest.questions import id_of
+from evote.office.setup.candidate_cells import parse_seats
+from evote.office.setup.candidate_table import TableContest
+from evote.office.setup.candidate_targets import FULL, SUBSTITUTES, CandidateTarget
+from evote.office.setup.contest_names import find_college
+from evote.params import MAX_OPTIONS
+from evote.phrases import Phrase
+from evote.tables import BadLine, UnknownName
+
+_Table = Mapping[CandidateTarget, TableContest]
+
+
+def targets_of(draft: Draft) -> list[CandidateTarget]:
+    """Return a target for each of a draft's questions."""
+    targets, pairs = [], draft.pairs
+    for contest in draft.contests:
+        kind = SUBSTITUTES if contest.id in pairs or is_titled_substitutes(contest) else FULL
+        for name, question in contest.by_name.items():
+            titles = (contest.title, question.title)
+            targets.append(
+                CandidateTarget(
+                    name, titles, contest.college, kind if isinstance(question.result, SeatsRule) else ""
+                )
+            )
+    return targets
+
+
+def set_seats(table: _Table, seats: Mapping[str, int], reserved: Mapping[str, Mapping[str, int]]) -> None:
+    """Give a table's contests these seats and reserved seats, by college or contest id, or raise `BadLine`."""
+    for name, number in seats.items():
+        for contest in _named_in(table, name):
+            contest.seats = parse_seats(str(number))
+    for name, categories in reserved.items():
+        for contest in _named_in(table, name):
+            contest.reserved = dict(categories)
+
+
+def _named_in(table: _Table, name: str) -> list[TableContest]:
+    """Return a table's contest with this id, or its contests of this college; raise `BadLine` if there is none."""
+    college = find_college(name, colleges := [target.college for target in table])
+    found = [
+        table[target]
+        for target in table
+        if name in (target.name, target.name.partition(".")[0], _new_id(target))
+    ]
+    if not (found := found or [table[target] for target in table if target.college == college]):
+        raise UnknownName(Phrase("college"), name, colleges)
+    return found
+
+
+def _new_id(target: CandidateTarget) -> str:
+    kind = "suppleants" if target.kind == SUBSTITUTES else "titulaires"
+    return id_of(f"{kind} {target.college}")[:50].rstrip("-")
+
+
+def with_contests(draft: Draft, table: _Table) -> tuple[Draft, dict[str, TableContest]]:
+    """Return the draft with the table's new contests and seats, and the table by question name, or raise `BadLine`."""
+    if lacking := [target.college for target in table if target.is_new and not table[target].seats]:
+        raise BadLine(
+            "it calls for new contests in {colleges}; if that is right, give their seats in a column 'seats' or like "
+            '--seats "{college}=4"',
+            colleges=", ".join(dict.fromkeys(lacking)),
+            college=lacking[0],
+        )
+    gone = _template_contests(draft, table)
+    contests = {contest.id: contest for contest in draft.contests if contest.id not in gone}
+    units: list[object] = [unit for unit in draft.counting.units if unit.contest not in gone]
+    by_name = {}
+    for target, entered in table.items():
+        name = target.name
+        if target.is_new:
+            taken = {*contests, *gone, *(unit.id for unit in draft.counting.units)}
+            ids = chain([_new_id(target)], (f"{_new_id(target)}-{number}" for number in count(2)))
+            made = _new_contest(draft, target, next(each for each in ids if each not in taken))
+            contests[made.id], (name,) = made, made.by_name
+            units += Draft.usual({"contests": [made]})["counting"]["units"]
+        contest = contests[name.partition(".")[0]]
+        contests[contest.id], by_name[name] = _with_seats(contest, name, entered), entered
+    for contest in list(contests.values()):
+        if contest.id not in (old.id for old in draft.contests) and is_titled_substitutes(contest):
+            full = [
+                each.id
+                for each in contests.values()
+                if each.college == contest.college and each is not contest and is_proportional(each)
+            ]
+            contests[contest.id] = contest.replace(substitutes_of=full[0] if len(full) == 1 else None)
+    return draft.replace(
+        contests=list(contests.values()), counting=draft.counting.replace(units=units)
+    ), by_name
+
+
+def _template_contests(draft: Draft, table: _Table) -> set[str]:
+    """Return the contests that the table's colleges replace: those of a template's only college, if still untouched."""
+    colleges = {contest.college for contest in draft.contests}
+    is_untouched = all(contest.has_candidates for contest in draft.contests) and all(
+        is_stand_in(option, second_round=False) for option in draft.options
+    )
+    is_replaced = (
+        is_untouched and len(colleges) == 1 and colleges.isdisjoint(target.college for target in table)
+    )
+    return {contest.id for contest in draft.contests if is_replaced}
+
+
+def _new_contest(draft: Draft, target: CandidateTarget, contest_id: str) -> AnyContest:
+    """Return a contest that awaits its candidates, with the rules of the draft's first vote for lists."""
+    model = next(filter(is_proportional, draft.contests), None)
+    if model is None:
+        raise UnknownName(Phrase("college"), target.college, [contest.college for contest in draft.contests])
+    title, waiting = (
+        translate(draft.languages[0], words) for words in (target.new_title, Phrase("To be filled in"))
+    )
+    option = Option.make(
+        id=PLACEHOLDER_OPTION_ID, name=waiting, candidates=[Candidate.make(name=waiting, age_rank=1)]
+    )
+    question = with_reserved_seats(model.questions[0].replace(title=title, options=[option], drawing=()), {})
+    sections = [{"id": "all", "name": target.college}]
+    return model.with_question(question).replace(
+        id=contest_id, title=title, college=target.college, sections=sections, substitutes_of=None
+    )
+
+
+def _with_seats(contest: AnyContest, name: str, entered: TableContest) -> AnyContest:
+    question = contest.by_name[name]
+    if entered.reserved and not question.strike:
+        raise BadLine("seats can be reserved only in a works council")
+    if isinstance(contest, Contest):
+        return contest.replace(seats=entered.seats or contest.seats)
+    if entered.seats and question.seats:
+        follows_seats = question.most == question.seats and not isinstance(question.result, SeatsRule)
+        most = min(entered.seats, MAX_OPTIONS - 1) if follows_seats else question.most
+        question = question.replace(result=question.result.replace(seats=entered.seats), most=most)
+    return contest.with_question(with_reserved_seats(question, entered.reserved or question.reserved))
