@@ -33,7 +33,7 @@ Employés;Suppléant;;;Ensemble;;2e;Gris;H;14/03/1974;
 Cadres;Titulaire;2;Ingénieurs : 1;Gamma;;1er;Noir;H;14/03/1975;Cadre
 Cadres;Titulaire;;;Gamma;;2e;Brun;F;14/03/1976;Cadre
 """
-NEWCOMER = "Collège;Scrutin;Liste;Nom;Sexe;Rang d'âge;Catégorie\nCadres;Titulaires;Sans étiquette;Rose;F;3;Ingénieur\n"
+NEWCOMER = "Collège;Scrutin;Liste;Nom;Sexe;Rang d'âge;Catégorie\nCadres;Titulaires;Sans étiquette;Rose;F;3;Ingénieure\n"
 
 
 def export() -> bytes:
@@ -85,7 +85,7 @@ def test_personnel_export_leads_to_the_sheets_of_both_rounds(at: Laptop) -> None
     assert workers >= {
         "Électeurs inscrits (A)|12", "dont femmes|8", "dont hommes|4", "Votants (B)|6", "Bulletins blancs ou nuls (C)|1",
         "Suffrages valablement exprimés (D = B − C)|5", "Quorum (A × 1/2)|6,00", "Quorum atteint|non",
-        "Ensemble|Alpha (70,00 %), Beta (30,00 %)|3|9|3|3,00", "Roux|Ensemble|F|3|non", "0|0|0|3",
+        "Ensemble|Alpha (70,00 %)\nBeta (30,00 %)|3|9|3|3,00", "Roux|Ensemble|F|3|non", "0|0|0|3",
     }  # fmt: skip
     assert managers >= {"dont femmes|2", "dont hommes|4", "Quorum atteint|non"}
     assert "Carence de candidatures|oui" in nobody
@@ -103,7 +103,7 @@ def test_personnel_export_leads_to_the_sheets_of_both_rounds(at: Laptop) -> None
     workers, substitutes, managers, _ = sheets(second)
     assert workers >= {
         f"Numéro SIRET|{SIRET}", "Convention collective (IDCC)|0158", "Nombre de collèges|2", "dont femmes|8",
-        "Quotient électoral (G = D / P)|3,66", "Ensemble|Alpha (70,00 %), Beta (30,00 %)|4|11|3|3,66",
+        "Quotient électoral (G = D / P)|3,66", "Ensemble|Alpha (70,00 %)\nBeta (30,00 %)|4|11|3|3,66",
         "Ensemble|1|1|2", "Ensemble|1,83", "Gamma|1|0|1", "Petit|Ensemble|H|3|non", "Blanc|Ensemble|F|4|oui", "3|2|1|0",
     }  # fmt: skip
     assert substitutes >= {"Roux|Ensemble|F|5|non", "Gris|Ensemble|H|5|oui", "1|0|1|2"}
@@ -115,6 +115,7 @@ def test_personnel_export_leads_to_the_sheets_of_both_rounds(at: Laptop) -> None
     assert at.download("Download the sheets").startswith(b"%PDF")
     assert "Brun (Gamma) is therefore not elected" in at.step().text
     assert "Brun (Gamma) is therefore not elected" in at.step("files/minutes-en.html").response.text
+    assert "1 seat is reserved for the category" in at.response.text
     holding = [
         path.name
         for path in at.office.folder.rglob("*")
@@ -155,6 +156,7 @@ def test_details_entered_after_the_count_reach_the_sheets_of_desk_and_command(st
             assert sheets(html)[2] >= {"dont femmes|…………", "Quorum atteint|non"}
 
 
+@pytest.mark.e2e
 def test_server_desk_reads_candidates_and_keeps_details(tmp_path) -> None:
     with server(tmp_path) as at:
         at.begin("works-council").read(CANDIDATES.encode()).press("Use these columns").save(

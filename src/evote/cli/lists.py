@@ -15,7 +15,7 @@ from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument,
 from evote.cli.terminal.prompts import confirm
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.table_options import reading_table, table_options
-from evote.documents.question_text import describe_joint_list, describe_reservations
+from evote.documents.question_text import candidate_label, describe_joint_list, describe_reservations
 from evote.errors import ParameterError
 from evote.office.organiser_api import Office
 from evote.office.setup.candidate_cells import parse_reserved_seats, parse_seats
@@ -125,6 +125,8 @@ def import_(
         for sentence in describe_reservations(questions[contest]):
             say(sentence)
         for option in entered:
+            for person in (person for person in option.candidates if person.category):
+                say("  {text}", text=candidate_label(person))
             for split in describe_joint_list(option):
                 say("{list} – {split}", list=option.name, split=split)
         if contest in found.kept:

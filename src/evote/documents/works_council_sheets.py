@@ -188,7 +188,14 @@ class CouncilSheets:
             )
             mean = form_decimal(Fraction(sum(votes), len(votes)))
             lists.append(
-                (party.name, affiliation_cell(party) or "–", won.votes, sum(votes), len(votes), mean)
+                (
+                    party.name,
+                    affiliation_cell(party).replace("%), ", "%)\n") or "–",
+                    won.votes,
+                    sum(votes),
+                    len(votes),
+                    mean,
+                )
             )
             for place, person in enumerate(party.candidates):
                 sex = _SEXES.get(self.details.sexes.get((contest.id, person.name), ""), _BLANK)
@@ -229,7 +236,7 @@ def _allocation(result: QuestionResult) -> Iterator[Block]:
     yield _table(
         "Attribution des sièges",
         ("Liste",),
-        ("Au quotient (K\u00a0=\u00a0V/G)", "À la plus forte moyenne", "Élus"),
+        ("Au quotient\n(K\u00a0=\u00a0V/G)", "À la plus forte moyenne", "Élus"),
         seats,
     )
     for start in range(0, len(result.outcome.steps), _STEPS_A_TABLE):

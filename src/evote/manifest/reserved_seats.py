@@ -6,6 +6,7 @@ Spec: QST-11
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 
 from evote.encoding import plain_words
@@ -15,14 +16,14 @@ from evote.phrases import Phrase
 
 
 def _category_key(category: str | None) -> tuple[str, ...]:
-    return tuple(word.removesuffix("s") for word in plain_words(category or ""))
+    return tuple(re.sub("((?<=n)ne|e{1,2})?s?$", "", word) for word in plain_words(category or ""))
 
 
 def with_reserved_seats(question: Question, reserved: Mapping[str, int]) -> Question:
     """Return a question that reserves these seats, by category.
 
-    Candidates keep their category only if it is one of these, whatever its case, accents and plurals. Any other would
-    be published for nothing.
+    Candidates keep their category only if it is one of these, whatever its case, accents, plural or feminine ending.
+    Any other would be published for nothing.
     """
     entries = [{"category": category, "seats": seats} for category, seats in reserved.items() if seats]
     known = {_category_key(category): category for category, seats in reserved.items() if seats}

@@ -10,6 +10,7 @@ from evote.errors import ParameterError
 from evote.manifest.templates import works_council
 from evote.office import CandidateTarget, read_candidates
 from evote.office.setup.candidate_cells import parse_rank, parse_unions
+from evote.office.setup.pre_sealing_checklist import check_set_up
 from evote.storage import MemoryStorage
 from evote.tables import BadLine, Faults, TableReader
 
@@ -108,3 +109,19 @@ def test_decimal_percentages_are_exact_and_numbers_in_names_are_no_shares() -> N
 def test_unclear_cell_is_refused(parse, cell: str) -> None:
     with pytest.raises(BadLine):
         parse(cell)
+
+
+def test_single_union_is_an_affiliation_and_a_total_is_named() -> None:
+    office = Office.create(MemoryStorage(), works_council(1_900_000_800))
+    table = "Scrutin;Liste;Syndicats;Nom;Rang d'âge\nTitulaires;Avenir;CFE-CGC;Roy;1\n"
+    (made,) = office.import_lists(table).contests["titulaires.listes"]
+    assert (made.affiliation, made.unions) == ("CFE-CGC", ())
+    with pytest.raises(ParameterError, match="line 3: it looks like a total"):
+        office.import_lists(table + "Total;;;;1\n")
+
+
+def test_roll_of_replaced_contests_fails_the_checklist() -> None:
+    office = Office.create(MemoryStorage(), works_council(1_900_000_800))
+    office.import_roll("id,name\n1,Roy\n")
+    office.import_lists("contest,list,candidate,age\nTitulaires cadres,A,Roy,1\n", seats={"Cadres": 1})
+    assert "Electoral roll" in [str(item.name) for item in check_set_up(office.folder) if not item]

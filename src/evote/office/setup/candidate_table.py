@@ -6,6 +6,7 @@ Spec: MAN-16
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
@@ -104,6 +105,7 @@ LIST_COLUMNS: Final = (
     SEX,
 )
 """The columns of a table of candidates, for `evote.tables.read_rows`."""
+_ONE_UNION: Final = re.compile("(?!.* (et|and|-) )[^;:,%/+&]+")
 _OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
 
 
@@ -222,7 +224,21 @@ def _rows(
         contest=len(targets) > 1 and present.isdisjoint({"college", "seat"}),
         lists=only_lists and "name" not in present,
     )
-    return reader.clean_rows(reader.open(needed, faults, MAX_LISTS_BYTES), faults, least=1 + only_lists)
+    rows = _without_totals(reader.open(needed, faults, MAX_LISTS_BYTES), reader, faults)
+    return reader.clean_rows(rows, faults, least=1 + only_lists)
+
+
+def _without_totals(
+    rows: Iterator[tuple[int, list[str]]], reader: TableReader, faults: Faults
+) -> Iterator[tuple[int, list[str]]]:
+    """Refuse a total that names nobody as what it is, rather than for its empty cells."""
+    place = reader.header.positions["candidate"]
+    for line, cells in rows:
+        is_nobody = not any(map(str.isalpha, "".join(cells[place : place + 1])))
+        if is_nobody and any(is_total_row({"voter_id": cell}) for cell in cells):
+            faults.add(line, BadLine("it looks like a total, not a person; leave it out"))
+        else:
+            yield line, cells
 
 
 def _verify_person(row: dict[str, str], clock: Clock) -> None:
@@ -258,6 +274,9 @@ def _add_candidate(lists: dict[str, TableList], line: int, row: dict[str, str], 
             raise BadLine("{name} is also on line {line}", name=name, line=earlier.line)
     row["list"], list_id = label, id_from_cell(label)
     row.setdefault("name", label)
+    is_joint = list_id in lists and lists[list_id].unions
+    if not (is_joint or row["affiliation"]) and _ONE_UNION.fullmatch(row["unions"]):
+        row["affiliation"], row["unions"] = row["unions"], ""  # one union makes no joint list
     entered = lists.setdefault(list_id, TableList(line, {column: row[column] for column in _OF_A_LIST}))
     for column, before in entered.texts.items():
         if before and row[column].casefold() not in ("", before.casefold()):
