@@ -8,7 +8,7 @@ Spec: DOC-9
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from fractions import Fraction
 
 from evote.documents.building_blocks import DateTime
@@ -23,6 +23,7 @@ from evote.documents.works_council_results_text import (
     audience_title,
     describe_audience_basis,
     describe_mandates,
+    full_members_of,
 )
 from evote.errors import StateError
 from evote.languages import display_zone, translate, zone_in_words
@@ -71,7 +72,9 @@ def cerfa_csv(reading: RecordContents) -> bytes:
         ]
         rows.append(("Électeurs inscrits (A)", counted.minutes.registered))
         rows += (
-            _figure_rows(counted, each) if counted.contest.has_candidates else _rows_without_candidates(each)
+            _figure_rows(counted, each, full_members_of(counted.contest, reading.outcomes))
+            if counted.contest.has_candidates
+            else _rows_without_candidates(each)
         )
         rows += _french_rows(describe_mandates(manifest, reading.outcomes, counted.contest.id))
     rows += _audience_rows(reading)
@@ -125,7 +128,9 @@ def form_decimal(value: Fraction) -> str:
     return f"{whole},{hundredths:02}"
 
 
-def _figure_rows(contest: ContestResult, result: QuestionResult) -> Iterator[_Row]:
+def _figure_rows(
+    contest: ContestResult, result: QuestionResult, full_members: Collection[str]
+) -> Iterator[_Row]:
     outcome, rule = result.outcome, result.question.result
     yield "Votants (B)", contest.minutes.voters
     if contest.is_withheld:
@@ -152,7 +157,7 @@ def _figure_rows(contest: ContestResult, result: QuestionResult) -> Iterator[_Ro
         "Élu", "Élus de la liste",
     )  # fmt: skip
     for index in range(len(result.lists)):
-        yield from _candidate_rows(result, index)
+        yield from _candidate_rows(result, index, full_members)
     if not outcome.quorum:
         yield (translate("fr", Phrase("The quorum is not reached: no seats are allocated.")),)
     yield from _french_rows(describe_short_lists(result))
@@ -167,7 +172,7 @@ def average_cell(result: QuestionResult, index: int, step: SeatStep) -> str:
     return translate("fr", Phrase("no candidate left")) if exhausted else ""
 
 
-def _candidate_rows(result: QuestionResult, index: int) -> Iterator[_Row]:
+def _candidate_rows(result: QuestionResult, index: int, full_members: Collection[str]) -> Iterator[_Row]:
     """Yield a Cerfa form row for each candidate of a list; the first row also has the figures of the whole list."""
     party, won = result.lists[index]
     votes = [won.votes - struck for struck in result.struck(index)]
@@ -176,7 +181,7 @@ def _candidate_rows(result: QuestionResult, index: int) -> Iterator[_Row]:
     before = (party.name, affiliation_cell(party), won.votes)
     after = (sum(votes), len(votes), form_decimal(Fraction(sum(votes), len(votes))), by_quotient, *averages)
     marks = dict.fromkeys(
-        passed_over_places(result.question, result.outcome, index), "non (élu(e) titulaire)"
+        passed_over_places(result.question, result.outcome, index, full_members), "non (élu(e) titulaire)"
     )
     marks |= dict.fromkeys(result.elected_places(index), "élu(e)")
     for place, candidate in enumerate(party.candidates):

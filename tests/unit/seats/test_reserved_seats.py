@@ -10,7 +10,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from evote.documents import describe_mandates, describe_winning_rule
+from evote.documents import describe_mandates, describe_winning_rule, works_council_form_figures
+from evote.documents.record_reader import QuestionResult
 from evote.manifest import Manifest, ReservedSeats, verify_election, verify_manifest, with_reserved_seats
 from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.office.setup.second_round import second_draft
@@ -129,3 +130,21 @@ def test_both_verifiers_never_give_a_reserved_seat_to_another_category(number: i
             lacking = Counter(asked.reserved) - Counter(person.category for person in people)
             assert lacking.total() <= found.vacant
             assert not found.vacant or again.question(contest.id)[1].reserved == lacking
+
+
+def test_cerfa_figures_mark_a_full_member_where_seats_are_reserved(monkeypatch: pytest.MonkeyPatch) -> None:
+    substitutes = _reserving(_lists("substitutes", "PQ", "RS", substitutes_of="full"), "PS")
+    outcomes = decide(manifest := _manifest(_lists("full", "P"), substitutes), [9], [6, 4])
+    result = QuestionResult(substitutes.questions[0], outcomes["substitutes"].questions[0], None, 12)
+    counted = SimpleNamespace(
+        contest=substitutes,
+        questions=[result],
+        is_withheld=False,
+        minutes=SimpleNamespace(registered=12, voters=10),
+    )
+    reading = SimpleNamespace(
+        election=SimpleNamespace(manifest=manifest), contests=[counted], outcomes=outcomes, opened=0, closed=0
+    )
+    monkeypatch.setattr(works_council_form_figures, "cautions", lambda _: ())
+    rows = works_council_form_figures.cerfa_csv(reading).decode().splitlines()
+    assert [row[0] for row in rows if "non (élu(e) titulaire)" in row] == ["P"]
