@@ -257,3 +257,9 @@ def test_vote_command_explains_invalid_strike_outs_and_unknown_contest(rounds: P
     assert "titulaires-a, suppleants-a" in run(*vote[:3], "typo", "--voter", "v0").output
     assert "vote is blank" in run(*vote, "--voter", "v0", "--choice", "nord:1,2").stderr
     assert "blank" not in succeed(*vote, "--voter", "v1", "--choice", "nord:1")
+
+
+def test_table_with_first_round_seats_leaves_those_of_second_round(second: Office) -> None:
+    before = second.draft.question("suppleants-c")[1].result
+    second.import_lists("contest,list,candidate,age,seats,reserved\nsuppleants-c,Libre,Hal,1,9,Cadres:1\n")
+    assert second.draft.question("suppleants-c")[1].result == before

@@ -57,7 +57,8 @@ def fill_from_table(
         raise FormError(_("No question here has candidates."))
     models = [ballot for ballot in ballots if [part.kind for part in ballot.parts] == ["lists"]]
     faults = FaultsWithHeadings("The lists were not imported: {reason}.", "", "", headings=CANDIDATE_HEADINGS)
-    table = read_candidates(reader, list(forms), faults, may_add=may_add and bool(models))
+    ignored = () if may_add else ("seats", "reserved")  # in a second round, these follow from the first
+    table = read_candidates(reader, list(forms), faults, ignored=ignored, may_add=may_add and bool(models))
     faults.refuse_if_any()
     summary = ImportSummary()
     if _is_untouched(ballots, invented) and all(

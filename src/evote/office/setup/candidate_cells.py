@@ -56,6 +56,8 @@ def parse_unions(cell: str) -> list[tuple[str, int]]:
     """Read a joint list's unions and their parts of its votes: «A:3;B:2», «A 70 %, B 30 %», or «A;B» if equal."""
     if len(cell) > _MAX_CELL_LENGTH:
         raise BadLine("{item!r} is not in the form union:parts", item=cell[:50])
+    if all(re.search(r":\s*[0-9]+\s*$", item) and not re.search(":.*%", item) for item in cell.split(";")):
+        return [_union_and_parts(item.strip()) for item in cell.split(";")]  # a name may hold «%»
     items = [item.strip() for item in _BETWEEN_UNIONS.split(" ".join(cell.split())) if item.strip()]
     shares = [
         (found[1], Fraction(found[2].replace(",", ".")))

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache
 from typing import Final
@@ -162,6 +162,7 @@ def read_candidates(
     faults: Faults,
     *,
     may_add: bool = True,
+    ignored: Collection[str] = (),
     clock: Clock = system_clock,
 ) -> dict[CandidateTarget, TableContest]:
     """Read a table of candidates, and return what it says of each target that it names or adds.
@@ -169,11 +170,17 @@ def read_candidates(
     Args:
         faults: Collects the bad lines; call its `refuse_if_any` before using the result.
         may_add: Whether a college or kind of seat that no target has gives a new one. Such a target may have no lists.
+        ignored: The optional columns that are not read unless they are chosen.
 
     Raises:
         ParameterError: The file is unreadable, lacks a column, or names nobody (MAN-16).
     """
-    rows, finder = list(_rows(reader, targets, faults)), TargetFinder(targets, may_add=may_add)
+    choices, finder = reader.choices, TargetFinder(targets, may_add=may_add)
+    reader.choices = {**dict.fromkeys(ignored, ""), **choices}
+    try:
+        rows = list(_rows(reader, targets, faults))
+    finally:
+        reader.choices = choices
     found, colleges, find = (
         defaultdict[CandidateTarget, TableContest](TableContest),
         defaultdict(set),
@@ -243,7 +250,8 @@ def _without_totals(
 
 def _verify_person(row: dict[str, str], clock: Clock) -> None:
     cells = {column: row[column] for column in ("contest", "college", "list", "first_name")}
-    if is_total_row(cells | {"name": row["candidate"]}):
+    has_first_name = any(map(str.isalpha, row["first_name"])) and any(map(str.isalpha, row["candidate"]))
+    if not has_first_name and is_total_row(cells | {"name": row["candidate"]}):
         raise BadLine("it looks like a total, not a person; leave it out")
     if contains_date(f"{row['first_name']} {row['candidate']}", clock) or any(
         parse_birth_date(row[column], clock=clock) for column in ("candidate", "affiliation", "unions")

@@ -61,7 +61,7 @@ def seat_kind(text: str) -> str:
     return kinds.pop() if len(kinds) == 1 else _ABBREVIATIONS.get(" ".join(plain_words(text)), "")
 
 
-def _college_in(cell: str) -> str:
+def college_in(cell: str) -> str:
     """Return what is left of «Titulaires (cadres)» without the kind of seat."""
     if " ".join(plain_words(cell)) in _ABBREVIATIONS:
         return ""
@@ -95,7 +95,7 @@ class TargetFinder:
         kinds = {seat_kind(contest), seat_kind(kind)} - {""}
         if len(kinds) > 1:
             raise BadLine("{one!r} and {other!r} disagree", one=contest, other=kind)
-        wanted, rest = "".join(kinds), _college_in(contest)
+        wanted, rest = "".join(kinds), college_in(contest)
         named = [target for target in self._named(contest) if not kind or target.kind == wanted]
         if college and (self._college(college) or not is_only_college or (wanted and not rest)):
             named = [target for target in named if target.college == self._college(college)]
@@ -137,7 +137,7 @@ class TargetFinder:
         ]
 
     def _by_college(self, contest: str, college: str, kind: str) -> CandidateTarget:
-        rest, named = _college_in(contest), self._named(contest)
+        rest, named = college_in(contest), self._named(contest)
         name = college or rest
         known = self._college(name) if name else None
         if rest and not named:

@@ -40,6 +40,7 @@ from evote.manifest.candidate_checks import (
 from evote.manifest.reserved_seats import reserved_seat_warnings, with_reserved_seats
 from evote.notices import notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together
+from evote.office.setup.candidate_extra_columns import columns_to_ignore
 from evote.office.setup.candidate_list_editing import in_drawn_order, verify_lists_editable
 from evote.office.setup.candidate_table import TableContest, TableList, read_candidates
 from evote.office.setup.contests_from_table import set_seats, targets_of, with_contests
@@ -119,7 +120,12 @@ def import_lists(
     second_round = follows_first_round(directory, draft)
     add = second_round if add is None else add
     reader = data if isinstance(data, TableReader) else TableReader(data)
-    table = read_candidates(reader, targets_of(draft), faults, may_add=not second_round, clock=clock)
+    ignored = {"seats", "reserved"} if second_round else set()  # these follow from the first round
+    if not (seats or reserved):
+        ignored |= columns_to_ignore(reader, draft, second_round=second_round, clock=clock)
+    table = read_candidates(
+        reader, targets_of(draft), faults, may_add=not second_round, ignored=ignored, clock=clock
+    )
     ages = AgeColumn(
         {person.line: person.age for each in table.values() for person in each.candidates}, faults, clock
     )
