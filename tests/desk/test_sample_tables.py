@@ -156,6 +156,7 @@ def test_desk_applies_rules_and_gives_the_excluded_no_account(at: Laptop) -> Non
     )
     assert b"4;3;Lee;'=Pas de contrat;4" in at.download("Download all who are excluded")
     assert "The rules have changed" in at.press("Continue").step("electors/").press("Remove the rules").text
+    assert "First choose a file." in at.press("Continue").alert
 
 
 def test_template_ships_rules_that_the_command_applies(tmp_path) -> None:

@@ -200,3 +200,8 @@ def test_commands_allow_import_show_and_revoke_proxies(tmp_path: Path) -> None:
     succeed("proxies", "import", folder, table, "--column", "giver=A", "--column", "holder=B")
     succeed("proxies", "revoke", folder, "--giver", "2")
     assert "in force: 1.\n  1 votes for 3" in succeed("proxies", "show", folder)
+
+
+def test_proxy_does_not_follow_its_numbers_to_other_people(office: Office) -> None:
+    office.import_roll(ROLL.replace("Bo Duc", "Newcomer"))
+    assert any("no longer that of Bo Duc" in str(item.failure) for item in office.check_list())

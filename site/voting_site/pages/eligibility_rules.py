@@ -34,7 +34,7 @@ def published_rules() -> list[list[PublishedRule]]:
 
 
 def _in_words(rules: EligibilityRules, election: Election) -> Iterator[PublishedRule]:
-    for rule in (rule for rule in rules.rules if not rule.is_personal):
+    for rule in rules.rules:
         conditions = [
             (rules.headings[name], ", ".join(map(str.strip, cell.split(";"))))
             for name, cell in rule.conditions.items()

@@ -17,7 +17,7 @@ from evote.board.handed_over_marker import verify_not_handed_over
 from evote.box.election_phase import Phase
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.interfaces import Attendance
-from evote.encoding import Document, Identifier, Part
+from evote.encoding import Document, Identifier, Part, name_key
 from evote.errors import NotEligible, ParameterError, StateError
 from evote.manifest import Election
 from evote.phrases import Phrase
@@ -35,12 +35,14 @@ class Proxy(Part):
     Attributes:
         giver: The id of the elector who is represented.
         holder: The id of the elector who votes at their place.
+        names: Their names on the roll at that time. A roll that is imported again may give the ids to others.
         revoked: Whether it was revoked during the vote.
         used: If so, the contests in which the holder had already voted for the giver.
     """
 
     giver: str
     holder: str
+    names: tuple[str, ...]
     revoked: bool = False
     used: tuple[Identifier, ...] = ()
 
@@ -88,7 +90,7 @@ class ProxyChecker:
 
     def add(self, proxy: Proxy) -> Phrase | None:
         """Accept a proxy and return None, or return why it cannot be given."""
-        if (fault := self._fault(proxy.giver, proxy.holder)) is None:
+        if (fault := self._fault(proxy)) is None:
             self.accepted[proxy.giver] = proxy
             self._held[proxy.holder] += 1
         return fault
@@ -104,10 +106,13 @@ class ProxyChecker:
                     check="PRX-2",
                 )
 
-    def _fault(self, giver: str, holder: str) -> Phrase | None:
-        for voter in (giver, holder):
+    def _fault(self, proxy: Proxy) -> Phrase | None:
+        giver, holder = proxy.giver, proxy.holder
+        for voter, name in zip((giver, holder), proxy.names, strict=False):
             if voter not in self.voters:
                 return Phrase("{voter} is not on the roll", voter=voter)
+            if name_key(name) != name_key(self.voters[voter].name):
+                return Phrase("the number {voter} is no longer that of {name}", voter=voter, name=name)
         if giver in self.accepted:
             return Phrase("{voter} has already given a proxy", voter=self._name(giver))
         if giver == holder or self._held[giver] or holder in self.accepted:

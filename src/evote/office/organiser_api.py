@@ -246,7 +246,7 @@ class Office(Generic[LocationT_co]):
         return import_roll(self.folder, table, actor=self.actor, clock=self.clock)
 
     def eligibility_rules(self) -> EligibilityRules | None:
-        """Return the rules with which the roll was imported, if any."""
+        """Return the rules with which the roll was imported, without those that name individuals; None if none."""
         return read_applied_rules(self.folder)
 
     def voters(self) -> list[RegisteredVoter]:

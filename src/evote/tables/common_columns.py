@@ -14,6 +14,7 @@ _OF: Final = "( (de l|du|de|d))?"
 _NUMBER: Final = f"(n|no|num|numero){_OF}"
 _USE: Final = "( (pro|perso|professionnel(le)?|personnel(le)?|principale?|de contact|[12]))?"
 _MAIL: Final = "((work|personal|adresse) )?(e ?mail|mail|mel|courriel|adresse electronique)( address)?"
+_BIRTH_NAME: Final = "nom (de famille|de naissance|patronymique)"
 _WOMAN: Final = frozenset(
     {
         "f",
@@ -65,8 +66,9 @@ LAST_NAME: Final = Column(
     similar=(
         "nom (d ?usage|usuel)",
         f"(noms?( (et )?prenoms?( s)?)?|prenom (et )?nom)({_OF} {_PERSON})?|surname|(family|employee|member) name",
-        "nom (de famille|de naissance|patronymique)",
+        _BIRTH_NAME,
     ),
+    fallback=_BIRTH_NAME,  # payroll software leaves the «nom d'usage» empty where it is the same
 )
 """The column of last names, or of whole names."""
 FIRST_NAME: Final = Column(
@@ -87,11 +89,20 @@ EMAIL: Final = Column(
 """An optional column for email addresses."""
 PHONE: Final = Column(
     "phone",
-    ("mobile", "téléphone portable", "téléphone mobile", "tél. portable", "tél. mobile", "portable"),
+    (
+        "mobile",
+        "téléphone portable",
+        "téléphone mobile",
+        "tél. portable",
+        "tél. mobile",
+        "téléphone",
+        "tél",
+        "portable",
+    ),
     optional=True,
     similar=(
         f"({_NUMBER} )?(tel |telephone )?(portable|mobile|gsm){_USE}|(mobile|cell) (phone|number)",
-        f"({_NUMBER} )?(tel|telephone){_USE}|phone number",
+        f"({_NUMBER} )?(tel|telephone)|phone number",  # a «téléphone professionnel» may be a switchboard
     ),
 )
 """An optional column for mobile numbers."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 from itertools import chain, islice, pairwise, zip_longest
@@ -37,6 +37,8 @@ class Column:
         similar: Patterns for whole headings, tried in order if none of the above is there. If one matches several
             headings, the person must choose.
         possible: A pattern for part of a heading that may be this column, but is not read unless it is chosen.
+        fallback: A pattern for the heading of a column that fills this one's empty cells.
+        unless: The name of a column that makes this one needless.
     """
 
     name: str
@@ -46,6 +48,8 @@ class Column:
     tidy: Callable[[str], str] = clean_cell
     similar: tuple[str, ...] = ()
     possible: str = ""
+    fallback: str = ""
+    unless: str = ""
 
 
 def heading_words(heading: str) -> str:
@@ -76,6 +80,7 @@ class Header:
         headings: The heading of each column, fit to be shown.
         positions: Column name -> index.
         doubts: Name of a column that is not read -> the indices at which it may be.
+        fallbacks: Index of a column -> index of the one that fills its empty cells.
         missing: The names of the required columns that are not read.
         twice: The names of the columns whose heading, or whose chosen index, appears twice.
         score: Greater for a row that is more likely to be the header.
@@ -93,6 +98,7 @@ class Header:
         self.positions: dict[str, int] = {}
         self.doubts: dict[str, list[int]] = {}
         self.twice: list[str] = []
+        self.fallbacks: dict[int, int] = {}
         self._match(columns, choices or {}, {place: heading_words(cells[place]) for place in named})
         self.missing = [
             column.name for column in columns if not column.optional and column.name not in self.positions
@@ -120,10 +126,13 @@ class Header:
                 self.doubts[name] = places
                 self.twice += [name] * exact
 
-        def unmatched() -> list[Column]:
-            return [
-                column for column in columns if column.name not in (*choices, *self.positions, *self.doubts)
-            ]
+        def unmatched() -> Iterator[Column]:
+            for column in columns:
+                if (
+                    column.name not in (*choices, *self.positions, *self.doubts)
+                    and column.unless not in self.positions
+                ):
+                    yield column
 
         for name, choice in choices.items():
             assign(name, self._places_of(choice))
@@ -142,6 +151,9 @@ class Header:
                 place for place in free if column.possible and re.search(column.possible, free[place])
             ]:
                 self.doubts[column.name] = places
+        for column in (column for column in columns if column.fallback and column.name in self.positions):
+            others = (place for place in free if re.fullmatch(column.fallback, free[place]))
+            self.fallbacks.update((self.positions[column.name], place) for place in others)
 
     def _places_of(self, choice: str | int) -> list[int]:
         """Return the indices that a choice names: by index, heading as written, letter, or heading in any spelling."""
@@ -217,10 +229,12 @@ def find_header(rows: Rows, columns: Sequence[Column], choices: Choices, line: i
             merged = Header(below, both, columns, named)
             if len(merged.positions) > len(header.positions) or _has_subheadings(header, lower):
                 header, cells = merged, both
+        # Right below a complete header may come the real one, as below «Trié par | Nom | Prénom».
+        is_complete = not best.missing and len(best.positions) > 1
+        if is_complete and header.headings and header.score[0] <= best.score[0]:
+            break
         if line or header.score > best.score:
             best, best_cells = header, cells
-        if not best.missing and len(best.positions) > 1:
-            break
     return Header(best.line, best_cells, columns, choices)
 
 

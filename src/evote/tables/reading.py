@@ -117,6 +117,7 @@ class TableReader:
         return headers[best], sheets[best]
 
     def _rows(self, sheet: Sheet, faults: Faults) -> Rows:
+        used: set[int] = set()
         try:
             for line, cells in sheet.rows:
                 if self.progress and line % 1000 == 0:
@@ -128,9 +129,23 @@ class TableReader:
                 ):
                     self.hidden_rows += line in sheet.hidden
                     if not (self.skip_hidden and line in sheet.hidden):
-                        yield line, cells
+                        yield line, self._with_fallbacks(cells, used)
         except Unreadable as error:
             raise faults.error(error.phrase) from None
+
+    def _with_fallbacks(self, cells: list[str], used: set[int]) -> list[str]:
+        for place, other in self.header.fallbacks.items():
+            cells = [*cells, *[""] * (max(place, other) + 1 - len(cells))]
+            if not cells[place].strip() and cells[other].strip():
+                cells[place], headings = cells[other], self.header.headings
+                if place not in used:
+                    notice(
+                        "Where {heading!r} is empty, {other!r} was read.",
+                        heading=headings[place],
+                        other=headings[other],
+                    )
+                used.add(place)
+        return cells
 
     @property
     def is_unclear(self) -> bool:

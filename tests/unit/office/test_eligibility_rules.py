@@ -212,3 +212,42 @@ def test_total_row_is_told_from_a_person() -> None:
         )
     )
     assert not any(map(is_total, ("7;Total Immobilier", "7;Somme;Ada", "NB-12;Roy", "7;7")))
+
+
+def test_footer_is_no_elector_but_a_person_called_total_is() -> None:
+    assert all(is_total_row({"name": name}) for name in ("2 adhérents", "Édité le 12/03/2026", "Page 1/1"))
+    assert not is_total_row({"voter_id": "NB 12", "name": "Total", "first_name": "Jean"})
+    table = "id,name,given name,contests,college,college\n1,Total SA,,board,#N/A\n2,Ann Lee,Ann,board\n"
+    assert [voter.name for voter in read_roll(table, SMALL).roll.entries] == ["Total SA", "Ann Lee"]
+
+
+@pytest.mark.parametrize(
+    "rules",
+    ["Statut;Motif;Scrutins\nAbsent;Maladie;board\nAbsent;Départ;aucun\n", "Section;Scrutins\nJudo;board\n"],
+)
+def test_outcome_column_that_was_meant_as_a_condition_is_refused(rules: str) -> None:
+    with pytest.raises(ParameterError, match="are no conditions"):
+        EligibilityRules.read(rules).verify_contests(SMALL)
+
+
+def test_exceptions_match_only_the_people_named_and_are_not_published(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    rules = EligibilityRules.read(
+        "Matricule,Nom,Badge,Ballots\n1,,,none\n,Martin,,none\n,,b2,none\n,,*,board\n"
+    )
+    found = read_roll(
+        "id,nom,badge\n" + "".join(f"00{number},Martins,b{number}\n" for number in range(9)), SMALL, rules
+    )
+    assert ([person.voter for person in found.excluded], found.rules.rules) == (
+        ["001", "002"],
+        rules.rules[3:],
+    )
+    assert "not in the table: martin." in caplog.text
+
+
+def test_date_may_be_far_ahead_but_its_century_is_not_guessed(time_machine) -> None:
+    time_machine.move_to(1_800_000_000)
+    assert electors("> 01/01/2027,board\n,none", "31/12/9999", "01/02/64") == ["31/12/9999"]
+    with pytest.raises(ParameterError, match="not written like"):
+        electors("> 01/01/2027,board\n,none", "01/02/35")

@@ -11,7 +11,7 @@ import pytest
 
 from evote.errors import ParameterError
 from evote.tables import LAST_NAME, VOTER_ID, Faults, TableReader
-from evote.tables.formats import ods, xlsx
+from evote.tables.formats import ods, xml_limits
 from support.spreadsheets import TABLES
 
 SHEET = "xl/worksheets/sheet1.xml"
@@ -87,12 +87,20 @@ def test_xlsx_is_read_despite_faults_outside_its_cells(part: str, old: bytes, ne
         ("ods", "content.xml", b"<text:p>", b"<text:p>" + b"<text:s/>" * 2000, "too many"),
         ("ods", "content.xml", b"?>", b'?><!DOCTYPE a [<!ENTITY b "c">]>', "damaged"),
         ("ods", ods.MANIFEST, b"</manifest:manifest>", b"<manifest:encryption-data/>", "password"),
+        ("xlsx", SHEET, b"</row>", b"<!--</row><row>--></row>", "damaged"),
+        ("xlsx", SHEET, b"</row>", (b"<a/>" * 400 + b"</row><row>") * 9 + b"</row>", "too many"),
+        (
+            "ods",
+            "content.xml",
+            b"<office:body>",
+            b'<a b="" c="" d="" e=""/>' * 300 + b"<office:body>",
+            "too many",
+        ),
     ],
-    ids=range(9),
+    ids=range(12),
 )
 def test_hostile_workbook_is_refused(kind, part, old, new, cause, monkeypatch: pytest.MonkeyPatch) -> None:
-    for module in (ods, xlsx):
-        monkeypatch.setattr(module, "MAX_ELEMENTS", 1000)
+    monkeypatch.setattr(xml_limits, "MAX_ELEMENTS", 1000)
     assert rows_of(changed(kind, part, bytes)) == ROWS
     with pytest.raises(ParameterError, match=cause):
         rows_of(replaced(kind, part, old, new))

@@ -40,6 +40,8 @@ def rows(text: str, **options) -> list[dict[str, str]]:
         ("Mail du responsable", {}, {"email": [0]}),
         ("N°;Matricule RH;Matricule du responsable", {"voter_id": 1}, {}),
         ("N°;Code postal;N° de sécurité sociale", {}, {"voter_id": [0]}),
+        ("Téléphone;Tél;GSM", {"phone": 0}, {}),
+        ("Téléphone professionnel", {}, {}),
         ("Civilité;Sexe", {"sex": 1}, {}),
     ],
 )
@@ -98,3 +100,10 @@ def test_progress_is_reported_for_a_long_table() -> None:
 def test_column_letters_and_sexes_are_those_of_spreadsheets() -> None:
     assert list(map(column_letter, (0, 25, 26, 255))) == ["A", "Z", "AA", "IV"]
     assert list(map(read_sex, ("Mme", "2", "M.", "H", "Dr"))) == ["F", "F", "M", "M", ""]
+
+
+def test_birth_name_fills_an_empty_usual_name() -> None:
+    found = rows(
+        "Trié par;Matricule;Nom\nMatricule;Nom de naissance;Nom d'usage;Prénom\n1;Roy;;Al\n2;Duc;Lee;Bo\n"
+    )
+    assert [row["name"] for row in found] == ["Roy", "Lee"]

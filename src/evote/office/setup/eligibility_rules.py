@@ -7,7 +7,8 @@ Spec: BOX-1
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from importlib.resources import files
@@ -37,6 +38,9 @@ _OUTCOME: Final = (
     Column("section", optional=True),
     Column("reason", ("raison", "motif"), optional=True),
 )
+_NOT_CONDITIONS: Final = Phrase(
+    "the columns Section and Reason are no conditions, so test yours under another heading"
+)
 _COMMENT: Final = re.compile("(comment|commentaire|note|remark|remarque|observation)s?")
 _NONE: Final = frozenset({"aucun", "non", "non electeur", "none", "no", "not an elector"})
 _ALL: Final = frozenset({"tous", "oui", "all", "yes"})
@@ -44,7 +48,10 @@ _SYNONYMS: Final = (
     "category|status|categorie( professionnelle| socio ?professionnelle)?|statut|csp",
     "position( administrative| statutaire)?|situation( administrative)?",
 )
-_PERSONAL: Final = frozenset({"voter_id", "name", "first_name", "email", "phone"})
+_PERSONAL: Final = re.compile(
+    "voter_id|(first_)?name|email|phone|nom-(marital|de-jeune-fille)"
+    "|(salarie|agent|adherent|collaborateur)e?|matr.*|n|nir|login"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,7 +84,7 @@ class EligibilityRule:
     @property
     def is_personal(self) -> bool:
         """Whether it names individuals, and so must not be published."""
-        return not _PERSONAL.isdisjoint(self.conditions)
+        return any(_PERSONAL.fullmatch(name) and cell != ANY for name, cell in self.conditions.items())
 
     def ballot_titles(self, election: Election) -> list[str]:
         """Return the titles of the contests that it gives; for one contest per section, what their titles share."""
@@ -108,7 +115,11 @@ class EligibilityRules:
     def __init__(self, headings: Mapping[str, str], rules: Sequence[EligibilityRule]) -> None:
         self.headings, self.rules = headings, rules
         self._conditions = [
-            {name: Condition.parse(cell) for name, cell in rule.conditions.items()} for rule in rules
+            {
+                name: Condition.parse(cell, is_name=bool(_PERSONAL.fullmatch(name)))
+                for name, cell in rule.conditions.items()
+            }
+            for rule in rules
         ]
         self._by_column = {
             name: {rule[name] for rule in self._conditions if name in rule} for name in headings
@@ -117,7 +128,7 @@ class EligibilityRules:
             name: {key for condition in self._by_column[name] for key in condition.values}
             for name in headings
         }
-        for name in _PERSONAL & self._known.keys():
+        for name in filter(_PERSONAL.fullmatch, headings):
             self._known[name].add(ANY)  # an exception for one person need not list all the others
         self._holds = lru_cache(1 << 16)(self._test)  # a roll has few distinct values
 
@@ -137,6 +148,7 @@ class EligibilityRules:
                 faults.add(line, fault)
             if len(rules) > _MAX_RULES:
                 raise faults.error(Phrase("it has more than {most} rules", most=_MAX_RULES))
+        _find_contradictions(rules, faults)
         faults.refuse_if_any()
         if not rules:
             raise faults.error(Phrase("it has no rule"))
@@ -167,7 +179,23 @@ class EligibilityRules:
     def verify_contests(self, election: Election) -> None:
         """Raise `ParameterError` if a rule names a contest or a college that the election lacks (BOX-1)."""
         faults = _faults()
+        sections = {
+            id_from_cell(name)
+            for contest in election.contests
+            for section in contest.sections
+            for name in (section.id, section.name)
+        }
         for rule in self.rules:
+            picks_contest = any(
+                contest_family(name, election) for name in split_names(rule.ballots, election)
+            )
+            if rule.section and not picks_contest and id_from_cell(rule.section) not in sections:
+                fault = BadLine(
+                    "no ballot has the section {section!r}; {advice}",
+                    section=rule.section,
+                    advice=_NOT_CONDITIONS,
+                )
+                faults.add(rule.line, fault)
             for name in () if rule.excludes or rule.keeps_ballots else split_names(rule.ballots, election):
                 if not find_contests(name, election) and not contest_family(name, election):
                     faults.add(rule.line, unknown_contest(name, election))
@@ -207,6 +235,23 @@ class EligibilityRules:
                     raise self._uncovered(row, unknown[:1])
                 return rule
         raise self._uncovered(row, [name for name in self.headings if name in row] or list(self.headings))
+
+    def unmatched_people(self, cells: Mapping[str, AbstractSet[str]]) -> Iterator[str]:
+        """Yield the ids and names in the rules that nobody has, given the roll's distinct cells by column."""
+        for name in filter(_PERSONAL.fullmatch, self.headings):
+            yield from sorted(
+                self._known[name] - {ANY, "", *(value_key(cell, is_name=True) for cell in cells[name])}
+            )
+
+    def publishable(self, identifying: AbstractSet[str]) -> Self | None:
+        """Return the rules that name no individual, if any. `identifying` has further columns whose values do."""
+        rules = [
+            rule
+            for rule, conditions in zip(self.rules, self._conditions, strict=True)
+            if not rule.is_personal
+            and not any(conditions[name].values - {ANY, ""} for name in conditions.keys() & identifying)
+        ]
+        return type(self)(self.headings, rules) if rules else None
 
     def _test(self, name: str, condition: Condition, cell: str) -> bool | None:
         holds = condition.holds(cell, self._known[name])
@@ -249,6 +294,21 @@ class EligibilityRules:
 
 def _faults() -> Faults:
     return Faults("The eligibility rules are refused: {reason}.", "BOX-1", "rules")
+
+
+def _find_contradictions(rules: Sequence[EligibilityRule], faults: Faults) -> None:
+    earlier: dict[object, EligibilityRule] = {}
+    for rule in rules:
+        first = earlier.setdefault(tuple(rule.conditions.items()), rule)
+        if (first.ballots, first.section) != (rule.ballots, rule.section):
+            faults.add(
+                rule.line,
+                BadLine(
+                    "it has the conditions of line {first}; {advice}",
+                    first=first.line,
+                    advice=_NOT_CONDITIONS,
+                ),
+            )
 
 
 def _condition_places(header: Header, faults: Faults) -> dict[str, int]:

@@ -41,7 +41,7 @@ class PreparedRoll:
 
     Attributes:
         excluded: Those whom the rules leave out. The reasons are personal data.
-        rules: The rules that were applied.
+        rules: The rules that were applied, without those that name individuals.
         sexes: (contest, "F", "M" or "" for unknown) -> number of electors; empty if the table has no such column.
     """
 

@@ -77,7 +77,10 @@ def _registering(context: BoxContext, actor: str) -> Iterator[ProxyChecker]:
 
 
 def _add(checker: ProxyChecker, index: _VoterIndex, giver: str, holder: str) -> Proxy:
-    proxy = Proxy.make(giver=index.find(giver), holder=index.find(holder))
+    giver, holder = index.find(giver), index.find(holder)
+    proxy = Proxy.make(
+        giver=giver, holder=holder, names=[checker.voters[voter].name for voter in (giver, holder)]
+    )
     if checker.accepted.get(proxy.giver) != proxy and (
         fault := checker.add(proxy)
     ):  # a repetition is harmless

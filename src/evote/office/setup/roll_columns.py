@@ -16,6 +16,7 @@ ROLL_COLUMNS: Final = (
     Column(
         "college",
         ("collège",),
+        unless="contests",
         optional=True,
         similar=("((n|no|numero|code|libelle)( d[eu])? )?college( electoral| cse)?",),
     ),

@@ -42,31 +42,28 @@ FIRST_VOTER_NUMBER: Final = 1001
 """The id of the first voter of a table that has no ids."""
 MAX_WEIGHT: Final = 10**6
 _MAX_NAME: Final = 200
-_MAY_BE_TOTAL: Final = re.compile("(?i)tota|nombre|effectif|somme|nb")
-_TOTAL: Final = "(sous |sub ?|grand )?(total|totaux)|nombre|nb|effectifs?|somme"
-_ONLY_TOTAL: Final = re.compile(
-    r"(sous |sub ?)total.*|(grand |effectif |nombre )?(total|totaux)( general)?( [0-9].*)?"
+_FOOTER: Final = re.compile(
+    r"(sous |sub ?)total.*|(grand |effectif |nombre )?(total|totaux|effectif)( general)?( [0-9].*)?|nombre de? .*"
+    r"|[0-9]+ (adherent|salarie|membre|personne|agent|electeur|ligne|enregistrement|member|row|record)s?( .*)?"
+    r"|page [0-9]+( .*)?|(edite|imprime|exporte|genere|printed|exported|generated)e? (le|par|on|by) .*"
 )
-_WITH_TOTAL: Final = re.compile(f"({_TOTAL})( .*)?|.* total")
+_TOTAL_LABEL: Final = re.compile("((sous |sub ?)?total|nombre|nb|effectif|somme)( .*)?|.* total")
+_MIN_ROWS_TO_TELL_IDS: Final = 8
 
 
 def is_total_row(row: Mapping[str, str]) -> bool:
-    """Tell whether a row, given by column name, is a spreadsheet's total or subtotal rather than a person."""
+    """Tell whether a row, given by column name, is a total, a subtotal or a footer rather than a person."""
     name = row.get("name", "")
-    for column, cell in row.items():
-        if not _MAY_BE_TOTAL.search(cell) or isinstance(cell, Verbatim) or "@" in cell:
-            continue
-        words = " ".join(plain_words(cell))
-        if column in ("voter_id", "name") and _ONLY_TOTAL.fullmatch(words):
-            return True
-        # «Total Immobilier» may be a member, so a longer label counts only on a row that describes nobody.
-        if column == "name":
-            is_nobody = words.startswith("total ") and not all(row.values())
-        else:
-            is_nobody = name[:1].isdigit() or (column == "voter_id" and (" " in cell or not name))
-        if is_nobody and _WITH_TOTAL.fullmatch(words):
-            return True
-    return False
+    if row.get("first_name", "")[:1].isalpha() or row.get("contests") or "@" in row.get("email", ""):
+        return False
+    words = {
+        column: " ".join(plain_words(cell)) for column, cell in row.items() if not isinstance(cell, Verbatim)
+    }
+    if any(_FOOTER.fullmatch(words.get(column, "")) for column in ("voter_id", "name")):
+        return True
+    if name[:1].isalpha():  # «Total Immobilier» may be a member
+        return words.get("name", "").startswith("total ") and not all(row.values())
+    return any(map(_TOTAL_LABEL.fullmatch, words.values()))  # a label beside a count
 
 
 class RollBuilder:
@@ -94,6 +91,7 @@ class RollBuilder:
         self._voters: list[RegisteredVoter] = []
         self._excluded: list[Exclusion] = []
         self._lines: dict[str, int] = {}
+        self._tested = {column: set[str]() for column in (rules.headings if rules else ())}
         self._sexes = Counter[tuple[str, str]]()
         self._slots = lru_cache(1 << 14)(self._read_slots)  # most voters have the same as many others
 
@@ -113,7 +111,10 @@ class RollBuilder:
         """
         if is_total_row(row):
             raise BadLine("it looks like a total, not a person; leave it out").at("name")
-        name = f"{row.get('first_name', '')} {row['name']}".strip()
+        first_name = row.get("first_name", "") + " "
+        name = (first_name + row["name"].removeprefix(first_name)).strip()
+        for column, cells in self._tested.items():
+            cells.add(row.get(column, ""))
         rule = self._rules.rule_for(row) if self._rules else None
         if self._rules and rule and rule.excludes:
             values = self._rules.describe_values(row, list(rule.conditions))
@@ -138,7 +139,17 @@ class RollBuilder:
 
     def result(self) -> PreparedRoll:
         """Return the roll of the rows that were added."""
-        return PreparedRoll(Roll(tuple(self._voters)), tuple(self._excluded), self._rules, dict(self._sexes))
+        rules, people = self._rules, max(len(self._voters) + len(self._excluded), _MIN_ROWS_TO_TELL_IDS)
+        if rules and self._voters and (nobody := ", ".join(rules.unmatched_people(self._tested))):
+            notice("The rules name people who are not in the table: {names}.", names=nobody)
+        # Whatever its heading, a column in which nearly everybody differs identifies them.
+        identifying = {column for column, cells in self._tested.items() if len(cells) > 0.9 * people}
+        return PreparedRoll(
+            Roll(tuple(self._voters)),
+            tuple(self._excluded),
+            rules and rules.publishable(identifying),
+            dict(self._sexes),
+        )
 
     def _slots_of(self, row: Mapping[str, str], rule: EligibilityRule | None) -> tuple[Slot, ...]:
         granted = rule.ballots if rule and not rule.keeps_ballots else ""

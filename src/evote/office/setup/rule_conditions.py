@@ -8,6 +8,7 @@ import re
 from collections.abc import Callable, Container
 from dataclasses import dataclass
 from decimal import Decimal
+from functools import partial
 from typing import Final, Literal, NamedTuple, Self
 
 from evote.clock import system_clock
@@ -26,20 +27,24 @@ _OPERATORS: Final = {
 }
 _COMPARISON: Final = re.compile(f"({'|'.join(_OPERATORS)})")
 _NUMBER: Final = re.compile(r"(-?[0-9]{1,15}(?:[.,][0-9]{1,20})?) ?(%?)")
+_END_OF_9999: Final = 253_402_214_400
 _TEN_YEARS: Final = 10 * 365 * 86_400
 
 
-def value_key(text: str) -> str:
-    """Reduce a value for comparison, ignoring case, accents, punctuation and plurals. «A+» stays apart from «A»."""
-    words = (word.removesuffix("s") if len(word) > 4 else word for word in plain_words(text))
-    return " ".join(words) + "+" * text.count("+") or text
+def value_key(text: str, *, is_name: bool = False) -> str:
+    """Reduce a value for comparison, ignoring case, accents, punctuation, leading zeros and, but in a name, plurals."""
+    if found := _NUMBER.fullmatch(text):
+        return f"{Decimal(found[1].replace(',', '.')).normalize():f}"
+    words = (word if is_name or len(word) < 5 else word.removesuffix("s") for word in plain_words(text))
+    return " ".join(words) + "+" * text.count("+") or text  # «A+» is not «A»
 
 
 def _day(text: str) -> Decimal | None:
-    day = parse_birth_date(
-        text, clock=lambda: system_clock() + _TEN_YEARS
-    )  # a contract may end in the future
-    return None if day is None else Decimal(day.toordinal())
+    """Read a date, which may be far in the future; None if it is none, or if its century is unclear."""
+    now = system_clock()
+    horizons = [_END_OF_9999] if re.search("[0-9]{4}", text) else [now, now + _TEN_YEARS]
+    day, *others = {parse_birth_date(text, clock=partial(float, horizon)) for horizon in horizons}
+    return Decimal(day.toordinal()) if day and not others else None
 
 
 class _Bound(NamedTuple):
@@ -82,15 +87,22 @@ class Condition:
 
     values: frozenset[str]
     ranges: tuple[tuple[_Bound, ...], ...]
+    is_name: bool
 
     @classmethod
-    def parse(cls, cell: str) -> Self:
+    def parse(cls, cell: str, *, is_name: bool = False) -> Self:
         """Parse a cell, or raise `BadLine`."""
         items = [item.strip() for item in cell.split(";") if item.strip()]
         values = (
-            "" if item.lower() in _EMPTY else value_key(item) for item in items if not _COMPARISON.match(item)
+            "" if item.lower() in _EMPTY else value_key(item, is_name=is_name)
+            for item in items
+            if not _COMPARISON.match(item)
         )
-        return cls(frozenset(values), tuple(_parse_bounds(item) for item in items if _COMPARISON.match(item)))
+        return cls(
+            frozenset(values),
+            tuple(_parse_bounds(item) for item in items if _COMPARISON.match(item)),
+            is_name,
+        )
 
     def holds(self, cell: str, known: Container[str]) -> bool | None:
         """Tell whether a person's value meets the condition; None if no rule knows that value.
@@ -98,7 +110,7 @@ class Condition:
         Otherwise «Retraitée» would slip past a rule that excludes «Retraité». `known` has the values of all the
         conditions on this column.
         """
-        key = value_key(cell)
+        key = value_key(cell, is_name=self.is_name)
         if key in self.values or ANY in self.values:
             return True
         results = [[bound.admits(cell) for bound in bounds] for bounds in self.ranges]

@@ -15,7 +15,6 @@ from evote.tables.formats.sheet import (
     ENCRYPTED,
     MAX_CELLS,
     MAX_COLUMNS,
-    MAX_ELEMENTS,
     MAX_ROWS,
     MAX_SHEETS,
     TOO_LARGE,
@@ -24,6 +23,7 @@ from evote.tables.formats.sheet import (
     cell_text,
     read_part,
 )
+from evote.tables.formats.xml_limits import verify_items
 
 MANIFEST: Final = "META-INF/manifest.xml"
 _OFFICE, _STYLE, _TABLE, _TEXT = (
@@ -67,18 +67,16 @@ def read_sheets(archive: ZipFile, limit: int) -> dict[str, Sheet]:
 
 def _elements(archive: ZipFile) -> Iterator[Element]:
     """Yield each style, row and sheet as it ends, and then free it."""
-    held = seen = 0
+    _verify_limits(read_part(archive, "content.xml"))
     with archive.open("content.xml") as content:
-        for event, element in iterparse(content, ("start", "end")):
-            if event == "start":
-                held += 1
-            elif element.tag in (_ROW, _SHEET, _DEFINITION):
+        for _event, element in iterparse(content):
+            if element.tag in (_ROW, _SHEET, _DEFINITION):
                 yield element
-                held -= 1 if element.tag == _SHEET else sum(1 for _ in element.iter())
-                seen += 1
                 element.clear()
-            if held > MAX_ELEMENTS or seen > MAX_ROWS:
-                raise Unreadable(TOO_LARGE)
+
+
+def _verify_limits(data: bytes) -> None:
+    verify_items(data, 0, len(data), item=b"table:table-row", cell=b"table:table-cell", most=MAX_ROWS)
 
 
 def _cells(row: Element) -> list[str]:

@@ -22,8 +22,6 @@ MAX_COLUMNS: Final = 256
 MAX_ROWS: Final = 1 << 20  # the limit of spreadsheets
 MAX_SHEETS: Final = 100
 MAX_CELLS: Final = 10_000_000
-MAX_ELEMENTS: Final = 500_000
-"""The most XML elements that a parser may have to hold at once."""
 _MAX_COMPRESSION_RATIO: Final = 100  # real tables reach 10 to 60
 _EXACT: Final = 10**15  # spreadsheets keep fifteen digits
 _FORMAT: Final = re.compile(r'"([^"]*)"|\\(.)|[_*].|\[[^]]*\]|([-+ ()/])|(.)')

@@ -10,7 +10,7 @@ from __future__ import annotations
 import io
 import re
 from collections.abc import Iterable, Iterator
-from itertools import chain, pairwise
+from itertools import chain
 from typing import Any, Final
 from xml.etree.ElementTree import Element, SubElement, tostring
 from zipfile import ZIP_DEFLATED, ZipFile
@@ -21,9 +21,7 @@ from openpyxl import load_workbook
 from evote.notices import notice
 from evote.tables.formats.sheet import (
     DAMAGED,
-    MAX_CELLS,
     MAX_COLUMNS,
-    MAX_ELEMENTS,
     MAX_ROWS,
     MAX_SHEETS,
     TOO_LARGE,
@@ -34,6 +32,7 @@ from evote.tables.formats.sheet import (
     guarded,
     read_part,
 )
+from evote.tables.formats.xml_limits import verify_items, verify_small
 
 _MAIN: Final = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
 _STRICT: Final = b"http://purl.oclc.org/ooxml/spreadsheetml/main"
@@ -157,44 +156,15 @@ def _number_formats(styles: Element) -> Element:
 
 
 def _parse(data: bytes) -> Element:
-    _verify_small(data, 0, len(data))
+    verify_small(data, 0, len(data))
     root: Element = fromstring(data)
     return root
-
-
-def _verify_small(data: bytes, start: int, end: int) -> None:
-    """Refuse a stretch of XML that is too large to be held as a tree."""
-    if end - start > 32 * MAX_ELEMENTS or (
-        end - start > MAX_ELEMENTS and data.count(b"<", start, end) > MAX_ELEMENTS
-    ):
-        raise Unreadable(TOO_LARGE)
 
 
 def _root_of(data: bytes) -> re.Match[bytes]:
     if (root := _ROOT.search(data, 0, 1 << 16)) is None:
         raise Unreadable(DAMAGED)
     return root
-
-
-def _verify_items(data: bytes, name: bytes, start: int, end: int, most: int) -> None:
-    """Bound the rows or strings of a part, and what lies outside them: the parser frees an item only at its end."""
-    opening, closing = b"<" + name, b"</" + name + b">"
-    if data.count(opening, start, end) > most or data.count(closing, start, end) > most:
-        raise Unreadable(TOO_LARGE)
-    ends = (found.end() for found in re.compile(closing).finditer(data, start, end))
-    outside = 0
-    for first, last in pairwise(chain([start], ends, [end])):
-        item = (
-            last
-            if last == end and not data.endswith(closing, first, last)
-            else data.rfind(opening, first, last)
-        )
-        if item < 0:
-            raise Unreadable(DAMAGED)
-        _verify_small(data, item, last)
-        outside += data.count(b"<", first, item) + data.count(b"=", first, item) // 8
-        if outside > 2 * MAX_ROWS:  # formatted rows without cells
-            raise Unreadable(TOO_LARGE)
 
 
 def _write(target: ZipFile, path: str, root: re.Match[bytes], pieces: Iterable[bytes | memoryview]) -> None:
@@ -205,7 +175,7 @@ def _write(target: ZipFile, path: str, root: re.Match[bytes], pieces: Iterable[b
 
 def _copy_strings(data: bytes, target: ZipFile) -> None:
     root = _root_of(data := data or b"<sst/>")
-    _verify_items(data, root[1] + b"si", root.end(), len(data), _MAX_STRINGS)
+    verify_items(data, root.end(), len(data), item=root[1] + b"si", cell=root[1] + b"si", most=_MAX_STRINGS)
     _write(target, "xl/strings.xml", root, [memoryview(data)[root.end() :]])
 
 
@@ -215,9 +185,7 @@ def _copy_sheet(data: bytes, target: ZipFile, path: str) -> tuple[int, set[int]]
     prefix = root[1]
     start = data.index(b">", data.index(b"<%bsheetData" % prefix)) + 1
     end = start if data[start - 2] == ord("/") else data.rindex(b"</%bsheetData>" % prefix)
-    if data.count(b"<%bc" % prefix, start, end) > MAX_CELLS:
-        raise Unreadable(TOO_LARGE)
-    _verify_items(data, prefix + b"row", start, end, MAX_ROWS)
+    verify_items(data, start, end, item=prefix + b"row", cell=prefix + b"c", most=MAX_ROWS)
     if b"</f>" in data and _NOT_COMPUTED.search(data):
         notice(
             "Some formulas were never computed, and read as empty; open the workbook in a spreadsheet and save it."
