@@ -151,7 +151,8 @@ def test_observer_takes_part_in_the_key_meeting_without_a_code(
     denis.until(lambda: hosted.number)
     denis.enter_number(hosted.number)
     denis.tick_names()
-    denis.reads("Every key share is being tested")
     trustees.result()
+    hosted.exchange.advance()  # this server has no scheduler, and the last post may not have come through it
+    denis.reads("Every key share is being tested")
     assert denis.screens == 2
     assert denis.tab.run("return location.hash") == ""

@@ -188,7 +188,7 @@ def test_all_verifiers_bound_the_ballots_cast_by_proxy(
         patch.setattr(signed_acts, "_verify_represented", lambda *_: None)
         record = voting.run_until("ended", votes=()).office.record
     assert [finding.check for finding in audit_record(record).failures][:1] == checks
-    assert [finding.split()[0] for finding in second_report(record).findings][:1] == checks
+    assert [finding[0] for finding in second_report(record).findings][:1] == checks
     assert verdicts_of(visit(record, "closing"))[0].split()[1:2] == checks
 
 
