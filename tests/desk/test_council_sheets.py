@@ -127,6 +127,8 @@ def test_personnel_export_leads_to_the_sheets_of_both_rounds(at: Laptop) -> None
 def test_details_entered_after_the_count_reach_the_sheets_of_desk_and_command(stage, tmp_path) -> None:
     with laptop(stage("council")) as at:
         folder = at.go(works_council.PAGE).office.folder
+        for detail, answer in {"women=40": "more women than electors", "share=0,53": "not valid"}.items():
+            assert answer in run("council", "details", folder, detail, "--college", "employés").output
         assert "--college" in run("council", "details", folder, "women=1").output
         succeed(
             "council",

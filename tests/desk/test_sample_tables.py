@@ -157,6 +157,9 @@ def test_desk_applies_rules_and_gives_the_excluded_no_account(at: Laptop) -> Non
     assert b"4;3;Lee;'=Pas de contrat;4" in at.download("Download all who are excluded")
     assert "The rules have changed" in at.press("Continue").step("electors/").press("Remove the rules").text
     assert "First choose a file." in at.press("Continue").alert
+    at.step("ballots/").save({"b0-title": "Renamed"})
+    assert "not finished" in at.step("review/").press("This is correct").alert
+    assert "electors" in DeskElection(at.office.folder).notes.to_do
 
 
 def test_template_ships_rules_that_the_command_applies(tmp_path) -> None:

@@ -253,3 +253,5 @@ def _save(desk_election: DeskElection, old: Draft, new: Draft) -> None:
     desk_election.office.revise(new)
     if table:
         voter_import.import_table(desk_election, table)
+        if voter_import.rules_differ(desk_election):
+            desk_election.mark_step("electors", done=False)

@@ -76,7 +76,7 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
         )
         voter_upload.set_rules(desk_election, rules)
         table = voter_upload.read_again(desk_election, preview.options) if preview else None
-        if table is None and _rules_differ(desk_election):
+        if table is None and voter_import.rules_differ(desk_election):
             desk_election.mark_step("electors", done=False)
     elif preview and "columns" in form:
         table = voter_upload.read_again(desk_election, preview.options_from(form))
@@ -93,18 +93,13 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
         table.asks_weights &= "weighted" not in form
         assign_colleges(table, _chosen_colleges(form, desk_election.election))
         apply_corrections(table, form)
-    elif Office(desk_election.folder).voters() and not _rules_differ(desk_election):
+    elif Office(desk_election.folder).voters() and not voter_import.rules_differ(desk_election):
         return True
     else:
         raise FormError(_("First choose a file."), "table")
     if table:
         voter_import.import_table(desk_election, table, agreed="agreed" in form)
     return False
-
-
-def _rules_differ(desk_election: DeskElection) -> bool:
-    table = voter_import.imported_table(desk_election)
-    return table is not None and table.rules != voter_upload.rules(desk_election)
 
 
 def _colleges(election: Election) -> list[str]:

@@ -82,7 +82,10 @@ def _change(request: HttpRequest, status: ElectionStatus) -> None:
         office.import_proxies(
             reader := TableReader(read_upload(request.FILES.get("table"), MAX_PROXIES_BYTES, "table"))
         )
-        notice("{remark}", remark=reader.describe_columns())
+        words = _("Givers were read from “%(giver)s”, and proxy holders from “%(holder)s”.")
+        notice(
+            "{remark}", remark=words % {name: reader.header.heading_of(name) for name in ("giver", "holder")}
+        )
     elif status.may_change:
         limit = form.get("limit", "")
         office.allow_proxies(0 if limit.strip() in ("", "0") else parse_number(limit, "limit", 100))

@@ -27,6 +27,7 @@ from evote.storage import is_file, remove_file
 from evote.tables import BadLine, read_id
 from voting_site.accounts.contact_validation import mail_address, phone_number
 from voting_site.accounts.identifier_normalisation import number_field
+from voting_site.desk import voter_upload
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.vote_weight_privacy_check import weights_of, withdraw_consent
 from voting_site.desk.voter_spreadsheet_parsing import (
@@ -48,6 +49,12 @@ def pending_table(desk_election: DeskElection) -> VoterTable | None:
 def imported_table(desk_election: DeskElection) -> VoterTable | None:
     """Return the voters' spreadsheet from which the electoral roll was made; None if the admin app imported none."""
     return (found := read_json(desk_election.desk_path(IMPORTED_FILE))) and VoterTable.from_json(found)
+
+
+def rules_differ(desk_election: DeskElection) -> bool:
+    """Tell whether the eligibility rules have changed since the roll was made."""
+    table = imported_table(desk_election)
+    return table is not None and table.rules != voter_upload.rules(desk_election)
 
 
 def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool = False) -> bool:
@@ -140,7 +147,8 @@ def _text_message_warning(table: VoterTable) -> str:
     count = sum(bool(row.get("phone")) and not row.get("email") for row in table.rows.values())
     words = _(
         "This site sends no text messages, so electors without an email address cannot sign in (%(count)s). Give "
-        "them an address, or ask the site’s administrator to set up text messages."
+        "them an address, ignore the column of phones so that they get a password by letter, or ask the site’s "
+        "administrator to set up text messages."
     )
     return words % {"count": count} if count else ""
 

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from evote import Office
-from evote.manifest import Election
+from evote.manifest import Election, is_second_round
 from evote.office import EligibilityRules
 from voting_site.votes import current_vote
 
@@ -40,7 +40,9 @@ def _in_words(rules: EligibilityRules, election: Election) -> Iterator[Published
             for name, cell in rule.conditions.items()
             if cell != "*"
         ]
-        if rule.keeps_ballots:
+        if rule.keeps_ballots and len(election.contests) == 1 and not is_second_round(election):
+            ballots = [election.contests[0].title]
+        elif rule.keeps_ballots:
             ballots = [_("The ballots of their college")]
         else:  # in a second round, a rule's ballots may all be gone
             ballots = [] if rule.excludes else rule.ballot_titles(election)

@@ -111,7 +111,14 @@ def _date(text: str) -> str:
 
 def _percentage(text: str) -> str:
     number = text.removesuffix("%").strip().replace(",", ".")
-    return number if re.fullmatch(r"[0-9]{1,3}(\.[0-9]{1,6})?", number) and Fraction(number) <= 100 else ""
+    if not re.fullmatch(r"[0-9]{1,3}(\.[0-9]{1,6})?", number):
+        return ""
+    return "" if 0 < Fraction(number) < 1 or Fraction(number) > 100 else number  # 0.53 is meant as 53%
+
+
+def _years(text: str) -> str:
+    found = re.fullmatch("([1-4]|[0-3][.,][0-9]+) ?(ans?|years?)?", text.lower())
+    return found[1] if found else ""
 
 
 def _yes_or_no(text: str) -> str:
@@ -137,9 +144,7 @@ EMPLOYER_FIELDS: Final = {
     "previous-siret": DetailField(Phrase("SIRET at the previous election"), _SIRET, _siret),
     "previous-date": DetailField(Phrase("First round of the previous election"), _DATE, _date),
     "partial": DetailField(Phrase("By-election"), Phrase("Yes or no."), _yes_or_no),
-    "term": DetailField(
-        Phrase("Term of office, in years"), Phrase("At most 4."), _matching("[1-4]|[0-3][.,][0-9]+")
-    ),
+    "term": DetailField(Phrase("Term of office, in years"), Phrase("At most 4."), _years),
     "colleges": DetailField(
         Phrase("Number of colleges"),
         Phrase("A number; by default, those that vote here."),
@@ -155,7 +160,7 @@ COLLEGE_FIELDS: Final = {
     ),
     "share": DetailField(
         Phrase("Share of women in the pre-election agreement"),
-        Phrase("A percentage like 42.5; by default, from the roll."),
+        Phrase("A percentage like 42.5, or 0 if below 1; by default, from the roll."),
         _percentage,
     ),
 }

@@ -251,3 +251,13 @@ def test_date_may_be_far_ahead_but_its_century_is_not_guessed(time_machine) -> N
     assert electors("> 01/01/2027,board\n,none", "31/12/9999", "01/02/64") == ["31/12/9999"]
     with pytest.raises(ParameterError, match="not written like"):
         electors("> 01/01/2027,board\n,none", "01/02/35")
+
+
+def test_empty_leaving_date_is_covered_by_any_value_and_a_garbled_one_is_not() -> None:
+    staff, rules = "id;nom;sortie\n1;A;\n2;B;01/01/2020\n", "sortie;scrutins\n< 27/12/2026;aucun\n{};cspm-3\n"
+    with pytest.raises(ParameterError, match=r"write \(empty\)"):
+        read_roll(staff, CSPM, EligibilityRules.read(rules.format("")))
+    covering = EligibilityRules.read(rules.format("*"))
+    assert [person.voter for person in read_roll(staff, CSPM, covering).excluded] == ["2"]
+    with pytest.raises(ParameterError, match="not written like"):
+        read_roll(staff + "3;C;juin\n", CSPM, covering)

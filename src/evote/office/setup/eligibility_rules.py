@@ -279,6 +279,10 @@ class EligibilityRules:
             fault = BadLine(
                 "no rule covers {values}, which is not written like 12, 60% or 31/12/2026", values=values
             )
+        elif not cell and len(names) == 1:
+            fault = BadLine(
+                "no rule covers {values}; write (empty) in the rules for these people", values=values
+            )
         return fault.at(names[0], unknown=value_key(str(values)))
 
     def describe_values(self, row: Mapping[str, str], names: Sequence[str]) -> Phrase:

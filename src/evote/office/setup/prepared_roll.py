@@ -89,7 +89,7 @@ class PreparedRoll:
         """Return a table of those who are excluded, each with the reason."""
         headings = (
             Phrase("Line"),
-            Phrase("Number"),
+            Phrase("Personal number"),
             Phrase("Name"),
             Phrase("Reason"),
             Phrase("Line of the rule"),

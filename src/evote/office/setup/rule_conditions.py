@@ -117,7 +117,8 @@ class Condition:
         if any(map(all, results)):
             return True
         if results:
-            return None if key not in known and any(None in result for result in results) else False
+            is_known = key in known or (not key and ANY in known)
+            return None if not is_known and any(None in result for result in results) else False
         return False if key in known or ANY in known else None
 
     def compares(self, cell: str) -> bool:

@@ -124,7 +124,27 @@ class WorksCouncil:
             sexes=_entries({key: sex for key, sex in details.sexes.items() if key in standing}),
             union_lists=sorted(details.union_lists),
         )
+        self._verify_women(stored.colleges)
         write_durably(self._file, stored.to_bytes(), mode=0o600)
+
+    def _verify_women(self, entries: tuple[_Entry, ...]) -> None:
+        """Refuse a new number of women above the roll's, which would silence the check of the lists."""
+        before = self.details().colleges
+        typed = {
+            entry.subject: int(entry.value)
+            for entry in entries
+            if entry.name == "women" and before.get((entry.subject, entry.name)) != entry.value
+        }
+        voters = read_voters(self._directory) if typed else ()
+        registered = Counter(slot.contest for voter in voters for slot in voter.slots)
+        for contest in council_contests(read_draft(self._directory)):
+            if 0 < registered[contest.id] < typed.get(contest.college, 0):
+                raise ParameterError(
+                    "{college} cannot have more women than electors ({electors}).",
+                    college=contest.college,
+                    electors=registered[contest.id],
+                    check="DOC-10",
+                )
 
     def electors(self) -> dict[str, tuple[int, int]]:
         """Return the numbers of women and men on the roll by contest id, where nobody's sex is unknown."""
@@ -211,4 +231,8 @@ def carry_details(first: Location, second: Location) -> None:
         details = WorksCouncil(first).details()
         details.employer.setdefault("colleges", str(len({contest.college for contest in contests})))
         details.union_lists = {option.name for contest in contests for option in contest.questions[0].options}
+        counted = WorksCouncil(first).electors()
+        for contest in contests:
+            if contest.id not in counted:  # typed for an earlier, larger roll
+                details.colleges.pop((contest.college, "women"), None)
         WorksCouncil(second).save(details)
