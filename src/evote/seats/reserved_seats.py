@@ -96,7 +96,7 @@ def _next_step(
     filled = Counter(each.party for each in elected)
     leaving = min(
         () if has_spare_seat else last.values(),
-        key=lambda each: (each.mean / filled[each.party], each.mean, -each.person.age_rank),
+        key=lambda each: (Fraction(each.mean, filled[each.party]), each.mean, -each.person.age_rank),
         default=None,
     )
     return ReservedStep(category, entering, leaving)
