@@ -3,14 +3,18 @@
 
 from __future__ import annotations
 
+import shutil
+
 import pytest
 from bs4 import BeautifulSoup
 
 from cli.conftest import run, succeed
 from desk import general_meeting, works_council
 from evote import BallotBox, Choice, encrypt_ballot
+from evote.documents import EMPLOYER_FIELDS, DetailField
 from evote.office import WorksCouncil
 from support.desk_client import Laptop, laptop, server
+from support.desk_data import text_of_pdf
 from support.second_verifier import second_report
 from support.spreadsheets import as_xlsx
 
@@ -158,7 +162,6 @@ def test_details_entered_after_the_count_reach_the_sheets_of_desk_and_command(st
             assert sheets(html)[2] >= {"dont femmes|…………", "Quorum atteint|non"}
 
 
-@pytest.mark.e2e
 def test_server_desk_reads_candidates_and_keeps_details(tmp_path) -> None:
     with server(tmp_path) as at:
         at.begin("works-council").read(CANDIDATES.encode()).press("Use these columns").save(
@@ -168,3 +171,32 @@ def test_server_desk_reads_candidates_and_keeps_details(tmp_path) -> None:
         share = at.page.find("label", string="Share of women in the pre-election agreement")["for"]
         assert "breaks the rule" in at.fill({share: "66"}).press("Save the details").text
         assert at.step("council/cerfa.html").response.status_code == 404
+        assert b"Not an elector" in at.step("electors/").download("Download an example of rules")
+        assert at.step("electors/progress/").response.json() == 0
+
+
+def test_details_are_normalised() -> None:
+    term = EMPLOYER_FIELDS["term"]
+    assert term.parse("4 ans") == "4"
+    assert DetailField(term.label).parse(" 4  ans ") == "4 ans"
+
+
+def test_laptop_prints_the_attendance_list_of_a_council_without_proxies(stage) -> None:
+    with laptop(stage("council")) as at:
+        assert "allows no proxies" in at.go(works_council.PAGE).step("proxies/").text
+        names = [voter.name for voter in at.office.voters()]
+        printed = text_of_pdf(
+            at.go(works_council.PAGE).press("Download the attendance list").response.content
+        )
+        assert [name for name in names if name not in printed] == []
+
+
+def test_server_desk_gives_the_sheets_of_a_counted_council(stage, tmp_path) -> None:
+    with laptop(stage("council")) as at:
+        folder = at.go(works_council.PAGE).office.folder
+        expected = sheets(at.follow("Prepare the Cerfa forms").download("See the sheets"))
+    shutil.copytree(folder, tmp_path / "site" / "elections" / folder.name)
+    with server(tmp_path / "site") as at:
+        found = sheets(at.go(f"{works_council.PAGE}council/").download("See the sheets"))
+    assert found == expected
+    assert "Quorum atteint|non" in found[2]

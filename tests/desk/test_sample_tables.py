@@ -199,3 +199,10 @@ def test_table_stored_by_an_earlier_release_gives_the_same_roll(at: Laptop, engl
     )
     assert voter_import.import_table(election, voter_import.imported_table(election))
     assert (ballots(at.office), weights(at.office)) == ({"1": ["bis", "cadres"]}, [1])
+
+
+def test_unclear_replacement_can_be_dropped_for_the_present_electors(at: Laptop) -> None:
+    colleges(at, "kept", ("Conseil", "Tous")).read(b"Matricule;Nom;Courriel\n7;Roy;a@example.org\n")
+    assert "What do the columns" in at.read(STAFF).text
+    assert "1 elector" in at.press("Keep the present electors").text
+    assert list(ballots(at.office)) == ["7"]

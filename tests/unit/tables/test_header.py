@@ -107,3 +107,9 @@ def test_birth_name_fills_an_empty_usual_name() -> None:
         "Trié par;Matricule;Nom\nMatricule;Nom de naissance;Nom d'usage;Prénom\n1;Roy;;Al\n2;Duc;Lee;Bo\n"
     )
     assert [row["name"] for row in found] == ["Roy", "Lee"]
+
+
+def test_each_common_column_is_found_under_a_payroll_heading() -> None:
+    columns = (VOTER_ID, LAST_NAME, EMAIL, PHONE, SEX)
+    header = Header(1, ["Matricule paie", "Nom usuel", "Mél pro", "N° GSM", "Code sexe"], columns)
+    assert [header.positions[column.name] for column in columns] == [0, 1, 2, 3, 4]
