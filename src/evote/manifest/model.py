@@ -331,6 +331,14 @@ class Manifest(Election):
         return self.version > 1
 
     @property
+    def allows_skipped_checks(self) -> bool:
+        """Whether a released function that skips a check only issues a notice; above format version 3 it refuses.
+
+        Programs written for the releases of versions 1 to 3 rely on that, and can meet no newer election.
+        """
+        return self.version <= 3
+
+    @property
     def closing_version(self) -> int:
         """The format version of the election's closing document, `close.json`; manifest version 3 did not raise it."""
         return min(self.version, 2)
