@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
+from evote.crypto.fiat_shamir_transcript import framed_digest, u32, u64
 from evote.crypto.signing import verify_signature
 from evote.errors import REFUSALS, InvalidProof, ParameterError, TallyMismatch, VerificationError, concerning
 from evote.manifest import AnyContest, Manifest, Unit, merge_small_units
@@ -33,12 +34,18 @@ class ClosingPoint:
     amendments: int
 
 
+class _Markable:
+    """Holds the mark of `mark_verified`. It is no dataclass field, so copying, pickling and `replace` drop it."""
+
+    __slots__ = ("_mark",)
+
+
 @dataclass(frozen=True, slots=True)
-class VerifiedClosing:
+class VerifiedClosing(_Markable):
     """An election record verified up to the close of voting, with the encrypted sums of ballots to be decrypted.
 
-    A key share decrypts whatever `sums` holds. So take it only from `verify_closing` in this process, and never build,
-    change or unpickle one.
+    Take it from `verify_closing` in this process. One that was built, copied, changed or unpickled no longer counts as
+    verified, because its sums could be a single voter's ballot: see `decrypt_sums`.
 
     Attributes:
         election: The election.
@@ -63,6 +70,28 @@ class VerifiedClosing:
     def fingerprint(self) -> str:
         """The ballot box's fingerprint, which trustees send each other before decrypting: 64 hex digits (RMT-11)."""
         return box_fingerprint(self.election.id, self.closing.ballots)
+
+
+def _contents_digest(closing: VerifiedClosing) -> bytes:
+    """Hash everything in a closing that decides what a trustee decrypts, and when."""
+    election, point = closing.election, closing.point
+    acts = (*election.amendments, closing.opening, closing.closing)
+    items = [election.id, u64(point.size), point.root, u32(point.amendments), *(act.digest() for act in acts)]
+    for name, total in closing.sums.items():
+        items += (name.encode(), total.digest())
+    return framed_digest("evote/v1/verified-closing", items)
+
+
+def mark_verified(closing: VerifiedClosing) -> VerifiedClosing:
+    """Mark a closing whose sums this process has just recomputed from a verified record, and return it."""
+    object.__setattr__(closing, "_mark", _contents_digest(closing))
+    return closing
+
+
+def is_marked(closing: VerifiedClosing) -> bool:
+    """Tell whether `verify_closing` returned this very object, and it has not been changed since."""
+    mark = getattr(closing, "_mark", None)
+    return mark is not None and mark == _contents_digest(closing)
 
 
 def opened_groups(

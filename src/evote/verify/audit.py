@@ -21,7 +21,7 @@ from evote.protocol.drill_verification import verify_drill
 from evote.protocol.encrypted_unit_totals import empty_tallies, verify_ballots_fit_roll
 from evote.protocol.key_verification import verify_key_record
 from evote.protocol.minutes_derivation import MinutesContext
-from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, expected_sums
+from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, expected_sums, mark_verified
 from evote.record import Closing, Drill, MinutesAct, Opening, Sum, paths
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_entry import Kind
@@ -143,7 +143,7 @@ def verify_closing(
         raise TooEarly("The vote is not closed.", check="END-1")
     state.verify_one_history()
     sums = expected_sums(state.election, state.point, state.tallies)
-    return VerifiedClosing(state.election, state.point, state.opening, state.closing, sums)
+    return mark_verified(VerifiedClosing(state.election, state.point, state.opening, state.closing, sums))
 
 
 def run_audit(

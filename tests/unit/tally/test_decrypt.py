@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+import copy
+import pickle
 from dataclasses import replace
 
 import pytest
 
 from evote.errors import StateError
 from evote.office.count.key_share_reuse_guard import FileShareUsageLog
-from evote.protocol.sum_verification import find_invalid_shares
+from evote.protocol.sum_verification import find_invalid_shares, is_marked
 from evote.record.amendments import Amendment, HoursChange
 from evote.record.sealed_election_data import PublicElection
 from evote.tally.decrypt import decrypt_sums
@@ -99,3 +101,25 @@ def test_decryption_share_with_altered_shared_machine_flag_is_rejected(closing, 
     assert {error.check for error in find_invalid_shares(closing.election, closing.sums, lied).values()} == {
         "SHR-3"
     }
+
+
+def with_changed_sum(closing: VerifiedClosing) -> VerifiedClosing:
+    name, total = next(iter(closing.sums.items()))
+    closing.sums[name] = total.replace(ballots=total.ballots + 1)
+    return closing
+
+
+UNMARKED = {
+    "built": lambda one: VerifiedClosing(one.election, one.point, one.opening, one.closing, one.sums),
+    "replaced": replace,
+    "copied": copy.copy,
+    "deep-copied": copy.deepcopy,
+    "unpickled": lambda one: pickle.loads(pickle.dumps(one)),  # noqa: S301
+    "changed": with_changed_sum,
+}
+
+
+@pytest.mark.parametrize("derive", UNMARKED.values(), ids=UNMARKED)
+def test_only_the_unchanged_result_of_verify_closing_is_marked(closing, derive) -> None:
+    assert is_marked(closing)
+    assert not is_marked(derive(closing))
