@@ -48,7 +48,7 @@ if TYPE_CHECKING:
     from evote.keys.dealer import Deal, deal_keys
     from evote.manifest import Draft, KeyPolicy, Manifest
     from evote.office.organiser_api import Office
-    from evote.office.trustee_api import Trustee
+    from evote.office.trustee.api import Trustee
     from evote.phrases import Phrase
     from evote.record.ballot import Ballot, Slot
     from evote.record.ballot_reference import Receipt, Reference

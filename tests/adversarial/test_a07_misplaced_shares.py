@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from evote.errors import InvalidProof, VerificationError
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.proofs.decryption import tally_context
 from evote.protocol.sum_verification import find_invalid_shares, sum_context
 from evote.record.key_share import prove_share

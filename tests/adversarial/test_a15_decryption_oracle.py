@@ -13,8 +13,8 @@ from evote.board.trustee_inbox import inbox_folder
 from evote.encoding import canonical_json, encode_base64url
 from evote.errors import VerificationError
 from evote.office.count.decryption_shares import post_decryption_shares
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.count.pipeline import finish_tally, start_tally
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.protocol.sum_verification import find_invalid_shares
 from evote.record import paths
 from evote.record.ballot import Ballot

@@ -12,7 +12,7 @@ import pytest
 from evote.board import Kind
 from evote.errors import StateError, StorageError
 from evote.office.count.decryption_shares import post_decryption_shares
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.record import paths
 from evote.verify import verify_closing
 from support.simulator import CLOSES, World, small_world

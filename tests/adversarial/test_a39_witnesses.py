@@ -19,8 +19,8 @@ from evote.crypto.cosignatures import WitnessSigner, add_cosignatures
 from evote.crypto.signed_notes import split_note
 from evote.errors import CouldNotCheck, InvalidSignature, StateError, VerificationError
 from evote.office.count.decryption_shares import post_decryption_shares
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.count.pipeline import finish_tally, start_tally
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.record import paths
 from evote.record.checkpoint import Checkpoint
 from evote.storage.signing_key_files import load_key

@@ -7,8 +7,8 @@ import pytest
 
 from evote.errors import StateError, VerificationError
 from evote.office.count.decryption_shares import post_decryption_shares
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.count.pipeline import start_tally
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.verify import audit_record, verify_closing
 from support.simulator import CLOSES, World, contest, draft, sealed_manifest, small_world
 

@@ -12,8 +12,8 @@ import pytest
 
 from evote.errors import InvalidSignature, VerificationError
 from evote.manifest import Software
-from evote.office.act_signing import verify_proposed_amendment
 from evote.office.count.pipeline import finish_tally, start_tally
+from evote.office.trustee.proposal import verify_proposed_amendment
 from evote.record import paths
 from evote.record.amendments import Change, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from evote.verify import audit_record, verify_closing

@@ -10,8 +10,8 @@ import pytest
 from evote.board.acts_awaiting_signatures import ActsFolder, amendment_name
 from evote.errors import StateError, VerificationError
 from evote.manifest import Software
-from evote.office.act_signing import verify_pending_act
 from evote.office.count.pipeline import finish_tally, start_tally
+from evote.office.trustee.proposal import verify_pending_act
 from evote.record import paths
 from evote.record.amendments import Amendment, HoursChange, SoftwareChange, SuspendChange
 from evote.record.keys import Drill

@@ -15,7 +15,7 @@ from evote.board import Kind, LogWriter
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import InvalidSignature, StateError, VerificationError
 from evote.manifest.templates import sample_key_policy
-from evote.office.act_signing import sign_act, verify_pending_act
+from evote.office.trustee.proposal import sign_act, verify_pending_act
 from evote.record import paths
 from evote.record.signatures import SignedAct, TrusteeSignature, verify_signed_act
 from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal

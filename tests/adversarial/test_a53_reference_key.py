@@ -18,7 +18,7 @@ from evote.crypto.merkle import leaf_hash
 from evote.crypto.signed_notes import NoteSigner
 from evote.encoding import encode_base64url
 from evote.errors import BoardInconsistency, FaultyBoard, InvalidSignature, StateError, VerificationError
-from evote.office.act_signing import sign_act, verify_proposed_amendment
+from evote.office.trustee.proposal import sign_act, verify_proposed_amendment
 from evote.record import paths
 from evote.record.amendments import ReferenceKeyChange
 from evote.record.ballot import Slot

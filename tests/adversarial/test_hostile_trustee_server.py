@@ -30,7 +30,7 @@ from evote.office import RemoteElection, Synced
 from evote.office.remote_client import file_listing
 from evote.office.remote_client.http_connection import Answer
 from evote.office.remote_client.server_state import parse_state
-from evote.office.trustee_api import read_verified_closing
+from evote.office.trustee.proposal import read_verified_closing
 from evote.record import KeyShareFile
 from evote.storage import MemoryStorage, StoragePath, read_files
 from evote.storage.files import try_lock, write_durably

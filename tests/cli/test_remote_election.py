@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import time_machine
 
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.record import MinutesAct
 from evote.storage import read_files
 from evote.verify import verify_record

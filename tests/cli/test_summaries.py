@@ -17,7 +17,7 @@ from evote.cli import bench
 from evote.cli.terminal.console import format_time
 from evote.office.archive.purge import read_purge
 from evote.office.ceremony.share_files import read_share_file
-from evote.office.trustee_api import read_verified_closing
+from evote.office.trustee.proposal import read_verified_closing
 from evote.record.sealed_election_data import PublicElection
 from support.honest_server import ROLL
 

@@ -32,7 +32,7 @@ from evote.keys.dkg.cheater_identification import BlameVerdict, OpenedAttempt, a
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest.trustee_threshold_policy import ShapeRule, verify_policy
 from evote.office import RemoteDuty
-from evote.office.trustee_api import read_verified_closing
+from evote.office.trustee.proposal import read_verified_closing
 from evote.verify.report import no_progress
 from support.dkg import bureau_of
 from support.hosted import CODE, OPENS, TRUSTEES, HostedElection, hosted_draft

@@ -19,7 +19,7 @@ from evote.keys.share_encryption import seal_key_share
 from evote.notices import collect_notices
 from evote.office.ceremony.dealer_key_generation import save_deal
 from evote.office.setup.sealing import seal_election
-from evote.office.trustee_api import Proposal
+from evote.office.trustee.proposal import Proposal
 from evote.protocol.key_verification import verify_circle
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import CircleRecord

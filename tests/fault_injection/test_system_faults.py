@@ -22,7 +22,7 @@ import pytest
 from evote import BallotBox, CouldNotCheck, audit_record
 from evote.board import ballot_lookup
 from evote.crypto import password_encryption
-from evote.office import trustee_api
+from evote.office.trustee import api as trustee_api
 from evote.verify.parallel import cache
 from evote.web import create_app
 from fault_injection.faults import Faults

@@ -11,7 +11,7 @@ from evote.board import Entry, Kind, LogWriter
 from evote.crypto.big_integer_arithmetic import power
 from evote.encoding import Document
 from evote.manifest import Drawing
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.protocol.encrypted_unit_totals import Tallies, UnitTally, empty_tallies
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome_derivation import counting_order, derive_outcome

@@ -33,7 +33,7 @@ from evote.office import Exchange, Proposal, RemoteDuty, Seat
 from evote.office.ceremony.dkg_transport import attempt_name
 from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
 from evote.office.ceremony.share_files import read_share_file
-from evote.office.trustee_api import read_verified_closing
+from evote.office.trustee.proposal import read_verified_closing
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import KeyRecord
 from evote.storage import Location, MemoryStorage, StoragePath, read_files

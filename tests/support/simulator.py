@@ -60,11 +60,11 @@ from evote.manifest import (
 from evote.manifest.explicit_rule_defaults import format_version
 from evote.manifest.roll_commitment import total_weight
 from evote.manifest.templates import sample_key_policy
-from evote.office.act_signing import sign_act, verify_pending_act, verify_proposed_amendment
 from evote.office.count.decryption_shares import post_decryption_shares
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.trustee.proposal import sign_act, verify_pending_act, verify_proposed_amendment
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.proofs.ballot_validity import exponent_bits
 from evote.protocol.ballot_verification import BallotAuditor
 from evote.record import paths

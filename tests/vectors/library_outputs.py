@@ -60,8 +60,8 @@ from evote.manifest import (
 )
 from evote.manifest.ballot_encoding_plan import BallotPlan, QuestionCount, plan_ballot
 from evote.manifest.questions import Answer
-from evote.office.act_signing import sign_act
 from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement, sign_share_check
+from evote.office.trustee.proposal import sign_act
 from evote.params import parameter_set
 from evote.proofs.ballot_statement import Clauses, Form
 from evote.proofs.ballot_validity import (

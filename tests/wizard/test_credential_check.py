@@ -17,7 +17,7 @@ from evote.credentials import Credential, VoterKeys
 from evote.demo import VotingPlan, cast_all
 from evote.documents.credential_text import describe_credentials
 from evote.office import Proposal, RemoteDuty, RemoteElection
-from evote.office.trustee_decisions import add_decisions, decisions_file, read_decisions
+from evote.office.trustee.decisions import add_decisions, decisions_file, read_decisions
 from evote.verify import Engine
 from evote.wizard import (
     QuitSession,

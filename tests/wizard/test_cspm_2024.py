@@ -16,9 +16,9 @@ from evote.board.record_folder import RecordFolder
 from evote.crypto.fixed_base_exponentiation import base_table
 from evote.manifest.templates import cspm_2024
 from evote.office.count.decryption_shares import post_decryption_shares
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.setup.sealing import seal_election
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.record import paths
 from evote.record.minutes import Minutes
 from evote.record.tally import SeatsRecord

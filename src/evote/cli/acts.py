@@ -20,7 +20,8 @@ from evote.office.ceremony.share_files import read_share_file
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.organiser_api import Office
 from evote.office.remote_client.local_copy import is_trustees_own_copy
-from evote.office.trustee_api import Proposal, Trustee
+from evote.office.trustee.api import Trustee
+from evote.office.trustee.proposal import Proposal
 from evote.phrases import Phrase
 from evote.record.quorum_text import describe_need, role_name
 from evote.storage.file_location_type import local_path

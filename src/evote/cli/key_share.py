@@ -26,7 +26,7 @@ from evote.office.ceremony.share_files import (
     staged_statement_path,
 )
 from evote.office.remote_client.local_copy import is_trustees_own_copy
-from evote.office.trustee_api import Trustee
+from evote.office.trustee.api import Trustee
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord

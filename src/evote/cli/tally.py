@@ -31,8 +31,8 @@ from evote.office.count.decryption_shares import machine_in_use, posted_trustees
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.organiser_api import Office
 from evote.office.remote_client.local_copy import is_copy_from_server
-from evote.office.trustee_api import read_verified_closing
-from evote.office.trustee_decisions import with_decisions
+from evote.office.trustee.decisions import with_decisions
+from evote.office.trustee.proposal import read_verified_closing
 from evote.phrases import Phrase, printable
 from evote.protocol.ballot_box_fingerprint import parse_fingerprint, verify_same_box
 from evote.protocol.sum_verification import needs_opening

@@ -12,7 +12,7 @@ from evote.manifest import AnyContest, Draft, Question
 from evote.office.ceremony.dealer_key_generation import RandomCodes
 from evote.office.count.pipeline import Outcome
 from evote.office.organiser_api import Office
-from evote.office.trustee_api import Trustee
+from evote.office.trustee.api import Trustee
 from evote.record.keys import KeyRecord
 from evote.storage.files import write_durably
 from evote.verify.log_audit import Progress

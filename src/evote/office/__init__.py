@@ -64,7 +64,8 @@ if TYPE_CHECKING:
     from evote.office.setup.table_input import Table
     from evote.office.setup.works_council import WorksCouncil
     from evote.office.status_and_next_step import Agenda, Wait
-    from evote.office.trustee_api import Duty, Proposal
+    from evote.office.trustee.pending import Duty
+    from evote.office.trustee.proposal import Proposal
     from evote.office.trustee_usb_file_exchange import Collected, Exported
 
 

@@ -69,7 +69,7 @@ from evote.office.setup.roll_details import read_applied_rules
 from evote.office.setup.sealing import seal_election
 from evote.office.setup.table_input import Table, table_reader
 from evote.office.status_and_next_step import Agenda, read_agenda
-from evote.office.trustee_api import Trustee
+from evote.office.trustee.api import Trustee
 from evote.office.trustee_usb_file_exchange import Collected, Exported, collect_posts, export_election
 from evote.phrases import Phrase
 from evote.protocol.sum_verification import VerifiedClosing

@@ -27,7 +27,7 @@ from evote.notices import notice
 from evote.office.ceremony.dealer_key_generation import dealing_lock, read_circle, save_deal, superseded_keys
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWS
-from evote.office.trustee_decisions import add_decisions, decisions_file, has_decisions, read_decisions
+from evote.office.trustee.decisions import add_decisions, decisions_file, has_decisions, read_decisions
 from evote.office.trustee_file_checks import DEALT_KEYS, InboxValidator
 from evote.phrases import printable
 from evote.protocol.key_verification import verify_key_record

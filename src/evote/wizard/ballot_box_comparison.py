@@ -11,10 +11,10 @@ from contextlib import contextmanager
 from typing import Final
 
 from evote.errors import ParameterError, StateError
+from evote.office.trustee.memory import BallotBoxMemory
 from evote.phrases import Phrase
 from evote.protocol.ballot_box_fingerprint import verify_same_box
 from evote.record.keys import KeyRecord
-from evote.wizard.ballot_box_memory import BallotBoxMemory
 from evote.wizard.prompts import ask, confirm, tell, tell_each
 
 NONE_RECEIVED: Final = ("none", "aucune", "aucun")

@@ -18,7 +18,7 @@ from evote.credentials import MAX_FILE_BYTES, IssuerNote, VoterKeys, read_notes
 from evote.errors import CouldNotCheck, EvoteError, VerificationError
 from evote.languages import describe_error, translate
 from evote.office.organiser_api import Office
-from evote.office.trustee_decisions import add_decisions
+from evote.office.trustee.decisions import add_decisions
 from evote.phrases import Phrase, printable
 from evote.record import Closing
 from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list

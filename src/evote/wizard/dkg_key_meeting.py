@@ -24,7 +24,7 @@ from evote.office.remote_client.key_meeting import KeyMeeting, seat_of
 from evote.office.remote_client.relay_transport import ServerRelay
 from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState
-from evote.office.trustee_api import Trustee
+from evote.office.trustee.api import Trustee
 from evote.phrases import Phrase
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import KeyRecord

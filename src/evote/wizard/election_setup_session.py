@@ -30,7 +30,7 @@ from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.first_round_winners import verify_none_barred
 from evote.office.setup.pre_sealing_checklist import candidate_warnings
 from evote.office.status_and_next_step import Agenda
-from evote.office.trustee_api import Trustee
+from evote.office.trustee.api import Trustee
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum_text import names_at

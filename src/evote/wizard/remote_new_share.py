@@ -18,7 +18,7 @@ from evote.office.ceremony.dkg_runner import NO_RELAY
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import write_share
 from evote.office.remote_client.remote_election import RemoteElection
-from evote.office.trustee_api import Trustee
+from evote.office.trustee.api import Trustee
 from evote.phrases import Phrase, printable
 from evote.record.key_share import KeyShareFile, KeyShareSecret
 from evote.record.keys import KeyRecord

@@ -12,7 +12,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.languages import hour_in_words
 from evote.office.remote_client.remote_election import Synced
 from evote.office.remote_client.server_state import RemoteState
-from evote.office.trustee_api import Proposal
+from evote.office.trustee.proposal import Proposal
 from evote.phrases import Phrase
 
 _STAGES: Final = {

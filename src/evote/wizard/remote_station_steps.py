@@ -35,7 +35,8 @@ from evote.office import RemoteElection, RemoteState
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.organiser_api import Office
-from evote.office.trustee_api import Proposal, Trustee, read_verified_closing
+from evote.office.trustee.api import Trustee
+from evote.office.trustee.proposal import Proposal, read_verified_closing
 from evote.phrases import Phrase
 from evote.protocol.ballot_box_fingerprint import verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing

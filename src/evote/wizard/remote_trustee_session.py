@@ -24,11 +24,12 @@ from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest import Mode
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.share_files import finish_destruction, is_half_destroyed, read_share_file
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.remote.used_keys import KEY_ALREADY_USED
 from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState
-from evote.office.trustee_api import Proposal, Trustee, read_verified_closing
+from evote.office.trustee.api import Trustee
+from evote.office.trustee.proposal import Proposal, read_verified_closing
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.phrases import Phrase, printable
 from evote.protocol.ballot_box_fingerprint import box_fingerprint, verify_same_box
 from evote.protocol.key_verification import verify_key_record

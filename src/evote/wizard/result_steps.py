@@ -18,7 +18,7 @@ from evote.office.count.pipeline import Outcome
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties, tie_subjects
 from evote.office.organiser_api import Office
-from evote.office.trustee_decisions import with_decisions
+from evote.office.trustee.decisions import with_decisions
 from evote.phrases import Phrase
 from evote.record.keys import TrusteeRecord
 from evote.record.sealed_election_data import PublicElection

@@ -13,7 +13,8 @@ from evote.errors import ParameterError, StateError
 from evote.manifest import Election
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
-from evote.office.trustee_api import Proposal, Trustee
+from evote.office.trustee.api import Trustee
+from evote.office.trustee.proposal import Proposal
 from evote.phrases import Phrase, printable
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_folder

@@ -11,7 +11,7 @@ from evote.board.acts_awaiting_signatures import MINUTES, ActsFolder
 from evote.documents.bureau_members_text import describe_member
 from evote.errors import StateError
 from evote.office.count.remarks_for_minutes import Remarks
-from evote.office.trustee_api import Proposal
+from evote.office.trustee.proposal import Proposal
 from evote.phrases import Phrase
 from evote.record.keys import TrusteeRecord
 from evote.record.quorum_text import advances_quorum

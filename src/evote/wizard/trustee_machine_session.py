@@ -20,14 +20,9 @@ from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.count.decryption_shares import posted_trustees
 from evote.office.remote_client.local_copy import is_copy_from_server
-from evote.office.trustee_api import (
-    Duty,
-    Proposal,
-    Trustee,
-    key_record_for_share,
-    pending_duties,
-    read_verified_closing,
-)
+from evote.office.trustee.api import Trustee, key_record_for_share
+from evote.office.trustee.pending import Duty, pending_duties
+from evote.office.trustee.proposal import Proposal, read_verified_closing
 from evote.phrases import Phrase, printable
 from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import KeyShareFile, paths

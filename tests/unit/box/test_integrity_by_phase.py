@@ -13,8 +13,8 @@ from evote.box.integrity_problem_types import AlertKind
 from evote.errors import StateError
 from evote.office.amendments import apply_amendment, propose_change
 from evote.office.count.decryption_shares import post_decryption_shares
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.count.pipeline import finish_tally, start_tally
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.record.amendments import ResumeChange, SuspendChange
 from evote.verify import verify_closing
 from support.simulator import LAWFUL, dealt

@@ -23,7 +23,7 @@ from evote import (
     encrypt_ballot,
 )
 from evote.manifest import Contest, Timetable
-from evote.office.trustee_api import Proposal
+from evote.office.trustee.proposal import Proposal
 from evote.storage import MemoryStorage
 
 CODES = {"a": "tilleul où dort Ésope", "b": "sept carafes à l'ombre"}

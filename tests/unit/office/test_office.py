@@ -13,7 +13,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.manifest import Draft
 from evote.office import Agenda
 from evote.office import organiser_api as office_module
-from evote.office.trustee_api import Duty
+from evote.office.trustee.pending import Duty
 from evote.record import paths
 from evote.software import software
 from evote.storage import MemoryStorage, StoragePath, read_files

@@ -6,7 +6,7 @@ import itertools
 import pytest
 
 from evote.errors import ParameterError, ProtocolError, StateError
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.protocol.sum_verification import verify_result
 from evote.record.tally import DecryptionShare
 from evote.tally.combine import open_sum

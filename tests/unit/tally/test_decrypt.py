@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from evote.errors import StateError
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.protocol.sum_verification import find_invalid_shares, is_marked
 from evote.record.amendments import Amendment, HoursChange
 from evote.record.sealed_election_data import PublicElection

@@ -24,7 +24,7 @@ from evote.office.ceremony.share_files import read_share_file
 from evote.office.organiser_api import Office
 from evote.office.remote.stored_shares import erase_files
 from evote.office.remote.stored_state import exchange_folder, make_private_folder
-from evote.office.trustee_api import Trustee
+from evote.office.trustee.api import Trustee
 from evote.record.key_share import ShareDestruction
 from evote.record.keys import KeyRecord
 from evote.storage.file_location_type import Location

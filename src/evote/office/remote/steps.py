@@ -28,7 +28,7 @@ from evote.office.remote.snapshot import RemoteDuty, Snapshot
 from evote.office.remote.stored_shares import erase_shares, stored_keys
 from evote.office.remote.stored_state import set_state, state_lock
 from evote.office.remote.used_keys import UsedKeys
-from evote.office.trustee_api import Proposal, read_verified_closing
+from evote.office.trustee.proposal import Proposal, read_verified_closing
 from evote.record import Amendment, Opening, paths
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree

@@ -23,7 +23,7 @@ from evote.office.remote_client.file_listing import MAX_LISTING_BYTES, ListedFil
 from evote.office.remote_client.http_connection import ApiConnection, Link, ServerRefusal, unusable_answer
 from evote.office.remote_client.local_copy import LocalCopy, updating_copy
 from evote.office.remote_client.server_state import MAX_STATE_BYTES, RemoteState, parse_state
-from evote.office.trustee_decisions import decisions_file, has_decisions, read_decisions
+from evote.office.trustee.decisions import decisions_file, has_decisions, read_decisions
 from evote.record.attendance_list import MAX_LIST_BYTES
 from evote.record.key_share import KeyShareFile
 from evote.storage.file_location_type import Location, LocationLike, as_location

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from evote.errors import StateError, StorageError
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog, ShareUsage, state_folder
+from evote.office.trustee.share_usage import FileShareUsageLog, ShareUsage, state_folder
 from evote.storage import MemoryStorage, StoragePath, read_files
 
 KEYS, ELECTION, ROOT = b"k" * 32, b"e" * 32, b"r" * 32

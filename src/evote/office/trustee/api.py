@@ -3,24 +3,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Generic, Literal, Self, cast, overload
+from typing import Generic, cast, overload
 
-from evote.board.acts_awaiting_signatures import MINUTES, SEAL, ActsFolder, act_name
+from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import CHECKED, DESTROYED, post
 from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.clock import Clock, system_clock
-from evote.documents.signed_act_text import describe_act
 from evote.errors import StateError
 from evote.keys.share_encryption import open_key_share
-from evote.languages import Language, translate
-from evote.office.act_signing import sign_act, verify_pending_act
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
-from evote.office.ceremony.quorum_decryption_drill import position_of, read_drill_progress, take_part_in_drill
+from evote.office.ceremony.quorum_decryption_drill import read_drill_progress, take_part_in_drill
 from evote.office.ceremony.share_check_and_destruction import (
     sign_destruction_statement,
     sign_share_check,
@@ -28,92 +25,20 @@ from evote.office.ceremony.share_check_and_destruction import (
 )
 from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
 from evote.office.count.decryption_shares import post_decryption_shares
-from evote.office.count.key_share_reuse_guard import FileShareUsageLog
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.status_and_next_step import has_posted_shares, published_sums
-from evote.office.trustee_decisions import read_decisions
-from evote.phrases import Phrase
+from evote.office.trustee.pending import Duty, pending_duties
+from evote.office.trustee.proposal import Proposal, read_verified_closing, sign_act, verify_is_election
+from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.protocol.ballot_box_fingerprint import verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing, needs_opening
-from evote.record import MinutesAct, SignedAct, paths
+from evote.record import paths
 from evote.record.key_share import KeyShare, KeyShareFile
 from evote.record.keys import KeyRecord, TrusteeRecord
-from evote.record.sealed_election_data import PublicElection
 from evote.storage.file_location_type import Location, LocationLike, LocationT_co, as_location
-from evote.storage.files import is_folder
-from evote.verify.audit import verify_closing
 from evote.verify.local_workers import options_with_cache, workers_for
 from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress
-
-
-@dataclass(frozen=True, slots=True)
-class Proposal:
-    """An act awaiting the trustees' signatures (seal, opening, amendment, closing or minutes), already verified.
-
-    It was checked against the record. Show the trustee its `summary` before they sign.
-
-    Attributes:
-        name: `seal`, `open`, `amend-1`, `close` or `minutes`.
-        act: What would be signed.
-        election: For a seal, the election that it would seal.
-        lines: Sentences and digests that describe the act.
-    """
-
-    name: str
-    act: SignedAct = field(repr=False)
-    election: PublicElection = field(repr=False)
-    lines: tuple[Phrase | bytes, ...] = field(repr=False)
-
-    @classmethod
-    def read(
-        cls,
-        folder: LocationLike,
-        name: str,
-        *,
-        workers: int | None = 1,
-        progress: Progress = no_progress,
-        clock: Clock = system_clock,
-    ) -> Self:
-        """Read and verify an act that awaits the trustees' signatures, by name (such as `seal` or `close`).
-
-        Its date is checked against `clock`. This needs no key share.
-
-        Raises:
-            StateError: No such act is pending (ACT-8), or it is dated in the future (ACT-12).
-            VerificationError: The act or the record is invalid.
-        """
-        acts = ActsFolder(as_location(folder))
-        _verify_is_election(acts.directory)
-        with options_with_cache(workers_for(acts.directory, workers)) as means:
-            act, election = verify_pending_act(acts, name, clock(), means=means, progress=progress)
-        circle = acts.proposed_circle() if name == SEAL else None
-        lines = list(describe_act(act, election, acts.record, circle))
-        if isinstance(act, MinutesAct):  # whoever failed the check also proposes the minutes
-            omitted = read_decisions(acts.directory, election, missing_from=act.remarks)
-            lines += (Phrase("Warning: these minutes omit a decision. {line}", line=line) for line in omitted)
-        return cls(name, act, election, tuple(lines))
-
-    def summary(self, language: Language = "en") -> str:
-        """Describe the act that a trustee is asked to sign, in English or French, as the command line does."""
-        return "\n".join(
-            line.hex(" ", 2) if isinstance(line, bytes) else translate(language, line) for line in self.lines
-        )
-
-
-@dataclass(frozen=True, slots=True)
-class Duty:
-    """A step that a trustee has yet to take, as `Trustee.duties` lists it.
-
-    Attributes:
-        step: The method of `Trustee` to call.
-        text: A description for people.
-        act: The name of the act to sign, if any.
-    """
-
-    step: Literal["drill", "sign", "decrypt", "destroy"]
-    text: Phrase
-    act: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -296,45 +221,6 @@ class Trustee(Generic[LocationT_co]):
         return cast("LocationT_co", finish_destruction(self.file, target))
 
 
-def read_verified_closing(directory: Location, workers: int | None, progress: Progress) -> VerifiedClosing:
-    """Verify the public record up to the closing of the vote, and add up its encrypted ballots; needs no key share."""
-    with options_with_cache(workers_for(directory, workers)) as means:
-        return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
-
-
-def pending_duties(directory: Location, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
-    """Yield the steps that a trustee, given by id, has yet to take; this needs no key share."""
-    record, acts = ElectionFolder(directory).record, ActsFolder(directory)
-
-    def needs_signature(name: str) -> bool:
-        signing = acts.signatures_received(name, keys)
-        return bool(signing.need) and trustee not in signing.act.signers
-
-    if not record.has(paths.SEAL) or record.election().keys != keys:
-        position, progress = position_of(keys, trustee), read_drill_progress(directory, keys)
-        if position in progress.without_contribution:
-            yield Duty("drill", Phrase("the contribution to the drill"))
-        elif not progress.without_contribution and position in progress.without_shares:
-            yield Duty("drill", Phrase("the drill shares"))
-    for name in acts.proposed():
-        if acts.election_of(name).keys == keys and needs_signature(name):  # else proposed with an earlier key
-            yield Duty("sign", Phrase("to sign {act}", act=act_name(name)), name)
-    if record.has(paths.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
-        yield Duty("decrypt", Phrase("to decrypt your part of the counts"))
-    if record.has(paths.END) or (acts.has(MINUTES) and not needs_signature(MINUTES)):
-        yield Duty("destroy", Phrase("to destroy your share, which is no longer needed"))
-
-
-def _verify_is_election(directory: Location) -> None:
-    """Raise `StateError` if a folder holds no election (BOX-12).
-
-    A mistyped path is then not reported as a fault of the key share or of the bureau.
-    """
-    has_election = ElectionFolder(directory).is_sealed or ActsFolder(directory).has(SEAL)
-    if not has_election and not is_key_dealt(directory):
-        read_draft(directory)
-
-
 def key_record_for_share(directory: Location, file: KeyShareFile) -> KeyRecord:
     """Return the public key record that a key share file belongs to: the sealed, proposed or newly generated one.
 
@@ -342,7 +228,7 @@ def key_record_for_share(directory: Location, file: KeyShareFile) -> KeyRecord:
         StateError: The share file belongs to none of them (KEY-8).
     """
     record, acts = ElectionFolder(directory).record, ActsFolder(directory)
-    _verify_is_election(directory)
+    verify_is_election(directory)
     candidates: list[KeyRecord] = []
     if record.has(paths.SEAL):
         candidates.append(record.election().keys)

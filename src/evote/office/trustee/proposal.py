@@ -1,23 +1,33 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verifying an act of the bureau and signing it with the key in a trustee's share file.
+"""Verifying what a trustee is asked to sign or to decrypt, against their own copy of the record.
 
 Spec: ACT-7, ACT-8, ACT-12
 """
 
 from __future__ import annotations
 
-from typing import Final
+from dataclasses import dataclass, field
+from typing import Final, Self
 
-from evote.board.acts_awaiting_signatures import ActsFolder
-from evote.board.record_folder import RecordFolder
+from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
+from evote.board.manifest_draft_file import read_draft
+from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.unsealed_key_record_reader import is_key_dealt
+from evote.clock import Clock, system_clock
+from evote.documents.signed_act_text import describe_act
 from evote.errors import StateError, VerificationError
-from evote.phrases import utc
+from evote.languages import Language, translate
+from evote.office.trustee.decisions import read_decisions
+from evote.phrases import Phrase, utc
+from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import Amendment, Closing, MinutesAct, Opening, paths
 from evote.record.key_share import KeyShare, verify_own_share
 from evote.record.keys import KeyRecord
 from evote.record.log_entry import Kind
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import ActSignature, SignedAct
+from evote.storage.file_location_type import Location, LocationLike, as_location
+from evote.verify.audit import verify_closing
 from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
     verify_proposed_minutes,
@@ -25,12 +35,83 @@ from evote.verify.claims.proposed_acts import (
     verify_proposed_seal,
 )
 from evote.verify.dkg_statement_check import verify_sealed_circle
+from evote.verify.local_workers import options_with_cache, workers_for
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import VerifyOptions
 from evote.verify.report import no_progress
 from evote.verify.signed_acts import verify_amendment_in_time
 
 _MAX_CLOCK_SKEW: Final = 300  # seconds
+
+
+@dataclass(frozen=True, slots=True)
+class Proposal:
+    """An act awaiting the trustees' signatures (seal, opening, amendment, closing or minutes), already verified.
+
+    It was checked against the record. Show the trustee its `summary` before they sign.
+
+    Attributes:
+        name: `seal`, `open`, `amend-1`, `close` or `minutes`.
+        act: What would be signed.
+        election: For a seal, the election that it would seal.
+        lines: Sentences and digests that describe the act.
+    """
+
+    name: str
+    act: SignedAct = field(repr=False)
+    election: PublicElection = field(repr=False)
+    lines: tuple[Phrase | bytes, ...] = field(repr=False)
+
+    @classmethod
+    def read(
+        cls,
+        folder: LocationLike,
+        name: str,
+        *,
+        workers: int | None = 1,
+        progress: Progress = no_progress,
+        clock: Clock = system_clock,
+    ) -> Self:
+        """Read and verify an act that awaits the trustees' signatures, by name (such as `seal` or `close`).
+
+        Its date is checked against `clock`. This needs no key share.
+
+        Raises:
+            StateError: No such act is pending (ACT-8), or it is dated in the future (ACT-12).
+            VerificationError: The act or the record is invalid.
+        """
+        acts = ActsFolder(as_location(folder))
+        verify_is_election(acts.directory)
+        with options_with_cache(workers_for(acts.directory, workers)) as means:
+            act, election = verify_pending_act(acts, name, clock(), means=means, progress=progress)
+        circle = acts.proposed_circle() if name == SEAL else None
+        lines = list(describe_act(act, election, acts.record, circle))
+        if isinstance(act, MinutesAct):  # whoever failed the check also proposes the minutes
+            omitted = read_decisions(acts.directory, election, missing_from=act.remarks)
+            lines += (Phrase("Warning: these minutes omit a decision. {line}", line=line) for line in omitted)
+        return cls(name, act, election, tuple(lines))
+
+    def summary(self, language: Language = "en") -> str:
+        """Describe the act that a trustee is asked to sign, in English or French, as the command line does."""
+        return "\n".join(
+            line.hex(" ", 2) if isinstance(line, bytes) else translate(language, line) for line in self.lines
+        )
+
+
+def read_verified_closing(directory: Location, workers: int | None, progress: Progress) -> VerifiedClosing:
+    """Verify the public record up to the closing of the vote, and add up its encrypted ballots; needs no key share."""
+    with options_with_cache(workers_for(directory, workers)) as means:
+        return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
+
+
+def verify_is_election(directory: Location) -> None:
+    """Raise `StateError` if a folder holds no election (BOX-12).
+
+    A mistyped path is then not reported as a fault of the key share or of the bureau.
+    """
+    has_election = ElectionFolder(directory).is_sealed or ActsFolder(directory).has(SEAL)
+    if not has_election and not is_key_dealt(directory):
+        read_draft(directory)
 
 
 def verify_proposed_amendment(election: PublicElection, amendment: Amendment) -> None:
