@@ -9,11 +9,12 @@ import inspect
 import re
 from functools import cache
 from importlib import import_module
-from pkgutil import iter_modules, walk_packages
+from pkgutil import walk_packages
 from types import FunctionType, MethodType
 
 import evote
 from evote.encoding import Part
+from support.public_api import PUBLIC_MODULES
 
 # Documented as returned objects, without a module to import them from
 RETURNED = ("DrawingTable", "SeatsRecord", "ListOutcome", "ReferenceVerdict", "Roll")
@@ -90,21 +91,20 @@ def described(path, value, public, home=None):
 
 
 def today():
-    doors = [
-        "evote",
-        *(one.name for one in iter_modules(evote.__path__, "evote.") if one.ispkg),
-        "evote.box.stores",
-    ]
-    names = [(door, name) for door in doors for name in getattr(import_module(door), "__all__", ())]
+    names = [(door, name) for door in PUBLIC_MODULES for name in getattr(import_module(door), "__all__", ())]
     public = {}
     for door, name in names:
         if inspect.isclass(value := getattr(import_module(door), name)):
             public.setdefault(value, f"{door}.{name}")
     for door, name in names:
-        if door == "evote" or name not in evote.__all__:
+        if door != "evote" and getattr(evote, name, None) is getattr(import_module(door), name):
+            yield f"{door}:{name}"  # described under `evote`
+        else:
             yield from described(
                 f"{door}:{name}", getattr(import_module(door), name), public, import_module(door)
             )
+    for name in import_module("evote.opaque").__all__:  # their members may change
+        yield f"evote.opaque:{name}"
     for name in RETURNED:
         yield from described(f"returned:{name}", returned(name), public)
 

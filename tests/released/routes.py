@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The routes and methods of the web API and of the voting site. As a program, given a sealed election, it prints them."""
+"""The routes and methods of both APIs and of the voting site. As a program, given a sealed election, it prints them."""
 
 import re
 import sys
@@ -11,17 +11,20 @@ from django.urls import get_resolver
 from django.urls.resolvers import URLPattern, URLResolver
 
 from evote import BallotBox
-from evote.web import create_app
+from evote.office import Exchange
+from evote.web import create_app, create_trustee_app
 from support.django_in_process import configured, site_application, site_environment
 
 
 def api(folder):
-    """The routes that the web API's own OpenAPI document names."""
+    """The routes that the OpenAPI documents of the web API and of the trustees' API name."""
     with BallotBox.open(folder) as box:
         app = create_app(box, authenticate=lambda _: "", host="vote.example.org", record=folder / "record")
         for path, methods in app.openapi()["paths"].items():
             yield from (f"api {path} {method.upper()}" for method in methods)
         yield f"api {app.openapi_url} GET"
+    for path, methods in create_trustee_app(Exchange(folder)).openapi()["paths"].items():
+        yield from (f"trustee {path} {method.upper()}" for method in methods)
 
 
 def pages(resolver, prefix=""):

@@ -25,7 +25,7 @@ from support import node
 from support.django_in_process import configured, site_environment
 
 HERE = Path(__file__).parent
-FIRST, SECOND = RELEASES = HERE / "025168e", HERE / "2c6b6981"
+FIRST, SECOND, THIRD = RELEASES = HERE / "025168e", HERE / "2c6b6981", HERE / "22c658a1"
 every_release = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
 
 
@@ -98,6 +98,19 @@ def test_released_browser_client_exports_still_exist() -> None:
 @every_release
 def test_released_program_using_every_public_name_still_runs(release: Path) -> None:
     assert python(release / "program.py").startswith("right: ")
+
+
+@pytest.mark.parametrize("name", ["ranking", "judgment", "works-council"])
+def test_finished_record_of_release_22c658a1_still_verifies(name: str, tmp_path: Path) -> None:
+    assert "\nVERIFIED" in evote("verify", unpack(THIRD / "stored.tar.xz", tmp_path) / name)
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("parts", [["records"], ["voting", "counting"]], ids=" and ".join)
+def test_records_and_hosted_site_stored_by_release_22c658a1_still_work(
+    parts: list[str], tmp_path: Path
+) -> None:
+    assert python(THIRD / "stored.py", *parts, folder=unpack(THIRD / "stored.tar.xz", tmp_path)) == ""
 
 
 @pytest.mark.parametrize("part", ["record", "archive", "weights", "circle", "council"])
