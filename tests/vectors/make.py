@@ -35,12 +35,13 @@ def main(*arguments: str) -> int:
         seats,
         seeded_random,
         tally,
+        trustee_duties,
     )
 
     seeded_random.take_over()
     files = {}
     modules = (keys, encoding, acts, ballots, log, tally, seats, questions, circle, format_version_3)
-    for module in (*modules, remote_trustees, audit, credentials):
+    for module in (*modules, remote_trustees, audit, credentials, trustee_duties):
         for one in module.files():
             files[one.name] = one
     rankings.extend(files)

@@ -21,6 +21,7 @@ class VectorFile:
         name: Without `.json`; also what answers to it.
         about: What is given and what it gives, in a sentence or two.
         rules: Identifiers of the specification.
+        shared: Further fields, with values that several cases name.
     """
 
     name: str
@@ -28,6 +29,7 @@ class VectorFile:
     rules: tuple[str, ...]
     accepted: list[dict[str, Any]] = field(default_factory=list)
     rejected: list[dict[str, Any]] = field(default_factory=list)
+    shared: dict[str, Any] = field(default_factory=dict)
 
     def accept(self, name: str, /, **given: Any) -> dict[str, Any]:
         """Add a case, and return what the library makes of it."""
@@ -51,4 +53,4 @@ class VectorFile:
     def to_text(self) -> str:
         """Return the file."""
         fields = {name: getattr(self, name) for name in ("about", "rules", "accepted", "rejected")}
-        return json.dumps(fields, indent=1, ensure_ascii=False) + "\n"
+        return json.dumps(fields | self.shared, indent=1, ensure_ascii=False) + "\n"

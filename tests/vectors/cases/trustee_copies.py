@@ -1,0 +1,258 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A trustee's copies of small elections on a server, from the proposed seal to the closing."""
+
+from __future__ import annotations
+
+import json
+import tempfile
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+from typing import Any, Final
+
+from evote.ballot import Choice, encrypt_ballot
+from evote.board import Entry, Kind, LogWriter
+from evote.crypto.big_integer_arithmetic import mpz
+from evote.crypto.merkle import leaf_hash
+from evote.crypto.signed_notes import NoteSigner
+from evote.crypto.signing import SigningKey
+from evote.keys.dealer import deal_keys
+from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
+from evote.manifest import Draft, Manifest, RollCommitment
+from evote.record import paths
+from evote.record.amendments import Amendment, ReferenceKeyChange
+from evote.record.attendance import AttendanceLine, unit_trees
+from evote.record.ballot import Slot
+from evote.record.ballot_reference import sign_reference
+from evote.record.key_share import KeyShare
+from evote.record.keys import Drill, KeyRecord
+from evote.record.sealed_election_data import PublicElection
+from evote.record.signatures import SignedAct, TrusteeSignature
+from evote.record.signed_acts import (
+    Closing,
+    ContestTurnout,
+    Opening,
+    Seal,
+    UnitMarks,
+    merge_hours,
+    turnout_span,
+)
+from support.second_verifier import SECOND
+from support.signed_roll import Line, key_of, keys_csv, list_csv, marks_of, note, notes_csv, roll_of
+from vectors.cases.elections import CLOSES, OPENS, ORIGIN, PLAN, TOY
+from vectors.cases.seeded_random import SOURCE
+
+VOTERS: Final = ("ada", "bea", "cyd", "dan", "eve", "fay")
+SIGNERS: Final = ("lefevre", "garnier")
+"""They sign every act. A test has a third trustee, `moreau`."""
+ISSUER: Final = NoteSigner(f"{ORIGIN}/issuer", key_of("issuer"))
+_CONTEST: Final = "committee"
+_MEMBERS: Final = (
+    {"index": 1, "id": "lefevre", "name": "Anne Lefevre", "role": "president"},
+    {"index": 2, "id": "garnier", "name": "Paul Garnier", "role": "secretary"},
+    {"index": 3, "id": "moreau", "name": "Philippe Moreau", "role": "delegate"},
+)
+
+
+@dataclass(frozen=True)
+class _Key:
+    draft: Draft
+    record: KeyRecord
+    shares: dict[str, KeyShare]
+    drill: Drill
+
+
+@cache
+def _key(mode: str) -> _Key:
+    """Deal and drill the one key of a mode. REAL allows no toy key (MAN-11); two trustees keep its drill short."""
+    parameters, members = ("toy-512", _MEMBERS) if mode == "TEST" else ("evote-2048", _MEMBERS[:2])
+    contest = PLAN["contests"][1]
+    group = {"id": "bureau", "name": "Bureau", "threshold": 2, "members": members}
+    plan = (
+        PLAN
+        | {
+            "mode": mode,
+            "parameters": parameters,
+            "contests": [contest | {"lists": contest["lists"][:1], "accept_small": True}],  # no order to draw
+            "policy": {"groups": [group], "shape_rules": [], "accept_disjoint_quorums": False},
+            "counting": {"minimum": 2, "units": PLAN["counting"]["units"][2:]},
+        }
+    )
+    draft = Draft.from_edited_text(json.dumps(plan).encode())
+    SOURCE.begin(f"duties/key/{mode}")
+    deal = deal_keys(draft)
+    shares = {
+        name: KeyShare(
+            *deal.record.trustee(name),
+            mpz(int.from_bytes(secret.key_share, "big")),
+            SigningKey.from_seed(secret.signing_seed),
+        )
+        for name, secret in deal.secrets.items()
+    }
+    given = [contribute_to_drill(deal.record, share) for share in shares.values()]
+    opened = [make_drill_shares(deal.record, share, given) for share in shares.values()]
+    return _Key(draft, deal.record, shares, finish_drill(deal.record, given, opened))
+
+
+class Copies:
+    """One election, in which the first `ballots` voters vote.
+
+    Attributes:
+        stages: The files by path, for `seal`, `open` and `close` (that act is proposed) and for `closed`.
+        fingerprint: Of the box, computed as RMT-11 specifies.
+        root: Of the closing checkpoint.
+    """
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        mode: str = "TEST",
+        ballots: int = 5,
+        codes: bool = False,
+        closes: int = CLOSES,
+        stolen: bool = False,
+    ) -> None:
+        self._key, self._has_codes, self._voted = _key(mode), codes, VOTERS[:ballots]
+        SOURCE.begin(f"duties/{name}")
+        names = {"log_key": "", "reference_key": "/reference", "register_key": "/register"}
+        self._signers = {key: NoteSigner.generate(ORIGIN + suffix) for key, suffix in names.items()}
+        self._roll = [Line(voter, _CONTEST, "all", _CONTEST, 1, key_of(voter).public) for voter in VOTERS]
+        manifest = self._manifest()
+        seal = Seal.make(
+            manifest=manifest.digest(),
+            keys=self._key.record.digest(),
+            drill=self._key.drill.digest(),
+            supersedes=(),
+            reason="",
+            signatures=(),
+            **{key: signer.note_key.to_text() for key, signer in self._signers.items()},
+        )
+        self.election = PublicElection(self._signed(seal), manifest, self._key.record)
+        slot = Slot(_CONTEST, "all", _CONTEST, 1)
+        made = [encrypt_ballot(self.election, slot, Choice("red")).to_bytes() for _ in self._voted]
+        self._ballots = sorted(made, key=_leaf_of)
+        set_up = {paths.MANIFEST: manifest, paths.KEYS: self._key.record, paths.DRILL: self._key.drill}
+        proposed = {f"acts/proposed/{path}": document.to_bytes() for path, document in set_up.items()}
+        self.stages = {"seal": {"acts/seal.json": seal.to_bytes(), **proposed}}
+        with tempfile.TemporaryDirectory() as folder:
+            self._record, private = Path(folder, "record"), Path(folder, "private")
+            self._record.mkdir()
+            private.mkdir()
+            with LogWriter.create(self._record, private, self._signers["log_key"]) as self._log:
+                for path, document in set_up.items():
+                    self._write(path, document.to_bytes())
+                self._write(paths.README, paths.README_TEXT)
+                self._hold(closes, stolen=stolen)
+
+    def receipt(self, ballot: int) -> str:
+        """Return the reference of a ballot in the box, under the sealed key."""
+        return self._reference(_leaf_of(self._ballots[ballot]))
+
+    def dropped(self, label: str) -> str:
+        """Return a reference under the sealed key for a ballot that is not in the box."""
+        return self._reference(_leaf_of(label.encode()))
+
+    def issuer_files(self, *, closed: bool) -> dict[str, str]:
+        """Return the issuer's files and the server's list. Bea has voted with a second letter."""
+        return {
+            "keys": keys_csv(ISSUER, self._roll),
+            "notes": notes_csv(note(ISSUER, ORIGIN, "bea", 2, "bea 2")),
+            "attendance": list_csv(self._marked_roll() if closed else self._roll),
+        }
+
+    def _hold(self, closes: int, *, stolen: bool) -> None:
+        self._enact(Kind.SEAL, paths.SEAL, self.election.seal.replace(signatures=()))
+        opening = self._of_register(Opening, time=OPENS, early=False, ballots=0, marks=0)
+        self.stages["open"] = self._files() | {"acts/open.json": opening.to_bytes()}
+        self._enact(Kind.OPEN, paths.OPEN, opening)
+        if stolen:
+            key = NoteSigner.generate(f"{ORIGIN}/reference").note_key.to_text()
+            change = ReferenceKeyChange.make(key=key, cause="stolen")
+            fields = {"election": self.election.id, "number": 1, "time": OPENS + 1, "reason": "Theft."}
+            amendment = Amendment.make(**fields, change=change, signatures=())
+            self._enact(Kind.AMEND, "amendments/1.json", amendment)
+        head = self._log.append([(Entry.of(Kind.BALLOT, ballot), ballot) for ballot in self._ballots])
+        cells = merge_hours({OPENS: len(self._voted)}, turnout_span(OPENS, closes, CLOSES + 1200), 2)
+        closing = self._of_register(
+            Closing,
+            version=2,
+            time=closes,
+            early=closes < CLOSES,
+            ballots={"size": head.size, "root": head.root},
+            marks=(self._marks(),),
+            turnout=(ContestTurnout.make(contest=_CONTEST, cells=cells),),
+        )
+        self.fingerprint = SECOND.H("box", self.election.id, head.size.to_bytes(8, "big"), head.root).hex()
+        self.stages["close"] = self._files() | {"acts/close.json": closing.to_bytes()}
+        self._enact(Kind.CLOSE, paths.CLOSE, closing)
+        self._write(paths.CLOSING_CHECKPOINT, self._log.signed_checkpoint())
+        self.root = self._log.checkpoint.root.hex()
+        self.stages["closed"] = self._files()
+
+    def _manifest(self) -> Manifest:
+        draft = self._key.draft
+        fields = {name: getattr(draft, name) for name in Draft.model_fields if name != "type"}
+        if self._has_codes:
+            fields |= {"version": 3, "eligibility": "letters", "issuer": ISSUER.note_key.to_text()}
+            roll = roll_of(self._roll, _CONTEST)
+        else:
+            fields |= {"version": 2}
+            trees = self._trees()
+            roll = RollCommitment.of(_CONTEST, trees.weights, trees.roll_root, sealed=True)
+        return Manifest.make(**fields, roll=(roll,), software=TOY.manifest.software)
+
+    def _trees(self) -> Any:
+        lines = [
+            AttendanceLine(line.voter, "", _CONTEST, "all", 1, OPENS * (line.voter in self._voted), line.salt)
+            for line in self._roll
+        ]
+        return unit_trees(self._key.draft, lines)[_CONTEST]
+
+    def _marked_roll(self) -> list[Line]:
+        by = {"bea": ("bea 2", 2)}
+        return [
+            line.signed(self.election.id, *by.get(line.voter, ())) if line.voter in self._voted else line
+            for line in self._roll
+        ]
+
+    def _marks(self) -> UnitMarks:
+        if self._has_codes:
+            return marks_of(self._marked_roll(), _CONTEST, self.election.id)
+        trees = self._trees()
+        return UnitMarks.of(_CONTEST, trees.marked, trees.attendance_root(self.election.id), sealed=True)
+
+    def _reference(self, leaf: bytes) -> str:
+        return str(
+            sign_reference(self.election, self._signers["reference_key"], _CONTEST, leaf, OPENS + 15_000)
+        )
+
+    def _of_register(self, kind: Any, **fields: Any) -> Any:
+        act = kind.make(election=self.election.id, signatures=(), register_signature=b"", **fields)
+        return act.replace(register_signature=self._signers["register_key"].key.sign(act.register_bytes()))
+
+    def _signed(self, act: SignedAct) -> Any:
+        keys = {name: self._key.shares[name].signing_key for name in SIGNERS}
+        return act.with_signatures(
+            *(
+                TrusteeSignature.make(trustee=name, signature=keys[name].sign(act.signed_bytes()))
+                for name in keys
+            )
+        )
+
+    def _enact(self, kind: Kind, path: str, act: SignedAct) -> None:
+        data = self._signed(act).to_bytes()
+        self._write(path, data)
+        self._log.append([(Entry.of(kind, data), b"")])
+
+    def _write(self, path: str, data: bytes) -> None:
+        (self._record / path).parent.mkdir(exist_ok=True)
+        (self._record / path).write_bytes(data)
+
+    def _files(self) -> dict[str, bytes]:
+        files = sorted(path for path in self._record.rglob("*") if path.is_file())
+        return {path.relative_to(self._record.parent).as_posix(): path.read_bytes() for path in files}
+
+
+def _leaf_of(ballot: bytes) -> bytes:
+    return leaf_hash(Entry.of(Kind.BALLOT, ballot).to_bytes())
