@@ -14,9 +14,9 @@ from evote.proofs.ballot_validity import verify_selection
 from evote.proofs.decryption import verify_decryption
 from evote.proofs.modulus_certificate import prove_modulus, verify_modulus
 from evote.protocol.drill_verification import drill_contexts, drill_items, drill_seed, verify_drill
-from evote.protocol.key_verification import verify_key_record
 from evote.record.ballot import Ballot
 from evote.record.key_share import prove_share
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import DrillShares
 from evote.record.sealed_election_data import PublicElection
 from support.forgery import deal_by_hand, refused

@@ -13,7 +13,7 @@ from evote.crypto.password_encryption import TOY_COST
 from evote.errors import FaultyTrustee, InvalidProof, ParameterError, VerificationError
 from evote.keys.share_encryption import open_key_share, seal_key_share, verify_key_share
 from evote.manifest.templates import sample_key_policy
-from evote.protocol.key_verification import verify_key_record
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import KeyRecord
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN, dealt

@@ -12,7 +12,7 @@ from evote.crypto.safe_prime_generation import small_primes
 from evote.errors import InvalidProof, VerificationError
 from evote.params import MOD_TRIAL_BOUND, parameter_set
 from evote.proofs.modulus_certificate import prove_modulus, verify_modulus
-from evote.protocol.key_verification import verify_key_record
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import CertificateRecord
 from support.forgery import blum_prime, deal_by_hand, refused
 from support.simulator import PLAN, dealt

@@ -19,7 +19,7 @@ from evote.keys.share_encryption import verify_key_share
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.protocol import drill_verification as drill_module
 from evote.protocol.drill_verification import verify_drill, verify_drill_shares
-from evote.protocol.key_verification import verify_key_record
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import Drill
 from support.forgery import deal_by_hand, prime_of_order, refused
 from support.simulator import PLAN

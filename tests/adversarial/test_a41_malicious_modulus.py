@@ -24,7 +24,7 @@ from evote.proofs.ballot_validity import (
 )
 from evote.proofs.decrypted_sum_verification import OpeningStatement, open_with_root, verify_opening
 from evote.proofs.decryption import compute_decryption_share
-from evote.protocol.key_verification import verify_key_record
+from evote.record.key_verification import verify_key_record
 from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN
 from support.toy_keys import BITS, TOY, prove, statement_of

@@ -15,12 +15,14 @@ from evote.board import Kind, LogWriter
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import InvalidSignature, StateError, VerificationError
 from evote.manifest.templates import sample_key_policy
-from evote.office.trustee.proposal import sign_act, verify_pending_act
+from evote.office.trustee.proposal import verify_pending_act
 from evote.record import paths
+from evote.record.key_share import sign_act
+from evote.record.setup_verification import verify_seal
 from evote.record.signatures import SignedAct, TrusteeSignature, verify_signed_act
 from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.verify import audit_record, verify_proposed_closing
-from evote.verify.signed_acts import verify_closing_form, verify_opening_act, verify_seal
+from evote.verify.signed_acts import verify_closing_form, verify_opening_act
 from records.honest import small_bureau
 from support.forgery import refused
 from support.simulator import (

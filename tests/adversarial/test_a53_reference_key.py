@@ -18,11 +18,12 @@ from evote.crypto.merkle import leaf_hash
 from evote.crypto.signed_notes import NoteSigner
 from evote.encoding import encode_base64url
 from evote.errors import BoardInconsistency, FaultyBoard, InvalidSignature, StateError, VerificationError
-from evote.office.trustee.proposal import sign_act, verify_proposed_amendment
+from evote.office.trustee.proposal import verify_proposed_amendment
 from evote.record import paths
 from evote.record.amendments import ReferenceKeyChange
 from evote.record.ballot import Slot
 from evote.record.ballot_reference import Receipt, current_reference_key, sign_reference, verify_reference
+from evote.record.key_share import sign_act
 from evote.record.signatures import TrusteeSignature
 from evote.verify import audit_record
 from support.forgery import refused

@@ -25,7 +25,7 @@ from evote.keys.dkg.messages import RoundItems, decode_body
 from evote.keys.dkg.offline_trustee import combine_subshares
 from evote.keys.dkg.protocol import delta_of, subshare_context
 from evote.proofs.modulus_certificate import root_challenges, square_challenges
-from evote.protocol.key_verification import verify_circle
+from evote.record.key_verification import verify_circle
 from evote.record.keys import Absence, CircleRecord
 from support.dkg import EARLY, Attempt, absentee, flipped, invited, seeded
 

@@ -20,8 +20,8 @@ from evote.notices import collect_notices
 from evote.office.ceremony.dealer_key_generation import save_deal
 from evote.office.setup.sealing import seal_election
 from evote.office.trustee.proposal import Proposal
-from evote.protocol.key_verification import verify_circle
 from evote.record.key_share import KeyShareSecret
+from evote.record.key_verification import verify_circle
 from evote.record.keys import CircleRecord
 from evote.record.signed_acts import Seal
 from evote.verify import audit_record, verify_proposed_seal

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from evote.cli.verify.selftest import SENTENCES
-from evote.protocol.key_verification import verify_circle
+from evote.record.key_verification import verify_circle
 from evote.verify import audit_record
 from records.selftest_archive import unpacked
 

@@ -21,8 +21,8 @@ from evote.box import BallotBox
 from evote.credentials import VoterKeys
 from evote.crypto.fixed_base_exponentiation import base_table
 from evote.protocol.drill_verification import verify_drill
-from evote.protocol.key_verification import verify_key_record
 from evote.record.ballot import Slot
+from evote.record.key_verification import verify_key_record
 from evote.verify import audit, audit_record
 from support.credentials import Issuer
 from support.honest_server import Clock, open_office

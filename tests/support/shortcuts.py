@@ -14,9 +14,9 @@ from evote import software
 from evote.crypto import password_encryption as password_sealing
 from evote.office.ceremony import dealer_key_generation, quorum_decryption_drill
 from evote.office.setup import pre_sealing_checklist, sealing
+from evote.protocol import seal_verification
 from evote.record.keys import Drill, KeyRecord
 from evote.verify import audit
-from evote.verify.claims import proposed_acts
 
 read_sources = software._sources
 """The original, for its own test."""
@@ -37,7 +37,7 @@ def computing_once() -> Iterator[None]:
             ("verify_drill", quorum_decryption_drill),
         ):
             remembering = lru_cache(64)(getattr(audit, name))
-            for module in (audit, ceremony, pre_sealing_checklist, proposed_acts, sealing):
+            for module in (audit, ceremony, pre_sealing_checklist, seal_verification, sealing):
                 patch.setattr(module, name, remembering)
         for kind in (KeyRecord, Drill):  # frozen, and by far the largest files of a small election
             patch.setattr(kind, "from_bytes", staticmethod(lru_cache(16)(kind.from_bytes)))

@@ -63,14 +63,14 @@ from evote.manifest.templates import sample_key_policy
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.lots.commit_reveal import DrawingTable
-from evote.office.trustee.proposal import sign_act, verify_pending_act, verify_proposed_amendment
+from evote.office.trustee.proposal import verify_pending_act, verify_proposed_amendment
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.proofs.ballot_validity import exponent_bits
 from evote.protocol.ballot_verification import BallotAuditor
 from evote.record import paths
 from evote.record.amendments import Amendment, Cause, Change, ReferenceKeyChange
 from evote.record.ballot import Slot
-from evote.record.key_share import KeyShare
+from evote.record.key_share import KeyShare, sign_act
 from evote.record.keys import Drill, KeyRecord
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import ActSignature, SignedAct

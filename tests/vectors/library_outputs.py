@@ -61,7 +61,6 @@ from evote.manifest import (
 from evote.manifest.ballot_encoding_plan import BallotPlan, QuestionCount, plan_ballot
 from evote.manifest.questions import Answer
 from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement, sign_share_check
-from evote.office.trustee.proposal import sign_act
 from evote.params import parameter_set
 from evote.proofs.ballot_statement import Clauses, Form
 from evote.proofs.ballot_validity import (
@@ -79,10 +78,10 @@ from evote.proofs.modulus_certificate import verify_modulus
 from evote.protocol.ballot_box_fingerprint import box_fingerprint, verify_same_box
 from evote.protocol.ballot_verification import BallotAuditor, square_digest
 from evote.protocol.drill_verification import drill_contexts, drill_seed, verify_drill
-from evote.protocol.key_verification import verify_key_record
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome_derivation import counting_order, derive_outcome
 from evote.protocol.roll_inclusion_check import verify_slot
+from evote.protocol.seal_verification import verify_sealed_circle
 from evote.protocol.sum_verification import (
     ClosingPoint,
     ContestCount,
@@ -105,14 +104,17 @@ from evote.record.key_share import (
     ShareCheck,
     ShareDestruction,
     prove_share,
+    sign_act,
     verify_statement,
 )
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import CircleRecord, Drill, DrillContribution, DrillShares, KeyRecord, ProvenShare
 from evote.record.log_entry import Entry, Kind
 from evote.record.log_tiles import TileEdge, entries_path, pack_entries, tile_path, tile_widths
 from evote.record.operations_audit_log import ChainHead, Event, withdrawal
 from evote.record.roll import voter_salt
 from evote.record.sealed_election_data import PublicElection
+from evote.record.setup_verification import verify_seal
 from evote.record.signed_acts import (
     BallotsHead,
     Closing,
@@ -128,9 +130,8 @@ from evote.seats.trade_union_vote_shares import union_audience
 from evote.tally.combine import open_sum
 from evote.verify import verify_credentials
 from evote.verify.claims.attendance_proof_checks import verify_attendance, verify_attendance_list
-from evote.verify.dkg_statement_check import verify_sealed_circle
 from evote.verify.log_audit import DuplicateFinder
-from evote.verify.signed_acts import verify_closing_act, verify_closing_form, verify_opening_act, verify_seal
+from evote.verify.signed_acts import verify_closing_act, verify_closing_form, verify_opening_act
 from support.list_seats import derive_seats
 
 Given = Mapping[str, Any]

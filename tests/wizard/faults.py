@@ -27,11 +27,11 @@ from pathlib import Path
 
 from evote.board.record_folder import RecordFolder
 from evote.office.ceremony import quorum_decryption_drill as drill
+from evote.protocol import seal_verification
 from evote.protocol.drill_verification import verify_drill
 from evote.record import paths
 from evote.record.keys import Drill
 from evote.verify import audit
-from evote.verify.claims import proposed_acts
 from wizard import runtime_faults  # before everything that reads the clock
 from wizard.commission import CLOSES, COUNTS, MEMBERS, OPENS, Commission, code_of
 from wizard.file_damage import garble_inbox, lie_in_drill, lie_in_tally, spoil, tear
@@ -438,7 +438,7 @@ def everywhere(work: Path, disk: Disk, first: int, every: int) -> None:
 def main(work: Path, what: str, first: int, count: int, *, mounts: bool) -> None:
     """Do one or the other."""
     once = lru_cache(verify_drill)  # the same drill every time
-    for module in (audit, proposed_acts, drill):
+    for module in (audit, seal_verification, drill):
         module.verify_drill = once
     work.mkdir(parents=True, exist_ok=True)
     disk = Disk(work, MIB if mounts else 0)

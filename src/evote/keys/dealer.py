@@ -26,8 +26,8 @@ from evote.crypto.signing import SigningKey
 from evote.errors import StateError, verify_type
 from evote.manifest import Election, Group
 from evote.proofs.modulus_certificate import prove_modulus
-from evote.protocol.key_verification import verify_key_record
 from evote.record.key_share import KeyShare, KeyShareSecret
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 
 

@@ -18,10 +18,10 @@ from evote.errors import NotEligible, ParameterError, verify_type
 from evote.keys.dealer import Deal
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.manifest import Draft, Manifest, Software, complete_draft
-from evote.protocol.key_verification import verify_key_record
 from evote.protocol.manifest_and_seal_building import ServiceKeys, commit_to_roll, make_manifest, make_seal
 from evote.record.attendance import unit_trees
 from evote.record.ballot import Slot
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import Drill
 from evote.record.roll import Roll, verify_roll_keys
 from evote.record.sealed_election_data import PublicElection

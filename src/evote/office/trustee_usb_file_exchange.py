@@ -30,8 +30,8 @@ from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWS
 from evote.office.trustee.decisions import add_decisions, decisions_file, has_decisions, read_decisions
 from evote.office.trustee_file_checks import DEALT_KEYS, InboxValidator
 from evote.phrases import printable
-from evote.protocol.key_verification import verify_key_record
 from evote.record import DecryptionShare, Seal, paths
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import DrillContribution, KeyRecord
 from evote.storage.file_location_type import Location, is_within, name_below
 from evote.storage.files import (

@@ -12,13 +12,13 @@ if TYPE_CHECKING:
     from evote.manifest.ballot_encoding_plan import QuestionCount
     from evote.protocol.ballot_verification import verify_ballot
     from evote.protocol.drill_verification import verify_drill
-    from evote.protocol.key_verification import verify_key_record
     from evote.protocol.manifest_and_seal_building import ServiceKeys
     from evote.protocol.merkle_log import MerkleLog, verify_consistency, verify_inclusion
     from evote.protocol.outcome_derivation import derive_outcomes, find_ties
     from evote.protocol.sum_verification import ContestCount
     from evote.protocol.tally import verify_tally
     from evote.record.checkpoint import Checkpoint
+    from evote.record.key_verification import verify_key_record
     from evote.record.log_entry import Entry, Kind
 
 

@@ -23,6 +23,7 @@ from evote.proofs.decryption import (
     prove_decryption,
 )
 from evote.record.keys import Index, KeyRecord, ProvenShare, TrusteeRecord
+from evote.record.signatures import ActSignature, SignedAct
 
 
 @dataclass(frozen=True)
@@ -80,6 +81,21 @@ def verify_own_share(keys: KeyRecord, share: KeyShare) -> None:
         raise StateError(
             "The key share belongs to another election.", check="KEY-8", subject=share.trustee.id
         )
+
+
+def sign_act(keys: KeyRecord, act: SignedAct, share: KeyShare) -> ActSignature:
+    """Return a trustee's signature on an act of the bureau, such as the opening or closing of the vote.
+
+    The caller must have verified the act and `keys`, and the trustee must have seen the act.
+
+    Raises:
+        StateError: The secret share belongs to another election (KEY-8).
+
+    Spec: ACT-8
+    """
+    verify_own_share(keys, share)
+    message = act.signed_bytes()
+    return ActSignature.make(act=message, trustee=share.trustee.id, signature=share.signing_key.sign(message))
 
 
 class SealedSecret(Part):

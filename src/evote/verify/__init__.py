@@ -17,6 +17,7 @@ from evote.protocol import (
     verify_key_record,
     verify_tally,
 )
+from evote.protocol.seal_verification import verify_proposed_seal
 from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing
 from evote.record.ballot_reference import verify_reference
 from evote.verify.audit import audit_record, verify_closing, verify_record
@@ -24,7 +25,6 @@ from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
     verify_proposed_minutes,
     verify_proposed_opening,
-    verify_proposed_seal,
 )
 from evote.verify.incremental import audit_since
 from evote.verify.log_audit import Progress

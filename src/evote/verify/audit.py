@@ -19,13 +19,14 @@ from evote.manifest import verify_manifest
 from evote.notices import collect_notices
 from evote.protocol.drill_verification import verify_drill
 from evote.protocol.encrypted_unit_totals import empty_tallies, verify_ballots_fit_roll
-from evote.protocol.key_verification import verify_key_record
 from evote.protocol.minutes_derivation import MinutesContext
 from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, expected_sums, mark_verified
 from evote.record import Closing, Drill, MinutesAct, Opening, Sum, paths
 from evote.record.checkpoint import Checkpoint
+from evote.record.key_verification import verify_key_record
 from evote.record.log_entry import Kind
 from evote.record.sealed_election_data import PublicElection, election_id
+from evote.record.setup_verification import verify_seal
 from evote.storage.file_location_type import RecordSource, StoragePath
 from evote.verify.dkg_statement_check import audit_circle
 from evote.verify.event_chain_check import audit_events, verify_not_withdrawn
@@ -50,7 +51,6 @@ from evote.verify.signed_acts import (
     verify_amendment_order,
     verify_closing_act,
     verify_opening_act,
-    verify_seal,
 )
 from evote.verify.tally_checks import (
     audit_destructions,

@@ -6,35 +6,12 @@ Spec: ACT-1, DKG-9, REC-6
 
 from __future__ import annotations
 
-from evote.errors import VerificationError
 from evote.phrases import Phrase
-from evote.protocol.key_verification import verify_circle
+from evote.protocol.seal_verification import verify_sealed_circle
 from evote.record import paths
 from evote.record.keys import CircleRecord, KeyRecord
-from evote.record.sealed_election_data import PublicElection
 from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report, Step
-
-
-def verify_sealed_circle(election: PublicElection, circle: CircleRecord | None) -> None:
-    """Check the untrusted record of distributed key generation (`circle.json`), or its absence, against the seal.
-
-    It is also checked against the election key, which must be verified.
-
-    Raises:
-        VerificationError: The seal binds another file, or binds one to a dealer's key (ACT-1); the file is missing or
-            does not vouch for the key (DKG-9).
-    """
-    bound = election.seal.circle
-    if not election.keys.is_distributed:
-        if bound is not None:
-            raise VerificationError("The seal names a circle, but a dealer made the key.", check="ACT-1")
-        return
-    if circle is None:
-        raise VerificationError("The key was made by a circle, but circle.json is missing.", check="DKG-9")
-    if bound not in (None, circle.digest()):
-        raise VerificationError("The seal names another circle.json.", check="ACT-1")
-    verify_circle(election.keys, circle)
 
 
 def audit_circle(report: Report, state: AuditState, step: Step) -> None:

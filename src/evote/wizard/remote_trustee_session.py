@@ -32,8 +32,8 @@ from evote.office.trustee.proposal import Proposal, read_verified_closing
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.phrases import Phrase, printable
 from evote.protocol.ballot_box_fingerprint import box_fingerprint, verify_same_box
-from evote.protocol.key_verification import verify_key_record
 from evote.record import Closing
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import KeyRecord
 from evote.tally.decrypt import verify_closed
 from evote.wizard import dkg_steps

@@ -25,8 +25,8 @@ from evote.keys.share_encryption import open_key_share, seal_key_share, verify_k
 from evote.keys.trial_decryption_drill import finish_drill, make_drill_shares
 from evote.proofs.decryption import compute_decryption_share
 from evote.protocol.drill_verification import verify_drill
-from evote.protocol.key_verification import verify_key_record
 from evote.record.key_share import KeyShareFile
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import Drill, KeyRecord
 from support.simulator import PLAN, dealt
 

@@ -11,7 +11,7 @@ from evote.keys.dealer import deal_keys
 from evote.keys.trial_decryption_drill import finish_drill, make_drill_shares
 from evote.protocol import drill_verification as drill_module
 from evote.protocol.drill_verification import verify_drill
-from evote.protocol.key_verification import verify_key_record
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import Drill
 from evote.verify import audit
 from support.simulator import PLAN, dealt, small_world

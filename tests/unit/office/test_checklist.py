@@ -18,7 +18,7 @@ from evote.office.setup import election_folder_creation as setup
 from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.office.setup.pre_sealing_checklist import check_set_up
 from evote.office.setup.sealing import seal_election
-from evote.protocol.key_verification import verify_key_record
+from evote.record.key_verification import verify_key_record
 from evote.storage import MemoryStorage, StoragePath, read_files
 from evote.storage.files import exists, write_durably
 from support.honest_server import copy_into_memory, set_up

@@ -18,8 +18,8 @@ from evote.errors import InvalidSignature, ProtocolError, StateError
 from evote.keys.dkg.messages import OPENING_ROUND, RoundItems, Transcript, encode_body, sign_message
 from evote.keys.dkg.protocol import ACCEPT, DEAL, JOINED, DkgOutput, participant_steps
 from evote.keys.dkg.session_parameters import Invitation
-from evote.protocol.key_verification import verify_circle, verify_key_record
 from evote.record.key_share import KeyShareSecret
+from evote.record.key_verification import verify_circle, verify_key_record
 from evote.record.keys import CircleRecord, KeyRecord
 
 Messages = Annotated[tuple[Bytes, ...], Field(min_length=3, max_length=9)]

@@ -32,7 +32,7 @@ from evote.keys.dkg.messages import RoundItems, encode_body, next_chain
 from evote.keys.dkg.session_parameters import Invitation
 from evote.params import MOD_ROOTS
 from evote.proofs.modulus_certificate import root_challenges
-from evote.protocol.key_verification import verify_key_record
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 
 DEAL, ACCEPT, JOINED = "deal", "accept", "joined"  # the names of the last three rounds

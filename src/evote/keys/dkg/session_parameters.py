@@ -22,7 +22,7 @@ from evote.manifest import Election, KeyPolicy, Mode
 from evote.manifest.trustee_threshold_policy import verify_policy
 from evote.params import ParameterSet, parameter_set
 from evote.phrases import Phrase
-from evote.protocol.key_verification import are_names_distinct
+from evote.record.key_verification import are_names_distinct
 from evote.record.keys import Absence
 
 MIN_PARTICIPANTS, MAX_PARTICIPANTS = 3, 9

@@ -30,8 +30,8 @@ from evote.keys.dealer import deal_keys
 from evote.keys.share_encryption import seal_key_share
 from evote.manifest import Draft, Election, Member
 from evote.phrases import Phrase
-from evote.protocol.key_verification import verify_circle, verify_key_policy, verify_key_record
 from evote.record import KeyShareFile, paths
+from evote.record.key_verification import verify_circle, verify_key_policy, verify_key_record
 from evote.record.keys import CircleRecord, KeyRecord
 from evote.record.operations_audit_log import Operation
 from evote.storage.file_location_type import Location

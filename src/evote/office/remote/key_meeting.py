@@ -26,8 +26,8 @@ from evote.office.remote.relay import FileRelay, remove_other_attempts
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_state import StoredState, read_state, set_state, state_lock, update_state
 from evote.office.remote.used_keys import UsedKeys
-from evote.protocol.key_verification import verify_key_record
 from evote.record import paths
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import KeyRecord
 from evote.storage.file_location_type import Location, as_location
 

@@ -47,7 +47,7 @@ from evote.office.setup.validation import (
 from evote.office.setup.works_council import WorksCouncil
 from evote.phrases import Joined, Phrase
 from evote.protocol.drill_verification import required_quorums, verify_drill
-from evote.protocol.key_verification import verify_key_record
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import Drill, KeyRecord
 from evote.record.roll import RegisteredVoter
 from evote.software import software

@@ -38,9 +38,9 @@ from evote.office.setup.validation import (
     verify_separate_database_users,
 )
 from evote.protocol.drill_verification import verify_drill
-from evote.protocol.key_verification import verify_key_record
 from evote.protocol.manifest_and_seal_building import ServiceKeys, make_seal
 from evote.record import Seal, paths
+from evote.record.key_verification import verify_key_record
 from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.log_entry import LogPhase
 from evote.record.sealed_election_data import PublicElection

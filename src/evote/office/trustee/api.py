@@ -28,12 +28,12 @@ from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.status_and_next_step import has_posted_shares, published_sums
 from evote.office.trustee.pending import Duty, pending_duties
-from evote.office.trustee.proposal import Proposal, read_verified_closing, sign_act, verify_is_election
+from evote.office.trustee.proposal import Proposal, read_verified_closing, verify_is_election
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.protocol.ballot_box_fingerprint import verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing, needs_opening
 from evote.record import paths
-from evote.record.key_share import KeyShare, KeyShareFile
+from evote.record.key_share import KeyShare, KeyShareFile, sign_act
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.file_location_type import Location, LocationLike, LocationT_co, as_location
 from evote.verify.local_workers import options_with_cache, workers_for

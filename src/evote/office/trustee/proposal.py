@@ -19,22 +19,19 @@ from evote.errors import StateError, VerificationError
 from evote.languages import Language, translate
 from evote.office.trustee.decisions import read_decisions
 from evote.phrases import Phrase, utc
+from evote.protocol.seal_verification import verify_proposed_seal, verify_sealed_circle
 from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import Amendment, Closing, MinutesAct, Opening, paths
-from evote.record.key_share import KeyShare, verify_own_share
-from evote.record.keys import KeyRecord
 from evote.record.log_entry import Kind
 from evote.record.sealed_election_data import PublicElection
-from evote.record.signatures import ActSignature, SignedAct
+from evote.record.signatures import SignedAct
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.verify.audit import verify_closing
 from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
     verify_proposed_minutes,
     verify_proposed_opening,
-    verify_proposed_seal,
 )
-from evote.verify.dkg_statement_check import verify_sealed_circle
 from evote.verify.local_workers import options_with_cache, workers_for
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import VerifyOptions
@@ -237,18 +234,3 @@ def _verify_not_closed(election: PublicElection, act: Amendment, now: float) -> 
             closes=utc(election.timetable.closes),
             check="AMD-1",
         )
-
-
-def sign_act(keys: KeyRecord, act: SignedAct, share: KeyShare) -> ActSignature:
-    """Return a trustee's signature on an act of the bureau, such as the opening or closing of the vote.
-
-    `verify_pending_act` must have verified the act, and the trustee must have seen it.
-
-    Raises:
-        StateError: The secret share belongs to another election (KEY-8).
-
-    Spec: ACT-8
-    """
-    verify_own_share(keys, share)
-    message = act.signed_bytes()
-    return ActSignature.make(act=message, trustee=share.trustee.id, signature=share.signing_key.sign(message))

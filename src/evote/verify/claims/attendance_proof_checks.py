@@ -31,8 +31,9 @@ from evote.record.attendance import (
 from evote.record.issuer_note import current_key
 from evote.record.log_entry import Entry, Kind
 from evote.record.sealed_election_data import PublicElection
+from evote.record.setup_verification import verify_seal
 from evote.translatable_count_phrases import voters_in_words
-from evote.verify.signed_acts import verify_closing_form, verify_seal
+from evote.verify.signed_acts import verify_closing_form
 
 _REFUSALS: Final = {
     "ATT-5": Phrase("The voter, section, weight and salt are not at this place in the sealed roll."),

@@ -6,67 +6,18 @@ Spec: ACT-8
 
 from __future__ import annotations
 
-from evote.errors import StateError, VerificationError
-from evote.manifest import verify_manifest
-from evote.notices import notice
-from evote.protocol.drill_verification import verify_drill
-from evote.protocol.key_verification import verify_key_record
-from evote.record.keys import CircleRecord, Drill
+from evote.errors import StateError
 from evote.record.log_entry import Kind
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, MinutesAct, Opening
 from evote.storage.file_location_type import RecordSource
 from evote.verify.audit import audit_count, run_audit
-from evote.verify.dkg_statement_check import verify_sealed_circle
 from evote.verify.file_inventory import verify_entries
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import AuditState, VerifyOptions
 from evote.verify.report import Report, Stage, no_progress, raise_first_finding
-from evote.verify.signed_acts import verify_closing_act, verify_opening_act, verify_seal
+from evote.verify.signed_acts import verify_closing_act, verify_opening_act
 from evote.verify.tally_checks import verify_minutes_act
-
-
-def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleRecord | None = None) -> None:
-    """Check a proposed seal, the act that fixes an election's setup, before signing it.
-
-    Its manifest, public keys, test decryption and `circle.json` (distributed key generation) are checked with it.
-
-    Args:
-        election: Untrusted.
-        drill: Untrusted.
-        circle: Untrusted. Give it if a circle made the key: without it, a notice says that this was not checked.
-
-    Raises:
-        ParameterError: The manifest breaks a rule (MAN).
-        VerificationError: Manifest, keys, drill or circle are invalid or not bound by the seal (ACT-1, KEY, MOD, DRL,
-            DKG-9); or the manifest is version 1, which has no rules on weights and small rolls (ACT-1).
-
-    Spec: ACT-1, ACT-8
-    """
-    verify_seal(election, signed=False)
-    if not election.manifest.seals_weights:
-        raise VerificationError(
-            "This seal does not fix the voters' weights (version 1 manifest), so the service could tell "
-            "votes apart. The office must propose it again with this release: evote seal DIR",
-            check="ACT-1",
-        )
-    verify_manifest(election.manifest)
-    verify_key_record(election.keys, election.manifest)
-    if circle is None and election.keys.is_distributed:
-        notice(
-            "circle.json was not given, so who made the key could not be checked; do not sign before it is."
-        )
-    else:
-        verify_sealed_circle(election, circle)
-    if election.keys.is_distributed and election.seal.circle is None:
-        raise VerificationError(
-            "This seal does not fix who made the key, so that could be rewritten afterwards. The office must "
-            "propose it again with this release: evote seal DIR",
-            check="ACT-1",
-        )
-    if drill.digest() != election.seal.drill:
-        raise VerificationError("The seal names another drill.", check="ACT-1")
-    verify_drill(election.keys, drill)
 
 
 def _verify_record_before_act(
