@@ -189,6 +189,20 @@ class ActsFolder(Generic[Location_co]):
 
     # The office
 
+    def needs_signatures(self, name: str, mode: str, *, requested: bool) -> bool:
+        """Tell whether an act takes effect only once a lawful quorum has signed it.
+
+        It does in mode REAL, in a hosted election, if the caller has `requested` it, and once the bureau has been
+        asked: by the proposal or, since every amendment is proposed first, by an amendment's first signature.
+
+        Spec: ACT-8
+        """
+        if mode == "REAL" or requested or self._election_folder.is_hosted:
+            return True
+        if amendment_number(name):
+            return self.is_signed(name, self.record.election().keys)
+        return self.has(name)
+
     def propose(self, name: str, act: SignedAct, documents: Mapping[str, Document] | None = None) -> None:
         """Write an act (such as the closing) for the bureau to sign, replacing any earlier proposal of it.
 

@@ -302,6 +302,16 @@ class ElectionFolder(Generic[Location_co]):
         self.professions = cast("Location_co", path / "professions")
 
     @property
+    def hosting_state(self) -> Location:
+        """The file in which a server keeps what it must remember about an election that it runs."""
+        return self.private / "exchange" / "state.json"
+
+    @property
+    def is_hosted(self) -> bool:
+        """Whether a server runs this election through an `Exchange`; never true of a trustee's copy."""
+        return is_file(self.hosting_state)
+
+    @property
     def is_office(self) -> bool:
         """Whether this is the election office's own folder, with its `private` subfolder, and not a copy."""
         return is_folder(self.private)

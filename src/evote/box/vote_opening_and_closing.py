@@ -41,14 +41,6 @@ from evote.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.verify.signed_acts import verify_opening_act
 
 
-def _needs_signatures(context: BoxContext, name: str, *, signed: bool) -> bool:
-    """Tell whether the bureau must sign the vote's opening or closing: in mode REAL, on request, or once proposed.
-
-    Spec: ACT-8
-    """
-    return context.manifest.mode == "REAL" or signed or context.acts.has(name)
-
-
 def open_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False) -> Opening:
     """Open the vote and return the signed opening act; see `BallotBox.open_vote`.
 
@@ -60,7 +52,7 @@ def open_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = False
         # The act is there already if the opening was interrupted before it was logged.
         if (act := context.record.read_if_present(paths.OPEN, Opening)) is None:
             act = _current_opening(context)
-            if _needs_signatures(context, OPEN, signed=signed):
+            if context.acts.needs_signatures(OPEN, election.manifest.mode, requested=signed):
                 _propose_if_changed(context, act)
                 act = cast("Opening", context.acts.require(OPEN, context.election.keys))
                 if context.clock() < act.time:
@@ -168,7 +160,7 @@ def close_vote(context: BoxContext, *, actor: str = SERVICE, signed: bool = Fals
     with locks.sequencer_lock(context.private), context.exclusive_lock():
         _verify_closable(context)
         if (act := context.record.read_if_present(paths.CLOSE, Closing)) is None:
-            asks = _needs_signatures(context, CLOSE, signed=signed)
+            asks = context.acts.needs_signatures(CLOSE, context.manifest.mode, requested=signed)
             act = _current_closing(context)
             if asks:
                 _propose_once(context, act)

@@ -9,6 +9,7 @@ from typing import Any
 
 import click
 
+from evote.board.acts_awaiting_signatures import ActsFolder, amendment_name
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated
@@ -78,7 +79,8 @@ def _say_proposed(directory: Path, act: Amendment) -> None:
     record = ElectionFolder(directory).record
     election = record.election()
     show_lines(describe_act(act, election, record))
-    if election.manifest.mode == "TEST" and not election.seal.signatures:
+    name, has_signed = amendment_name(act.number), bool(election.seal.signatures)
+    if not ActsFolder(directory).needs_signatures(name, election.manifest.mode, requested=has_signed):
         say("In TEST mode no signature is needed: evote amend apply {directory}", directory=directory)
     say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
 

@@ -224,13 +224,10 @@ def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool
 
 
 def _read_approved(folder: ActsFolder, election: PublicElection, number: int, *, signed: bool) -> Amendment:
-    """Return the pending amendment, or raise `StateError` if it needs a quorum's signatures and lacks them.
-
-    It needs none in TEST mode without `signed`, as long as nobody has signed it.
-    """
+    """Return the pending amendment, or raise `StateError` if it needs a quorum's signatures and lacks them."""
     name = amendment_name(number)
     folder.verify_not_withdrawn(name)
-    if election.manifest.mode == "REAL" or signed or folder.is_signed(name, election.keys):
+    if folder.needs_signatures(name, election.manifest.mode, requested=signed):
         folder.require(name, election.keys)
     return folder.read(name, Amendment)
 

@@ -393,10 +393,7 @@ def _pending_act_step(folder: ActsFolder, name: str, *, signed: bool) -> tuple[W
     election = folder.election_of(name)
     keys, signing, what = election.keys, folder.signatures_received(name, election.keys), act_name(name)
     given, need = signing.act.signers, signing.need
-    needs_no_signature = (
-        election.manifest.mode == "TEST" and not signed and bool(amendment_number(name)) and not given
-    )
-    if need and not needs_no_signature:
+    if need and folder.needs_signatures(name, election.manifest.mode, requested=signed):
         text = Phrase("signatures of {act}: {need}", act=what, need=need)
         command = Phrase("evote sign {directory} --share FILE", directory=folder.directory)
         wait = Wait("signatures", text, _trustees_still_needed(keys, given))

@@ -344,7 +344,7 @@ def adopt_minutes(
 ) -> MinutesAct:
     """Propose that the bureau adopt the published minutes; return that act once a lawful quorum has signed it.
 
-    In TEST mode without `signed`, it is returned unsigned unless a proposal is pending.
+    It is returned unsigned if it needs no signatures; see `ActsFolder.needs_signatures`.
 
     Args:
         signed: Require signatures in TEST mode too.
@@ -370,7 +370,7 @@ def adopt_minutes(
         signatures=(),
     )
     act = acts.first_not_withdrawn(MINUTES, lambda time: act.replace(time=time), act.time)
-    if election.manifest.mode != "REAL" and not signed and pending is None:
+    if not acts.needs_signatures(MINUTES, election.manifest.mode, requested=signed):
         return act
     if pending is None:
         acts.propose(MINUTES, act)

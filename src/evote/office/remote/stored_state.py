@@ -92,7 +92,7 @@ class StoredState(Document):
 
 def exchange_folder(directory: Location) -> Location:
     """Return the private folder in which the server keeps what concerns remote trustees."""
-    return ElectionFolder(directory).private / "exchange"
+    return ElectionFolder(directory).hosting_state.parent
 
 
 def make_private_folder(folder: Location) -> None:
@@ -115,7 +115,7 @@ def state_lock(directory: Location) -> AbstractContextManager[None]:
 
 def read_state(directory: Location) -> StoredState:
     """Read a hosted election's stored state; an election that has none yet gets the defaults."""
-    path = exchange_folder(directory) / "state.json"
+    path = ElectionFolder(directory).hosting_state
     return read_document(path, StoredState) if is_file(path) else StoredState.make()
 
 
@@ -124,7 +124,7 @@ def update_state(directory: Location, change: Callable[[StoredState], StoredStat
     with state_lock(directory):
         state = read_state(directory)
         if (changed := change(state)) != state:
-            write_durably(exchange_folder(directory) / "state.json", changed.to_bytes(), mode=0o600)
+            write_durably(ElectionFolder(directory).hosting_state, changed.to_bytes(), mode=0o600)
 
 
 def set_state(directory: Location, **changes: Any) -> None:

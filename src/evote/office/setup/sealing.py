@@ -245,7 +245,7 @@ def _seal(context: BoxContext, reason: str, actor: str, *, signed: bool) -> Publ
     signers = create_service_keys(key_folder, prepared.manifest.origin)
     replaced, why = (resealing.election, resealing.reason) if resealing else (b"", "")
     seal = make_seal(prepared.digests, signers, supersedes=replaced, reason=why)
-    if prepared.manifest.mode == "REAL" or signed or folder.has(SEAL):
+    if folder.needs_signatures(SEAL, prepared.manifest.mode, requested=signed):
         seal = _signed_by_bureau(context, folder, seal, prepared)
     if resealing is not None and key_folder != private:
         write_durably(private / RESEALING_FILE, resealing.to_bytes(), mode=0o600)

@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A hosted election's acts need a quorum's signatures, whoever tries to put them into force (ACT-8)."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import pytest
+from click.testing import CliRunner
+
+from evote import Office, StateError
+from evote.cli import main
+from support.hosted import HostedElection
+
+
+def assert_needs_signatures(step: Callable[[], object], act: str) -> None:
+    with pytest.raises(StateError) as refusal:
+        step()
+    assert (refusal.value.check, refusal.value.subject) == ("ACT-8", act)
+
+
+def test_office_without_signed_puts_no_act_of_hosted_test_election_into_force() -> None:
+    hosted = HostedElection.create().run_until("ready")
+    office = Office(hosted.folder, clock=hosted.clock)
+    assert_needs_signatures(office.seal, "seal")
+
+    hosted.run_until("opening").office.withdraw("open")
+    assert_needs_signatures(office.open_vote, "open")
+
+    hosted.run_until("voting").cast()
+    office.suspend(reason="An outage.")
+    assert office.agenda().missing("signatures") == ("alice", "bruno", "chloe")
+    assert_needs_signatures(office.amend, "amend-1")
+    assert_needs_signatures(office.close_vote, "close")
+    office.withdraw("amend-1")
+
+    hosted.run_until("decryption")
+    for trustee in ("alice", "bruno"):
+        hosted.do(trustee, *hosted.exchange.status().duties[trustee])
+    assert office.count().unsigned
+    assert hosted.stage == "minutes"
+
+
+def test_amend_command_applies_hosted_amendment_only_with_quorum(hosted_at) -> None:
+    hosted, runner = hosted_at("voting"), CliRunner()
+    hosted.office.suspend(reason="An outage.")
+    apply = ["amend", "apply", str(hosted.folder)]
+    for trustee in ("alice", "bruno"):
+        refused = runner.invoke(main, apply)
+        assert (refused.exit_code, hosted.office.election.amendments) == (1, ())
+        assert "ACT-8" in refused.output
+        hosted.do(trustee, *hosted.exchange.status().duties[trustee])
+    assert runner.invoke(main, apply).exit_code == 0
+    assert hosted.office.election.amendments[0].signers == ("alice", "bruno")
