@@ -134,7 +134,7 @@ def test_random_ballot_linking_succeeds_at_documented_rate(watched) -> None:
 
 
 def test_sole_voter_in_publication_batch_can_be_linked_to_ballots(watched) -> None:
-    """The limit that the template's daily publication is chosen for."""
+    """The reason why new elections publish only at the closing."""
     (one, two), alone = watched.attendance[0], watched.batches[0]
     assert (
         watched.vote.right({one: alone[0], two: alone[1]})

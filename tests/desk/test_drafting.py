@@ -97,9 +97,21 @@ def test_timetable_is_saved_in_chosen_time_zone(at: Laptop) -> None:
         "closes": "2099-01-07T17:00:00+04:00",
         "grace_ends": "2099-01-07T17:20:00+04:00",
     }
-    assert len(written["publication"]["times"]) == 3
+    assert written["publication"]["times"] == []
     assert "09:00" in at.step("review/").text
     assert "not finished yet" in at.press("This is correct").alert
+
+
+@time_machine.travel(datetime(2098, 6, 1, tzinfo=UTC))
+def test_review_warns_of_small_publications_until_the_hours_page_drops_them(at: Laptop) -> None:
+    draft = small_list_election(NOW)
+    office = at.open("early", draft.replace(publication=draft.publication.replace(times=[NOW + 3600])))
+    office.import_roll({"voter_id": number, "name": f"Voter {number}"} for number in range(3))
+    assert "fewer than 30 voters per batch" in at.step("review/").text
+    at.step("hours/").save({"at_closing": True})
+    assert office.draft.publication.times == ()
+    assert "per batch" not in at.step("review/").text
+    assert "only at the closing" not in at.step("hours/").text
 
 
 def test_bureau_form_saves_trustee_groups_with_substitute_sharing_a_key_share(at: Laptop) -> None:

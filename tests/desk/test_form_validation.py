@@ -89,6 +89,25 @@ def test_timetable_form_accepts_times_only_within_limits(
             assert timetable_form.to_fields(timetable_form.with_hours(small_list_election(NOW), form)) == form
 
 
+@pytest.mark.parametrize(
+    ("before", "typed", "after"),
+    [
+        ((), {"closes_day": "2099-01-08"}, ()),
+        ((22, 46), {"closes_day": "2099-01-04"}, (22, 46, 70)),  # daily
+        ((5, 50), {}, (5, 50)),
+        ((5, 50), {"opens_day": "2099-01-02"}, (29,)),
+        ((5, 50), {"at_closing": "on"}, ()),
+    ],
+)
+def test_timetable_form_adds_no_publication_and_keeps_those_of_the_draft(before, typed, after) -> None:
+    form = hours("2099-01-01 09:00", "2099-01-03 17:00")
+    draft = timetable_form.with_hours(small_list_election(NOW), form)
+    times = [NOW + 3600 * hour for hour in before]
+    draft = draft.replace(publication=draft.publication.replace(times=times))
+    changed = timetable_form.with_hours(draft, form | typed)
+    assert changed.publication.times == tuple(NOW + 3600 * hour for hour in after)
+
+
 def test_timetable_form_keeps_seconds_of_unchanged_time() -> None:
     draft = small_list_election(NOW + 7)
     with using_zone("Asia/Tokyo"):

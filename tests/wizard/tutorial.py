@@ -81,7 +81,7 @@ def small_draft() -> Draft:
         ),
         policy=draft.policy.replace(groups=(bureau, delegates.replace(members=members))),
         timetable=Timetable.make(opens=OPENS, closes=CLOSES, grace_ends=CLOSES + 600),
-        publication=Publication.make(times=(OPENS + 14400,), audience="bureau", delay=600),
+        publication=Publication.make(times=(), audience="bureau", delay=600),
     )
 
 

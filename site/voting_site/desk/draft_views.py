@@ -131,6 +131,7 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
         "zones": timetable_form.zones(typed["zone"]),
         "grace": grace,
         "count": count,
+        "publishes_early": bool(draft.publication.times),
     }
     if request.POST:
         changed = timetable_form.with_hours(draft, request.POST)

@@ -29,7 +29,13 @@ from evote.manifest import (
     reserved_seat_warnings,
     spelling_variants,
 )
-from evote.office import WorksCouncil, reelection_errors, reelection_warnings, small_ranking_warnings
+from evote.office import (
+    WorksCouncil,
+    reelection_errors,
+    reelection_warnings,
+    small_publication_warnings,
+    small_ranking_warnings,
+)
 from voting_site.desk import issuer_files, voter_import, voter_upload
 from voting_site.desk.ballot_form import question_kind
 from voting_site.desk.election_folders import DeskElection
@@ -91,6 +97,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
             "doubts": [
                 *_warnings(desk_election, draft, long_lists_stay=long_lists_stay),
                 *map(as_sentence, small_ranking_warnings(draft, lambda: voters)),
+                *map(as_sentence, small_publication_warnings(draft, lambda: voters)),
             ],
             "balance": WorksCouncil(desk_election.folder).balance(draft),
             "both": _double_candidates(draft),

@@ -14,7 +14,7 @@ from zoneinfo import ZoneInfo
 from django.utils.translation import gettext as _
 
 from evote.languages import display_zone, zone_by_name
-from evote.manifest import Draft, daily_publication_times
+from evote.manifest import Draft, Timetable, daily_publication_times
 from voting_site.desk.form_validation import FormError, collect_errors
 from voting_site.time_formatting import time_of_day
 
@@ -58,7 +58,8 @@ def minutes_after(typed: str, minutes: int) -> str:
 def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the election draft with the opening and closing times of the submitted form.
 
-    The grace period after the closing keeps its length, and encrypted ballots are published daily.
+    The grace period after the closing keeps its length. Ballots are published at the closing; a draft that also has
+    earlier publication times keeps them, unless the form asks to drop them.
     """
     zone, old = zone_by_name(form.get("zone", "")), draft.timetable
     opens, closes = collect_errors(
@@ -70,12 +71,17 @@ def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
         raise FormError(_("This date and time have already passed."), "closes_day")
     if closes - opens > _YEAR:
         raise FormError(_("The vote would last more than a year. Check both years."), "closes_day")
-    if (opens, closes) == (old.opens, old.closes):
-        return draft
     hours = old.replace(opens=opens, closes=closes, grace_ends=closes + old.grace_ends - old.closes)
-    return draft.replace(
-        timetable=hours, publication=draft.publication.replace(times=daily_publication_times(opens, closes))
-    )
+    times = () if form.get("at_closing") else _moved(draft.publication.times, old, hours)
+    return draft.replace(timetable=hours, publication=draft.publication.replace(times=times))
+
+
+def _moved(times: tuple[int, ...], old: Timetable, new: Timetable) -> tuple[int, ...]:
+    """Return publication times for new voting hours: daily ones stay daily, and others move with the opening."""
+    if times and times == daily_publication_times(old.opens, old.closes):
+        return daily_publication_times(new.opens, new.closes)
+    moved = (moment + new.opens - old.opens for moment in times)
+    return tuple(moment for moment in moved if moment < new.closes)
 
 
 def parse_time(form: Mapping[str, Any], name: str, zone: ZoneInfo, before: int) -> int:

@@ -32,6 +32,7 @@ from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
 from evote.office.setup.pre_sealing_checklist import (
     FEW_RANKING_VOTERS,
     candidate_warnings,
+    small_publication_warnings,
     small_ranking_warnings,
 )
 from evote.office.setup.second_round import create_second_round
@@ -162,7 +163,8 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         show_check_list(items)
         raise SystemExit(0 if items else 1)
     draft = read_draft(directory)
-    few = small_ranking_warnings(draft, Office(directory).voters)
+    voters = Office(directory).voters
+    few = [*small_ranking_warnings(draft, voters), *small_publication_warnings(draft, voters)]
     show_lines(describe_warnings([*odd_hours(directory), *candidate_warnings(directory, draft), *few]))
     with showing_unsigned_act(directory, SEAL):
         election = Office(directory, actor, signed).seal(reason=reason)

@@ -161,7 +161,8 @@ def small_policy() -> KeyPolicy:
 def daily_publication_times(opens: int, closes: int) -> tuple[int, ...]:
     """Return the times at which ballots are published each day, two hours before the hour at which voting opened.
 
-    For example, 7:00 for a vote that opens at 9:00.
+    For example, 7:00 for a vote that opens at 9:00. No template uses them: a ballot hides only among those that are
+    published with it, so each contest should expect 30 voters a day.
     """
     return tuple(time - 2 * _HOUR for time in range(opens + _DAY, closes, _DAY))
 
@@ -177,7 +178,10 @@ def template_draft(
     origin: str = "vote.example.org/cspm-2024",
     event: str = "Élections des praticiens hospitaliers, juin 2024",
 ) -> Draft:
-    """Return a draft of a test election that lasts some hours from `opens`, with a grace period of twenty minutes."""
+    """Return a draft of a test election that lasts some hours from `opens`, with a grace period of twenty minutes.
+
+    Its ballots are published at the closing.
+    """
     closes = opens + hours * _HOUR
     return Draft.make(
         mode="TEST",
@@ -186,9 +190,7 @@ def template_draft(
         event=event,
         title=title,
         timetable=Timetable.make(opens=opens, closes=closes, grace_ends=closes + _HOUR // 3),
-        publication=Publication.make(
-            times=daily_publication_times(opens, closes), audience="bureau", delay=_HOUR
-        ),
+        publication=Publication.make(times=(), audience="bureau", delay=_HOUR),
         contests=contests,
         policy=policy,
     )
@@ -232,7 +234,7 @@ def cspm_2024(opens: int) -> Draft:
 def replay_2024(opens: int, parameters: str) -> Draft:
     """Return a draft of the June 2024 election for replaying it as a test.
 
-    Unlike `cspm_2024`, it lasts a day, publishes ballots only at closing, and decrypts every count, however small.
+    Unlike `cspm_2024`, it lasts a day and decrypts every count, however small.
     """
     return _draft_of_2024(parameters, opens, 24, accept_small=True)
 

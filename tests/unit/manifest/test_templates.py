@@ -22,7 +22,7 @@ def test_cspm_2024_template_is_valid_with_expected_contests() -> None:
     assert [contest.seats for contest in election.contests[:3]] == [5, 5, 5]
     assert {contest.options for contest in election.contests} == {6}
     assert election.timetable.closes == OPENS + 7 * 86400 + 8 * 3600
-    assert len(election.publication.times) == 7
+    assert election.publication.times == ()
     assert election.parameters == DEFAULT_PARAMETERS
 
 

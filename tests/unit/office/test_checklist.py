@@ -10,10 +10,11 @@ from pathlib import Path
 
 import pytest
 
+from evote import Office
 from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.errors import StateError, VerificationError
-from evote.manifest import Contest
+from evote.manifest import Contest, small_list_election
 from evote.office.setup import election_folder_creation as setup
 from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.office.setup.pre_sealing_checklist import check_set_up
@@ -22,7 +23,7 @@ from evote.record.key_verification import verify_key_record
 from evote.storage import MemoryStorage, StoragePath, read_files
 from evote.storage.files import exists, write_durably
 from support.honest_server import copy_into_memory, set_up
-from support.small_election import World, make_draft
+from support.small_election import OPENS, World, make_draft
 
 
 def wrong(directory: Path | StoragePath) -> dict[str, str]:
@@ -45,6 +46,17 @@ def test_checklist_passes_valid_setup_and_modifies_no_file(
     assert all(item.right and item.found for item in items)
     assert read_files(world.directory) == before
     seal_election(world.directory)
+
+
+@pytest.mark.parametrize(("times", "voters", "warnings"), [(0, 3, 0), (1, 59, 1), (1, 60, 0), (2, 60, 1)])
+def test_checklist_warns_below_thirty_voters_per_publication(times: int, voters: int, warnings: int) -> None:
+    draft = small_list_election(OPENS)
+    publication = draft.publication.replace(times=[OPENS + 1 + number for number in range(times)])
+    office = Office.create(MemoryStorage(), draft.replace(publication=publication))
+    office.import_roll({"voter_id": number, "name": f"Voter {number}"} for number in range(voters))
+    (timetable,) = (item for item in office.check_list() if str(item.name) == "Timetable")
+    assert timetable.right
+    assert ["only at the closing" in str(doubt) for doubt in timetable.doubts] == [True] * warnings
 
 
 def test_checklist_names_contests_to_be_decrypted_despite_too_few_voters(

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
+from itertools import chain
 
 from evote.board.manifest_draft_file import odd_hours, read_draft
 from evote.board.unsealed_key_record_reader import DRILL_FILE, KEYS_FILE
@@ -57,6 +58,7 @@ from evote.verify.dkg_statement_check import describe_circle
 
 FEW_RANKING_VOTERS = 20
 """With fewer voters than this, a pairwise table often reveals something of their rankings."""
+_MIN_VOTERS_PER_PUBLICATION = 30  # docs/explanation/unlinkability.md
 _KEY, _DRILL = Phrase("Key"), Phrase("Drill")
 KEY_CHECKS = (_KEY, _DRILL)
 """The names of the checks that fail until the key ceremony is over."""
@@ -153,13 +155,37 @@ def small_ranking_warnings(draft: Draft, voters: Callable[[], Iterable[Registere
             )
 
 
+def small_publication_warnings(
+    draft: Draft, voters: Callable[[], Iterable[RegisteredVoter]]
+) -> Iterator[Phrase]:
+    """Yield a warning if ballots are published during the vote, and a contest has under 30 voters per publication.
+
+    It names the smallest contest. `voters` is called only if the draft has publication times.
+    """
+    if not draft.publication.times:
+        return
+    publications = len(draft.publication.times) + 1  # the closing is one
+    sizes = Counter(slot.contest for voter in voters() for slot in voter.slots)
+    contests = [contest for contest in draft.contests if contest.has_candidates and sizes[contest.id]]
+    smallest = min(contests, key=lambda contest: sizes[contest.id], default=None)
+    if smallest and sizes[smallest.id] < publications * _MIN_VOTERS_PER_PUBLICATION:
+        yield Phrase(
+            "ballots are published in {batches} batches, and “{title}” has fewer than {few} voters per batch, so the "
+            "attendance list may show who cast an encrypted ballot; publish ballots only at the closing",
+            batches=publications,
+            title=smallest.title,
+            few=_MIN_VOTERS_PER_PUBLICATION,
+        )
+
+
 def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
     """Run each check of an election's set-up, and yield its summary and warnings, or the error that it raised."""
+    timing = chain(odd_hours(context.directory), small_publication_warnings(draft, context.register.voters))
     checks: list[tuple[Phrase, Callable[[BoxContext, Draft], Phrase], Iterable[Phrase]]] = [
         (Phrase("Lists and candidates"), _check_lists, candidate_warnings(context.directory, draft)),
         (Phrase("Order of the lists"), _check_order, ()),
         (Phrase("Electoral roll"), _check_roll, small_ranking_warnings(draft, context.register.voters)),
-        (Phrase("Timetable"), _check_timetable, odd_hours(context.directory)),
+        (Phrase("Timetable"), _check_timetable, timing),
         (_KEY, _check_key, ()),
         (_DRILL, _check_drill, ()),
         (Phrase("Counting plan"), _describe_counting_plan, ()),

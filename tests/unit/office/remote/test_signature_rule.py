@@ -8,9 +8,12 @@ from collections.abc import Callable
 import pytest
 from click.testing import CliRunner
 
-from evote import Office, StateError
+from evote import KeyPolicy, Office, StateError
+from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.cli import main
-from support.hosted import HostedElection
+from evote.storage import MemoryStorage, StoragePath
+from support.hosted import TRUSTEES, HostedElection
+from support.hosted_real import real_election
 
 
 def assert_needs_signatures(step: Callable[[], object], act: str) -> None:
@@ -41,8 +44,20 @@ def test_office_without_signed_puts_no_act_of_hosted_test_election_into_force() 
     assert hosted.stage == "minutes"
 
 
-def test_amend_command_applies_hosted_amendment_only_with_quorum(hosted_at) -> None:
-    hosted, runner = hosted_at("voting"), CliRunner()
+@pytest.mark.parametrize("name", ["seal", "open", "amend-1", "close", "minutes"])
+def test_real_election_needs_signatures_without_a_server_too(name: str) -> None:
+    assert ActsFolder(StoragePath(MemoryStorage())).needs_signatures(name, "REAL", requested=False)
+
+
+@pytest.mark.parametrize("mode", ["TEST", pytest.param("REAL", marks=pytest.mark.e2e)])
+def test_amend_command_applies_hosted_amendment_only_with_quorum(
+    mode, hosted_at, tmp_path, monkeypatch
+) -> None:
+    if mode == "REAL":
+        hosted = real_election(tmp_path, KeyPolicy.of(TRUSTEES, threshold=2), monkeypatch).run_until("voting")
+    else:
+        hosted = hosted_at("voting")
+    runner = CliRunner()
     hosted.office.suspend(reason="An outage.")
     apply = ["amend", "apply", str(hosted.folder)]
     for trustee in ("alice", "bruno"):
