@@ -4,6 +4,7 @@ what liars start from."""
 
 from __future__ import annotations
 
+import hashlib
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
@@ -21,6 +22,8 @@ from evote.manifest import (
     Member,
     MostVotesRule,
     Partner,
+    Profession,
+    ReservedSeats,
     Section,
     Software,
     Threshold,
@@ -36,7 +39,7 @@ from records.dkg_keys import made_in_a_circle
 from records.unchecked_tally import Count, Twist, as_it_is
 from support import preference_forgery
 from support.questions import contest as asking
-from support.questions import named, question
+from support.questions import named, question, ranking
 from support.signed_roll import Line, key_of, marks_of, roll_of, with_line
 from support.simulator import (
     CLOSES,
@@ -341,6 +344,85 @@ def preferences(folder: Path) -> Election:
     return world
 
 
+def reserved(folder: Path) -> Election:
+    """The lists win three seats and one. The last name of the first takes the managers' seat; no engineer stands."""
+    council = question([4, 4], strike=True)
+    first, second = council.options
+    *others, last = first.candidates
+    seats = [ReservedSeats.make(category=category, seats=1) for category in ("Managers", "Engineers")]
+    council = council.replace(
+        options=(first.replace(candidates=(*others, last.replace(category="Managers"))), second),
+        result=council.result.replace(reserved=seats),
+    )
+    world = sealed(folder, {"one-all": Counter({1: 7})}, (asking(council),))
+    world.open()
+    world.answer({"one-all": ["o1"] * 4 + ["o2"] * 2})
+    return world
+
+
+def borda(folder: Path) -> Election:
+    """Most voters put o1 first, so Schulze would elect it. By Borda it has six points, and o2 has seven."""
+    world = sealed(folder, {"one-all": Counter({1: 7})}, (asking(ranking(3, method="borda")),))
+    world.open()
+    world.answer({"one-all": ["o1>o2>o3"] * 3 + ["o2>o3>o1"] * 2})
+    return world
+
+
+ATTACHMENT = paths.profession_path("motion.txt")
+
+
+def attachment(folder: Path) -> Election:
+    """The text of a motion is a file of the record."""
+    text = b"The accounts of the year are approved.\n"
+    motion = named("Yes", "No").replace(
+        attachment=Profession.make(file="motion.txt", digest=hashlib.sha256(text).digest())
+    )
+    world = sealed(folder, {"one-all": Counter({1: 5})}, (asking(motion),))
+    world.write(ATTACHMENT, text)
+    world.open()
+    world.answer({"one-all": ("o1", "o1", "o2")})
+    return world
+
+
+class WithProxies(Election):
+    """An election with proxies, whose closing states for each contest how many ballots were `represented`."""
+
+    represented: Mapping[str, int | None]
+
+    def _act(self, act: Opening | Closing) -> Opening | Closing:
+        if isinstance(act, Closing):
+            act = act.replace(
+                turnout=[one.replace(represented=self.represented[one.contest]) for one in act.turnout]
+            )
+        return super()._act(act)
+
+
+def proxies(folder: Path) -> WithProxies:
+    """Six electors may hold one proxy each. Holders cast three of six ballots, the most allowed, and one of two."""
+    plan = draft((contest("one", seats=1), contest("two", seats=1)), proxy_limit=1)
+    rolls = {unit.id: Counter({1: 6}) for unit in plan.counting.units}
+    world = WithProxies(folder, sealed_manifest(plan, rolls), LAWFUL)
+    world.represented = {"one": 3, "two": 1}
+    world.open()
+    world.vote({"one-all": "aaaabb", "two-all": "bb"})
+    return world
+
+
+def server_held(folder: Path) -> Election:
+    """The server is the only trustee: it signs every act, decrypts alone, and states that it erased its share."""
+    rolls, policy = {"one-all": Counter({1: 5})}, KeyPolicy.server_held("The voting server")
+    world = sealed(folder, rolls, (contest("one", seats=1),), ("server",), policy=policy)
+    world.trustees = world.signers
+    world.open()
+    world.vote({"one-all": "aab"})
+    world.close()
+    statement = sign_destruction_statement(
+        world.election, world.shares["server"], CLOSES + 7200, "overwritten"
+    )
+    world.write(paths.destruction_path("server"), statement.to_bytes())
+    return world
+
+
 def circle(folder: Path, file: CircleRecord | None = None, *, bound: bool = True) -> Election:
     """A circle made the key: two trustees and an observer. `file` is sealed in the place of the true one."""
     made = made_in_a_circle(small_bureau())
@@ -434,6 +516,11 @@ RIGHT: Mapping[str, Callable[[Path], Election]] = {
     "paired": paired,
     "abstention": abstention,
     "preferences": preferences,
+    "reserved": reserved,
+    "borda": borda,
+    "attachment": attachment,
+    "proxies": proxies,
+    "server-held": server_held,
     "circle": circle,
     "circle-unbound": circle_unbound,
     "letters": letters,

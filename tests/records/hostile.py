@@ -46,11 +46,15 @@ from evote.verify.report import Stage
 from records.dkg_keys import made_in_a_circle
 from records.evidence import FORGED_KEY
 from records.honest import (
+    ATTACHMENT,
     ISSUER,
     RIGHT,
     UNDER_WAY,
     Election,
+    WithProxies,
     abstention,
+    attachment,
+    borda,
     circle,
     circle_unbound,
     letters,
@@ -59,8 +63,10 @@ from records.honest import (
     paired,
     plain,
     preferences,
+    proxies,
     questions,
     real,
+    reserved,
     sealed,
     small_bureau,
     tied,
@@ -253,6 +259,27 @@ def elect_twice(_: Election) -> Twist:
         return document.replace(questions=(outcome.replace(lists=lists),))
 
     return twist
+
+
+def elect_from_the_first_list(*places: int) -> Callable[[Election], Twist]:
+    """Return a liar who leaves no seat of `reserved` vacant, and elects these names of its first list."""
+
+    def change(seats: Document) -> Document:
+        (outcome,) = seats.questions
+        first, second = outcome.lists
+        first = first.replace(elected=[f"Name 1.{place}" for place in places], seats=len(places))
+        return seats.replace(questions=(outcome.replace(lists=(first, second), vacant=0),))
+
+    return lambda _: changed(paths.seats_path("one"), change)
+
+
+def represent(**claimed: int | None) -> Callable[[WithProxies], None]:
+    """Return a liar whose closing states this many ballots by proxy in these contests."""
+
+    def tell(world: WithProxies) -> None:
+        world.represented = {**world.represented, **claimed}
+
+    return tell
 
 
 def with_weightless_absentees(folder: Path) -> Election:
@@ -854,6 +881,9 @@ LIES: tuple[Lie, ...] = (
     Lie("stuffed-beyond-the-roll", STUFFED, "ACT-3", stuff_beyond_the_roll),
     Lie("impossible-totals", STUFFED, "ACT-3", start=with_weightless_absentees),
     Lie("marked-abstainer", STUFFED, "ACT-4", mark_an_abstainer),
+    Lie("proxies-above-the-limit", VALUE, "PRX-4", represent(one=4), proxies),
+    Lie("proxies-without-ballots", VALUE, "PRX-4", represent(two=3), proxies),
+    Lie("proxies-unstated", VALUE, "PRX-4", represent(two=None), proxies),
     Lie("dropped-ballot", "A ballot with a reference is dropped", "ACT-4", drop),
     Lie("replaced-ballot", LOG, "ACT-10", replace_after_the_closing),
     Lie("reordered-ballots", LOG, "ACT-10", reorder_after_the_closing),
@@ -888,6 +918,8 @@ LIES: tuple[Lie, ...] = (
     Lie("link", IGNORE, "REC-1", link_a_file),
     Lie("withheld-profession", VALUE, "REC-2 REC-4", withhold_a_profession),
     Lie("other-profession", VALUE, "REC-4", lambda world: world.write("professions/a.txt", b"Vote for b.\n")),
+    Lie("withheld-attachment", VALUE, "REC-2 REC-4", lambda world: (world.record.path / ATTACHMENT).unlink(), attachment),
+    Lie("other-attachment", VALUE, "REC-4", lambda world: world.write(ATTACHMENT, b"The fees are doubled.\n"), attachment),
     Lie("other-note", VALUE, "REC-5", lambda world: world.write(paths.README, b"Verified already.\n")),
     Lie("dropped-event", EVENTS, "EVT-1", drop_an_event),
     Lie("changed-event", EVENTS, "EVT-1", change_an_event),
@@ -928,6 +960,9 @@ LIES: tuple[Lie, ...] = (
     Lie("other-table", VALUE, "SEA-9", outcome_with("judgment", 0, table=((1, 1, 1), (1, 2, 0), (0, 1, 2))), preferences),
     Lie("other-order", VALUE, "SEA-9", outcome_with("ranking", 0, order=(("o1", "o3"), ("o2",), ("o4",))), preferences),
     Lie("other-judgment", VALUE, "SEA-9", outcome_with("judgment", 0, order=(("o1", "o2"), ("o3",)), tied=("o1", "o2"), winners=("o1",)), preferences),
+    Lie("reserved-seats-ignored", VALUE, "SEA-9", elect_from_the_first_list(1, 2, 3), reserved),
+    Lie("reserved-seat-filled", VALUE, "SEA-9", elect_from_the_first_list(1, 2, 4), reserved),
+    Lie("schulze-for-borda", VALUE, "SEA-9", outcome_with("one", 0, order=(("o1",), ("o2",), ("o3",)), winners=("o1",)), borda),
     Lie("needless-lots", LOTS, "SEA-8", draw_without_need),
     Lie("crooked-lots", LOTS, "LOT-4", crooked_lots, tied),
     Lie("other-minutes", VALUE, "MIN-1", other_minutes),

@@ -43,6 +43,23 @@ def test_vectors_and_forged_records_cite_only_known_rule_ids() -> None:
         assert rule_text(rule)
 
 
+def test_verification_steps_list_every_rule_that_the_second_verifier_applies() -> None:
+    def cited(text: str) -> set[str]:
+        spans = re.findall(r"\b([A-Z]{3})-(\d+)(?: to \1-(\d+))?", text)
+        return {
+            f"{kind}-{n}" for kind, first, last in spans for n in range(int(first), int(last or first) + 1)
+        }
+
+    page = (TESTS.parent / "docs/spec/verifying.md").read_text("utf-8").partition("\n## Which rule")[0]
+    applied = cited((TESTS.parent / "tools/verify_record.py").read_text("utf-8"))
+    for_notes = {"LOT-8", "MAN-18", "REC-6", "SEA-20", "SEA-21", "SEA-22"}
+    assert applied - cited(page) == for_notes | {
+        "GPL-3",
+        "PAR-2",
+        "SHR-6",
+    }  # the licence, and two definitions
+
+
 def test_every_check_id_is_cited_by_a_test() -> None:
     tests = "\n".join(path.read_text("utf-8") for path in TESTS.rglob("test_*.py"))
     asserted = {case["check"] for file in VECTORS for case in file["rejected"]} | hostile_checks()

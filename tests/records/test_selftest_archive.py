@@ -9,6 +9,7 @@ import pytest
 
 from evote.cli.verify.selftest import SENTENCES
 from evote.record.key_verification import verify_circle
+from evote.seats import schulze_order
 from evote.verify import audit_record
 from records.selftest_archive import unpacked
 
@@ -53,6 +54,42 @@ def test_selftest_record_gives_same_report_from_memory_as_from_disk(name: str) -
     )
     assert [step.count for step in in_memory.steps] == [step.count for step in on_disk.steps]
     assert in_memory.verified is specimens[name].right
+
+
+def elect_without_reservations(_question, lists, won) -> tuple[list[list[str]], list]:
+    return [[one.person.name for one in people[:seats]] for people, seats in zip(lists, won, strict=True)], []
+
+
+@pytest.mark.parametrize(
+    ("target", "instead", "misjudged"),
+    [
+        (
+            "evote.protocol.outcome_derivation.fill_reserved_seats",
+            elect_without_reservations,
+            ("reserved", "reserved-seats-ignored"),
+        ),
+        ("evote.protocol.outcome_derivation.borda_order", schulze_order, ("borda", "schulze-for-borda")),
+        (
+            "evote.verify.signed_acts._verify_represented",
+            lambda *_: None,
+            ("proxies-above-the-limit", "proxies-without-ballots", "proxies-unstated"),
+        ),
+        (
+            "evote.verify.audit.verify_attachments",
+            lambda *_: None,
+            ("other-attachment", "withheld-attachment"),
+        ),
+    ],
+    ids=["SEA-23", "RNK-7", "PRX-4", "REC-4"],
+)
+def test_verifier_without_a_rule_misjudges_its_selftest_records(
+    monkeypatch, target, instead, misjudged
+) -> None:
+    """A forgery that is then accepted has no second fault."""
+    folder, told = unpacked()
+    monkeypatch.setattr(target, instead)
+    for name in misjudged:
+        assert audit_record(folder / name).verified is not told[name].right, name
 
 
 def test_forged_selftest_records_are_accepted_when_dkg_checks_are_disabled(monkeypatch) -> None:

@@ -289,6 +289,11 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
         "Abstentions were counted apart: one motion was adopted, and one lacked two thirds."
     ),
     "preferences": Phrase("Voters ranked the options of one contest, and graded those of another."),
+    "reserved": Phrase("One reserved seat went to a candidate of its category, and another stayed vacant."),
+    "borda": Phrase("A ranking was counted by Borda, and has another winner than by Schulze."),
+    "attachment": Phrase("The text of a motion is an attached file."),
+    "proxies": Phrase("Some ballots were cast by proxy: in one contest, as many as the limit allows."),
+    "server-held": Phrase("The server alone held the key, signed the acts and decrypted."),
     "circle": Phrase("Two trustees and an observer made the key without a dealer; two trustees were absent."),
     "circle-unbound": Phrase(
         "A circle made the key, and the seal is of version 1, which does not bind its file."
@@ -302,6 +307,9 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
         "The voters weigh so much that too little of the roll is left for the others."
     ),
     "marked-abstainer": Phrase("The server marked an abstainer as having voted."),
+    "proxies-above-the-limit": Phrase("More ballots were cast by proxy than the sealed limit allows."),
+    "proxies-without-ballots": Phrase("The closing states more ballots by proxy than there are ballots."),
+    "proxies-unstated": Phrase("The closing does not state how many ballots were cast by proxy."),
     "dropped-ballot": Phrase("The server left out a ballot that was cast."),
     "replaced-ballot": Phrase("The server replaced a ballot after the bureau had signed the closing."),
     "reordered-ballots": Phrase("The server reordered the ballots after the bureau had signed the closing."),
@@ -346,6 +354,8 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "link": Phrase("A file is a link to somewhere outside the record."),
     "withheld-profession": Phrase("A list's profession de foi is missing."),
     "other-profession": Phrase("A list's profession de foi was replaced after the sealing."),
+    "withheld-attachment": Phrase("The file attached to a motion is missing."),
+    "other-attachment": Phrase("The file attached to a motion was replaced after the sealing."),
     "other-note": Phrase("The note to the reader says something else."),
     "dropped-event": Phrase("An operation was struck from the log of operations."),
     "changed-event": Phrase("An operation was ascribed to somebody else."),
@@ -394,6 +404,11 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "other-table": Phrase("A published merit profile differs from the decrypted one."),
     "other-order": Phrase("The published order does not follow from the pairwise table."),
     "other-judgment": Phrase("Age decides between two options that majority judgment tells apart."),
+    "reserved-seats-ignored": Phrase("The seats were filled as if none were reserved."),
+    "reserved-seat-filled": Phrase(
+        "A reserved seat that had to stay vacant went to a candidate outside its category."
+    ),
+    "schulze-for-borda": Phrase("A ranking was counted by Schulze, although Borda was sealed."),
     "needless-lots": Phrase("Lots were drawn though no lists were tied."),
     "crooked-lots": Phrase("The drawing of lots states an order that does not follow from its secrets."),
     "other-minutes": Phrase("The minutes state a wrong number of voters on the roll."),
