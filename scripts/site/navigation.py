@@ -9,7 +9,8 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
     "README": {
         "Start": "docs/README docs/glossary docs/limitations",
         "Commissioners": """
-            docs/how-to/desk docs/how-to/roll docs/how-to/laptop docs/tutorial/first-election docs/how-to/ballots
+            docs/how-to/desk docs/how-to/roll docs/how-to/messages docs/how-to/laptop
+            docs/tutorial/first-election docs/how-to/ballots
             docs/how-to/works-council docs/how-to/rankings docs/how-to/proxies docs/how-to/credentials docs/how-to/audit
             docs/how-to/rehearsal docs/how-to/acts docs/how-to/lots docs/how-to/trustee-page docs/how-to/trustee
             docs/how-to/circle
@@ -17,8 +18,8 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/how-to/archive
         """,
         "En français": """
-            docs/tutorial/seance docs/fr/poste docs/fr/liste-electorale docs/fr/cse docs/fr/classement
-            docs/fr/procurations
+            docs/tutorial/seance docs/fr/poste docs/fr/liste-electorale docs/fr/messages docs/fr/cse
+            docs/fr/classement docs/fr/procurations
             docs/fr/codes-de-vote docs/fr/controle-du-bulletin
             docs/fr/portable docs/fr/bulletins docs/fr/repetition docs/fr/actes
             docs/fr/tirage-au-sort docs/fr/page-du-detenteur
@@ -29,7 +30,8 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/tutorial/python docs/tutorial/core docs/reference/commands docs/reference/python docs/how-to/embed
             docs/how-to/django docs/how-to/voting-site docs/how-to/voting-site-pages
             docs/how-to/javascript clients/js/README
-            docs/how-to/server docs/how-to/deploy docs/how-to/web-server docs/how-to/postgresql docs/how-to/upgrade
+            docs/how-to/server docs/how-to/providers docs/how-to/openid
+            docs/how-to/deploy docs/how-to/web-server docs/how-to/postgresql docs/how-to/upgrade
         """,
         "Researchers": """
             docs/tutorial/verify docs/spec/README tests/vectors/README tests/fuzz/README docs/adr/README docs/attacks
@@ -38,7 +40,10 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/explanation/mutants docs/explanation/unlinkability docs/explanation/performance
             docs/explanation/measurements docs/how-to/witness docs/how-to/cluster docs/how-to/windows docs/bibliography
         """,
-        "Project": "docs/explanation/architecture CONTRIBUTING tests/README tests/released/README CHANGELOG SECURITY",
+        "Project": """
+            docs/explanation/architecture CONTRIBUTING tests/README tests/released/README tests/tables/README
+            CHANGELOG SECURITY
+        """,
     },
     "docs/spec/README": {
         "": """
@@ -47,11 +52,13 @@ CONTENTS: Final[dict[str, dict[str, str]]] = {
             docs/spec/manifest docs/spec/questions docs/spec/rankings
             docs/spec/selection docs/spec/ballot docs/spec/board docs/spec/witness
             docs/spec/reference docs/spec/box docs/spec/office docs/spec/storage
-            docs/spec/weights docs/spec/attendance docs/spec/proxies docs/spec/amendments docs/spec/web
-            docs/spec/exchange docs/spec/remote docs/spec/archive docs/spec/tally docs/spec/seats docs/spec/drawing
+            docs/spec/weights docs/spec/attendance docs/spec/proxies docs/spec/credentials docs/spec/audit
+            docs/spec/amendments docs/spec/web docs/spec/exchange docs/spec/remote docs/spec/duties docs/spec/checking
+            docs/spec/archive docs/spec/tally docs/spec/seats docs/spec/drawing
             docs/spec/record docs/spec/acts docs/spec/checks
             docs/spec/answers docs/spec/documents docs/spec/languages
             docs/spec/tables docs/spec/works-councils docs/spec/sessions docs/spec/desk docs/spec/site
+            docs/spec/overload docs/spec/messages
         """,
     },
     "docs/reference/python": {

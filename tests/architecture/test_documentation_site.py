@@ -4,8 +4,10 @@
 from __future__ import annotations
 
 import re
+import runpy
 import subprocess
 import sys
+from fnmatch import filter as matching
 from functools import cache
 from html.parser import HTMLParser
 from pathlib import Path
@@ -19,6 +21,7 @@ ROOT = Path(__file__).parents[2]
 sys.path.insert(0, str(ROOT / "scripts" / "site"))
 
 from equations import to_mathml  # noqa: E402
+from navigation import CONTENTS  # noqa: E402
 
 
 class Page(HTMLParser):
@@ -99,6 +102,28 @@ def test_markdown_links_and_anchors_resolve() -> None:
             if not target.exists() or (anchor and unquote(anchor) not in anchors(target)):
                 dead.append(f"{page.relative_to(ROOT)}: {path}#{anchor}")
     assert not dead, "\n".join(dead)
+
+
+@cache
+def pages() -> dict[str, Path]:
+    """Return the site's sources by their names in the navigation."""
+    settings = runpy.run_path(str(ROOT / "scripts" / "site" / "conf.py"))
+    patterns = [pattern.replace("**.md", "**/*.md") for pattern in settings["include_patterns"]]
+    found = [page for pattern in patterns for page in ROOT.glob(pattern)]
+    return {page.relative_to(ROOT).with_suffix("").as_posix(): page for page in found}
+
+
+def test_navigation_lists_every_page_and_no_other() -> None:
+    entries = [name for lists in CONTENTS.values() for names in lists.values() for name in names.split()]
+    listed = {page for entry in entries for page in matching(pages(), entry) or [entry]}
+    assert listed | {"README"} == set(pages()), "Update scripts/site/navigation.py."
+
+
+def test_every_equation_of_the_manual_converts_to_mathml() -> None:
+    text = "".join(page.read_text(encoding="utf-8") for page in pages().values())
+    equations = re.findall(r"(?s)```equation\n(.*?)```", text)
+    assert equations
+    assert all(to_mathml(equation).startswith("<math") for equation in equations)
 
 
 @pytest.mark.exhaustive
