@@ -101,7 +101,7 @@ def test_forged_selftest_records_are_accepted_when_dkg_checks_are_disabled(monke
 
     assert any("DKG-9" in one.checks for one in told.values())
     with monkeypatch.context() as skipping:
-        skipping.setattr("evote.verify.dkg_statement_check.verify_circle", lambda *_: None)
+        skipping.setattr("evote.protocol.seal_verification.verify_circle", lambda *_: None)
         assert accepted() == {"circle-false-name", "circle-unsigned", "circle-false-absence"}
     monkeypatch.setattr(
         "evote.verify.dkg_statement_check.verify_sealed_circle",
