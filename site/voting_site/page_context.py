@@ -20,7 +20,7 @@ from django.urls import reverse
 from django.utils.crypto import salted_hmac
 from django.utils.timezone import get_current_timezone_name
 
-from evote.box import Phase
+from evote.box import Phase, is_past_grace
 from evote.errors import NotEligible, NotOpen
 from evote.manifest import AnyContest
 from voting_site import site_settings
@@ -83,7 +83,7 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
         Phase.GRACE: "grace",
         Phase.TALLIED: "counted",
     }.get(served.phase, "closed")
-    if phase == "grace" and time.time() > hours.grace_ends:
+    if phase == "grace" and is_past_grace(hours, time.time()):
         phase = "closed"
     opens, closes, grace_ends = map(from_timestamp, (hours.opens, hours.closes, hours.grace_ends))
     held = phase == "before" and served.is_opening_held

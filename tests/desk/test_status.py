@@ -10,14 +10,22 @@ import pytest
 import time_machine
 from django.test import override_settings
 
-from evote.box import Phase
 from evote.manifest.templates import small_list_election
+from evote.office import ElectionStage
 from support.desk_client import NOW
 from voting_site.desk import election_stage_and_next_step, wizard_views
 from voting_site.desk.election_folders import DeskNotes
 from voting_site.desk.laptop import next_step
 
 DRAFT = small_list_election(NOW)
+STAGES = {
+    "sealed": ElectionStage.OPENING,
+    "open": ElectionStage.VOTING,
+    "grace": ElectionStage.GRACE,
+    "closing": ElectionStage.CLOSING,
+    "closed": ElectionStage.DECRYPTION,
+    "tallied": ElectionStage.ENDED,
+}
 
 
 @pytest.fixture
@@ -26,7 +34,7 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
 
     def judge(description: str, now: int = NOW - 1) -> SimpleNamespace:
         words = set(description.split())
-        phase = next((one for one in Phase if one in words), Phase.DRAFT)
+        stage = next((STAGES[word] for word in STAGES if word in words), ElectionStage.PREPARATION)
         election = DRAFT.replace(mode="REAL" if "real" in words else "TEST")
         notes = DeskNotes(
             to_do=[one for one in ("ballots", "hours") if one in words],
@@ -40,26 +48,31 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
             election=election,
             is_copy="copy" in words,
             is_station="station" in words,
-            is_sealed=phase != Phase.DRAFT,
-            was_opened=phase not in (Phase.DRAFT, Phase.SEALED),
-            has_votes_in_progress="voting" in words,
+            is_sealed=stage.has_reached(ElectionStage.OPENING),
+            was_opened=stage.has_reached(ElectionStage.VOTING),
+            exchange=SimpleNamespace(status=lambda: SimpleNamespace(frozen=True)),
             rehearsal=SimpleNamespace(exists="tried" in words),
             office=SimpleNamespace(
-                election=election, agenda=lambda: SimpleNamespace(phase=phase, done=words)
+                election=election,
+                stage=lambda: stage,
+                agenda=lambda: SimpleNamespace(done=words),
+                connected_voters=lambda: int("voting" in words),
             ),
         )
         monkeypatch.setattr(next_step, "running_wizard", lambda _: "running" in words)
         monkeypatch.setattr(next_step, "is_published", lambda _: "published" in words)
         monkeypatch.setattr(election_stage_and_next_step, "is_wholly_suspended", lambda _: False)
         with (
-            override_settings(DESK=Path("desk"), DESK_IS_LOCAL=True),
+            override_settings(DESK=Path("desk"), DESK_IS_LOCAL="server" not in words),
             time_machine.travel(now, tick=False),
         ):
             one = election_stage_and_next_step.ElectionStatus(dossier)
+            shown = SimpleNamespace(state=one.state, marks=[mark for mark, _ in one.stages])
+            if "server" in words:
+                return shown
             rights = ("may_change", "may_be_deleted", "may_undo_transfer", "needs_rehearsal")
             return SimpleNamespace(
-                state=one.state,
-                marks=[mark for mark, _ in one.stages],
+                **vars(shown),
                 next=one.next.action or one.next.page,
                 text=one.next.text,
                 button=one.next.button,
@@ -151,6 +164,19 @@ def test_desk_delays_tally_during_grace_period_until_everyone_has_voted(judged) 
     assert "The count can start at 17:20." in waiting.text
     assert judged("real grace voting", hours.grace_ends).button
     assert judged("real grace", hours.closes + 1).button
+    assert judged("grace voting", hours.closes + 1).next == "tally"  # a test may close at any time
+
+
+@pytest.mark.parametrize("desk", ["laptop", "laptop real", "server", "server real"])
+@pytest.mark.parametrize(
+    ("voters", "seconds", "state", "stage"),
+    [("voting", 0, "Last votes", 3), ("", 0, "Voting over", 4), ("voting", 1200, "Voting over", 4)],
+)
+def test_laptop_and_server_show_the_same_stage_in_the_grace_period(
+    judged, desk: str, voters: str, seconds: int, state: str, stage: int
+) -> None:
+    found = judged(f"grace {desk} {voters}", DRAFT.timetable.closes + seconds)
+    assert (found.state, found.marks.index("now")) == (state, stage)
 
 
 def test_desk_shows_running_wizard_as_next_step(judged) -> None:

@@ -150,11 +150,6 @@ class DeskElection:
         return follows_first_round(self.folder, self.election)
 
     @property
-    def has_votes_in_progress(self) -> bool:
-        """Whether any voter has started a ballot without casting it, which prevents closing during the grace period."""
-        return Office(self.folder).connected_voters() > 0
-
-    @property
     def election(self) -> Election:
         """The election's definition: its editable draft, or its frozen manifest once voting has begun."""
         if self.is_station and not is_file(

@@ -1,23 +1,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An election's stage and next step, as the desk shows them: the library's agenda, plus which desk must act."""
+"""An election's stage and next step, as the desk shows them: the library's stage, plus which desk must act."""
 
 from __future__ import annotations
 
 import time
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Final
+from itertools import chain, repeat
 
 from django.conf import settings
 from django.utils.timezone import override
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
-from evote.box import Phase
+from evote.box import voters_finishing
 from evote.errors import EvoteError
 from evote.languages import describe_error, display_zone, using_zone, zone_in_words
 from evote.manifest import Election, Timetable
-from evote.office import Agenda, ExchangeStatus
+from evote.office import Agenda, ElectionStage, ExchangeStatus
+from voting_site.desk.desk_stage import DeskStage
 from voting_site.desk.election_folders import STEPS, DeskElection, DeskNotes
 from voting_site.desk.form_validation import translated
 from voting_site.desk.hosted_next_step import next_on_server
@@ -26,25 +26,6 @@ from voting_site.desk.next_step import NextStep
 from voting_site.suspended_contests import is_wholly_suspended
 from voting_site.time_formatting import day, day_and_time, from_timestamp, time_of_day
 from voting_site.votes import Vote, vote_of
-
-STAGES: Final = (
-    gettext_lazy("Preparation"),
-    gettext_lazy("Key and sealing"),
-    gettext_lazy("Opening"),
-    gettext_lazy("Voting"),
-    gettext_lazy("Count"),
-    gettext_lazy("Minutes"),
-)
-_STAGE_ON_SERVER: Final = {
-    "opening": 2,
-    "scheduled": 2,
-    "voting": 3,
-    "closing": 4,
-    "decryption": 4,
-    "tie": 4,
-    "minutes": 4,
-    "ended": 5,
-}
 
 
 @dataclass(frozen=True)
@@ -137,7 +118,7 @@ class ElectionStatus:
         """Whether the election may be deleted: a draft whose key has not been created, or a server's test election."""
         return self.is_deletable_test or (
             self.may_change
-            and self.stage < 2
+            and not self.stage.is_sealed
             and not (self.has_key or self.desk_election.is_sealed)
             and self.desk_election.folder != settings.DESK
         )
@@ -158,56 +139,56 @@ class ElectionStatus:
     @property
     def needs_rehearsal(self) -> bool:
         """Whether the election is ready for the key ceremony but has never been rehearsed."""
-        ready = self.stage == 1 and "key" not in self.agenda.done
-        return (
-            settings.DESK_IS_LOCAL and self.may_change and ready and not self.desk_election.rehearsal.exists
-        )
+        if not (settings.DESK_IS_LOCAL and self.may_change and self.stage is DeskStage.SEALING):
+            return False
+        return not (self.has_key or self.desk_election.rehearsal.exists)
 
     @cached_property
-    def stage(self) -> int:
-        """The index in `STAGES` of the election's current stage, from preparation to the finished count."""
-        if not (settings.DESK_IS_LOCAL or self.desk_election.is_copy):
-            return 0 if self.may_change else _STAGE_ON_SERVER.get(self.progress.stage, 1)
-        if self.notes.to_do and not self.desk_election.was_opened:
-            return 0
-        if self.agenda.phase == Phase.SEALED:
-            return 1 + ("seal" in self.agenda.done)
-        return {Phase.DRAFT: 1, Phase.OPEN: 3, Phase.TALLIED: 5}.get(self.agenda.phase, 4)
+    def election_stage(self) -> ElectionStage:
+        """The election's stage, as the library has it."""
+        return self.desk_election.office.stage()
+
+    @cached_property
+    def stage(self) -> DeskStage:
+        """The election's place in the progress bar, from preparation to the finished count."""
+        is_on_server = not (settings.DESK_IS_LOCAL or self.desk_election.is_copy)
+        if self.may_change if is_on_server else self.notes.to_do and not self.desk_election.was_opened:
+            return DeskStage.PREPARATION
+        stage = DeskStage.VOTING if self.is_in_grace else DeskStage.of(self.election_stage)
+        # A laptop's draft can be edited after the sealing, whereas a server freezes it.
+        is_outdated = stage is DeskStage.OPENING and not is_on_server and "seal" not in self.agenda.done
+        return DeskStage.SEALING if is_outdated else stage
 
     @property
-    def stages(self) -> list[tuple[str, object]]:
+    def stages(self) -> list[tuple[str, str]]:
         """Pairs of CSS class ("done", "now" or "") and name for all stages of the election, for its progress bar."""
-        return [
-            ("done" if index < self.stage else "now" * (index == self.stage), stage)
-            for index, stage in enumerate(STAGES)
-        ]
+        marks = chain(["done"] * list(DeskStage).index(self.stage), ["now"], repeat(""))
+        return [(mark, stage.label) for stage, mark in zip(DeskStage, marks, strict=False)]
 
     @property
     def state(self) -> str:
         """A short label for the election's current stage."""
-        words = (
-            _("In preparation"),
-            _("Ready for the bureau") if settings.DESK_IS_LOCAL else _("Submitted"),
-            _("Sealed"),
-            _("Vote open"),
-            _("Voting over"),
-            _("Count finished"),
-        )
         if self.is_suspended:
             return _("Vote suspended")
-        if not settings.DESK_IS_LOCAL:
-            return _("Last votes") if self.stage == 3 and self.is_past_closing else words[self.stage]
-        return _("Last votes") if self.stage == 4 and self.is_in_grace else words[self.stage]
+        return {
+            DeskStage.PREPARATION: _("In preparation"),
+            DeskStage.SEALING: _("Ready for the bureau") if settings.DESK_IS_LOCAL else _("Submitted"),
+            DeskStage.OPENING: _("Sealed"),
+            DeskStage.VOTING: _("Last votes") if self.is_in_grace else _("Vote open"),
+            DeskStage.COUNT: _("Voting over"),
+            DeskStage.MINUTES: _("Count finished"),
+        }[self.stage]
 
     @property
     def is_suspended(self) -> bool:
         """Whether the vote would be open, but all its contests are suspended."""
-        return self.stage == 3 and is_wholly_suspended(self.desk_election.office.election)
+        return self.stage.is_voting and is_wholly_suspended(self.desk_election.office.election)
 
     @property
-    def is_past_closing(self) -> bool:
-        """Whether the closing time in force has come."""
-        return time.time() >= self._timetable.closes
+    def may_be_handed_over(self) -> bool:
+        """Whether the laptop offers to hand the election over; not during the count, which it should finish."""
+        is_here = not (self.notes.away or self.notes.rehearsal)
+        return is_here and self.stage not in (DeskStage.PREPARATION, DeskStage.COUNT)
 
     @cached_property
     def _timetable(self) -> Timetable:
@@ -217,13 +198,10 @@ class ElectionStatus:
 
     @cached_property
     def is_in_grace(self) -> bool:
-        """Whether a real election is in the grace period after closing time, with voters still finishing ballots.
-
-        The vote cannot be closed until they have finished or the period has ended (ACT-3).
-        """
-        if self.is_test or self.agenda.phase != Phase.GRACE or time.time() >= self._timetable.grace_ends:
+        """Whether the closing time has passed, and voters are still finishing their ballots (ACT-3)."""
+        if self.election_stage is not ElectionStage.GRACE:
             return False
-        return self.desk_election.has_votes_in_progress
+        return voters_finishing(self._timetable, time.time(), self.desk_election.office.connected_voters) > 0
 
     @cached_property
     def hours(self) -> dict[str, str]:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from django.utils.translation import gettext as _
 
+from evote.office import ElectionStage
 from voting_site.desk.election_folders import LAPTOP
 from voting_site.desk.next_step import NextStep, add_missing_keys
 from voting_site.result_publishing import is_published
@@ -75,8 +76,8 @@ def _waiting_for(status: ElectionStatus) -> str:
 
 
 def _while_voting(status: ElectionStatus) -> str:
-    if status.is_past_closing:
-        if not status.desk_election.has_votes_in_progress:
+    if status.election_stage is ElectionStage.GRACE:
+        if not status.is_in_grace:
             return _("Voting is over. The server is closing the ballot box.")
         return _(
             "The closing time has passed, but some voters had begun and have not finished. They may finish, even if "

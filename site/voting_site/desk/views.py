@@ -16,8 +16,9 @@ from evote.board import DRAFT_FILE, ElectionFolder
 from evote.box import BallotBox
 from evote.storage import is_file, open_plain
 from voting_site.desk import encrypted_election_transfer, local_test_site, second_round
+from voting_site.desk.desk_stage import DeskStage
 from voting_site.desk.election_folders import DeskElection, list_elections
-from voting_site.desk.election_stage_and_next_step import STAGES, ElectionStatus
+from voting_site.desk.election_stage_and_next_step import ElectionStatus
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.rendering_and_error_handling import election_view, render_page
 from voting_site.desk.wizard_thread import running_wizard
@@ -62,7 +63,7 @@ def index(request: HttpRequest) -> HttpResponse:
     past = [
         status
         for status in listed
-        if not status.desk_election.is_copy and status.stage == len(STAGES) - 1 and not status.next.button
+        if not status.desk_election.is_copy and status.stage is DeskStage.MINUTES and not status.next.button
     ]
     current = [status for status in listed if status not in past]
     if "signed-in" in request.GET and len(only := current or past) == 1:

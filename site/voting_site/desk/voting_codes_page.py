@@ -70,7 +70,7 @@ def _offered(status: ElectionStatus) -> set[str]:
         "off": is_on and status.may_change,
         "notes": is_on and not ElectionFolder(desk_election.folder).record.has(paths.CLOSE),
         # An organiser learns who voted only with the results.
-        "list": is_on and (status.stage == 2 or is_published(desk_election.folder)),
+        "list": is_on and (status.stage.is_opening or is_published(desk_election.folder)),
     }
     return {action for action, holds in conditions.items() if holds}
 

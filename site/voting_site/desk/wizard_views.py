@@ -102,11 +102,11 @@ def _allowed_actions(status: ElectionStatus) -> set[str]:
     found = {status.next.action}
     if status.may_change and "ballots" not in status.notes.to_do:
         found.add("rehearse")
-    if status.stage == 2:
+    if status.stage.is_opening:
         found.add("ceremony")
-    if status.is_test and status.stage > 1:
+    if status.is_test and status.stage.is_sealed:
         found.add("serve")
-    if status.stage and not status.notes.rehearsal:
+    if status.stage.is_prepared and not status.notes.rehearsal:
         found.add("hand-over")
     return found
 

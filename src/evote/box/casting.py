@@ -12,7 +12,7 @@ from typing import Final, cast
 
 from evote.board.handed_over_marker import verify_not_handed_over
 from evote.box import locks
-from evote.box.election_phase import Phase
+from evote.box.election_phase import Phase, is_past_grace
 from evote.box.integrity_problem_types import AlertKind, make_alert
 from evote.box.mark_signatures import verify_cast_signature
 from evote.box.proof_verification_pool import verify_proof
@@ -186,7 +186,7 @@ def _verify_voting_hours(context: BoxContext) -> Phase:
         waiting = phase in (Phase.DRAFT, Phase.SEALED)
         raise NotOpen("The vote is not open yet." if waiting else "The vote is closed.", check="BOX-8")
     hours, now = context.election.timetable, context.clock()
-    if now > hours.grace_ends:
+    if is_past_grace(hours, now):
         raise NotOpen("The vote is over.", check="BOX-8")
     if now < hours.opens and context.manifest.mode == "REAL":
         raise NotOpen("The vote is not open yet.", check="BOX-8")

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The phase of an election, read from its folder alone."""
+"""The phase of an election, read from its folder alone, and the rules of the grace period."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from enum import StrEnum
 from functools import lru_cache
 from typing import Final
@@ -11,6 +12,7 @@ from evote.board.acts_awaiting_signatures import CLOSE, ActsFolder
 from evote.board.log_writer_state import STATE_FILE, LogState
 from evote.board.record_folder import ElectionFolder
 from evote.errors import EncodingError, concerning
+from evote.manifest import Timetable
 from evote.phrases import printable
 from evote.record import paths
 from evote.record.log_entry import LogPhase
@@ -80,3 +82,26 @@ class PhaseReader:
 def phase_of(directory: Location) -> Phase:
     """Return an election's phase from its folder without reading a clock, so the grace period is reported as OPEN."""
     return PhaseReader(directory).read()
+
+
+def voting_phase(hours: Timetable, now: float) -> Phase:
+    """Return the phase of a vote that is open according to its folder: GRACE from the closing time on, else OPEN."""
+    return Phase.GRACE if now >= hours.closes else Phase.OPEN
+
+
+def is_past_grace(hours: Timetable, now: float) -> bool:
+    """Tell whether the grace period is over, so that not even a connected voter may cast a ballot.
+
+    Spec: BOX-8
+    """
+    return now > hours.grace_ends
+
+
+def voters_finishing(hours: Timetable, now: float, connected: Callable[[], int]) -> int:
+    """Return for how many voters the closing must wait: those who are `connected`, but only in the grace period.
+
+    `connected`, such as `Office.connected_voters`, is called only then.
+
+    Spec: ACT-3
+    """
+    return connected() if hours.closes <= now < hours.grace_ends else 0

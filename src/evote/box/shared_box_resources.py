@@ -23,7 +23,7 @@ from evote.board.operations_journal import SERVICE, Journal, publish_events
 from evote.board.witness.client import CosignResult, cosign_published, verify_no_rollback
 from evote.board.witness.quorum import count_cosignatures
 from evote.box import locks
-from evote.box.election_phase import Phase, PhaseReader, log_phase
+from evote.box.election_phase import Phase, PhaseReader, log_phase, voting_phase
 from evote.box.integrity_problem_types import Alert, log_alert
 from evote.box.log_repair import repair_last_bundles, repair_tiles
 from evote.box.proof_verification_pool import with_restarts
@@ -180,9 +180,7 @@ class BoxContext:
     def phase(self) -> Phase:
         """The current phase of the election."""
         phase = self._phase.read()
-        if phase == Phase.OPEN and self.clock() >= self.election.timetable.closes:
-            return Phase.GRACE
-        return phase
+        return voting_phase(self.election.timetable, self.clock()) if phase == Phase.OPEN else phase
 
     @contextmanager
     def exclusive_lock(self) -> Iterator[None]:

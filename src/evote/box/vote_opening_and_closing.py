@@ -15,7 +15,7 @@ from evote.board.acts_awaiting_signatures import CLOSE, OPEN
 from evote.board.operations_journal import SERVICE, election_detail
 from evote.box import locks
 from evote.box.attendance_and_turnout import turnout_cells
-from evote.box.election_phase import log_phase
+from evote.box.election_phase import log_phase, voters_finishing
 from evote.box.log_repair import repair_log
 from evote.box.mark_signatures import verify_marks_signed
 from evote.box.proxies import count_represented, verify_proxies
@@ -256,7 +256,7 @@ def _verify_closing_hour(context: BoxContext) -> None:
         return
     if now < hours.closes:
         raise NotOpen("It is not yet closing time.", check="ACT-3")
-    if now < hours.grace_ends and (connected := context.register.connected()):
+    if connected := voters_finishing(hours, now, context.register.connected):
         raise StateError(
             "Votes still in progress: {waiting}; close after the grace period, which ends {time}.",
             waiting=connected,

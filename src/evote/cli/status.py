@@ -25,9 +25,10 @@ from evote.cli.terminal.prompts import say_mode, show_command, tell
 from evote.errors import REFUSALS, ParameterError
 from evote.manifest import Election
 from evote.office.ceremony.share_handover import unclaimed_share_files
+from evote.office.election_facts import lacks_log_state
 from evote.office.organiser_api import Office
 from evote.office.setup.election_folder_creation import count_roll
-from evote.office.status_and_next_step import Agenda, lacks_log_state
+from evote.office.status_and_next_step import Agenda
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
 from evote.record import Closing, paths

@@ -12,6 +12,7 @@ if TYPE_CHECKING:
     from evote.languages import Language
     from evote.office.count.pipeline import Outcome
     from evote.office.count.remarks_for_minutes import publishable_remarks, tidy_remarks
+    from evote.office.lifecycle import ElectionStage
     from evote.office.lots.commit_reveal import DrawingTable
     from evote.office.organiser_api import Archived, Settings
     from evote.office.remote.exchange import Exchange
@@ -74,6 +75,7 @@ __all__ = [
     "FEW_RANKING_VOTERS", "FIRST_VOTER_NUMBER", "LIST_COLUMNS", "MAX_LISTS_BYTES", "MAX_PROFESSION_BYTES",
     "MAX_PROXIES_BYTES", "MAX_ROLL_BYTES", "MAX_RULES_BYTES", "ROLL_COLUMNS", "AcceptedNotes", "AgeColumn", "Agenda",
     "Alert", "Archived", "CandidateTarget", "CheckItem", "CheckList", "Clock", "Collected", "DrawingTable", "Duty",
+    "ElectionStage",
     "EligibilityRule", "EligibilityRules", "Exchange", "ExchangeRefusal", "ExchangeStatus", "Exclusion", "Exported",
     "ImportedLists", "Language", "ListBalance", "Outcome", "Participant", "PreparedRoll", "Proposal", "RemoteDuty",
     "RemoteElection", "RemotePerson", "RemoteState", "RollBuilder", "Seat", "Settings", "Synced", "Table",

@@ -41,6 +41,8 @@ from evote.office.ceremony.share_handover import ShareWriter, common_folder_writ
 from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties
+from evote.office.election_facts import ElectionFacts
+from evote.office.lifecycle import ElectionStage, stage_of
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.manual_drawing_correction import correct_drawing
 from evote.office.setup import proxy_import
@@ -219,6 +221,10 @@ class Office(Generic[LocationT_co]):
     def record(self) -> LocationT_co:
         """The folder of public files, which anybody can verify and which is to be published."""
         return ElectionFolder(self.folder).record.path
+
+    def stage(self) -> ElectionStage:
+        """Return where the election stands. Unlike `agenda`, it opens no database (BOX-18)."""
+        return stage_of(ElectionFacts(self.folder, self.clock()))
 
     def agenda(self) -> Agenda:
         """Return the election's status: the steps completed, the next step, and who must take it (BOX-18)."""

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from django.utils.translation import gettext as _
 
+from voting_site.desk.desk_stage import DeskStage
 from voting_site.desk.next_step import NextStep, add_missing_keys
 from voting_site.desk.wizard_thread import running_wizard
 from voting_site.result_publishing import is_published
@@ -35,16 +36,16 @@ def next_on_laptop(status: ElectionStatus) -> NextStep:
         return NextStep(text)
     if status.lacks_keys:
         return add_missing_keys()
-    if status.stage == 0:
+    if status.stage is DeskStage.PREPARATION:
         return NextStep(
             _("Finish preparing the election."), _("Continue preparing"), page=status.notes.to_do[0]
         )
-    if status.is_in_grace:
+    if status.is_in_grace and not status.is_test:  # a test may close at any time
         text = _(
             "Voters who were signed in at the closing can still finish. The count can start at %(count)s."
         )
         return NextStep(text % status.hours)
-    counted = status.stage == 5 and is_published(status.desk_election.folder)
+    counted = status.stage is DeskStage.MINUTES and is_published(status.desk_election.folder)
     if counted:
         if status.notes.rehearsal:
             return NextStep(_("The rehearsal is over. Read its results and minutes, then leave it."))
@@ -55,13 +56,13 @@ def next_on_laptop(status: ElectionStatus) -> NextStep:
 def _next_by_stage(status: ElectionStatus) -> NextStep:
     hand_over = _("Hand over to the voting site")
     match status.stage:
-        case 1 if not status.may_be_sealed_here:
+        case DeskStage.SEALING if not status.may_be_sealed_here:
             text = _(
                 "A real election lives on the voting site. Hand this draft over once; the bureau then joins it from "
                 "this laptop, to create the key and seal it."
             )
             return NextStep(text, hand_over, action="hand-over")
-        case 1:
+        case DeskStage.SEALING:
             text = _(
                 "Bring the bureau together to create the key and seal the election. Allow an hour, with a USB "
                 "stick and an envelope for each person."
@@ -70,30 +71,30 @@ def _next_by_stage(status: ElectionStatus) -> NextStep:
             return NextStep(
                 text, _("Resume the session") if begun else _("Start the session"), action="ceremony"
             )
-        case 2 if status.is_test:
+        case DeskStage.OPENING if status.is_test:
             return NextStep(_("The bureau can now open the vote."), _("Open the vote"), action="ceremony")
-        case 2:
+        case DeskStage.OPENING:
             text = _(
                 "Hand the election over to the voting site. The bureau then signs the opening from this laptop, and "
                 "the vote opens by itself on %(opens)s."
             )
             return NextStep(text % status.hours, hand_over, action="hand-over")
-        case 3 if status.notes.rehearsal:
+        case DeskStage.VOTING if status.notes.rehearsal:
             text = _("The rehearsal is open, and made-up voters have voted. Vote yourself, then count.")
             return NextStep(text, _("Close and count"), action="count-rehearsal")
-        case 3 if status.is_test:
+        case DeskStage.VOTING if status.is_test:
             return NextStep(
                 _("The vote is open. Once people have voted, count."),
                 _("Close and count"),
                 action="tally",
             )
-        case 3:
+        case DeskStage.VOTING:
             return NextStep(
                 _("The vote is open. Voters reach it once the site has it."),
                 hand_over,
                 action="hand-over",
             )
-        case 4:
+        case DeskStage.COUNT:
             action = "count-rehearsal" if status.notes.rehearsal else "tally"
             return NextStep(
                 _("Bring the bureau together to count, with their sticks and activation codes."),

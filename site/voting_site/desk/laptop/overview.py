@@ -36,7 +36,7 @@ def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         context["at_once"] = "download" in request.GET
     elif desk_election.was_opened:
         context["turnout"] = turnout(desk_election)
-    elif status.stage:
+    elif status.stage.is_prepared:
         context["no_account"] = voter_import.sign_in_warning(desk_election)
     return render_page(request, "election", status=status, **context)
 

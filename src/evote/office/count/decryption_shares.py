@@ -6,7 +6,7 @@ Spec: SHR-1 to SHR-4, SHR-7
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 
 from evote.board.file_repair import damaged_file_error
@@ -15,11 +15,11 @@ from evote.board.trustee_inbox import inbox_folder, post, share_name
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.phrases import Joined, Phrase
 from evote.protocol.sum_verification import VerifiedClosing, find_invalid_shares, needs_opening
-from evote.record import DecryptionShare, Machine, paths
+from evote.record import DecryptionShare, Machine, Sum, paths
 from evote.record.key_share import KeyShare
 from evote.record.quorum_text import describe_need
 from evote.storage.file_location_type import Location
-from evote.storage.files import exists, is_file, read_document
+from evote.storage.files import exists, is_file, paths_in, read_document
 from evote.tally.decrypt import ShareUsageLog, decrypt_sums
 
 PostedShares = tuple[list[DecryptionShare], list[Phrase]]
@@ -73,14 +73,25 @@ def post_decryption_shares(
     return made
 
 
+def has_posted_shares(directory: Location, trustee: str, sums: Collection[Sum]) -> bool:
+    """Tell whether a trustee has posted a readable decryption share of each of these sums that needs one.
+
+    If no sum is known, any share will do. This answer is for display; `trustees_with_valid_shares` verifies the proofs.
+    """
+    posted = set()
+    for path in paths_in(inbox_folder(directory, trustee), "[!.]*.json"):
+        with suppress(*REFUSALS):
+            share = read_document(path, DecryptionShare)
+            if (share.trustee, share_name(share.unit)) == (trustee, path.name):
+                posted.add((share.election, share.unit))
+    wanted = {(total.election, total.unit) for total in sums if needs_opening(total)}
+    return wanted <= posted if sums else bool(posted)
+
+
 def posted_trustees(directory: Location, closing: VerifiedClosing) -> list[str]:
-    """Return the trustees who have posted a decryption share of every sum, without verifying the files."""
-    wanted = [unit for unit, total in closing.sums.items() if needs_opening(total)]
-    return [
-        trustee.id
-        for trustee in closing.election.keys.trustees
-        if all(is_file(inbox_folder(directory, trustee.id) / share_name(unit)) for unit in wanted)
-    ]
+    """Return the trustees of whom `has_posted_shares` holds, for the sums of a verified closing."""
+    trustees = (trustee.id for trustee in closing.election.keys.trustees)
+    return [trustee for trustee in trustees if has_posted_shares(directory, trustee, closing.sums.values())]
 
 
 def trustees_with_valid_shares(

@@ -14,6 +14,7 @@ from evote.board.operations_journal import Journal
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
 from evote.office.count.remarks_for_minutes import Remarks, publishable_remarks
+from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote.refusal import ExchangeRefusal, judging
 from evote.office.remote.snapshot import STATION, Snapshot
@@ -73,7 +74,9 @@ def changed_remarks(snapshot: Snapshot, participant: str, text: str) -> list[Tru
         )
     if not entries and (earlier := Remarks(snapshot.directory).proposed()):  # entered by a command
         entries[STATION] = TrusteeRemarks.make(participant=STATION, text=earlier)
-    entries[participant] = former.replace(text=text, changes=former.changes + (snapshot.stage == "minutes"))
+    entries[participant] = former.replace(
+        text=text, changes=former.changes + (snapshot.stage is ElectionStage.MINUTES)
+    )
     _verify_length(combined_remarks(snapshot, [entries[participant]]))
     with judging():
         publishable_remarks(combined_remarks(snapshot, list(entries.values())))
@@ -82,9 +85,9 @@ def changed_remarks(snapshot: Snapshot, participant: str, text: str) -> list[Tru
 
 def _takes_remarks(snapshot: Snapshot) -> bool:
     """With voting codes, a trustee may have to state a decision of the bureau before signing the opening (RMT-23)."""
-    if snapshot.stage in ("opening", "scheduled"):
+    if snapshot.stage in (ElectionStage.OPENING, ElectionStage.SCHEDULED):
         return snapshot.election.manifest.issuer is not None
-    return snapshot.stage in ("closing", "decryption", "tie", "minutes", "ended")
+    return snapshot.stage.has_reached(ElectionStage.CLOSING)
 
 
 def _verify_length(text: str) -> None:

@@ -16,7 +16,9 @@ from typing import Any, BinaryIO, Final
 
 from evote.board.acts_awaiting_signatures import act_of_signature
 from evote.board.trustee_inbox import DESTROYED, DRILL_CONTRIBUTION, inbox_folder, post
+from evote.box.election_phase import Phase, voting_phase
 from evote.languages import Language, translate
+from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote import attendance, key_meeting, remarks, shared_files, stored_shares
 from evote.office.remote.refusal import ExchangeRefusal, absent, forbidden, judging, verify_size
@@ -51,9 +53,9 @@ def close_remarks(read_snapshot: Callable[[], Snapshot]) -> None:
 
 def _may_close_remarks(snapshot: Snapshot) -> bool:
     """Return False if the remarks are closed already; refuse if it is too early."""
-    if snapshot.stage not in ("minutes", "ended"):
+    if not snapshot.stage.has_reached(ElectionStage.MINUTES):
         raise ExchangeRefusal("The minutes are not proposed yet.", kind="conflict", check="RMT-18")
-    if snapshot.stage == "ended" or snapshot.state.remarks_closed:
+    if snapshot.stage is ElectionStage.ENDED or snapshot.state.remarks_closed:
         return False
     if not snapshot.can_end:
         raise ExchangeRefusal(
@@ -326,6 +328,6 @@ def _vote_state(snapshot: Snapshot) -> dict[str, int | bool]:
     return {
         "closes": terms.timetable.closes,
         "grace_ends": terms.timetable.grace_ends,
-        "finishing": snapshot.now >= terms.timetable.closes,
+        "finishing": voting_phase(terms.timetable, snapshot.now) == Phase.GRACE,
         "suspended": bool(terms.suspended),
     }

@@ -23,7 +23,7 @@ from evote.office.ceremony.share_check_and_destruction import sign_destruction_s
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.organiser_api import Office
 from evote.office.remote.stored_shares import erase_files
-from evote.office.remote.stored_state import exchange_folder, make_private_folder
+from evote.office.remote.stored_state import make_private_folder, server_key_folder, server_share_path
 from evote.office.trustee.api import Trustee
 from evote.record.key_share import ShareDestruction
 from evote.record.keys import KeyRecord
@@ -33,26 +33,13 @@ from evote.storage.files import is_file, is_folder, read_bounded, read_document,
 _MAX_CODE_BYTES: Final = 1024
 
 
-def _folder(directory: Location) -> Location:
-    return exchange_folder(directory) / "server-key"
-
-
-def _share_path(directory: Location, keys: KeyRecord) -> Location:
-    return _folder(directory) / f"{keys.digest().hex()}.json"
-
-
 def _read_code(directory: Location) -> str:
-    return read_bounded(_folder(directory) / "code", _MAX_CODE_BYTES).decode()
-
-
-def holds_share(directory: Location, keys: KeyRecord) -> bool:
-    """Tell whether the server has the share of this key."""
-    return is_file(_share_path(directory, keys))
+    return read_bounded(server_key_folder(directory) / "code", _MAX_CODE_BYTES).decode()
 
 
 def has_secrets(directory: Location) -> bool:
     """Tell whether anything remains of a key that the server dealt for this election."""
-    return is_folder(_folder(directory))
+    return is_folder(server_key_folder(directory))
 
 
 def deal_server_key(office: Office[Location], draft: Draft) -> None:
@@ -60,21 +47,21 @@ def deal_server_key(office: Office[Location], draft: Draft) -> None:
     directory = office.folder
     with dealing_lock(directory, again=True):
         dealt = deal_keys(draft)
-        make_private_folder(_folder(directory))
+        make_private_folder(server_key_folder(directory))
         if not is_file(
-            _folder(directory) / "code"
+            server_key_folder(directory) / "code"
         ):  # a key that this one replaces may still be the sealed one
-            write_durably(_folder(directory) / "code", random_code().encode(), mode=0o600)
+            write_durably(server_key_folder(directory) / "code", random_code().encode(), mode=0o600)
         # The lowest cost, since a slow hash cannot protect a code that lies beside the file.
         file = seal_key_share(dealt.record, SERVER, dealt.secrets[SERVER], _read_code(directory), TOY_COST)
-        write_durably(_share_path(directory, dealt.record), file.to_bytes(), mode=0o600)
+        write_durably(server_share_path(directory, dealt.record), file.to_bytes(), mode=0o600)
         save_deal(directory, dealt.record, actor=office.actor, clock=office.clock)
 
 
 def server_trustee(office: Office[Location], keys: KeyRecord) -> Trustee[Location]:
     """Open the server's share of a verified key."""
     directory = office.folder
-    file = _share_path(directory, keys)
+    file = server_share_path(directory, keys)
     return Trustee.open(directory, file, _read_code(directory), keys=keys, clock=office.clock)
 
 
@@ -84,19 +71,19 @@ def destroy_server_key(office: Office[Location]) -> None:
     The statement needs the share, and must not be posted while the share exists; so it waits in the private folder.
     """
     directory, election = office.folder, office.election
-    staged = _folder(directory) / DESTROYED
+    staged = server_key_folder(directory) / DESTROYED
     if not is_file(inbox_folder(directory, SERVER) / DESTROYED):
         if not is_file(staged):
-            file = read_share_file(_share_path(directory, election.keys))
+            file = read_share_file(server_share_path(directory, election.keys))
             share = open_key_share(election.keys, file, _read_code(directory))
             statement = sign_destruction_statement(election, share, office.clock(), "overwritten")
             write_durably(staged, statement.to_bytes())
-        erase_files(_folder(directory), keep={DESTROYED})
+        erase_files(server_key_folder(directory), keep={DESTROYED})
         post(directory, SERVER, DESTROYED, read_document(staged, ShareDestruction))
     erase_server_key(directory)
 
 
 def erase_server_key(directory: Location) -> None:
     """Erase every share and code that the server dealt for an election."""
-    erase_files(_folder(directory))
-    remove_tree(_folder(directory))
+    erase_files(server_key_folder(directory))
+    remove_tree(server_key_folder(directory))

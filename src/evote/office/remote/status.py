@@ -11,7 +11,8 @@ from dataclasses import dataclass, field
 from typing import Final, Literal
 
 from evote.languages import Language
-from evote.office.remote.snapshot import ExchangeStage, Participant, RemoteDuty, Snapshot
+from evote.office.lifecycle import PROJECTIONS, ElectionStage, ExchangeStage
+from evote.office.remote.snapshot import Participant, RemoteDuty, Snapshot
 from evote.office.remote.used_keys import KEY_ALREADY_USED
 from evote.phrases import Phrase
 from evote.record import paths
@@ -105,15 +106,16 @@ class ExchangeStatus:
 def read_status(snapshot: Snapshot) -> ExchangeStatus:
     """Describe a hosted election."""
     state, everybody = snapshot.state, snapshot.participants.values()
+    stage = PROJECTIONS[snapshot.stage].exchange
     people = tuple(person for person in everybody if person.role != "station")
     duties = {person.id: tuple(snapshot.duties_of(person)) for person in everybody}
     if snapshot.meeting == "online":
         awaited = [snapshot.seats[index - 1] for index in snapshot.relay.awaited()]
     else:
-        awaited = [person.id for person in people if duties[person.id] and snapshot.stage != "ended"]
+        awaited = [person.id for person in people if duties[person.id] and stage != "ended"]
     act = next(iter(snapshot.pending_acts), "")
     return ExchangeStatus(
-        stage=snapshot.stage,
+        stage=stage,
         event=snapshot.plan.event,
         mode=snapshot.plan.mode,
         participants=people,
@@ -121,7 +123,7 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
         awaited=tuple(awaited),
         act=act,
         signers=tuple(snapshot.signatures(act).act.signers) if act else (),
-        decrypted=tuple(snapshot.decrypted) if snapshot.stage == "decryption" else (),
+        decrypted=tuple(snapshot.decrypted) if stage == "decryption" else (),
         hold=state.hold and not snapshot.is_opened,
         frozen=snapshot.is_submitted or (snapshot.record.has(paths.SEAL) and state.submission != "withdrawn"),
         server_held=snapshot.is_server_held,
@@ -139,7 +141,7 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
 def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
     """Yield what needs attention: a difference from the seal, a late opening, an outdated meeting, failed steps."""
     state = snapshot.state
-    if state.difference and snapshot.is_sealed and snapshot.stage != "ended":
+    if state.difference and snapshot.is_sealed and snapshot.stage is not ElectionStage.ENDED:
         yield Alert(state.difference, DIFFERENCES[state.difference], "RMT-15")
     if _is_late(snapshot):
         yield Alert("late", Phrase("The opening time has passed, and the vote is not open."), "RMT-15")
@@ -162,6 +164,6 @@ def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
 def _is_late(snapshot: Snapshot) -> bool:
     """Tell whether a vote that was submitted in time should be open, and waits for a key, a seal or signatures."""
     state = snapshot.state
-    if snapshot.stage not in ("preparation", "key", "drill", "ready", "seal", "opening") or state.hold:
+    if snapshot.stage.has_reached(ElectionStage.SCHEDULED) or state.hold:
         return False
     return 0 < (state.submitted_at or state.sealed_at) < snapshot.plan.timetable.opens <= snapshot.now

@@ -16,11 +16,11 @@ from typing import Final
 
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, amendment_name
 from evote.board.manifest_draft_file import is_frozen, set_frozen
-from evote.board.witness.quorum import count_cosignatures
-from evote.box import BallotBox, Phase
+from evote.box import BallotBox, Phase, voters_finishing
 from evote.errors import StateError
 from evote.manifest.trustee_threshold_policy import SERVER
 from evote.office.amendments import is_too_late
+from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote import key_meeting, remarks, server_key, submission
 from evote.office.remote.relay import relay_folder
@@ -50,7 +50,7 @@ class Steps:
     def due(self) -> Iterator[Step]:
         """Yield the name and function of each step that is due, most urgent first."""
         snapshot = self.snapshot
-        if snapshot.stage == "ended":
+        if snapshot.stage is ElectionStage.ENDED:
             if snapshot.acts.has(MINUTES):  # interrupted after the log's last entry
                 yield "end", self._count
         else:
@@ -80,11 +80,11 @@ class Steps:
                 yield "close-meeting", partial(key_meeting.close_meeting, snapshot)
             elif snapshot.meeting == "online" and snapshot.relay.is_finished():
                 yield "keep-key", partial(key_meeting.keep_generated_key, office, snapshot)
-        elif snapshot.stage == "key":
+        elif snapshot.stage is ElectionStage.KEY:
             yield "deal-key", partial(server_key.deal_server_key, office, snapshot.draft)
-        elif snapshot.stage == "drill" and not snapshot.drill_progress.without_shares:
+        elif snapshot.stage is ElectionStage.DRILL and not snapshot.drill_progress.without_shares:
             yield "finish-drill", office.drill
-        elif snapshot.stage == "seal":
+        elif snapshot.stage is ElectionStage.SEAL:
             seal = partial(submission.seal_submitted, office, snapshot, self.used_keys)
             if not snapshot.is_proposed(SEAL):
                 yield "propose-seal", seal
@@ -98,7 +98,7 @@ class Steps:
             yield from self._opening()
         elif snapshot.acts.has(OPEN) or not state.key_registered:
             yield "finish-opening", self._finish_opening
-        if snapshot.phase in (Phase.OPEN, Phase.CLOSING):
+        if snapshot.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
             yield from self._closing()
         elif snapshot.phase == Phase.CLOSED:
             yield from self._counting()
@@ -172,10 +172,10 @@ class Steps:
         snapshot, hours = self.snapshot, self.snapshot.election.timetable
         if snapshot.has_quorum(CLOSE):
             yield "close", self.office.close_vote
-        elif snapshot.phase == Phase.OPEN and snapshot.now >= hours.closes:
-            is_grace_over = snapshot.now >= hours.grace_ends
-            if is_grace_over or not self.office.connected_voters():
-                yield "propose-closing", self._propose_closing
+        elif snapshot.stage is ElectionStage.GRACE and not voters_finishing(
+            hours, snapshot.now, self.office.connected_voters
+        ):
+            yield "propose-closing", self._propose_closing
 
     def _propose_closing(self) -> None:
         with BallotBox.open(self.office.folder, clock=self.office.clock) as box:
@@ -185,20 +185,17 @@ class Steps:
 
     def _counting(self) -> Iterator[Step]:
         snapshot = self.snapshot
-        if snapshot.acts.has(CLOSE) or not snapshot.record.has(paths.CLOSING_CHECKPOINT):  # interrupted
+        if snapshot.acts.has(CLOSE) or snapshot.stage is ElectionStage.CLOSING_UNFINISHED:  # interrupted
             yield "close", self.office.close_vote
-        elif snapshot.stage == "closing":
-            yield "start-count", self._start_count
-        elif snapshot.stage == "decryption" and snapshot.can_count:
-            yield "count", self._count
-        elif snapshot.stage == "minutes":
+        elif snapshot.stage is ElectionStage.MINUTES:
             yield from self._ending()
+        elif not snapshot.stage.has_reached(ElectionStage.DECRYPTION):
+            yield "start-count", self._start_count
+        elif snapshot.stage is ElectionStage.COUNT:
+            yield "count", self._count
 
     def _start_count(self) -> None:
-        snapshot = self.snapshot
-        if not count_cosignatures(
-            snapshot.record, snapshot.election.manifest, paths.CLOSING_CHECKPOINT
-        ).complete:
+        if self.snapshot.stage is ElectionStage.WITNESSES:
             self.office.close_vote()  # asks the witnesses again
         self.office.start_count()
         set_state(self.office.folder, sums_published=True)

@@ -16,6 +16,7 @@ from typing import Annotated, Any, ClassVar, Literal
 from evote.board.record_folder import ElectionFolder
 from evote.box.stores.database_locations import private_folder
 from evote.encoding import Count, Digest, Document, Field, LongRemark, Part, Remark, Text, Time
+from evote.record.keys import KeyRecord
 from evote.storage.file_location_type import Location
 from evote.storage.files import hold_lock, is_file, make_folder, read_document, storing, write_durably
 
@@ -93,6 +94,16 @@ class StoredState(Document):
 def exchange_folder(directory: Location) -> Location:
     """Return the private folder in which the server keeps what concerns remote trustees."""
     return ElectionFolder(directory).hosting_state.parent
+
+
+def server_key_folder(directory: Location) -> Location:
+    """Return the private folder of a key that the server holds."""
+    return exchange_folder(directory) / "server-key"
+
+
+def server_share_path(directory: Location, keys: KeyRecord) -> Location:
+    """Return the path of the server's share of a key that it holds."""
+    return server_key_folder(directory) / f"{keys.digest().hex()}.json"
 
 
 def make_private_folder(folder: Location) -> None:

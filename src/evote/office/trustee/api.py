@@ -26,12 +26,11 @@ from evote.office.ceremony.share_check_and_destruction import (
 from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.remarks_for_minutes import Remarks
-from evote.office.status_and_next_step import has_posted_shares, published_sums
 from evote.office.trustee.pending import Duty, pending_duties
 from evote.office.trustee.proposal import Proposal, read_verified_closing, verify_is_election
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.protocol.ballot_box_fingerprint import verify_same_box
-from evote.protocol.sum_verification import VerifiedClosing, needs_opening
+from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import paths
 from evote.record.key_share import KeyShare, KeyShareFile, sign_act
 from evote.record.keys import KeyRecord, TrusteeRecord
@@ -123,13 +122,7 @@ class Trustee(Generic[LocationT_co]):
 
     def duties(self) -> list[Duty]:
         """Return the steps that this trustee has yet to take at the election's current stage."""
-        sums = published_sums(ElectionFolder(self.folder).record)
-        wanted = list(filter(needs_opening, sums))
-        decrypted = (sums and not wanted) or has_posted_shares(
-            self.out or self.folder, self.person.id, wanted
-        )
-        due = pending_duties(self.folder, self._keys, self.person.id)
-        return [duty for duty in due if not (decrypted and duty.step == "decrypt")]
+        return list(pending_duties(self.folder, self._keys, self.person.id, out=self.out, redo=False))
 
     def drill(self) -> tuple[bool, bool]:
         """Post this trustee's part of the test decryption, in two rounds: random bytes, then decryption shares.

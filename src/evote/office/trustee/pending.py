@@ -7,14 +7,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Literal
 
-from evote.board.acts_awaiting_signatures import MINUTES, ActsFolder, act_name
-from evote.board.record_folder import ElectionFolder
-from evote.office.ceremony.quorum_decryption_drill import position_of, read_drill_progress
+from evote.board.acts_awaiting_signatures import act_name
+from evote.office.election_facts import ElectionFacts
+from evote.office.lifecycle import takes_decryptions, trustee_duties
 from evote.phrases import Phrase
-from evote.record import paths
 from evote.record.keys import KeyRecord
 from evote.storage.file_location_type import Location
-from evote.storage.files import is_folder
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,24 +30,31 @@ class Duty:
     act: str = ""
 
 
-def pending_duties(directory: Location, keys: KeyRecord, trustee: str) -> Iterator[Duty]:
-    """Yield the steps that a trustee, given by id, has yet to take; this needs no key share."""
-    record, acts = ElectionFolder(directory).record, ActsFolder(directory)
+def pending_duties(
+    directory: Location, keys: KeyRecord, trustee: str, *, out: Location | None = None, redo: bool = True
+) -> Iterator[Duty]:
+    """Yield the steps that a trustee, given by id, has yet to take; this needs no key share.
 
-    def needs_signature(name: str) -> bool:
-        signing = acts.signatures_received(name, keys)
-        return bool(signing.need) and trustee not in signing.act.signers
-
-    if not record.has(paths.SEAL) or record.election().keys != keys:
-        position, progress = position_of(keys, trustee), read_drill_progress(directory, keys)
-        if position in progress.without_contribution:
-            yield Duty("drill", Phrase("the contribution to the drill"))
-        elif not progress.without_contribution and position in progress.without_shares:
-            yield Duty("drill", Phrase("the drill shares"))
-    for name in acts.proposed():
-        if acts.election_of(name).keys == keys and needs_signature(name):  # else proposed with an earlier key
-            yield Duty("sign", Phrase("to sign {act}", act=act_name(name)), name)
-    if record.has(paths.CLOSING_CHECKPOINT) and not is_folder(record.path / "shares"):
-        yield Duty("decrypt", Phrase("to decrypt your part of the counts"))
-    if record.has(paths.END) or (acts.has(MINUTES) and not needs_signature(MINUTES)):
-        yield Duty("destroy", Phrase("to destroy your share, which is no longer needed"))
+    Args:
+        keys: The verified key of the trustee's share.
+        out: Where the trustee posts, if the folder is read-only.
+        redo: List a decryption that is already posted, too: until the count has verified it, it may be wrong.
+    """
+    facts = ElectionFacts(
+        directory, 0, keys=keys, out=out
+    )  # only a server's reminder to `check` needs the time
+    due = list(trustee_duties(facts, trustee))
+    if redo and takes_decryptions(facts) and trustee in facts.decrypted:
+        due.append(("decrypt", ""))
+    for step, act in due:
+        match step:
+            case "drill" if facts.drill_progress.without_contribution:
+                yield Duty(step, Phrase("the contribution to the drill"))
+            case "drill":
+                yield Duty(step, Phrase("the drill shares"))
+            case "sign":
+                yield Duty(step, Phrase("to sign {act}", act=act_name(act)), act)
+            case "decrypt":
+                yield Duty(step, Phrase("to decrypt your part of the counts"))
+            case "destroy":
+                yield Duty(step, Phrase("to destroy your share, which is no longer needed"))

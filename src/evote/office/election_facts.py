@@ -1,0 +1,310 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The facts that an election's folder holds, from which `lifecycle` derives the stage and the trustees' duties.
+
+A hosted election is polled every second, so reading it verifies no proof and opens no database: a trustee's file was
+verified when it was posted, and is verified again by the step that uses it.
+
+Spec: BOX-18, RMT-17
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from functools import cached_property
+
+from evote.board import Kind
+from evote.board.acts_awaiting_signatures import (
+    CLOSE,
+    MINUTES,
+    OPEN,
+    SEAL,
+    ActsFolder,
+    CollectedSignatures,
+    amendment_name,
+)
+from evote.board.log_writer_state import STATE_FILE
+from evote.board.manifest_draft_file import read_draft
+from evote.board.record_folder import ElectionFolder
+from evote.board.trustee_inbox import CHECKED, DESTROYED, inbox_folder
+from evote.board.unsealed_key_record_reader import (
+    DRILL_FILE,
+    ceremony_folder,
+    is_dealt_anew,
+    is_key_dealt,
+    read_keys,
+)
+from evote.board.witness.quorum import Cosigned, count_cosignatures
+from evote.box.election_phase import Phase, phase_of, voting_phase
+from evote.errors import REFUSALS
+from evote.manifest import Draft, Election
+from evote.office.ceremony.dealer_key_generation import describe_trustee_change, read_verified_keys
+from evote.office.ceremony.quorum_decryption_drill import DrillProgress, is_drilled, read_drill_progress
+from evote.office.count.decryption_shares import has_posted_shares
+from evote.office.count.tie_break_drawing_lookup import open_ties
+from evote.office.lots.commit_reveal import DrawingTable
+from evote.office.remote.stored_state import Meeting, StoredState, read_state, server_share_path
+from evote.record import Amendment, Opening, Sum, paths
+from evote.record.key_share import ShareCheck
+from evote.record.keys import Drill, KeyRecord
+from evote.record.log_tiles import CHECKPOINT
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file, is_folder, read_document
+
+
+def lacks_log_state(folder: ElectionFolder) -> bool:
+    """Tell whether a folder has a public log but not the private state needed to append to it (RES-5).
+
+    A trustee's copy of the election folder is such a folder.
+    """
+    return folder.record.has(CHECKPOINT) and not is_file(folder.private / STATE_FILE)
+
+
+class ElectionFacts:
+    """An election's folder, or a trustee's copy, at the time `now`. Each fact is read when first needed, and once.
+
+    Args:
+        keys: For a trustee's tool, the verified key of their share; it then stands for the folder's key.
+        out: Where that trustee posts, if the folder is read-only.
+    """
+
+    def __init__(
+        self, directory: Location, now: float, *, keys: KeyRecord | None = None, out: Location | None = None
+    ) -> None:
+        self.directory, self.now = directory, now
+        self.folder, self.acts = ElectionFolder(directory), ActsFolder(directory)
+        self.record = self.folder.record
+        self._trustee_keys, self._out = keys, out
+        self._signatures: dict[str, CollectedSignatures] = {}
+
+    @cached_property
+    def lacks_log_state(self) -> bool:
+        """Whether the log can only be read here, as in a trustee's copy."""
+        return lacks_log_state(self.folder)
+
+    @cached_property
+    def phase(self) -> Phase:
+        """The phase; without the log's private state, the one that the published acts show."""
+        if self.lacks_log_state:
+            acts = ((paths.END, Phase.TALLIED), (paths.CLOSE, Phase.CLOSED), (paths.OPEN, Phase.OPEN))
+            return next((phase for name, phase in acts if self.record.has(name)), Phase.SEALED)
+        phase = phase_of(self.directory)
+        if phase == Phase.SEALED and not self.folder.is_sealed:  # a resealing was interrupted
+            return Phase.DRAFT
+        return voting_phase(self.election.timetable, self.now) if phase == Phase.OPEN else phase
+
+    # Hosting
+
+    @cached_property
+    def is_hosted(self) -> bool:
+        """Whether a server runs the election."""
+        return self.folder.is_hosted
+
+    @cached_property
+    def state(self) -> StoredState:
+        """What the server remembers, such as the submission and the hold; the defaults if none runs the election."""
+        return read_state(self.directory)
+
+    @property
+    def is_submitted(self) -> bool:
+        """Whether the organiser has submitted the draft to the server, and its seal is not yet in force."""
+        return self.state.submission in ("pending", "proposed") and not self.is_opened
+
+    @property
+    def meeting(self) -> Meeting:
+        """The kind of key meeting that is open on the server, if any."""
+        return "" if self.is_opened else self.state.meeting
+
+    @property
+    def is_server_held(self) -> bool:
+        """Whether the server holds, or is to hold, the key."""
+        return self.plan.policy.is_server_held
+
+    # Draft, key and seal
+
+    @cached_property
+    def draft(self) -> Draft:
+        """The editable draft."""
+        return read_draft(self.directory)
+
+    @cached_property
+    def election(self) -> PublicElection:
+        """The sealed election, with its amendments."""
+        return self.record.election()
+
+    @property
+    def plan(self) -> Election:
+        """The sealed manifest if it is in force, else the draft."""
+        return self.election.manifest if self.is_sealed else self.draft
+
+    @property
+    def trustees(self) -> list[str]:
+        """The ids of the trustees, in the policy's order; for a server-held key, that of the server."""
+        return [member.id for _, member in self.plan.policy.members]
+
+    @cached_property
+    def is_opened(self) -> bool:
+        """Whether the vote was opened, or its opening was interrupted; key and draft are then final."""
+        return self.phase not in (Phase.DRAFT, Phase.SEALED) or self.record.has(paths.OPEN)
+
+    @cached_property
+    def is_sealed(self) -> bool:
+        """Whether a seal is in force, and nobody is preparing another: by a new key or, on a server, a submission."""
+        if self.is_opened:
+            return True
+        if self.phase != Phase.SEALED or not self.folder.is_sealed:
+            return False
+        if self.is_hosted:
+            return self.state.submission in ("", "sealed") and not self.state.meeting
+        if self._trustee_keys:
+            return self._trustee_keys == self.election.keys
+        with suppress(*REFUSALS):  # opening the vote names an unreadable key
+            return not is_dealt_anew(self.directory, self.election.keys)
+        return True
+
+    @cached_property
+    def dealt_keys(self) -> KeyRecord | None:
+        """The key that was made last, whatever the draft now says."""
+        return read_keys(self.directory) if is_key_dealt(self.directory) else None
+
+    @cached_property
+    def draft_keys(self) -> KeyRecord | None:
+        """The key that was made last, if it can serve the draft. It is verified here unless a server has done so."""
+        if self._trustee_keys:
+            return self._trustee_keys
+        draft, keys = self.draft, self.dealt_keys
+        if keys is None or describe_trustee_change(keys, draft):
+            return None
+        if not self.is_hosted:
+            return read_verified_keys(self.directory, draft)
+        is_lost = draft.policy.is_server_held and not is_file(server_share_path(self.directory, keys))
+        return None if is_lost else keys
+
+    @property
+    def keys(self) -> KeyRecord | None:
+        """The sealed key if the seal is in force, else `draft_keys`."""
+        return self.election.keys if self.is_sealed else self.draft_keys
+
+    @cached_property
+    def is_drilled(self) -> bool:
+        """Whether `draft_keys` has passed its test decryption. That is verified here unless a server has done so."""
+        keys, path = self.draft_keys, ceremony_folder(self.directory) / DRILL_FILE
+        if keys and self.is_hosted:
+            return is_file(path) and read_document(path, Drill).keys == keys.digest()
+        return keys is not None and is_drilled(self.directory, keys)
+
+    @cached_property
+    def drill_progress(self) -> DrillProgress:
+        """What the trustees have posted for the test decryption; there must be a key."""
+        return read_drill_progress(self.directory, self.draft_keys or self.election.keys, self._out)
+
+    # Acts
+
+    def is_proposed(self, name: str) -> bool:
+        """Tell whether an act awaits signatures; one that was left by an earlier seal or submission does not."""
+        if not self.acts.has(name):
+            return False
+        if name == SEAL:
+            return self.state.submission == "proposed" if self.is_hosted else not self.acts.is_in_force(SEAL)
+        return not self.is_for_another_seal(name) and not self.acts.is_in_force(name)
+
+    def is_for_another_seal(self, name: str) -> bool:
+        """Tell whether an opening or amendment in `acts/` names an election that has since been sealed again."""
+        act = self.acts.read_any(name)
+        return isinstance(act, Opening | Amendment) and act.election != self.election.id
+
+    def signatures(self, name: str) -> CollectedSignatures:
+        """Return a proposed act with its valid signatures."""
+        if name not in self._signatures:
+            self._signatures[name] = self.acts.signatures_received(name, self.keys or self.election.keys)
+        return self._signatures[name]
+
+    def has_quorum(self, name: str) -> bool:
+        """Tell whether an act is proposed, and a quorum has signed it."""
+        return self.is_proposed(name) and not self.signatures(name).need
+
+    @cached_property
+    def is_opening_signed(self) -> bool:
+        """Whether a quorum has signed the opening in advance. A damaged proposal has no signatures."""
+        with suppress(*REFUSALS):
+            return self.has_quorum(OPEN)
+        return False
+
+    @property
+    def next_amendment(self) -> str:
+        """The name under which the sealed election's next amendment is proposed."""
+        return amendment_name(len(self.election.amendments) + 1)
+
+    @cached_property
+    def pending_acts(self) -> list[str]:
+        """The acts that trustees may sign now, in the order in which they would take effect."""
+        if not self.is_hosted:  # one that names another key was proposed before this one was dealt
+            return [name for name in self.acts.proposed() if self.acts.election_of(name).keys == self.keys]
+        if self.is_sealed:
+            return list(filter(self.is_proposed, (self.next_amendment, OPEN, CLOSE, MINUTES)))
+        return [SEAL] if not self.meeting and self.is_drilled and self.is_proposed(SEAL) else []
+
+    # The count
+
+    @cached_property
+    def has_closing_checkpoint(self) -> bool:
+        """Whether the closing is complete: the log's checkpoint after it is published."""
+        return self.record.has(paths.CLOSING_CHECKPOINT)
+
+    @cached_property
+    def closing_witnesses(self) -> Cosigned:
+        """The witnesses who have cosigned the closing's checkpoint, which must exist."""
+        return count_cosignatures(self.record, self.election.manifest, paths.CLOSING_CHECKPOINT)
+
+    @cached_property
+    def sums(self) -> list[Sum]:
+        """The published sums of ballots; none if any is damaged, since starting the count again rewrites them."""
+        with suppress(*REFUSALS):
+            return [self.record.read(name, Sum) for name in self.record.names_in("sums")]
+        return []
+
+    @property
+    def has_sums(self) -> bool:
+        """Whether the sums are published. A server notes when it has written the last, as trustees poll meanwhile."""
+        return (self.state.sums_published or not self.is_hosted) and bool(self.sums)
+
+    @cached_property
+    def decrypted(self) -> list[str]:
+        """The ids of the trustees who have decrypted, for display; the count itself verifies their proofs."""
+        folder = self._out or self.directory
+        return [trustee for trustee in self.trustees if has_posted_shares(folder, trustee, self.sums)]
+
+    @cached_property
+    def has_published_shares(self) -> bool:
+        """Whether the count has verified a quorum's decryption shares, and put them into the record."""
+        return is_folder(self.record.path / "shares")
+
+    @cached_property
+    def open_ties(self) -> tuple[DrawingTable, ...]:
+        """The unfinished drawings of lots that the count has called for."""
+        with suppress(*REFUSALS):  # the count rewrites a damaged call for lots, or names the file
+            return open_ties(self.directory, self.election)
+        return ()
+
+    @cached_property
+    def has_minutes(self) -> bool:
+        """Whether the minutes are proposed to the bureau, or adopted."""
+        return self.acts.has(MINUTES) or self.record.has(paths.MINUTES)
+
+    @cached_property
+    def is_ended(self) -> bool:
+        """Whether the log has its last entry."""
+        if self.phase == Phase.TALLIED and self.lacks_log_state:  # `end.json` is written before that entry
+            return any(entry.kind == Kind.END for _, entry in self.record.log(self.election).entries())
+        return self.phase == Phase.TALLIED
+
+    # Statements of trustees
+
+    def has_destroyed(self, trustee: str) -> bool:
+        """Tell whether a trustee has posted the statement that their share is destroyed."""
+        return is_file(inbox_folder(self.directory, trustee) / DESTROYED)
+
+    def share_check(self, trustee: str) -> ShareCheck | None:
+        """Return a trustee's last statement that their share opens, if any."""
+        path = inbox_folder(self.directory, trustee) / CHECKED
+        return read_document(path, ShareCheck) if is_file(path) else None

@@ -1,0 +1,226 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An election's stage and its trustees' duties, as pure functions of `ElectionFacts`.
+
+The agenda, a hosted election's status and the desk only project this stage. A new stage is a member of
+`ElectionStage`, a row of `PROJECTIONS` and a line of `stage_of`.
+
+Spec: BOX-18, RMT-17
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from enum import Enum
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+
+from evote.board.acts_awaiting_signatures import MINUTES, SEAL
+from evote.box.election_phase import Phase
+from evote.office.ceremony.quorum_decryption_drill import position_of
+
+if TYPE_CHECKING:
+    from evote.office.election_facts import ElectionFacts
+
+SHARE_CHECK_SECONDS: Final = 2 * 24 * 3600  # before the opening: time to make a new key if a code is lost
+_CLOCK_SKEW_SECONDS: Final = 3600  # a trustee's own clock dates their statement
+
+ExchangeStage = Literal[
+    "preparation", "key", "drill", "ready", "seal", "opening", "scheduled", "voting", "closing", "decryption", "tie",
+    "minutes", "ended",
+]  # fmt: skip
+NextStep = Literal[
+    "import_roll", "import_lists", "deal_keys", "drill", "draw", "seal", "sign", "open_vote", "vote", "amend",
+    "close_vote", "start_count", "decrypt", "count", "remarks", "write_minutes", "verify",
+]  # fmt: skip
+Milestone = Literal[
+    "roll", "order", "key", "contributions", "drill", "seal", "opening", "closing", "witnesses", "decryption", "end"
+]  # fmt: skip
+DutyStep = Literal["drill", "sign", "check", "decrypt", "destroy"]
+
+
+class ElectionStage(Enum):
+    """Where an election stands, on a server or not. Later releases may add stages: compare with `has_reached`.
+
+    Attributes:
+        PREPARATION: No key fits the draft.
+        KEY: A server is making the key, or holds a key meeting.
+        DRILL: The key awaits its test decryption.
+        READY: The key is tested. Roll, candidates and drawings may still be missing; see `Agenda.waits`.
+        SEAL: The draft is submitted to a server, or its seal is proposed.
+        OPENING: The election is sealed.
+        SCHEDULED: A quorum has signed the opening.
+        VOTING: The vote is open.
+        GRACE: The closing time has passed, and the closing is not yet proposed.
+        CLOSING: The closing is proposed.
+        CLOSING_UNFINISHED: The closing is in force, but its checkpoint is not yet published.
+        WITNESSES: That checkpoint lacks cosignatures.
+        SUMS: The ballots have yet to be added up.
+        DECRYPTION: No quorum has decrypted.
+        TIE: Lots must be drawn.
+        COUNT: The results have yet to be published.
+        MINUTES: The minutes are proposed.
+        ENDED: The log has ended.
+    """
+
+    PREPARATION = "preparation"
+    KEY = "key"
+    DRILL = "drill"
+    READY = "ready"
+    SEAL = "seal"
+    OPENING = "opening"
+    SCHEDULED = "scheduled"
+    VOTING = "voting"
+    GRACE = "grace"
+    CLOSING = "closing"
+    CLOSING_UNFINISHED = "closing_unfinished"
+    WITNESSES = "witnesses"
+    SUMS = "sums"
+    DECRYPTION = "decryption"
+    TIE = "tie"
+    COUNT = "count"
+    MINUTES = "minutes"
+    ENDED = "ended"
+
+    def has_reached(self, other: ElectionStage) -> bool:
+        """Tell whether this stage is `other`, or comes after it."""
+        stages = list(ElectionStage)
+        return stages.index(self) >= stages.index(other)
+
+
+class Projection(NamedTuple):
+    """How a stage appears in `ExchangeStatus.stage`, `Agenda.step` and, as its last milestone, `Agenda.done`."""
+
+    exchange: ExchangeStage
+    step: NextStep
+    milestone: Milestone
+
+
+PROJECTIONS: Final = {
+    ElectionStage.PREPARATION: Projection("preparation", "deal_keys", "order"),
+    ElectionStage.KEY: Projection("key", "deal_keys", "order"),
+    ElectionStage.DRILL: Projection("drill", "drill", "contributions"),
+    ElectionStage.READY: Projection("ready", "seal", "drill"),
+    ElectionStage.SEAL: Projection("seal", "seal", "drill"),
+    ElectionStage.OPENING: Projection("opening", "open_vote", "seal"),
+    ElectionStage.SCHEDULED: Projection("scheduled", "open_vote", "seal"),
+    ElectionStage.VOTING: Projection("voting", "vote", "opening"),
+    ElectionStage.GRACE: Projection("voting", "close_vote", "opening"),
+    ElectionStage.CLOSING: Projection("closing", "close_vote", "opening"),
+    ElectionStage.CLOSING_UNFINISHED: Projection("closing", "close_vote", "opening"),
+    ElectionStage.WITNESSES: Projection("closing", "close_vote", "closing"),
+    ElectionStage.SUMS: Projection("closing", "start_count", "witnesses"),
+    ElectionStage.DECRYPTION: Projection("decryption", "decrypt", "witnesses"),
+    ElectionStage.TIE: Projection("tie", "draw", "witnesses"),
+    ElectionStage.COUNT: Projection("decryption", "count", "witnesses"),
+    ElectionStage.MINUTES: Projection("minutes", "count", "witnesses"),
+    ElectionStage.ENDED: Projection("ended", "verify", "end"),
+}
+_STAGE_BY_PHASE: Final = {
+    Phase.OPEN: ElectionStage.VOTING,
+    Phase.GRACE: ElectionStage.GRACE,
+    Phase.CLOSING: ElectionStage.CLOSING,
+}
+
+
+def stage_of(facts: ElectionFacts) -> ElectionStage:
+    """Return the stage that an election has reached."""
+    if facts.phase in _STAGE_BY_PHASE:
+        return _STAGE_BY_PHASE[facts.phase]
+    if facts.phase in (Phase.CLOSED, Phase.TALLIED):
+        return _stage_after_closing(facts)
+    if not facts.is_sealed:
+        return stage_of_draft(facts)
+    return ElectionStage.SCHEDULED if facts.is_opened or facts.is_opening_signed else ElectionStage.OPENING
+
+
+def stage_of_draft(facts: ElectionFacts) -> ElectionStage:
+    """Return how far the draft is from being sealed, whatever seal is in force."""
+    if facts.meeting:
+        return ElectionStage.KEY
+    if facts.draft_keys is None:
+        is_server_dealing = facts.is_submitted and facts.is_server_held
+        return ElectionStage.KEY if is_server_dealing else ElectionStage.PREPARATION
+    if not facts.is_drilled:
+        return ElectionStage.DRILL
+    is_asked = facts.is_submitted if facts.is_hosted else facts.acts.has(SEAL)
+    return ElectionStage.SEAL if is_asked else ElectionStage.READY
+
+
+def _stage_after_closing(facts: ElectionFacts) -> ElectionStage:
+    if not facts.has_closing_checkpoint:
+        return ElectionStage.CLOSING_UNFINISHED
+    if facts.is_ended:
+        return ElectionStage.ENDED
+    if not facts.closing_witnesses.complete:
+        return ElectionStage.WITNESSES
+    return ElectionStage.MINUTES if facts.has_minutes else _stage_of_count(facts)
+
+
+def _stage_of_count(facts: ElectionFacts) -> ElectionStage:
+    if not facts.has_published_shares:
+        # A trustee adds up the ballots anyway, so a copy does not wait for the office's sums.
+        if not facts.has_sums and not facts.lacks_log_state:
+            return ElectionStage.SUMS
+        if facts.election.keys.still_needed(facts.decrypted):
+            return ElectionStage.DECRYPTION
+    return ElectionStage.TIE if facts.open_ties else ElectionStage.COUNT
+
+
+def trustee_duties(facts: ElectionFacts, trustee: str) -> Iterator[tuple[DutyStep, str]]:
+    """Yield each step for which a trustee's share is needed now, with the name of the act if it is to `sign`."""
+    if facts.is_hosted and facts.has_destroyed(trustee):
+        return
+    stage = stage_of(facts)
+    if stage is ElectionStage.DRILL and _owes_drill(facts, trustee):
+        yield "drill", ""
+    yield from (("sign", name) for name in facts.pending_acts if _owes_signature(facts, trustee, name))
+    if stage is ElectionStage.SCHEDULED and _owes_share_check(facts, trustee):
+        yield "check", ""
+    if takes_decryptions(facts) and trustee not in facts.decrypted:
+        yield "decrypt", ""
+    if _may_destroy(facts, trustee):
+        yield "destroy", ""
+
+
+def takes_decryptions(facts: ElectionFacts) -> bool:
+    """Tell whether the trustees are asked to decrypt.
+
+    A server verifies each decryption as it arrives, so it asks for just a quorum. Elsewhere only the count verifies
+    them, and every trustee is asked from the closing until their decryptions are published.
+    """
+    stage = stage_of(facts)
+    if facts.is_hosted:
+        return stage is ElectionStage.DECRYPTION
+    is_counted = facts.has_published_shares or stage.has_reached(ElectionStage.MINUTES)
+    return stage.has_reached(ElectionStage.WITNESSES) and not is_counted
+
+
+def _owes_drill(facts: ElectionFacts, trustee: str) -> bool:
+    progress = facts.drill_progress
+    return position_of(progress.keys, trustee) in (progress.without_contribution or progress.without_shares)
+
+
+def _owes_signature(facts: ElectionFacts, trustee: str, name: str) -> bool:
+    """On a server the minutes stay open after their quorum, so that every trustee can sign or object."""
+    signatures = facts.signatures(name)
+    is_open = bool(signatures.need) or (facts.is_hosted and name == MINUTES)
+    return is_open and trustee not in signatures.act.signers
+
+
+def _owes_share_check(facts: ElectionFacts, trustee: str) -> bool:
+    """Tell whether a hosted vote opens soon, and a trustee has not shown since then that their share opens (KEY-10).
+
+    Nobody is asked who used their share for the drill and the seal within that time.
+    """
+    since = facts.election.timetable.opens - SHARE_CHECK_SECONDS
+    if not facts.is_hosted or facts.is_server_held or not facts.state.sealed_at < since <= facts.now:
+        return False
+    check = facts.share_check(trustee)
+    return check is None or check.election != facts.election.id or check.time < since - _CLOCK_SKEW_SECONDS
+
+
+def _may_destroy(facts: ElectionFacts, trustee: str) -> bool:
+    """On a server a remark can still change signed minutes, so shares are needed until the log has ended."""
+    stage = stage_of(facts)
+    if stage is ElectionStage.MINUTES and not facts.is_hosted:
+        return MINUTES not in facts.pending_acts or not _owes_signature(facts, trustee, MINUTES)
+    return stage is ElectionStage.ENDED
