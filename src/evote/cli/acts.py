@@ -10,25 +10,27 @@ import click
 
 from evote.board.acts_awaiting_signatures import OPEN, SEAL, ActsFolder
 from evote.board.record_folder import ElectionFolder
-from evote.cli.credential_options import CredentialOptions, credential_options
+from evote.cli.duty_options import CredentialOptions, credential_options
 from evote.cli.key_share import unlock_share
 from evote.cli.terminal import options
-from evote.cli.terminal.console import progress_bar, say, verify_not_a_record
+from evote.cli.terminal.console import say, verify_not_a_record
 from evote.errors import CouldNotCheck, StateError
 from evote.office.act_withdrawal import office_command
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.organiser_api import Office
-from evote.office.remote_client.local_copy import is_trustees_own_copy
+from evote.office.remote_client.local_copy import is_copy_from_server, is_trustees_own_copy
 from evote.office.trustee.api import Trustee
-from evote.office.trustee.proposal import Proposal
+from evote.office.trustee.duties import DECRYPT
+from evote.office.trustee.task import Task, meet_need, verify_settled
 from evote.phrases import Phrase
 from evote.record.quorum_text import describe_need, role_name
 from evote.storage.file_location_type import local_path
 from evote.storage.files import make_folder
+from evote.wizard.duty_dialogue import show_box_fingerprint
 from evote.wizard.prompts import show_lines
-from evote.wizard.remote_stage_text import describe_proposal
-from evote.wizard.share_operations import show_pending_act
+from evote.wizard.remote_stage_text import describe_task
+from evote.wizard.share_operations import verify_duty
 
 
 @click.command()
@@ -70,33 +72,37 @@ def sign(
     unlocked = None
     for name in names:
         Remarks(directory).verify_no_draft()
-        proposal = _show(directory, name, workers)
+        if name == DECRYPT:  # a duty, but no act
+            folder.read_any(name)
+        task = _show(directory, name, share_file, workers, out)
         if name == OPEN:
-            credentials.require(directory, out, file.header.trustee, proposal.election, None)
-        unlocked = unlocked or unlock_share(directory, share_file, code_file, proposal.election.keys, out)
-        _sign(unlocked, proposal)
+            task = credentials.settle(task, directory)
+        if "fingerprints" in task.needs:  # this command runs unattended; decrypting asks for them
+            if is_copy_from_server(directory):
+                show_box_fingerprint(task)
+            task = meet_need(task, "fingerprints")
+        verify_settled(task)
+        unlocked = unlocked or unlock_share(directory, share_file, code_file, task.election.keys, out)
+        _sign(unlocked, task, name)
 
 
-def _show(directory: Path, name: str, workers: int | None) -> Proposal:
+def _show(directory: Path, name: str, share_file: Path, workers: int | None, out: Path | None) -> Task:
     """Verify and show a pending act; on a copy from a server, without the digests that are read aloud in a room."""
-    verified = Phrase("The following was verified against this copy of the record.")
-    if not is_trustees_own_copy(directory):
-        return show_pending_act(directory, name, workers, verified)
-    with progress_bar("Verifying the acts to sign") as progress:
-        proposal = Proposal.read(directory, name, workers=workers, progress=progress)
-    show_lines([verified, *describe_proposal(proposal)])
-    return proposal
+    task = verify_duty(directory, name, share_file, workers, out=out)
+    lines = describe_task(task) if is_trustees_own_copy(directory) else task.lines
+    show_lines([Phrase("The following was verified against this copy of the record."), *lines])
+    return task
 
 
-def _sign(unlocked: Trustee, proposal: Proposal) -> None:
+def _sign(unlocked: Trustee, task: Task, name: str) -> None:
     """Sign a proposed act of the bureau with a trustee's key share, and print whose signatures are still needed."""
-    path, trustee, keys = unlocked.sign(proposal), unlocked.person, proposal.election.keys
+    (path,), trustee, keys = unlocked.perform(task), unlocked.person, task.election.keys
     say("Signed by {name} ({role}): {path}", name=trustee.name, role=role_name(trustee.role), path=path)
     if is_trustees_own_copy(unlocked.folder):
         say("Next, send it to the server: evote sync {directory}", directory=unlocked.folder)
         return
     need = describe_need(
-        keys, {*ActsFolder(unlocked.folder).signatures_received(proposal.name, keys).act.signers, trustee.id}
+        keys, {*ActsFolder(unlocked.folder).signatures_received(name, keys).act.signers, trustee.id}
     )
     if not ElectionFolder(unlocked.out or unlocked.folder).is_office:
         say("Give {inbox} to the bureau.", inbox=path.parents[1])
@@ -105,7 +111,7 @@ def _sign(unlocked: Trustee, proposal: Proposal) -> None:
     else:
         say(
             "A quorum has signed. Next, at the bureau: evote {command} DIR",
-            command=office_command(proposal.name),
+            command=office_command(name),
         )
 
 

@@ -4,12 +4,13 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import cast
 
 import click
 
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import inbox_folder
-from evote.cli.credential_options import CredentialOptions, credential_options
+from evote.cli.duty_options import BoxOptions, CredentialOptions, box_options, credential_options
 from evote.cli.key_share import unlock_share
 from evote.cli.terminal import options
 from evote.cli.terminal.console import (
@@ -20,8 +21,7 @@ from evote.cli.terminal.console import (
     spinner,
     verify_not_a_record,
 )
-from evote.cli.terminal.i18n import Refusal, translated
-from evote.cli.terminal.raw_keyboard_input import is_interactive
+from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.report_format import print_report
 from evote.cli.terminal.secret_input import read_text
 from evote.errors import StateError
@@ -32,15 +32,15 @@ from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.organiser_api import Office
 from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.decisions import with_decisions
-from evote.office.trustee.proposal import read_verified_closing
+from evote.office.trustee.duties import DECRYPT
 from evote.phrases import Phrase, printable
-from evote.protocol.ballot_box_fingerprint import parse_fingerprint, verify_same_box
 from evote.protocol.sum_verification import needs_opening
 from evote.record import paths
 from evote.record.quorum_text import describe_need, role_name
 from evote.verify import VerifiedClosing
-from evote.wizard.ballot_box_comparison import NONE_RECEIVED, compare_box_fingerprints, comparing_boxes
+from evote.wizard.prompts import show_lines
 from evote.wizard.results_summary import show_results
+from evote.wizard.share_operations import verify_duty
 
 
 @click.group(cls=options.DefaultCommandGroup)
@@ -113,8 +113,7 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
 @options.share_arguments
 @click.option("--common-machine", "common", is_flag=True,
               help="The bureau lets several trustees decrypt on this machine; the minutes record this.")  # fmt: skip
-@click.option("--fingerprint", "fingerprints", multiple=True, metavar="HEX",
-              help="The ballot box's fingerprint that another trustee sent, or none. Repeatable.")  # fmt: skip
+@box_options
 @credential_options
 @options.out_option
 @options.workers_option
@@ -122,21 +121,22 @@ def decrypt(
     directory: Path,
     share_file: Path,
     code_file: Path | None,
-    fingerprints: tuple[str, ...],
     out: Path | None,
     workers: int | None,
     *,
     common: bool,
+    box: BoxOptions,
     credentials: CredentialOptions,
 ) -> None:
     """Verify the record, recompute the sums, and post this trustee's decryption shares.
 
     Run it on the trustee's own machine, with a copy of the record and the share file. On a copy that evote sync made,
-    it first asks for the fingerprints that the other trustees sent, and stops if one differs.
+    it first offers to check receipts, and asks for the fingerprints that the other trustees sent. It stops if a ballot
+    is missing or a fingerprint differs.
 
     Example: evote tally decrypt election --share moreau.share
     """
-    owner = read_share_file(share_file).header.trustee  # catch a mistyped name before the slow verification
+    read_share_file(share_file)  # catch a mistyped name before the slow verification
     verify_not_a_record(directory)
     folder = ElectionFolder(directory)
     if folder.record.has(paths.END):
@@ -149,26 +149,15 @@ def decrypt(
     machine_in_use(directory, mode, common=common)  # fail before the slow verification
     credentials.verify_usable(folder.election())
     is_remote = is_copy_from_server(directory)
-    received = [parse_fingerprint(text) for text in fingerprints if text.lower() not in NONE_RECEIVED]
-    with progress_bar("Verifying the record first") as progress:
-        closing = read_verified_closing(directory, workers, progress)
-    keys = closing.election.keys
+    task = verify_duty(directory, DECRYPT, share_file, workers, out=out)
+    closing, keys = cast("VerifiedClosing", task.closing), task.election.keys
     if not is_remote:
         _say_closing(closing)
-    if is_remote and not fingerprints and is_interactive():
-        compare_box_fingerprints(keys, owner, closing.fingerprint)
-    elif is_remote or fingerprints:  # before the code is asked for
-        with comparing_boxes(keys, closing.fingerprint, may_ask=is_interactive()):
-            if not fingerprints:
-                raise Refusal(
-                    "Give each fingerprint that you have received with --fingerprint, or --fingerprint none."
-                )
-            for fingerprint in received:
-                verify_same_box(closing.fingerprint, fingerprint)
-    credentials.require(directory, out, owner, closing.election, closing.closing)
+    show_lines(task.lines)
+    task = credentials.settle(box.settle(task), directory)  # before the code is asked for
     unlocked = unlock_share(directory, share_file, code_file, keys, out)
     with spinner("Decrypting"):
-        made = unlocked.decrypt(closing, common_machine=common)
+        made = len(unlocked.perform(task, common_machine=common))
     trustee = unlocked.person
     need = describe_need(keys, {*posted_trustees(directory, closing), trustee.id})
     say(

@@ -68,6 +68,7 @@ if TYPE_CHECKING:
     from evote.office.status_and_next_step import Agenda, Wait
     from evote.office.trustee.pending import Duty
     from evote.office.trustee.proposal import Proposal
+    from evote.office.trustee.task import Task, prepare_duty
     from evote.office.trustee_usb_file_exchange import Collected, Exported
 
 
@@ -79,9 +80,9 @@ __all__ = [
     "EligibilityRule", "EligibilityRules", "Exchange", "ExchangeRefusal", "ExchangeStatus", "Exclusion", "Exported",
     "ImportedLists", "Language", "ListBalance", "Outcome", "Participant", "PreparedRoll", "Proposal", "RemoteDuty",
     "RemoteElection", "RemotePerson", "RemoteState", "RollBuilder", "Seat", "Settings", "Synced", "Table",
-    "TableCandidate", "TableContest", "TableList", "Wait", "WorksCouncil", "follows_first_round", "id_from_cell",
-    "import_roll", "in_drawn_order", "is_total_row", "option_kind", "parse_reserved_seats", "publishable_remarks",
-    "read_candidates", "read_roll", "reelection_errors", "reelection_warnings", "seal_election", "seat_kind",
-    "small_publication_warnings", "small_ranking_warnings", "tidy_remarks",
+    "TableCandidate", "TableContest", "TableList", "Task", "Wait", "WorksCouncil", "follows_first_round",
+    "id_from_cell", "import_roll", "in_drawn_order", "is_total_row", "option_kind", "parse_reserved_seats",
+    "prepare_duty", "publishable_remarks", "read_candidates", "read_roll", "reelection_errors", "reelection_warnings",
+    "seal_election", "seat_kind", "small_publication_warnings", "small_ranking_warnings", "tidy_remarks",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

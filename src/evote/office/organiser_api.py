@@ -72,6 +72,7 @@ from evote.office.setup.sealing import seal_election
 from evote.office.setup.table_input import Table, table_reader
 from evote.office.status_and_next_step import Agenda, read_agenda
 from evote.office.trustee.api import Trustee
+from evote.office.trustee.decisions import with_decisions
 from evote.office.trustee_usb_file_exchange import Collected, Exported, collect_posts, export_election
 from evote.phrases import Phrase
 from evote.protocol.sum_verification import VerifiedClosing
@@ -603,13 +604,14 @@ class Office(Generic[LocationT_co]):
 
         Where the bureau signs, it sees the result first: the outcome's `unsigned` says who must sign the minutes before
         the next call ends the log. `remarks` are observations and complaints; None keeps those given before.
+        The decisions that trustees have stated are added.
 
         Raises:
             TooEarly: The vote is not closed (ACT-1, END-1).
             StateError: No quorum has decrypted yet (RES-3), or a tie needs `draw_by_hand` first (SEA-6).
         """
         repair_acts(self.folder)
-        remarks = Remarks(self.folder).validated_change(remarks)
+        remarks = Remarks(self.folder).validated_change(with_decisions(self.folder, remarks))
         with options_with_cache(workers_for(self.folder, self.workers)) as options:
             outcome = finish_tally(
                 self.folder,

@@ -10,6 +10,8 @@ import hashlib
 import re
 import string
 import struct
+from collections.abc import Callable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Annotated, ClassVar, Final, Literal, Self
 
@@ -94,6 +96,29 @@ def _extract_reference(text: str) -> str:
     """
     found = _REFERENCE.findall("".join(filter(_SYMBOLS.__contains__, text)))
     return found[-1] if found else re.split("[:#]", "".join(text.split()))[-1]
+
+
+def find_references(text: str, is_signed: Callable[[Reference], bool]) -> Iterator[Reference | None]:
+    """Yield every signed reference in untrusted text, and None for each stretch that only looks like one.
+
+    Matches may overlap, since a reference that is cut short runs on into the next, which it must not hide.
+
+    Spec: REF-1, CKP-2
+    """
+    symbols = "".join(filter(_SYMBOLS.__contains__, text))
+    start = unsigned_end = 0
+    while found := _REFERENCE.search(symbols, start):
+        if 0 < unsigned_end <= found.start():
+            yield None
+            unsigned_end = 0
+        with suppress(EncodingError):  # the last character has stray bits
+            if is_signed(reference := Reference.parse(found[0])):
+                yield reference
+                start, unsigned_end = found.end(), 0
+                continue
+        start, unsigned_end = found.start() + 1, unsigned_end or found.end()
+    if unsigned_end:
+        yield None
 
 
 def is_incomplete(text: str) -> bool:

@@ -42,6 +42,7 @@ from evote.wizard.dealer_key_generation_steps import (
     remind_of_handover,
 )
 from evote.wizard.dkg_steps import show_key_fingerprint
+from evote.wizard.duty_dialogue import DutyDialogue
 from evote.wizard.lot_drawing_steps import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import (
@@ -79,7 +80,7 @@ def run_ceremony(office: Office, ui: WizardUI) -> None:
         QuitSession: The bureau stopped early; call again to continue.
     """
     with using_ui(ui):
-        CeremonySession(office, SharePrompt(office.folder)).run()
+        CeremonySession(office, SharePrompt(office.folder, dialogue=DutyDialogue.at(office))).run()
 
 
 @dataclass(slots=True)

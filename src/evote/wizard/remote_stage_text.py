@@ -12,7 +12,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.languages import hour_in_words
 from evote.office.remote_client.remote_election import Synced
 from evote.office.remote_client.server_state import RemoteState
-from evote.office.trustee.proposal import Proposal
+from evote.office.trustee.task import Task
 from evote.phrases import Phrase
 
 _STAGES: Final = {
@@ -69,12 +69,12 @@ def describe_refused(synced: Synced) -> Iterator[Phrase]:
         yield Phrase("Not sent: {name}. {error}", name=name, error=error)
 
 
-def describe_proposal(proposal: Proposal) -> Iterator[Phrase | bytes]:
-    """Yield an act's description without the digests of key and act, or the lines that ask to compare them aloud.
+def describe_task(task: Task) -> Iterator[Phrase | bytes]:
+    """Yield a task's lines without the digests of key and act, or the lines that ask to compare them aloud.
 
     Over a server nobody needs to: the share file fixes the key, and signatures of different acts make no quorum.
     """
-    digests = (proposal.act.signed_bytes(), proposal.election.keys.digest())
-    for line, following in zip_longest(proposal.lines, proposal.lines[1:]):
+    digests = (task.proposal.act.signed_bytes(), task.election.keys.digest()) if task.proposal else ()
+    for line, following in zip_longest(task.lines, task.lines[1:]):
         if line not in digests and following not in digests:
             yield line

@@ -27,35 +27,29 @@ from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
-from evote.clock import system_clock
 from evote.documents.bureau_members_text import describe_member
-from evote.errors import ParameterError, StateError
+from evote.errors import StateError
 from evote.manifest import Mode
 from evote.office import RemoteElection, RemoteState
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.organiser_api import Office
 from evote.office.trustee.api import Trustee
-from evote.office.trustee.proposal import Proposal, read_verified_closing
+from evote.office.trustee.duties import DECRYPT
+from evote.office.trustee.task import Task
 from evote.phrases import Phrase
-from evote.protocol.ballot_box_fingerprint import verify_same_box
-from evote.protocol.sum_verification import VerifiedClosing
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_file
-from evote.tally.decrypt import verify_closed
-from evote.wizard.ballot_box_comparison import comparing_boxes
-from evote.wizard.credential_check import CredentialCheck
 from evote.wizard.dealer_key_generation_steps import current_keys, deal_guided, hand_over_guided
 from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
+from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, check_receipts
 from evote.wizard.election_setup_session import show_draft
 from evote.wizard.prompts import (
     MenuEntry,
-    ask,
-    choose,
     confirm,
     offer,
     progress_bar,
-    show_failure,
+    show_lines,
     tell,
     waiting,
 )
@@ -64,8 +58,9 @@ from evote.wizard.runner import QUIT_ENTRY, QuitSession
 from evote.wizard.share_operations import (
     SharePrompt,
     destroy_share,
-    show_pending_act,
+    read_out_act,
     take_part_in_drill,
+    verify_duty,
     warn_before_destroying,
 )
 from evote.wizard.signing import AT_THIS_MACHINE, HELP_SHARES, trustee_menu, usb_drive_entry
@@ -99,15 +94,12 @@ class StationSteps:
     election: RemoteElection
     directory: Path
     _shares: SharePrompt = field(init=False)
-    _credentials: CredentialCheck = field(init=False)
     _opened_keys: set[bytes] = field(default_factory=set)
-    _proposal: Proposal | None = None
-    _closing: VerifiedClosing | None = None
+    _task: Task | None = None
     _done: set[str] = field(default_factory=set)
 
     def __post_init__(self) -> None:
-        self._shares = SharePrompt(self.directory)
-        self._credentials = CredentialCheck(self.directory, self.election.fetch_attendance)
+        self._shares = SharePrompt(self.directory, dialogue=DutyDialogue(self.election.fetch_attendance))
 
     def next_step(self, state: RemoteState) -> StationStep | None:
         """Return the step that is due at this machine, given the state that came with the last synchronisation."""
@@ -198,35 +190,41 @@ class StationSteps:
             return None
         if name == MINUTES and state.remarks_closed and self._has_quorum(name):
             return None  # the server is ending the log
-        return StationStep(
+        step = partial(
+            StationStep,
             Phrase("To sign: {act}", act=act_name(name)),
             Phrase(
                 "This machine verifies the act before anybody signs it. Read it aloud, and sign only if you agree."
             ),
-            partial(self._sign, state, name, may_end=may_end),
             subject="key" if name == SEAL else "election",
         )
+        task = self._task
+        proposal = task and task.proposal
+        if not (
+            task
+            and proposal
+            and proposal.name == name
+            and ActsFolder(self.directory).is_still_pending(name, proposal.act)
+        ):
+            return step(partial(self._read_out, name))
+        if task.needs:
+            return step(partial(self._settle, task), None)
+        return step(partial(self._sign, state, task, name, may_end=may_end))
+
+    def _read_out(self, name: str) -> None:
+        self._task = read_out_act(self.directory, name, None)
+
+    def _settle(self, task: Task) -> None:
+        """Ask for what a task needs. Its step offers no retry, since a different fingerprint must end the session."""
+        self._task = self._shares.dialogue.settle(task)
 
     def _has_quorum(self, name: str) -> bool:
         keys = ElectionFolder(self.directory).election().keys
         return not ActsFolder(self.directory).signatures_received(name, keys).need
 
-    def _sign(self, state: RemoteState, name: str, *, may_end: bool) -> None:
-        shown = self._proposal
-        if (
-            shown is None
-            or shown.name != name
-            or not ActsFolder(self.directory).is_still_pending(name, shown.act)
-        ):
-            shown = show_pending_act(self.directory, name, None, Phrase("This is what the bureau signs:"))
-            if name == CLOSE and shown.election.manifest.mode == "REAL":  # by this machine's clock (RMT-10)
-                verify_closed(shown.election.timetable.closes, system_clock())
-            self._proposal = shown
-        if name == OPEN:
-            self._credentials.require(shown.election)
-
+    def _sign(self, state: RemoteState, task: Task, name: str, *, may_end: bool) -> None:
         def sign(unlocked: Trustee) -> None:
-            unlocked.sign(shown)
+            unlocked.perform(task)
             tell("Signed by {who}.", who=describe_member(unlocked.person))
 
         more: list[MenuEntry] = []
@@ -235,7 +233,7 @@ class StationSteps:
             more.append((again, partial(self._enter_remarks, state)))
         if may_end:
             more.append((Phrase("Nobody else will sign or add observations: end the log"), self._end_log))
-        keys = shown.election.keys
+        keys = task.election.keys
         unsigned = [trustee for trustee in _awaited(state, keys) if trustee.id not in state.signers]
         self._offer_turns(keys, _SIGNS, unsigned, sign, more)
 
@@ -262,34 +260,32 @@ class StationSteps:
                 "count. Nobody can open anything alone."
             ),
         )
-        if self._closing is None:
+        task = self._task
+        if task is None or task.closing is None:
             return step(self._verify_closing)
-        if "compared" not in self._done:
-            return step(partial(self._compare_boxes, self._closing), None)  # a difference allows no retry
-        return step(partial(self._decrypt, state, self._closing))
+        if task.needs:
+            return step(partial(self._settle, task), None)
+        return step(partial(self._decrypt, state, task))
 
     def _verify_closing(self) -> None:
-        with progress_bar("Verifying the record") as progress:
-            self._closing = read_verified_closing(self.directory, None, progress)
+        self._task = verify_duty(self.directory, DECRYPT, None)
+        show_lines(self._task.lines)
 
-    def _compare_boxes(self, closing: VerifiedClosing) -> None:
-        with comparing_boxes(closing.election.keys, closing.fingerprint):
-            _compare_at_station(closing.election.keys, closing.fingerprint)
-        self._done.add("compared")
-
-    def _decrypt(self, state: RemoteState, closing: VerifiedClosing) -> None:
+    def _decrypt(self, state: RemoteState, task: Task) -> None:
         def decrypt(unlocked: Trustee) -> None:
             with waiting("Decrypting"):
-                unlocked.decrypt(closing, common_machine=True)
+                unlocked.perform(task, common_machine=True)
             tell("{who} has decrypted their part.", who=describe_member(unlocked.person))
 
-        self._credentials.require(closing.election, closing.closing)
+        def check() -> None:
+            self._task = check_receipts(task)
+
         if self._first_time("common machine"):
             tell(
                 "A common machine could record what is typed into it. The minutes will say who used this one."
             )
-        keys = closing.election.keys
-        self._offer_turns(keys, AT_THIS_MACHINE, _awaited(state, keys), decrypt)
+        keys = task.election.keys
+        self._offer_turns(keys, AT_THIS_MACHINE, _awaited(state, keys), decrypt, [(CHECK_RECEIPTS, check)])
 
     def _share_check_step(self, state: RemoteState) -> StationStep | None:
         def check(unlocked: Trustee) -> None:
@@ -389,27 +385,3 @@ class StationSteps:
 
 def _awaited(state: RemoteState, keys: KeyRecord) -> list[TrusteeRecord]:
     return [trustee for trustee in keys.trustees if trustee.id in state.awaited]
-
-
-def _compare_at_station(keys: KeyRecord, fingerprint: str) -> None:
-    """Compare the ballot box's fingerprint with those that absent trustees have sent to the bureau.
-
-    Those at this machine all see one box, so only a trustee who decrypts elsewhere can have another.
-
-    Spec: RMT-11
-    """
-    others = list(keys.trustees)
-    while others:
-        entries = [Phrase("Paste the fingerprint that {name} sent", name=trustee.name) for trustee in others]
-        chosen = choose(
-            "Has an absent trustee sent you a fingerprint?",
-            [Phrase("Ours is sent, and no other has come"), *entries],
-        )
-        if chosen == 0:
-            return
-        try:
-            verify_same_box(fingerprint, ask("The fingerprint, in full:"))
-        except ParameterError as error:
-            show_failure(error)
-        else:
-            tell("{name} has the same ballot box.", name=others.pop(chosen - 1).name)

@@ -8,38 +8,31 @@ Spec: RMT-9 to RMT-11, RMT-20
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
-from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, act_name
+from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, ActsFolder, act_name
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import read_keys
-from evote.clock import system_clock
-from evote.documents.signed_act_text import describe_election_id, describe_small_counts
+from evote.documents.signed_act_text import describe_election_id
 from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.manifest import Mode
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.share_files import finish_destruction, is_half_destroyed, read_share_file
-from evote.office.remote.used_keys import KEY_ALREADY_USED
 from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState
 from evote.office.trustee.api import Trustee
-from evote.office.trustee.proposal import Proposal, read_verified_closing
-from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.office.trustee.duties import DECRYPT
+from evote.office.trustee.task import Task, prepare_duty
 from evote.phrases import Phrase, printable
-from evote.protocol.ballot_box_fingerprint import box_fingerprint, verify_same_box
-from evote.record import Closing
 from evote.record.key_verification import verify_key_record
 from evote.record.keys import KeyRecord
-from evote.tally.decrypt import verify_closed
 from evote.wizard import dkg_steps
-from evote.wizard.ballot_box_comparison import compare_box_fingerprints
-from evote.wizard.credential_check import CredentialCheck
 from evote.wizard.dkg_key_meeting import POLL_SECONDS, KeyMeetingDialogue
+from evote.wizard.duty_dialogue import DutyDialogue
 from evote.wizard.prompts import (
     BACK,
     choose,
@@ -54,9 +47,9 @@ from evote.wizard.remote_new_share import NewShareKeeper
 from evote.wizard.remote_remarks import RemoteRemarks
 from evote.wizard.remote_stage_text import (
     describe_awaited,
-    describe_proposal,
     describe_refused,
     describe_stage,
+    describe_task,
 )
 from evote.wizard.remote_trustee_files import TrusteeFiles
 from evote.wizard.runner import LATER, QuitSession, run_with_retry
@@ -64,7 +57,6 @@ from evote.wizard.share_operations import SharePrompt, destroy_share, open_with_
 from evote.wizard.signing import HELP_SHARES
 from evote.wizard.ui import GoBack, current_ui
 
-Result = TypeVar("Result")
 _WAITING_STAGES: Final = ("key", "drill", "seal", "opening", "closing", "decryption", "minutes")
 """The stages that end within a meeting. After any other, the trustee comes back later."""
 _KEEP_TEXT: Final = Phrase(
@@ -89,13 +81,12 @@ class RemoteTrusteeSession:
     workers: int | None = None
     _trustee: Trustee[Path] | None = None
     _keys: KeyRecord | None = None
-    _compared: str = ""
     _done: set[object] = field(default_factory=set)
     _signed: set[str] = field(default_factory=set)
-    _credentials: CredentialCheck = field(init=False)
+    _dialogue: DutyDialogue = field(init=False)
 
     def __post_init__(self) -> None:
-        self._credentials = CredentialCheck(self.files.copy, self.election.fetch_attendance)
+        self._dialogue = DutyDialogue(self.election.fetch_attendance)
 
     def run(self, *, again: bool = False) -> None:
         """Do every duty as it becomes due, until a stage that takes longer than a meeting."""
@@ -168,11 +159,18 @@ class RemoteTrusteeSession:
         for alert in set(self.state.alerts) - set(before.alerts):
             tell("The server warns: {alert}", alert=alert)
 
-    def _verified(self, read: Callable[..., Result]) -> Result | None:
-        """Verify something in the copy; return None if that fails because the server has moved on meanwhile (ANS-1)."""
+    def _prepare(self, name: str) -> Task | None:
+        """Verify a duty in the copy; return None if that fails because the server has moved on meanwhile (ANS-1)."""
+        copy = self.files.copy
         try:
+            keys = (
+                ElectionFolder(copy).election().keys
+                if name == DECRYPT
+                else ActsFolder(copy).election_of(name).keys
+            )
+            share_file = self._share_path(keys)  # before the trustee reads anything
             with progress_bar("Verifying the record") as progress:
-                return read(progress=progress)
+                return prepare_duty(copy, name, share_file, workers=self.workers, progress=progress)
         except REFUSALS:
             current_ui().pause(POLL_SECONDS)
             if self.election.state().revision == self.state.revision:
@@ -272,26 +270,16 @@ class RemoteTrusteeSession:
         acts = ActsFolder(self.files.copy)
         if not acts.has(name) or acts.read_any(name).signed_bytes() in self._done:
             return False
-        proposal = self._verified(partial(Proposal.read, self.files.copy, name, workers=self.workers))
-        if proposal is None:
+        task = self._prepare(name)
+        if task is None or task.proposal is None:
             return True
-        election = proposal.election
-        if name == CLOSE and election.manifest.mode == "REAL":
-            verify_closed(election.timetable.closes, system_clock())
-        path = self._share_path(election.keys)  # before the trustee reads anything
-        if (
-            name == SEAL
-            and FileShareUsageLog.of_share_file(path, self._you, election.keys.digest()).has_decrypted()
-        ):
-            raise StateError(KEY_ALREADY_USED, check="RMT-22")  # SHR-5 would refuse to count this election
+        proposal, election = task.proposal, task.election
         self._begin(Phrase("Signing {act}", act=act_name(name)), _VERIFIED, election.manifest.mode)
         if name == OPEN:  # the id will be announced, and only the code shows that this key is the trustees'
             self._opened(election.keys)
-        show_lines(describe_proposal(proposal))
-        if isinstance(proposal.act, Closing):
-            self._compare_boxes(election.keys, box_fingerprint(election.id, proposal.act.ballots))
+        show_lines(describe_task(task))
+        task = self._dialogue.settle(task)
         if name == OPEN:
-            self._credentials.require(election)
             tell("Compare the election id with the other trustees in writing, and announce it to the voters.")
         if name in self._signed:
             tell("This has changed since you signed, so your earlier signature no longer counts.")
@@ -300,7 +288,7 @@ class RemoteTrusteeSession:
                 return True
         elif not confirm("Sign the closing, and then decrypt?" if name == CLOSE else "Do you sign it?"):
             raise QuitSession
-        self._opened(election.keys).sign(proposal)
+        self._opened(election.keys).perform(task)
         self._done.add(proposal.act.signed_bytes())
         self._signed.add(name)
         return self._send(Phrase("Your signature has been sent."))
@@ -329,31 +317,20 @@ class RemoteTrusteeSession:
             draft.discard_draft()
         return False
 
-    def _compare_boxes(self, keys: KeyRecord, fingerprint: str) -> None:
-        if self._compared:
-            verify_same_box(self._compared, fingerprint)
-        else:
-            compare_box_fingerprints(keys, self._you, fingerprint)
-            self._compared = fingerprint
-
     def _decrypt(self) -> bool:
-        closing = self._verified(partial(read_verified_closing, self.files.copy, self.workers))
-        if closing is None:
+        if (task := self._prepare(DECRYPT)) is None:
             return True
-        election, is_agreed = closing.election, bool(self._compared)
+        election, is_agreed = task.election, CLOSE in self._signed
         if not is_agreed:  # the others' signatures were enough for the closing
-            self._share_path(election.keys)
             description = Phrase("Every ballot was verified on this machine, and added up here.")
             self._begin(Phrase("Decrypting"), description, election.manifest.mode)
-            show_lines(describe_election_id(election))
-            show_lines(describe_small_counts(closing.closing, election.manifest))
-        self._compare_boxes(election.keys, closing.fingerprint)
-        self._credentials.require(election, closing.closing)
+            show_lines([*describe_election_id(election), *task.lines])
+        task = self._dialogue.settle(task)
         if not is_agreed and not confirm("Decrypt your part of the count?"):
             raise QuitSession
         trustee = self._opened(election.keys)
         with waiting("Decrypting"):
-            trustee.decrypt(closing)
+            trustee.perform(task)
         self._done.add("decrypt")
         return self._send(Phrase("Your decryption has been sent."))
 

@@ -18,7 +18,6 @@ from evote.office.count.pipeline import Outcome
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties, tie_subjects
 from evote.office.organiser_api import Office
-from evote.office.trustee.decisions import with_decisions
 from evote.phrases import Phrase
 from evote.record.keys import TrusteeRecord
 from evote.record.sealed_election_data import PublicElection
@@ -75,7 +74,7 @@ class ResultSteps:
 
     def _count(self, remarks: str | None = None) -> Outcome:
         with progress_bar("Opening the counts") as progress:
-            return self.office.count(remarks=with_decisions(self.office.folder, remarks), progress=progress)
+            return self.office.count(remarks=remarks, progress=progress)
 
     def _count_with_lots(self) -> Outcome:
         """Decrypt the totals and count the votes, first drawing lots for any tied seats."""
@@ -135,7 +134,7 @@ class ResultSteps:
                 (again, self._enter_remarks),
                 *correction_menu(self.office.folder, ties, self.office.actor),
             ]
-            collect_signatures(self.office.folder, MINUTES, self.share_prompt, changes)
+            collect_signatures(MINUTES, self.share_prompt, changes)
 
         return GuidedStep(
             title=Phrase("The minutes are signed"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import partial
 
 from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
@@ -16,9 +16,9 @@ from evote.manifest import Draft
 from evote.office.organiser_api import Office
 from evote.office.setup.pre_sealing_checklist import CheckItem
 from evote.office.status_and_next_step import Agenda
+from evote.office.trustee.task import make_task
 from evote.phrases import Phrase
 from evote.record.sealed_election_data import PublicElection
-from evote.wizard.credential_check import CredentialCheck, export_list
 from evote.wizard.prompts import (
     BACK,
     MenuEntry,
@@ -56,10 +56,6 @@ class SealingSteps:
     share_prompt: SharePrompt
     changes: Callable[[Draft], Sequence[MenuEntry]]
     listed: bool = False
-    credentials: CredentialCheck = field(init=False)
-
-    def __post_init__(self) -> None:
-        self.credentials = CredentialCheck(self.office.folder, partial(export_list, self.office))
 
     def steps(self, draft: Draft, agenda: Agenda) -> tuple[GuidedStep, ...]:
         """Return the guided steps for the final checks, sealing and opening the vote, each marked as done or not."""
@@ -106,9 +102,7 @@ class SealingSteps:
                     "The manifest, roll, key or software has changed since sealing. A new seal gives a new election id."
                 )
                 reason = ask("Reason for sealing again (published):")
-            with_signatures(
-                self.office.folder, self.share_prompt, partial(self._seal_signed, reason), self.changes(draft)
-            )
+            with_signatures(self.share_prompt, partial(self._seal_signed, reason), self.changes(draft))
 
         return GuidedStep(
             title=Phrase("The sealing"),
@@ -138,8 +132,9 @@ class SealingSteps:
                 self.listed = False
                 offer("What now?", [QUIT_ENTRY, *self.changes(draft), (BACK, lambda: None)])
                 return
-            self.credentials.require(self.office.election)
-            with_signatures(self.office.folder, self.share_prompt, self._open_signed)
+            # Before the opening is proposed, since a test may open without signatures.
+            self.share_prompt.dialogue.settle(make_task(self.office.folder, self.office.election))
+            with_signatures(self.share_prompt, self._open_signed)
 
         return GuidedStep(
             title=Phrase("The opening of the vote"),

@@ -14,10 +14,12 @@ from evote.manifest import Election
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.trustee.api import Trustee
-from evote.office.trustee.proposal import Proposal
+from evote.office.trustee.duties import DECRYPT
+from evote.office.trustee.task import Task, prepare_duty
 from evote.phrases import Phrase, printable
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_folder
+from evote.wizard.duty_dialogue import DutyDialogue
 from evote.wizard.prompts import (
     confirm,
     progress_bar,
@@ -31,16 +33,25 @@ from evote.wizard.prompts import (
 from evote.wizard.ui import GoBack, current_ui
 
 
-def show_pending_act(
-    directory: Path, name: str, workers: int | None, introduction: Phrase | None = None
-) -> Proposal:
-    """Verify an act of the bureau that awaits signatures, such as the seal or the closing; show it and return it."""
-    with progress_bar("Verifying the acts to sign") as progress:
-        proposal = Proposal.read(directory, name, workers=workers, progress=progress)
-    if introduction:
-        tell(introduction)
-    show_lines(proposal.lines)
-    return proposal
+def verify_duty(
+    directory: Path,
+    name: str,
+    share_file: Path | None,
+    workers: int | None = None,
+    *,
+    out: Path | None = None,
+) -> Task:
+    """Prepare the signing of an act, or the decryption, with a progress bar."""
+    title = Phrase("Verifying the record") if name == DECRYPT else Phrase("Verifying the acts to sign")
+    with progress_bar(title) as progress:
+        return prepare_duty(directory, name, share_file, out=out, workers=workers, progress=progress)
+
+
+def read_out_act(directory: Path, name: str, workers: int | None) -> Task:
+    """Verify and show an act that the bureau signs at this machine."""
+    task = verify_duty(directory, name, None, workers)
+    show_lines([Phrase("This is what the bureau signs:"), *task.lines])
+    return task
 
 
 def take_part_in_drill(trustee: Trustee) -> None:
@@ -120,6 +131,7 @@ class SharePrompt:
         directory: The election folder.
         folder: The folder of the share file that was used last.
         files: Each trustee's share file, by trustee id.
+        dialogue: Asks for what signing and decrypting need besides.
         warned: Whether the bureau has accepted the risk of opening shares of a dealerless key on one machine.
     """
 
@@ -127,6 +139,7 @@ class SharePrompt:
     folder: Path | None = None
     files: dict[str, Path] = field(default_factory=dict)
     warned: bool = False
+    dialogue: DutyDialogue = field(default_factory=DutyDialogue)
 
     def ask_share_file(self, keys: KeyRecord, trustee: TrusteeRecord) -> Path:
         """Ask a trustee for their key share file; if they give a folder, find their file for this key in it."""

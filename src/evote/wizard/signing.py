@@ -6,19 +6,21 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from pathlib import Path
+from typing import cast
 
 from evote.board.acts_awaiting_signatures import MINUTES, ActsFolder
 from evote.documents.bureau_members_text import describe_member
 from evote.errors import StateError
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.trustee.proposal import Proposal
+from evote.office.trustee.task import Task
 from evote.phrases import Phrase
 from evote.record.keys import TrusteeRecord
 from evote.record.quorum_text import advances_quorum
 from evote.wizard.file_transfer import USB_DRIVE_LABEL, exchange_files
 from evote.wizard.prompts import MenuEntry, choose_entry, tell
 from evote.wizard.runner import QUIT_ENTRY, run_with_retry
-from evote.wizard.share_operations import ConcurrentChange, SharePrompt, show_pending_act
+from evote.wizard.share_operations import ConcurrentChange, SharePrompt, read_out_act
 
 HELP_SHARES = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
@@ -47,7 +49,7 @@ def usb_drive_entry(directory: Path, command: Phrase, help_text: Phrase = HELP_S
 
 
 def with_signatures(
-    directory: Path, share_prompt: SharePrompt, act: Callable[[], None], changes: Sequence[MenuEntry] = ()
+    share_prompt: SharePrompt, act: Callable[[], None], changes: Sequence[MenuEntry] = ()
 ) -> None:
     """Run an operation that the bureau must sign, such as sealing; if signatures are missing, collect them and retry.
 
@@ -58,24 +60,23 @@ def with_signatures(
             return act()
         except StateError as error:
             name = error.subject
-            if error.check != "ACT-8" or name not in ActsFolder(directory).proposed():
+            if error.check != "ACT-8" or name not in ActsFolder(share_prompt.directory).proposed():
                 raise
-        if not collect_signatures(directory, name, share_prompt, changes):
+        if not collect_signatures(name, share_prompt, changes):
             return None
 
 
-def collect_signatures(
-    directory: Path, name: str, share_prompt: SharePrompt, changes: Sequence[MenuEntry] = ()
-) -> bool:
+def collect_signatures(name: str, share_prompt: SharePrompt, changes: Sequence[MenuEntry] = ()) -> bool:
     """Show a proposed act of the bureau, such as the minutes, and collect signatures until a quorum has signed.
 
     Trustees sign that exact act, on this machine or by USB drive.
 
     Return False if it was changed, through the `changes` menu entries or elsewhere, and must be read out again.
     """
-    proposal = show_pending_act(directory, name, 1, Phrase("This is what the bureau signs:"))
+    directory = share_prompt.directory
+    task = share_prompt.dialogue.settle(read_out_act(directory, name, 1))
     try:
-        return _signature_round(ActsFolder(directory), proposal, share_prompt, changes)
+        return _signature_round(ActsFolder(directory), task, share_prompt, changes)
     except ConcurrentChange:
         tell(
             "This act was changed in another window after it was read out. Nobody signs what they have not heard."
@@ -84,9 +85,10 @@ def collect_signatures(
 
 
 def _signature_round(
-    folder: ActsFolder[Path], proposal: Proposal, share_prompt: SharePrompt, changes: Sequence[MenuEntry]
+    folder: ActsFolder[Path], task: Task, share_prompt: SharePrompt, changes: Sequence[MenuEntry]
 ) -> bool:
     """Collect trustees' signatures on a proposed act of the bureau; raise `ConcurrentChange` if its text changes."""
+    proposal = cast("Proposal", task.proposal)
     keys, usb_drive = proposal.election.keys, usb_drive_entry(folder.directory, Phrase("evote tally FOLDER"))
 
     def verify_unchanged() -> None:
@@ -105,7 +107,7 @@ def _signature_round(
         return [trustee for trustee in keys.trustees if advances_quorum(keys, trustee, collected.act.signers)]
 
     def sign(trustee: TrusteeRecord) -> None:
-        share_prompt.open_share(keys, trustee, verify_unchanged).sign(proposal)
+        share_prompt.open_share(keys, trustee, verify_unchanged).perform(task)
         tell("Signed by {who}.", who=describe_member(trustee))
 
     while left := still_to_sign():

@@ -19,6 +19,7 @@ from evote.languages import hour_in_words
 from evote.office.count.decryption_shares import trustees_with_valid_shares
 from evote.office.organiser_api import Office
 from evote.office.status_and_next_step import Agenda
+from evote.office.trustee.task import Task, make_task
 from evote.phrases import Phrase
 from evote.protocol.sum_verification import needs_opening
 from evote.record import paths
@@ -27,7 +28,7 @@ from evote.record.quorum_text import advances_quorum, describe_need, describe_re
 from evote.record.sealed_election_data import PublicElection
 from evote.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.verify import VerifiedClosing
-from evote.wizard.credential_check import CredentialCheck, export_list
+from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, check_receipts
 from evote.wizard.prompts import (
     BACK,
     MenuEntry,
@@ -36,6 +37,7 @@ from evote.wizard.prompts import (
     offer,
     progress_bar,
     show_fingerprint,
+    show_lines,
     tell,
     tell_in_terminal,
     waiting,
@@ -61,7 +63,9 @@ def run_tally(office: Office, ui: WizardUI) -> None:
         StateError: The election is not sealed (ACT-1).
     """
     with using_ui(ui):
-        TallySession(office, office.election, SharePrompt(office.folder)).run()
+        TallySession(
+            office, office.election, SharePrompt(office.folder, dialogue=DutyDialogue.at(office))
+        ).run()
 
 
 @dataclass(slots=True)
@@ -81,11 +85,10 @@ class TallySession:
     common: bool = False
     lost: set[str] = field(default_factory=set)
     counted: ResultSteps = field(init=False)
-    credentials: CredentialCheck = field(init=False)
+    _task: Task | None = None
 
     def __post_init__(self) -> None:
         self.counted = ResultSteps(self.office, self.election, self.share_prompt)
-        self.credentials = CredentialCheck(self.office.folder, partial(export_list, self.office))
 
     def run(self) -> None:
         """Run the guided tally's unfinished steps, then mention any observations that came too late for the minutes."""
@@ -111,7 +114,7 @@ class TallySession:
                 "This test election has not reached its closing time. Close the vote for good?"
             ):
                 raise QuitSession
-            with_signatures(self.office.folder, self.share_prompt, self._close_vote)
+            with_signatures(self.share_prompt, self._close_vote)
 
         return GuidedStep(
             title=Phrase("The closing of the vote"),
@@ -203,8 +206,7 @@ class TallySession:
         )
 
     def _next_trustee(self, given: Sequence[str]) -> None:
-        if self.closing is not None:
-            self.credentials.require(self.closing.election, self.closing.closing)
+        self._task = self.share_prompt.dialogue.settle(self._decryption())
         keys = self.election.keys
         left = [trustee for trustee in keys.trustees if trustee.id not in given]
         due = sorted(left, key=lambda who: not advances_quorum(keys, who, given)) if self.common else []
@@ -216,9 +218,22 @@ class TallySession:
             usb_drive_entry(self.office.folder, Phrase("evote tally FOLDER")),
             *(() if self.common else ((here, self._choose_this_machine),)),
             (lost, partial(self._declare_lost, [who for who in left if who.id not in self.lost], given)),
+            (CHECK_RECEIPTS, self._check_receipts),
             QUIT_ENTRY,
         ]
         offer("Who is next?", entries)
+
+    def _decryption(self) -> Task:
+        """Return the task of every trustee who decrypts here; its warnings are shown the first time."""
+        if self.closing is None:
+            raise StateError("The record is not verified yet.", check="SUM-1")
+        if self._task is None or self._task.closing is not self.closing:
+            self._task = make_task(self.office.folder, self.closing)
+            show_lines(self._task.lines)
+        return self._task
+
+    def _check_receipts(self) -> None:
+        self._task = check_receipts(self._decryption())
 
     def _choose_this_machine(self) -> None:
         self.common = confirm(
@@ -249,10 +264,8 @@ class TallySession:
             )
 
     def _decrypt_here(self, trustee: TrusteeRecord) -> None:
-        if self.closing is None:
-            raise StateError("The record is not verified yet.", check="SUM-1")
         unlocked = self.share_prompt.open_share(self.election.keys, trustee)
         tell_in_terminal("Decrypting.")
         with waiting("Decrypting"):
-            unlocked.decrypt(self.closing, common_machine=True)
+            unlocked.perform(self._decryption(), common_machine=True)
         tell("{who} has decrypted their part.", who=describe_member(trustee))

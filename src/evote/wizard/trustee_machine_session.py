@@ -10,7 +10,7 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from evote.board.acts_awaiting_signatures import OPEN, SEAL, ActsFolder
+from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import SENT_FILE, ceremony_folder, is_key_dealt, read_keys
@@ -22,22 +22,20 @@ from evote.office.count.decryption_shares import posted_trustees
 from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.api import Trustee, key_record_for_share
 from evote.office.trustee.pending import Duty, pending_duties
-from evote.office.trustee.proposal import Proposal, read_verified_closing
+from evote.office.trustee.task import Task, facts_of
 from evote.phrases import Phrase, printable
-from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import KeyShareFile, paths
-from evote.record.keys import KeyRecord, TrusteeRecord
+from evote.record.keys import KeyRecord
 from evote.storage.files import is_file, is_folder
-from evote.wizard.ballot_box_comparison import compare_box_fingerprints
-from evote.wizard.credential_check import CredentialCheck, ask_list_file
 from evote.wizard.dkg_menus import fetch_share_guided, trustee_dkg_menu
 from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
+from evote.wizard.duty_dialogue import DutyDialogue
 from evote.wizard.prompts import (
     MenuEntry,
     confirm,
     offer,
-    progress_bar,
     show_fingerprint,
+    show_lines,
     tell,
     tell_each,
     waiting,
@@ -46,8 +44,8 @@ from evote.wizard.runner import QuitSession, run_with_retry
 from evote.wizard.share_operations import (
     destroy_share,
     open_with_code,
-    show_pending_act,
     take_part_in_drill,
+    verify_duty,
     warn_before_destroying,
 )
 from evote.wizard.signing import HELP_SHARES
@@ -126,7 +124,7 @@ def _perform_duties(directory: Path, path: Path, file: KeyShareFile) -> None:
         return
     tell("Tasks for {who}:", who=describe_member(trustee))
     tell_each(duty.text for duty in duties)
-    work = [_prepare_duty(directory, keys, trustee, duty) for duty in duties]
+    work = [_prepare_duty(directory, path, keys, duty) for duty in duties]
     if not confirm("Do you agree?"):
         raise QuitSession
     unlocked = open_with_code(directory, path, keys, trustee)
@@ -163,41 +161,34 @@ def _ask_share_file(directory: Path, known: Path | None) -> Path:
     return right[0] if right else path
 
 
-def _prepare_duty(directory: Path, keys: KeyRecord, trustee: TrusteeRecord, duty: Duty) -> ShareAction:
+def _prepare_duty(directory: Path, share_file: Path, keys: KeyRecord, duty: Duty) -> ShareAction:
     """Verify and show a task that is due for a trustee; return the action to run once their key share is decrypted."""
-    credentials = CredentialCheck(directory, ask_list_file)
-    match duty.step:
-        case "drill":
-            show_dkg_participants(directory, keys)
-            show_key_fingerprint(keys)
-            return take_part_in_drill
-        case "sign":
-            proposal = show_pending_act(directory, duty.act, None)
-            if duty.act == OPEN:
-                credentials.require(proposal.election)
-            return partial(_sign, proposal)
-        case "destroy":
-            return _destroy
-    with progress_bar("Verifying the record") as progress:
-        closing = read_verified_closing(directory, None, progress)
-    if is_copy_from_server(directory):
-        compare_box_fingerprints(keys, trustee.id, closing.fingerprint)
-    else:
-        show_fingerprint("Closing root", closing.root, "It must be the one that the bureau has read aloud.")
-    credentials.require(closing.election, closing.closing)
-    if trustee.id in posted_trustees(directory, closing):
+    if duty.step == "drill":
+        show_dkg_participants(directory, keys)
+        show_key_fingerprint(keys)
+        return take_part_in_drill
+    if duty.step == "destroy":
+        return _destroy
+    task = verify_duty(directory, duty.act or duty.step, share_file)
+    show_lines(task.lines)
+    if task.closing and not is_copy_from_server(directory):
+        show_fingerprint(
+            "Closing root", task.closing.root, "It must be the one that the bureau has read aloud."
+        )
+    task = DutyDialogue().settle(task)
+    if task.closing and facts_of(task).trustee in posted_trustees(directory, task.closing):
         tell("Your part was already posted; it will be redone.")
-    return partial(_decrypt, closing)
+    return partial(_decrypt if task.closing else _sign, task)
 
 
-def _sign(proposal: Proposal, unlocked: Trustee) -> None:
-    unlocked.sign(proposal)
+def _sign(task: Task, unlocked: Trustee) -> None:
+    unlocked.perform(task)
     tell("Signed by {who}.", who=describe_member(unlocked.person))
 
 
-def _decrypt(closing: VerifiedClosing, unlocked: Trustee) -> None:
+def _decrypt(task: Task, unlocked: Trustee) -> None:
     with waiting("Decrypting"):
-        counts = Phrase("{number} count", "{number} counts", unlocked.decrypt(closing))
+        counts = Phrase("{number} count", "{number} counts", len(unlocked.perform(task)))
     tell("{who} has decrypted their part of {counts}.", who=describe_member(unlocked.person), counts=counts)
 
 

@@ -121,6 +121,13 @@ class WizardUI(ABC):
     def ask(self, question: Phrase) -> str:
         """Ask for a line of text."""
 
+    def ask_receipts(self, question: Phrase) -> str:
+        """Ask for voters' receipts, pasted as they came; "" if there are none.
+
+        By default this is `ask`. Override it if that cannot take a text of several lines.
+        """
+        return self.ask(question)
+
     @abstractmethod
     def ask_hidden(self, question: Phrase) -> str:
         """Ask for a secret without showing it. An empty activation code means that the user goes back."""

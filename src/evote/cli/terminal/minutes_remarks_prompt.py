@@ -11,7 +11,7 @@ from textwrap import shorten
 
 import click
 
-from evote.cli.terminal.prompts import ask_path, press_enter
+from evote.cli.terminal.prompts import ask_path, ask_text, press_enter
 from evote.cli.terminal.raw_keyboard_input import keyboard
 from evote.cli.terminal.secret_input import read_text
 from evote.office.count.remarks_for_minutes import Remarks, publishable_remarks, tidy_remarks
@@ -54,12 +54,10 @@ def write_observations(remarks: Remarks | RemoteRemarks) -> str:
 
 def ask_own_remarks() -> str:
     """Let one trustee type or paste their remarks for the minutes, and return them as they would be published."""
-    typed = [""]
-    tell("Type or paste your remarks; finish with an empty line. They replace any that you sent before.")
-    with keyboard() as keys:
-        if keys is not None:
-            keys.text("> ", lambda text: typed.__setitem__(0, text))
-    return tidy_remarks(typed[0])[0].strip()
+    question = Phrase(
+        "Type or paste your remarks; finish with an empty line. They replace any that you sent before."
+    )
+    return tidy_remarks(ask_text(question))[0].strip()
 
 
 def _saved_lines(remarks: Remarks | RemoteRemarks) -> list[str]:

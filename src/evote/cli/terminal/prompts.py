@@ -13,6 +13,7 @@ import shlex
 import signal
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from textwrap import wrap
 from typing import TYPE_CHECKING, Final, LiteralString
@@ -92,6 +93,16 @@ def ask_line(prompt: str, fits: Callable[[str], object] = bool) -> str:
     Input that `fits` rejects as the start of an answer is shown as stars, since it may be a secret activation code.
     """
     return _read(prompt, lambda typed: typed if fits(typed.strip()) else "*" * len(typed)).strip()
+
+
+def ask_text(question: Phrase) -> str:
+    """Ask for typed or pasted lines, up to an empty one; the text may be empty."""
+    typed = [""]
+    tell(question)
+    with keyboard() as keys:
+        if keys is not None:
+            keys.text("> ", partial(typed.__setitem__, 0))
+    return typed[0]
 
 
 def _read(prompt: str, shown: Echo) -> str:

@@ -79,6 +79,9 @@ class TerminalUI(WizardUI):
     def ask(self, question: Phrase) -> str:
         return prompts.ask_line(translated(question))
 
+    def ask_receipts(self, question: Phrase) -> str:
+        return prompts.ask_text(question)
+
     def show_new_code(self, name: str, code: str) -> None:
         prompts.show_new_code(name, code)
 

@@ -25,11 +25,14 @@ from evote.office.organiser_api import Office
 from evote.office.remote.stored_shares import erase_files
 from evote.office.remote.stored_state import make_private_folder, server_key_folder, server_share_path
 from evote.office.trustee.api import Trustee
+from evote.office.trustee.duties import Need
 from evote.record.key_share import ShareDestruction
 from evote.record.keys import KeyRecord
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_folder, read_bounded, read_document, remove_tree, write_durably
 
+WAIVED_NEEDS: Final[tuple[Need, ...]] = ("voting-codes",)
+"""Nobody is present to bring the issuer's files, and the server would only be checking itself."""
 _MAX_CODE_BYTES: Final = 1024
 
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from functools import partial
+from functools import partial, reduce
 from typing import Final
 
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, amendment_name
@@ -28,11 +28,10 @@ from evote.office.remote.snapshot import RemoteDuty, Snapshot
 from evote.office.remote.stored_shares import erase_shares, stored_keys
 from evote.office.remote.stored_state import set_state, state_lock
 from evote.office.remote.used_keys import UsedKeys
-from evote.office.trustee.proposal import Proposal, read_verified_closing
+from evote.office.trustee.task import meet_need, prepare_duty
 from evote.record import Amendment, Opening, paths
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree
-from evote.verify.report import no_progress
 
 Step = tuple[str, Callable[[], object]]
 _COMPARISON_SECONDS: Final = 3600
@@ -229,14 +228,12 @@ class Steps:
     # A server-held key
 
     def _act_as_trustee(self, duty: RemoteDuty) -> None:
-        """Do the duty of a server-held key's only trustee, with the checks that any trustee's program makes."""
+        """Do the duty of a server-held key's only trustee, with every check but those that it waives."""
         office = self.office
         trustee = server_key.server_trustee(office, self.snapshot.keys or self.snapshot.election.keys)
         if duty.step == "drill":
             trustee.drill()
-        elif duty.step == "sign":
-            trustee.sign(Proposal.read(office.folder, duty.act, workers=office.workers, clock=office.clock))
-        else:
-            trustee.decrypt(
-                read_verified_closing(office.folder, office.workers, no_progress), common_machine=True
-            )
+            return
+        name = duty.act or duty.step
+        task = prepare_duty(office.folder, name, trustee.file, workers=office.workers, clock=office.clock)
+        trustee.perform(reduce(meet_need, server_key.WAIVED_NEEDS, task), common_machine=True)

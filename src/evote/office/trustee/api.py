@@ -4,17 +4,17 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Generic, cast, overload
 
 from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
-from evote.board.trustee_inbox import CHECKED, DESTROYED, post
+from evote.board.trustee_inbox import CHECKED, DESTROYED, inbox_folder, post, share_name
 from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.clock import Clock, system_clock
-from evote.errors import StateError
+from evote.errors import ParameterError, StateError, verify_type
 from evote.keys.share_encryption import open_key_share
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.quorum_decryption_drill import read_drill_progress, take_part_in_drill
@@ -26,11 +26,18 @@ from evote.office.ceremony.share_check_and_destruction import (
 from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.trustee.duties import DutyFacts, verify_ready
 from evote.office.trustee.pending import Duty, pending_duties
-from evote.office.trustee.proposal import Proposal, read_verified_closing, verify_is_election
+from evote.office.trustee.proposal import (
+    Proposal,
+    is_verified,
+    read_verified_closing,
+    verify_is_election,
+)
 from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.office.trustee.task import Task, facts_of, gather_facts, make_task, with_supplied
 from evote.protocol.ballot_box_fingerprint import verify_same_box
-from evote.protocol.sum_verification import VerifiedClosing
+from evote.protocol.sum_verification import VerifiedClosing, is_marked
 from evote.record import paths
 from evote.record.key_share import KeyShare, KeyShareFile, sign_act
 from evote.record.keys import KeyRecord, TrusteeRecord
@@ -142,15 +149,76 @@ class Trustee(Generic[LocationT_co]):
             for name in names
         ]
 
+    def perform(self, task: Task, *, common_machine: bool = False) -> list[LocationT_co]:
+        """Sign or decrypt what `prepare_duty` has verified, and return the files posted.
+
+        Every check is made again, with this share and this clock.
+
+        Args:
+            task: The trustee must have seen its `lines`.
+            common_machine: Lets trustees decrypt at the office in mode REAL; the minutes will say so.
+
+        Raises:
+            StateError: The task still has `needs`, a check refuses, or the act has changed since it was read (ACT-8).
+        """
+        verify_type("task", task, Task)
+        if task.proposal:
+            proposal = self._verified_act(task.proposal)
+            verify_ready(with_supplied(self._facts(proposal), task))
+            return [self._sign(proposal)]
+        if task.closing is None:
+            raise ParameterError("This task has nothing to sign or to decrypt.", check="ACT-8")
+        closing = self._verified_closing(task.closing)
+        verify_ready(with_supplied(self._facts(closing), task))
+        return self._decrypt(closing, common=common_machine)
+
     def sign(self, proposal: Proposal) -> LocationT_co:
         """Sign a proposed act of the bureau, such as the closing, and return the path of the signature file.
 
-        An act that has changed since it was read is refused (ACT-8).
+        Prefer `perform`. This method asks for nothing, and issues a notice where it thereby skips a check; for a
+        manifest above version 3 it refuses instead. An act that has changed since it was read is refused (ACT-8).
         """
+        verify_type("proposal", proposal, Proposal)
+        proposal = self._verified_act(proposal)
+        verify_ready(self._facts(proposal), released_method="Trustee.sign")
+        return self._sign(proposal)
+
+    def _facts(self, subject: Proposal | VerifiedClosing) -> DutyFacts:
+        return gather_facts(self.folder, subject, self.file, self.person.id, self.clock)
+
+    def _verified_act(self, proposal: Proposal) -> Proposal:
+        """Check that an act is still pending, and verify it if the caller has built or changed the proposal."""
+        read = (
+            proposal if is_verified(proposal) else Proposal.read(self.folder, proposal.name, clock=self.clock)
+        )
         Remarks(self.folder).verify_no_draft()
-        ActsFolder(self.folder).verify_still_pending(proposal.name, proposal.act)
+        for act in (read.act, proposal.act):
+            ActsFolder(self.folder).verify_still_pending(proposal.name, act)
+        return read
+
+    def _verified_closing(self, closing: VerifiedClosing) -> VerifiedClosing:
+        """Verify a closing again if the caller has built or changed it, since a share opens whatever it holds."""
+        return closing if is_marked(closing) else self._announced_closing(closing.root.hex(), 1, no_progress)
+
+    def _announced_closing(self, announced: str, workers: int | None, progress: Progress) -> VerifiedClosing:
+        closing = read_verified_closing(self.folder, workers, progress)
+        if announced not in (closing.root.hex(), closing.fingerprint):
+            raise StateError(
+                "This record's closing root is not the one announced; nothing was decrypted.", check="SHR-5"
+            )
+        return closing
+
+    def _sign(self, proposal: Proposal) -> LocationT_co:
         signature = sign_act(proposal.election.keys, proposal.act, self._share)
         return ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
+
+    def _decrypt(self, closing: VerifiedClosing, *, common: bool) -> list[LocationT_co]:
+        usage_log = FileShareUsageLog.of_share_file(self.file, self.person.id, closing.election.keys.digest())
+        posted = post_decryption_shares(
+            self.folder, closing, self._share, usage_log, self.clock(), common=common, out=self.out
+        )
+        inbox = inbox_folder(self.out or self.folder, self.person.id)
+        return [cast("LocationT_co", inbox / share_name(share.unit)) for share in posted]
 
     def check(self) -> LocationT_co:
         """Post a signed statement that this trustee can still decrypt their key share, and return its path (KEY-10).
@@ -171,6 +239,8 @@ class Trustee(Generic[LocationT_co]):
     ) -> int:
         """Post this trustee's decryption share of every sum, and return the number of sums.
 
+        Prefer `perform`. This method checks no voting codes and asks for no fingerprint, and issues a notice where it
+        thereby skips a check; for a manifest above version 3 it refuses instead.
         A key share decrypts for one set of ballots only; any other raises `StateError` (SHR-5).
 
         `closing` is the root or the ballot box's fingerprint that the bureau announced, as bytes or hex; the record is
@@ -178,21 +248,26 @@ class Trustee(Generic[LocationT_co]):
         that other trustees have sent; if one is not this box's, `StateError` is raised (RMT-11). `common_machine` lets
         trustees decrypt at the office in mode REAL; the minutes will say so.
         """
-        if not isinstance(closing, VerifiedClosing):
+        received = [fingerprints] if isinstance(fingerprints, str) else list(fingerprints)
+        is_announced = not isinstance(closing, VerifiedClosing)
+        if isinstance(closing, VerifiedClosing):
+            closing = self._verified_closing(closing)
+        else:
             announced = "".join(closing.lower().split()) if isinstance(closing, str) else closing.hex()
-            closing = read_verified_closing(self.folder, workers, progress)
-            if announced not in (closing.root.hex(), closing.fingerprint):
-                raise StateError(
-                    "This record's closing root is not the one announced; nothing was decrypted.",
-                    check="SHR-5",
-                )
-        for fingerprint in [fingerprints] if isinstance(fingerprints, str) else fingerprints:
-            verify_same_box(closing.fingerprint, fingerprint)
-        usage_log = FileShareUsageLog.of_share_file(self.file, self.person.id, closing.election.keys.digest())
-        posted = post_decryption_shares(
-            self.folder, closing, self._share, usage_log, self.clock(), common=common_machine, out=self.out
-        )
-        return len(posted)
+            closing = self._announced_closing(announced, workers, progress)
+        if closing.election.manifest.allows_skipped_checks:
+            for fingerprint in received:  # not remembered, since released programs may try again
+                verify_same_box(closing.fingerprint, fingerprint)
+            facts = self._facts(closing)
+        else:
+            task = make_task(self.folder, closing, self.file, self.person.id, clock=self.clock)
+            facts = facts_of(task.with_fingerprints(received) if received else task)
+        if received or (
+            is_announced and facts.place == "exported"
+        ):  # a server's announcement is no comparison
+            facts = replace(facts, met=facts.met | {"fingerprints"})
+        verify_ready(facts, released_method="Trustee.decrypt")
+        return len(self._decrypt(closing, common=common_machine))
 
     def destroy(
         self, *, by_hand: bool = False, workers: int | None = 1, progress: Progress = no_progress

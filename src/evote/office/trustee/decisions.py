@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The bureau's decisions to go on without a passed check of the voting codes, kept until the minutes have them.
+"""The bureau's decisions to go on despite unchecked voting codes or missing ballots, kept for the minutes.
 
 A decision is one line of a file in the folder where it was stated. It travels with the trustees' files, by
 `Office.collect` or `RemoteElection.sync`. The file is unsigned, so it never excuses anybody from the check.
 
-Spec: ELG-11
+Spec: ELG-11, CKP-3
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ def has_decisions(folder: Location) -> bool:
 def read_decisions(folder: Location, election: PublicElection, *, missing_from: str = "") -> list[str]:
     """Return the decisions in an untrusted folder, except those that the remarks `missing_from` contain."""
     file = decisions_file(folder, election)
-    if not election.manifest.issuer or is_link(file) or not is_file(file):
+    if is_link(file) or not is_file(file):
         return []
     lines = publishable_remarks(read_bounded(file, _MAX_BYTES).decode(errors="replace")).splitlines()
     return [line for line in map(str.strip, lines) if line not in missing_from]

@@ -1,74 +1,136 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Files in the user's state folder that say which ballot box was shown for a key, and whether another's differed.
+"""What a trustee's tool remembers between runs: the box that it showed, and what stopped the count.
 
-Without them, a server would only need to have the trustee start again to show a second box, or to hide a difference.
+Without it, a server would only need to have the trustee start again to show a second box, or to hide a finding.
 
-Spec: RMT-11
+Spec: RMT-11, CKP-3, ELG-11
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
+from pathlib import Path
 from typing import Final
 
-from evote.errors import CouldNotCheck, StateError
-from evote.record.keys import KeyRecord
-from evote.storage.files import exists, hold_lock, make_folder, write_durably
+from evote.errors import CouldNotCheck, EvoteError
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import Location
+from evote.storage.files import exists, hold_lock, make_folder, read_bounded, remove_file, write_durably
 from evote.verify.parallel.cache import state_folder
 
-_READ_LIMIT: Final = 65  # one byte more than a fingerprint
+_MAX_BYTES: Final = 64 << 20
+_FORMS: Final = {
+    "": "[0-9a-f]{64}",
+    ".differs": "",
+    ".missing": r"[\w\n-]+",
+    ".refused": r"[0-9a-f]{64} [A-Z]{3}-\d+",
+}
+_unsaved: Final[dict[str, str | None]] = {}
+"""What could not be written, by path. It still counts for as long as this process runs."""
 
 
-class BallotBoxMemory:
-    """What this user's earlier runs have met for one election key."""
+class TrusteeMemory:
+    """What earlier runs have met for one election key.
 
-    def __init__(self, keys: KeyRecord) -> None:
-        self._shown = state_folder() / "boxes" / keys.digest().hex()
-        self._difference = self._shown.with_suffix(".differs")
+    It is kept in the user's state folder. A share file in another storage leaves nothing on this machine, so the
+    memory is then beside it.
+    """
 
-    def bind(self, fingerprint: str) -> bool:
-        """Remember the first fingerprint for the key; return False if the state folder cannot be written.
+    def __init__(self, election: PublicElection, share_file: Location | None) -> None:
+        self._election, self._name = election.id.hex(), election.keys.digest().hex()
+        home = state_folder() if share_file is None or isinstance(share_file, Path) else share_file.parent
+        self._folder = home / "boxes"
 
-        Raises:
-            StateError: Another fingerprint came first.
-            CouldNotCheck: The first one cannot be read.
-        """
-        try:
-            make_folder(self._shown.parent)
-            with hold_lock(self._shown.with_suffix(".lock")):  # two runs at once must not show two boxes
-                if not exists(self._shown):
-                    write_durably(self._shown, fingerprint.encode())
-        except OSError:  # the caller warns; an earlier fingerprint still counts
-            if not exists(self._shown):
-                return False
-        if self._first_fingerprint() != fingerprint:
-            raise StateError(
-                "This machine has already shown a different ballot box for this key. Nothing was decrypted. Stop the "
-                "count, and tell all the trustees.",
+    @property
+    def is_saved(self) -> bool:
+        """Whether all of it has been written, and so outlasts this process."""
+        return not any(str(self._folder / f"{self._name}{suffix}") in _unsaved for suffix in _FORMS)
+
+    @property
+    def shown(self) -> str:
+        """The first fingerprint that was shown for the key, or ""."""
+        return self._read("") or ""
+
+    def show(self, fingerprint: str) -> None:
+        """Remember a fingerprint, unless another came first."""
+        if not self.shown:
+            self._update("", lambda first: first or fingerprint)
+
+    @property
+    def has_difference(self) -> bool:
+        """Whether the last comparison stopped at another trustee's fingerprint."""
+        return self._read(".differs") is not None
+
+    def set_difference(self, *, found: bool) -> None:
+        """Remember that another trustee's fingerprint differed, or forget it."""
+        if found != self.has_difference:
+            self._update(".differs", lambda _: "" if found else None)
+
+    @property
+    def missing(self) -> list[str]:
+        """The references whose ballots were not in the box."""
+        return (self._read(".missing") or "").split()
+
+    def add_missing(self, references: Sequence[str]) -> None:
+        """Remember references whose ballots are not in the box."""
+        if references:
+            self._update(
+                ".missing", lambda known: "\n".join(dict.fromkeys([*(known or "").split(), *references]))
+            )
+
+    def forget_missing(self, references: Collection[str]) -> None:
+        """Forget references whose ballots have turned out to be in the box."""
+
+        def others(known: str | None) -> str | None:
+            return "\n".join(text for text in (known or "").split() if text not in references) or None
+
+        if references:
+            self._update(".missing", others)
+
+    @property
+    def refusal(self) -> str:
+        """The rule that the last check of this election's voting codes found broken, or ""."""
+        election, _, rule = (self._read(".refused") or "").partition(" ")
+        return rule if election == self._election else ""
+
+    def set_refusal(self, rule: str) -> None:
+        """Remember how a check of the voting codes ended; "" if it passed."""
+        if rule != self.refusal:
+            self._update(".refused", lambda _: f"{self._election} {rule}" if rule else None)
+
+    def _read(self, suffix: str) -> str | None:
+        path = self._folder / f"{self._name}{suffix}"
+        if str(path) in _unsaved:
+            return _unsaved[str(path)]
+        if not exists(path):
+            return None
+        with suppress(EvoteError, OSError):  # then `CouldNotCheck`
+            if re.fullmatch(_FORMS[suffix].encode(), data := read_bounded(path, _MAX_BYTES)):
+                return data.decode()
+        if suffix:
+            raise CouldNotCheck(
+                "What stopped an earlier count on this machine cannot be read from {place}. Tell the other trustees, "
+                "remove that file, and make the same checks again.",
+                place=path,
                 check="RMT-11",
             )
-        return True
-
-    def _first_fingerprint(self) -> str:
-        with suppress(OSError), self._shown.open("rb") as file:  # then `CouldNotCheck`
-            if re.fullmatch(b"[0-9a-f]{64}", first := file.read(_READ_LIMIT)):
-                return first.decode()
         raise CouldNotCheck(
             "The fingerprint that this machine showed earlier cannot be read from {place}. Remove that file, and go "
             "on only if the fingerprint then shown is the one that you sent to the other trustees.",
-            place=self._shown,
+            place=path,
             check="RMT-11",
         )
 
-    def has_difference(self) -> bool:
-        """Tell whether the last comparison stopped at another trustee's fingerprint."""
-        return exists(self._difference)
-
-    def set_difference(self, *, found: bool) -> None:
-        """Remember how a comparison ended. A failure to write must not hide its result, and `bind` has reported it."""
-        with suppress(OSError):  # no verdict depends on it in this run
-            if found:
-                write_durably(self._difference, b"")
-            else:
-                self._difference.unlink(missing_ok=True)
+    def _update(self, suffix: str, change: Callable[[str | None], str | None]) -> None:
+        """Replace a file's text; None stands for no file. A failure to write must not hide what was found."""
+        path = self._folder / f"{self._name}{suffix}"
+        try:
+            make_folder(self._folder)
+            with hold_lock(self._folder / f"{self._name}.lock"):  # two runs at once must not show two boxes
+                text = change(self._read(suffix))
+                remove_file(path) if text is None else write_durably(path, text.encode(), mode=0o600)
+                _unsaved.pop(str(path), None)
+        except OSError:  # `is_saved` reports it
+            _unsaved[str(path)] = change(self._read(suffix))

@@ -6,6 +6,7 @@ Spec: ACT-7, ACT-8, ACT-12
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Final, Self
 
@@ -58,6 +59,7 @@ class Proposal:
     act: SignedAct = field(repr=False)
     election: PublicElection = field(repr=False)
     lines: tuple[Phrase | bytes, ...] = field(repr=False)
+    _is_verified: bool = field(default=False, init=False, repr=False, compare=False)
 
     @classmethod
     def read(
@@ -86,13 +88,25 @@ class Proposal:
         if isinstance(act, MinutesAct):  # whoever failed the check also proposes the minutes
             omitted = read_decisions(acts.directory, election, missing_from=act.remarks)
             lines += (Phrase("Warning: these minutes omit a decision. {line}", line=line) for line in omitted)
-        return cls(name, act, election, tuple(lines))
+        proposal = cls(name, act, election, tuple(lines))
+        object.__setattr__(proposal, "_is_verified", True)  # the constructor and `replace` leave it unset
+        return proposal
 
     def summary(self, language: Language = "en") -> str:
         """Describe the act that a trustee is asked to sign, in English or French, as the command line does."""
-        return "\n".join(
-            line.hex(" ", 2) if isinstance(line, bytes) else translate(language, line) for line in self.lines
-        )
+        return lines_as_text(self.lines, language)
+
+
+def lines_as_text(lines: Iterable[Phrase | bytes], language: Language) -> str:
+    """Return sentences and digests as a text, one on each line."""
+    return "\n".join(
+        line.hex(" ", 2) if isinstance(line, bytes) else translate(language, line) for line in lines
+    )
+
+
+def is_verified(proposal: Proposal) -> bool:
+    """Tell whether `Proposal.read` made this proposal, and not the caller."""
+    return proposal._is_verified  # noqa: SLF001 - not for integrators
 
 
 def read_verified_closing(directory: Location, workers: int | None, progress: Progress) -> VerifiedClosing:

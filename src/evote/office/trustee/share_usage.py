@@ -72,11 +72,11 @@ class FileShareUsageLog:
                     locks.enter_context(hold_lock(path.with_name(f"{path.name}.lock")))
             self._bind(wanted)
 
-    def _bind(self, wanted: ShareUsage) -> None:
-        """Record which ballots a key share decrypts, or raise `StateError` if its history shows another set.
+    def verify_allows(self, keys: bytes, election: bytes, closing_root: bytes) -> None:
+        """Raise `StateError` if `bind` would refuse this set of ballots; write nothing."""
+        self._verify_allows(ShareUsage.make(keys=keys, election=election, closing_root=closing_root))
 
-        The caller holds the locks.
-        """
+    def _verify_allows(self, wanted: ShareUsage) -> None:
         for path in self._files:
             known = _read_usage(path)
             if known is not None and known != wanted:
@@ -87,6 +87,13 @@ class FileShareUsageLog:
                     check="SHR-5",
                 )
         self._verify_readable()
+
+    def _bind(self, wanted: ShareUsage) -> None:
+        """Record which ballots a key share decrypts, or raise `StateError` if its history shows another set.
+
+        The caller holds the locks.
+        """
+        self._verify_allows(wanted)
         if not [path for path in self._files if _try_write(path, wanted.to_bytes())]:
             raise CouldNotCheck(
                 "Neither the state folder nor the share's folder is writable, so the share cannot be bound; "

@@ -1,0 +1,178 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The options with which `evote sign` and `evote tally decrypt` meet the needs of a trustee's task.
+
+Spec: ELG-5, ELG-11, CKP-2, CKP-3, RMT-11
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial, wraps
+from pathlib import Path
+
+import click
+
+from evote.board.record_folder import ElectionFolder
+from evote.cli.remote.trustee_link import connecting
+from evote.cli.terminal import options
+from evote.cli.terminal.i18n import Refusal, language_in_use
+from evote.cli.terminal.raw_keyboard_input import is_interactive
+from evote.clock import system_clock
+from evote.encoding.text_decoding import decode_text_file
+from evote.errors import VerificationError
+from evote.office.remote_client.local_copy import is_copy_from_server
+from evote.office.trustee.credentials import export_list
+from evote.office.trustee.receipts import MAX_RECEIPTS_BYTES
+from evote.office.trustee.task import Task, facts_of, may_decide_on_codes, verify_settled
+from evote.phrases import printable
+from evote.protocol.ballot_box_fingerprint import parse_fingerprint
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.files import read_bounded
+from evote.wizard.duty_dialogue import (
+    NONE_RECEIVED,
+    check_issuer_files,
+    check_receipts,
+    compare_fingerprints,
+    explain_difference,
+    show_box_fingerprint,
+    show_news,
+)
+from evote.wizard.prompts import tell
+
+
+@dataclass(frozen=True, slots=True)
+class CredentialOptions:
+    """The values of `--letters`, `--attendance` and `--decision`."""
+
+    letters: Path | None
+    attendance: Path | None
+    decision: str
+
+    def verify_usable(self, election: PublicElection) -> None:
+        """Refuse options that do not suit the election; whoever gives `--letters` believes that it has voting codes."""
+        if not election.manifest.issuer:
+            if self.letters or self.attendance or self.decision:
+                raise Refusal(
+                    "This election has no voting codes. If it should, stop and tell the whole bureau."
+                )
+        elif not self.letters and not self.decision:
+            raise Refusal(
+                "This election uses voting codes. Give the issuer's folder with --letters, or the bureau's decision "
+                "to go on without their check with --decision."
+            )
+
+    def settle(self, task: Task, directory: Path) -> Task:
+        """Check the voting codes or keep the bureau's decision; raise unless either meets the task's need."""
+        self.verify_usable(task.election)
+        if self.letters:
+            try:
+                return check_issuer_files(task, self.letters, partial(self._get_list, directory, task))
+            except VerificationError as error:
+                if not self.decision or not may_decide_on_codes(task):
+                    raise
+                tell(error.phrase)
+        if not self.decision:
+            return task
+        return show_news(task, task.with_decision(self.decision, "voting-codes", language=language_in_use()))
+
+    def _get_list(self, directory: Path, task: Task) -> bytes | Path:
+        if self.attendance:
+            return self.attendance
+        if ElectionFolder(directory).is_office:
+            _, trustee = task.election.keys.trustee(facts_of(task).trustee)
+            return export_list(directory, trustee.name, system_clock, language_in_use())
+        if not is_copy_from_server(directory):
+            raise Refusal(
+                "Give the bureau's list with --attendance. The office writes it: evote attendance export"
+            )
+        with connecting(None) as (remote, _):
+            remote.sync(directory)  # refuses the link of another election, whose list would read as a forgery
+            return remote.fetch_attendance()
+
+
+def credential_options(command: Callable[..., None]) -> Callable[..., None]:
+    """Add the three options to a command, which gets them as its parameter `credentials`."""
+
+    @click.option("--letters", type=options.FOLDER_PATH,
+                  help="With voting codes: the issuer's folder, which has keys.csv and notes.csv.")  # fmt: skip
+    @click.option("--attendance", type=options.FILE_PATH,
+                  help="With voting codes: the bureau's list, if neither DIR nor a server gives it.")  # fmt: skip
+    @click.option("--decision", default="", metavar="TEXT",
+                  help="The bureau's decision to go on though the voting codes are unverified; published.")  # fmt: skip
+    @wraps(command)
+    def with_options(letters: Path | None, attendance: Path | None, decision: str, **others: object) -> None:
+        command(credentials=CredentialOptions(letters, attendance, decision.strip()), **others)
+
+    return with_options
+
+
+@dataclass(frozen=True, slots=True)
+class BoxOptions:
+    """What `--receipts`, `--accept-missing` and `--fingerprint` give, read before the slow verification.
+
+    Attributes:
+        fingerprints: Those that have come; None if the option was not used.
+    """
+
+    receipts: tuple[str, ...]
+    accept_missing: str
+    fingerprints: tuple[str, ...] | None
+
+    def settle(self, task: Task) -> Task:
+        """Check the receipts and compare the fingerprints; raise if either stops the count."""
+        asks = self.fingerprints is None and is_interactive() and facts_of(task).place == "server"
+        if self.receipts:
+            task = show_news(task, task.with_receipts(self.receipts))
+        elif asks:
+            task = check_receipts(task)
+        else:
+            tell("To check receipts first, yours and any you were given, add: --receipts FILE")
+        if "missing-ballots" in task.needs:
+            if not self.accept_missing:
+                tell(
+                    'Nothing is decrypted, unless the bureau accepts the risk: --accept-missing "its decision"'
+                )
+                verify_settled(task)
+            decided = task.with_decision(self.accept_missing, "missing-ballots", language=language_in_use())
+            task = show_news(task, decided)
+        if "difference" in task.needs:
+            if not is_interactive():
+                verify_settled(task)
+            task = explain_difference(task)
+        if self.fingerprints is not None:
+            show_box_fingerprint(task)
+            return task.with_fingerprints(self.fingerprints)
+        if facts_of(task).place == "server" and not asks:
+            show_box_fingerprint(task)
+            raise Refusal(
+                "Give each fingerprint that you have received with --fingerprint, or --fingerprint none."
+            )
+        return compare_fingerprints(task) if "fingerprints" in task.needs else task
+
+
+def box_options(command: Callable[..., None]) -> Callable[..., None]:
+    """Add the three options to a command, which gets them as its parameter `box`."""
+
+    @click.option("--fingerprint", "fingerprints", multiple=True, metavar="HEX",
+                  help="The ballot box's fingerprint that another trustee sent, or none. Repeatable.")  # fmt: skip
+    @click.option("--receipts", "receipt_files", multiple=True, type=options.FILE_PATH,
+                  help="A text file of voters' receipts; stop if a ballot is not in the box. Repeatable.")  # fmt: skip
+    @click.option("--accept-missing", default="", metavar="TEXT",
+                  help="The bureau's decision to decrypt though ballots are missing; published.")  # fmt: skip
+    @wraps(command)
+    def with_options(
+        fingerprints: tuple[str, ...], receipt_files: tuple[Path, ...], accept_missing: str, **others: object
+    ) -> None:
+        received = tuple(
+            parse_fingerprint(text) for text in fingerprints if text.lower() not in NONE_RECEIVED
+        )
+        receipts = tuple(
+            decode_text_file(read_bounded(path, MAX_RECEIPTS_BYTES), printable(path), "CKP-2")
+            for path in receipt_files
+        )
+        command(
+            box=BoxOptions(receipts, accept_missing.strip(), received if fingerprints else None), **others
+        )
+
+    return with_options

@@ -1,0 +1,221 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks before a key share signs or decrypts, numbered as in docs/spec/duties.md.
+
+Every front end reaches them through `prepare_duty`, and `Trustee` makes them again before it uses the share. They come
+after the verification of the record and of the act (`proposal.py`), and are cheap.
+
+Spec: RMT-10, RMT-11, RMT-22, SHR-5, CKP-3, ELG-5, ELG-11
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Final, Literal
+
+from evote.board.acts_awaiting_signatures import CLOSE, OPEN, SEAL
+from evote.clock import Clock
+from evote.documents.signed_act_text import describe_small_counts
+from evote.errors import StateError
+from evote.notices import notice
+from evote.office.remote.used_keys import KEY_ALREADY_USED
+from evote.office.trustee.memory import TrusteeMemory
+from evote.office.trustee.receipts import ClosedBox, ReceiptVerdict
+from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.phrases import Phrase, utc
+from evote.protocol.ballot_box_fingerprint import box_fingerprint
+from evote.record import Closing
+from evote.record.sealed_election_data import PublicElection
+from evote.tally.decrypt import verify_closed
+
+DECRYPT: Final = "decrypt"
+Need = Literal["missing-ballots", "difference", "fingerprints", "voting-codes"]
+MISSING_BALLOT: Final = Phrase(
+    "A ballot that the server accepted is missing. Others may be. Tell every trustee."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class DutyFacts:
+    """All that the checks read.
+
+    Attributes:
+        name: `decrypt`, or the name of the act to sign.
+        place: The office's machine, an exported copy, or a copy from a server.
+        closing: The verified closing, if the duty is to sign it or to decrypt.
+        box: Its ballots.
+        root: To decrypt: the root of the closing checkpoint.
+        trustee: The trustee's id; "" until somebody comes to a machine that several use.
+        usage: What their share has decrypted; likewise None.
+        met: The needs that a person has met, or that the tool is excused from.
+        accepted: The missing references whose risk the bureau has accepted.
+        known_refusal: The rule that the voting codes had broken when their need was met, if any.
+    """
+
+    name: str
+    election: PublicElection
+    place: Literal["office", "exported", "server"]
+    clock: Clock
+    memory: TrusteeMemory
+    closing: Closing | None = None
+    box: ClosedBox | None = None
+    root: bytes = b""
+    trustee: str = ""
+    usage: FileShareUsageLog | None = None
+    met: frozenset[Need] = frozenset()
+    accepted: frozenset[str] = frozenset()
+    known_refusal: str = ""
+
+    @property
+    def fingerprint(self) -> str:
+        """The ballot box's fingerprint, or "" if the duty concerns no box."""
+        return box_fingerprint(self.election.id, self.closing.ballots) if self.closing else ""
+
+    def remembered_receipts(self, verdict: ReceiptVerdict) -> frozenset[str]:
+        """Return the references that were missing earlier, and have this verdict now: a later closing may have them."""
+        box = self.box
+        return frozenset(
+            text for text in self.memory.missing if box and box.check(text)[0].verdict == verdict
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class OpenNeed:
+    """Something that only a person can supply, with the rule and the sentence that refuse the share until then."""
+
+    need: Need
+    check: str
+    sentence: Phrase
+
+
+Findings = Iterator[OpenNeed | Phrase]
+"""What a check leaves open, and its warnings. To refuse, it raises `StateError`."""
+
+
+def _key_is_unused(facts: DutyFacts) -> None:
+    """1. SHR-5 would refuse to count a second election, but only after the voters had voted in it."""
+    if facts.name == SEAL and facts.usage and facts.usage.has_decrypted():
+        raise StateError(KEY_ALREADY_USED, check="RMT-22")
+
+
+def _closing_time_has_passed(facts: DutyFacts) -> None:
+    """2. A box that is closed early holds few ballots, which the server has chosen."""
+    if facts.closing is None:
+        return
+    if facts.election.manifest.mode == "TEST" and (facts.closing.early or facts.place != "server"):
+        return
+    closes, now = facts.election.timetable.closes, facts.clock()
+    if facts.name == DECRYPT:
+        verify_closed(closes, now)
+    elif now < closes:
+        raise StateError(
+            "By this machine's clock it is {now}, and the vote closes {closes}; the closing cannot be signed before "
+            "then. If the clock is wrong, correct it and try again.",
+            now=utc(now),
+            closes=utc(closes),
+            check="RMT-10",
+        )
+
+
+def _no_other_box_was_decrypted(facts: DutyFacts) -> None:
+    """3. The difference of two results would reveal the votes in which the boxes differ."""
+    if facts.name == DECRYPT and facts.usage:
+        facts.usage.verify_allows(facts.election.keys.digest(), facts.election.id, facts.root)
+
+
+def _no_other_box_was_shown(facts: DutyFacts) -> None:
+    """4. The other trustees may already have compared their box with the first one."""
+    if facts.closing and facts.memory.shown not in ("", facts.fingerprint):
+        raise StateError(
+            "This machine has already shown a different ballot box for this key. Nothing was decrypted. Stop the "
+            "count, and tell all the trustees.",
+            check="RMT-11",
+        )
+
+
+def _no_ballot_is_missing(facts: DutyFacts) -> Findings:
+    """5. A server that replaces all ballots but one learns that vote from the result."""
+    if facts.name == DECRYPT and facts.remembered_receipts("missing") - facts.accepted:
+        yield OpenNeed("missing-ballots", "CKP-3", MISSING_BALLOT)
+
+
+def _trustees_have_one_box(facts: DutyFacts) -> Findings:
+    """6. Otherwise the server and one trustee could close and count another box with each honest trustee."""
+    if facts.closing and facts.memory.has_difference:
+        sentence = Phrase(
+            "A fingerprint that was pasted earlier differed from this one, so the count stays stopped. Tell all the "
+            "trustees. If something else was pasted by mistake, start again at a terminal and say so."
+        )
+        yield OpenNeed("difference", "RMT-11", sentence)
+    elif facts.closing and facts.place != "office" and "fingerprints" not in facts.met:
+        sentence = Phrase(
+            "The ballot box's fingerprint has not been compared with the other trustees'. It is {fingerprint}.",
+            fingerprint=facts.fingerprint,
+        )
+        yield OpenNeed("fingerprints", "RMT-11", sentence)
+
+
+def _voting_codes_are_checked(facts: DutyFacts) -> Findings:
+    """7. Unless somebody checks them with the issuer's files, they do not keep the server from voting."""
+    if facts.name not in (OPEN, DECRYPT) or not facts.election.manifest.issuer:
+        return
+    if "voting-codes" not in facts.met or facts.memory.refusal not in ("", facts.known_refusal):
+        sentence = Phrase("The voting codes have not passed their check with the issuer's files.")
+        yield OpenNeed("voting-codes", "ELG-5" if facts.name == OPEN else "ELG-11", sentence)
+
+
+def _small_counts_are_known(facts: DutyFacts) -> Findings:
+    """8. Whoever signs the closing reads this warning in its description."""
+    if facts.name == DECRYPT and facts.closing and facts.trustee not in facts.closing.signers:
+        lines = describe_small_counts(facts.closing, facts.election.manifest)
+        yield from (line for line in lines if isinstance(line, Phrase))
+
+
+Check = Callable[[DutyFacts], Findings | None]
+CHECKS: Final[tuple[Check, ...]] = (
+    _key_is_unused,
+    _closing_time_has_passed,
+    _no_other_box_was_decrypted,
+    _no_other_box_was_shown,
+    _no_ballot_is_missing,
+    _trustees_have_one_box,
+    _voting_codes_are_checked,
+    _small_counts_are_known,
+)
+
+
+def run_checks(facts: DutyFacts) -> list[OpenNeed | Phrase]:
+    """Make every check, and return the open needs and the warnings; raise `StateError` at the first refusal."""
+    return [finding for check in CHECKS for finding in check(facts) or ()]
+
+
+def verify_ready(facts: DutyFacts, *, released_method: str = "") -> None:
+    """Raise `StateError` unless every check passes and nothing is needed.
+
+    Args:
+        released_method: The caller, if it is `Trustee.sign` or `Trustee.decrypt`. Programs rely on their going on
+            where they always have, so they issue a notice there, unless the election is newer than those programs.
+    """
+    is_lenient = bool(released_method) and facts.election.manifest.allows_skipped_checks
+    for check in CHECKS:
+        need = ""
+        try:
+            for finding in check(facts) or ():
+                if isinstance(finding, OpenNeed):
+                    need = finding.need
+                    raise StateError(finding.sentence, check=finding.check)
+        except StateError as error:
+            if not (is_lenient and _was_skipped_by_releases(facts, check, need)):
+                raise
+            notice(
+                "{method} went on where Trustee.perform would stop ({rule}): {reason}",
+                method=released_method,
+                rule=error.check,
+                reason=error.phrase,
+            )
+
+
+def _was_skipped_by_releases(facts: DutyFacts, check: Check, need: str) -> bool:
+    if check is _closing_time_has_passed:
+        return facts.name == CLOSE or facts.election.manifest.mode == "TEST"
+    return check is _key_is_unused or need in ("fingerprints", "voting-codes")

@@ -1,0 +1,98 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Looking for the ballots of voters' receipts in the box that a trustee is about to decrypt.
+
+Spec: CKP-2
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import islice
+from typing import Final, Literal
+
+from evote.board.record_folder import ElectionFolder
+from evote.crypto.merkle import leaf_hash, root_of
+from evote.errors import CouldNotCheck, ParameterError, VerificationError, verify_type
+from evote.phrases import Phrase
+from evote.record.ballot_reference import Reference, find_references, short_code, verify_reference
+from evote.record.log_entry import Kind
+from evote.record.sealed_election_data import PublicElection
+from evote.record.signed_acts import BallotsHead
+from evote.storage.file_location_type import Location
+
+MAX_RECEIPTS_BYTES: Final = 4 << 20
+"""Room for 25,000 references in one text."""
+ReceiptVerdict = Literal["found", "missing", "invalid"]
+
+
+@dataclass(frozen=True, slots=True)
+class CheckedReceipt:
+    """The verdict on one receipt. Only a missing one keeps its reference and tracking code."""
+
+    verdict: ReceiptVerdict
+    reference: str = ""
+    code: str = ""
+
+
+def describe_receipts(checked: Sequence[CheckedReceipt]) -> Iterator[Phrase]:
+    """Say how many receipts were found, and which were not."""
+    numbers = Counter(receipt.verdict for receipt in checked)
+    yield Phrase(
+        "Receipts whose ballot is in this box: {found} of {number}.",
+        found=numbers["found"],
+        number=len(checked),
+    )
+    if numbers["invalid"]:
+        yield Phrase(
+            "Not a whole receipt of this election: {number}. That stops nothing. A receipt's reference has 159 "
+            "characters; its tracking code is not enough.",
+            number=numbers["invalid"],
+        )
+    for code in dict.fromkeys(receipt.code for receipt in checked if receipt.verdict == "missing"):
+        yield Phrase("The receipt of ballot {code} is valid, but that ballot is NOT in this box.", code=code)
+
+
+@dataclass(frozen=True)
+class ClosedBox:
+    """The ballots that a verified closing, proposed or in force, commits to (ACT-10)."""
+
+    folder: Location
+    election: PublicElection
+    head: BallotsHead
+
+    @cached_property
+    def _ballots(self) -> frozenset[bytes]:
+        """Their leaf hashes. The files may have changed since they were verified, so the root is computed again."""
+        log = ElectionFolder(self.folder).record.log(self.election)
+        entries = islice(log.entries(), self.head.size)
+        leaves = [(leaf_hash(entry.to_bytes()), entry.kind) for _, entry in entries]
+        if root_of([leaf for leaf, _ in leaves]) != self.head.root:
+            raise CouldNotCheck("The record has changed since it was verified; start again.", check="CKP-2")
+        return frozenset(leaf for leaf, kind in leaves if kind == Kind.BALLOT)
+
+    def check(self, text: str) -> list[CheckedReceipt]:
+        """Return the verdict on each receipt in an untrusted text, or one `invalid` if it has none."""
+        verify_type("receipts", text, str)
+        if len(text) > MAX_RECEIPTS_BYTES:
+            raise ParameterError(
+                "Give at most {most} MiB of receipts at a time.", most=MAX_RECEIPTS_BYTES >> 20, check="CKP-2"
+            )
+        return [self._verdict(found) for found in list(find_references(text, self._is_signed)) or [None]]
+
+    def _verdict(self, reference: Reference | None) -> CheckedReceipt:
+        if reference is None:
+            return CheckedReceipt("invalid")
+        if reference.leaf_hash in self._ballots:
+            return CheckedReceipt("found")
+        # Also under a key that was declared stolen: the server may have invented the theft.
+        return CheckedReceipt("missing", str(reference), short_code(self.election.id, reference.leaf_hash))
+
+    def _is_signed(self, reference: Reference) -> bool:
+        try:
+            verify_reference(self.election, reference)
+        except VerificationError:
+            return False
+        return True

@@ -1,0 +1,404 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`Task`: a trustee's duty that has been verified, and the inputs that a person gives before the share is used.
+
+Spec: CKP-2, CKP-3, RMT-11, ELG-5, ELG-11
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import Final, Literal
+
+from evote.board.acts_awaiting_signatures import OPEN
+from evote.board.record_folder import ElectionFolder
+from evote.clock import Clock, system_clock
+from evote.documents.signed_act_text import describe_election_id
+from evote.errors import CouldNotCheck, ParameterError, StateError, VerificationError, verify_type
+from evote.languages import Language, translate
+from evote.office.ceremony.share_files import read_share_file
+from evote.office.remote_client.local_copy import is_copy_from_server
+from evote.office.trustee.credentials import check_issuer_files, export_list
+from evote.office.trustee.decisions import add_decisions
+from evote.office.trustee.duties import (
+    DECRYPT,
+    MISSING_BALLOT,
+    DutyFacts,
+    Need,
+    OpenNeed,
+    run_checks,
+    verify_ready,
+)
+from evote.office.trustee.memory import TrusteeMemory
+from evote.office.trustee.pending import Duty
+from evote.office.trustee.proposal import Proposal, lines_as_text, read_verified_closing
+from evote.office.trustee.receipts import ClosedBox, ReceiptVerdict, describe_receipts
+from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.phrases import Phrase
+from evote.protocol.ballot_box_fingerprint import parse_fingerprint, verify_same_box
+from evote.protocol.sum_verification import VerifiedClosing
+from evote.record import Closing
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import Location, LocationLike, as_location
+from evote.verify import CredentialReport
+from evote.verify.log_audit import Progress
+from evote.verify.report import no_progress
+
+_NOT_REMEMBERED: Final = Phrase(
+    "Your state folder cannot be written, so the box's fingerprint and the outcome of these checks will not be "
+    "remembered. Keep them yourself."
+)
+_DECIDABLE: Final[tuple[Need, ...]] = ("missing-ballots", "voting-codes")
+
+
+@dataclass(frozen=True, slots=True)
+class Task:
+    """An act to sign or a box to decrypt, as `prepare_duty` has verified it.
+
+    Show the trustee its `lines`, meet its `needs`, and pass it to `Trustee.perform`. Each `with_` method returns a new
+    task, whose `lines` go on with what it found.
+
+    Attributes:
+        lines: Sentences and digests for the trustee, warnings included.
+        proposal: The act to sign, if any.
+        closing: The box to decrypt, if any.
+        receipts: The verdict on each receipt given so far: `found`, `missing` or `invalid`.
+        credentials: What the check of the voting codes found, once it has passed.
+    """
+
+    _facts: DutyFacts = field(repr=False)
+    _folder: Location = field(repr=False)
+    _out: Location = field(repr=False)
+    lines: tuple[Phrase | bytes, ...] = field(repr=False)
+    proposal: Proposal | None = None
+    closing: VerifiedClosing | None = field(default=None, repr=False)
+    receipts: tuple[ReceiptVerdict, ...] = ()
+    credentials: CredentialReport | None = None
+
+    @property
+    def needs(self) -> tuple[Need, ...]:
+        """What only a person can supply, in order. The checks are made again, and raise `StateError` if one refuses.
+
+        `missing-ballots` is met by `with_decision`; `difference` by `with_mistake_declared`; `fingerprints` by
+        `with_fingerprints`; `voting-codes` by `with_issuer_files` or `with_decision`.
+        """
+        return tuple(found.need for found in _open_needs(self._facts))
+
+    @property
+    def election(self) -> PublicElection:
+        """The election; for a seal, the one that it would seal."""
+        return self._facts.election
+
+    @property
+    def fingerprint(self) -> str:
+        """To sign the closing or to decrypt: the box's fingerprint, to send to all the other trustees. Otherwise ""."""
+        return self._facts.fingerprint
+
+    def summary(self, language: Language = "en") -> str:
+        """Return the election, `lines` and what is still needed as a text, in English or French."""
+        heading = () if self.proposal else describe_election_id(self.election)
+        needed = (need.sentence for need in _open_needs(self._facts))
+        return lines_as_text([*heading, *self.lines, *needed], language)
+
+    def with_receipts(self, receipts: str | Iterable[str]) -> Task:
+        """Look for the ballots of voters' receipts in this box. Each untrusted text may hold several.
+
+        A receipt that is found is neither sent nor stored. A missing one is remembered, and stops decryption (CKP-3).
+        """
+        if (box := self._facts.box) is None:
+            raise ParameterError("This task concerns no ballot box.", check="CKP-2")
+        texts = [receipts] if isinstance(receipts, str) else receipts
+        checked = [receipt for text in texts for receipt in box.check(text)]
+        missing = [receipt.reference for receipt in checked if receipt.verdict == "missing"]
+        self._facts.memory.add_missing(missing)
+        task = replace(self, receipts=(*self.receipts, *(receipt.verdict for receipt in checked)))
+        return _updated(task, [*describe_receipts(checked), *([MISSING_BALLOT] if missing else [])])
+
+    def with_fingerprints(self, received: str | bytes | Iterable[str | bytes]) -> Task:
+        """Compare the box with the first fingerprint that each other trustee has sent; [] states that none has come.
+
+        To decrypt, the closing root that the bureau has read aloud will also do.
+
+        Raises:
+            ParameterError: One is no fingerprint.
+            StateError: One is another box's. That is remembered, and the count stays stopped (RMT-11).
+        """
+        facts = self._facts
+        if not facts.closing:
+            raise ParameterError("This task concerns no ballot box.", check="RMT-11")
+        mistakes = []
+        for given in [received] if isinstance(received, str | bytes) else received:
+            verify_type("received", given, str, bytes)
+            try:
+                digits = parse_fingerprint(given.hex() if isinstance(given, bytes) else given)
+                if digits != facts.root.hex():
+                    verify_same_box(facts.fingerprint, digits)
+            except ParameterError as error:  # raised below, so that it hides no difference
+                mistakes.append(error)
+            except StateError:
+                facts.memory.set_difference(found=True)
+                raise
+        if mistakes:
+            raise mistakes[0]
+        return self if facts.memory.has_difference else meet_need(self, "fingerprints")
+
+    def with_mistake_declared(self) -> Task:
+        """State that the fingerprint that differed was not the first one that its sender sent, but something else.
+
+        The comparison then starts again. Never use this to accept a second, "corrected" fingerprint.
+        """
+        self._facts.memory.set_difference(found=False)
+        return _updated(self, (), replace(self._facts, met=self._facts.met - {"fingerprints"}))
+
+    def with_issuer_files(
+        self,
+        letters: LocationLike,
+        attendance: Callable[[], bytes | Location] | LocationLike | None = None,
+        *,
+        progress: Progress = no_progress,
+    ) -> Task:
+        """Check the voting codes: their keys before the opening (ELG-5), and the signatures before decrypting (ELG-11).
+
+        Args:
+            letters: The folder with `keys.csv` and `notes.csv`, from the issuer and never from the voting site.
+            attendance: The bureau's list as a file, or a function such as `RemoteElection.fetch_attendance`. The
+                office's machine needs none.
+
+        Raises:
+            VerificationError: The check refuses. That is remembered until a check passes.
+            CouldNotCheck: A file is wrong or unreadable; this is no verdict on the service.
+        """
+        facts, folder = self._facts, as_location(letters)
+        if not facts.election.manifest.issuer:
+            raise ParameterError(
+                "This election has no voting codes. If it should, stop and tell the whole bureau.",
+                check="ELG-5",
+            )
+        if facts.name not in (OPEN, DECRYPT):
+            raise ParameterError(
+                "Voting codes are checked to sign the opening, and to decrypt.", check="ELG-5"
+            )
+        get_list = attendance if callable(attendance) else partial(self._attendance_list, attendance)
+        try:
+            report = check_issuer_files(facts.election, facts.closing, folder, get_list, progress)
+        except VerificationError as error:
+            facts.memory.set_refusal(error.check)
+            raise
+        facts.memory.set_refusal("")
+        return meet_need(replace(self, credentials=report), "voting-codes", report.describe())
+
+    def _attendance_list(self, file: LocationLike | None) -> bytes | Location:
+        facts = self._facts
+        if file is not None:
+            return as_location(file)
+        if facts.place != "office":
+            raise CouldNotCheck("A copy of the election lacks the bureau's list; give it too.", check="ATT-7")
+        actor = facts.election.keys.trustee(facts.trustee)[1].name if facts.trustee else "office"
+        return export_list(self._folder, actor, facts.clock, facts.election.manifest.languages[0])
+
+    def with_decision(
+        self,
+        text: str,
+        need: Literal["missing-ballots", "voting-codes"] | None = None,
+        *,
+        language: Language | None = None,
+    ) -> Task:
+        """State that the bureau goes on despite missing ballots, or without a passed check of the voting codes.
+
+        The statement is kept for the minutes at once; `Office.collect` and `RemoteElection.sync` pass it on.
+
+        Args:
+            text: The decision and its reason. It is published, so it must name no voter.
+            need: What it is about; required if both are open.
+            language: Of the sentence that introduces it; by default the election's first.
+
+        Raises:
+            StateError: The keys were refused before the opening, so the election must be sealed again (ELG-5).
+        """
+        verify_type("text", text, str)
+        facts = self._facts
+        about = [
+            open_need for open_need in self.needs if open_need in _DECIDABLE and need in (None, open_need)
+        ]
+        if len(about) != 1 or not text.strip():
+            raise ParameterError(
+                "A decision needs its text, and must concern one open need: missing-ballots or voting-codes.",
+                check="MIN-2",
+            )
+        if about == ["missing-ballots"]:
+            missing = facts.remembered_receipts("missing")
+            found = Phrase(
+                "Ballots that the server accepted are missing from the box: {number}.", number=len(missing)
+            )
+            facts = replace(facts, accepted=missing)
+        else:
+            found, facts = _unverified_codes(facts), facts_of(meet_need(self, "voting-codes"))
+        remark = Phrase("{found} The bureau's decision: {text}", found=found, text=" ".join(text.split()))
+        add_decisions(
+            self._out, facts.election, [translate(language or facts.election.manifest.languages[0], remark)]
+        )
+        return _updated(self, [Phrase("Kept for the minutes: {remark}", remark=remark)], facts)
+
+
+def prepare_duty(
+    folder: LocationLike,
+    duty: Duty | str,
+    share_file: LocationLike | None,
+    *,
+    out: LocationLike | None = None,
+    workers: int | None = 1,
+    progress: Progress = no_progress,
+    clock: Clock = system_clock,
+) -> Task:
+    """Verify the record and make every check before a trustee signs an act or decrypts; this needs no activation code.
+
+    Args:
+        folder: The election folder, or a copy from `Office.export` or `RemoteElection.sync`; untrusted.
+        duty: From `Trustee.duties`; or `decrypt`, or an act's name: `seal`, `open`, `amend-1`, `close`, `minutes`.
+        share_file: The trustee's. None on a machine that several use: `Trustee.perform` then makes its checks.
+        out: Where to keep a decision of the bureau, if the copy is read-only.
+
+    Raises:
+        StateError: The duty is not due, or a check refuses; `check` names the rule.
+        VerificationError: The act or the record is invalid.
+
+    Spec: RMT-9 to RMT-11, RMT-22
+    """
+    verify_type("duty", duty, Duty, str)
+    name, folder = duty if isinstance(duty, str) else duty.act or duty.step, as_location(folder)
+    if name in ("drill", "destroy"):
+        raise ParameterError("This duty needs no task; call Trustee.{step}.", step=name, check="ACT-8")
+    file = None if share_file is None else as_location(share_file)
+    trustee = (
+        read_share_file(file).header.trustee if file else ""
+    )  # a mistyped name must not wait for the rest
+    subject = (
+        read_verified_closing(folder, workers, progress)
+        if name == DECRYPT
+        else Proposal.read(folder, name, workers=workers, progress=progress, clock=clock)
+    )
+    return make_task(
+        folder, subject, file, trustee, clock=clock, out=None if out is None else as_location(out)
+    )
+
+
+def make_task(
+    folder: Location,
+    subject: Proposal | VerifiedClosing | PublicElection,
+    share_file: Location | None = None,
+    trustee: str = "",
+    *,
+    clock: Clock = system_clock,
+    out: Location | None = None,
+) -> Task:
+    """Make the checks for what has just been verified. An election stands for its opening, before that is proposed."""
+    facts = gather_facts(folder, subject, share_file, trustee, clock)
+    run_checks(facts)  # a box that is refused must not be remembered
+    if facts.name == DECRYPT:
+        facts.memory.forget_missing(facts.remembered_receipts("found"))
+    if facts.closing and (facts.place == "server" or (facts.place == "exported" and facts.name == DECRYPT)):
+        # Not for a closing that a bureau in one room proposes: it may withdraw that, and let the vote go on.
+        facts.memory.show(facts.fingerprint)
+    proposal = subject if isinstance(subject, Proposal) else None
+    closing = subject if isinstance(subject, VerifiedClosing) else None
+    lines = list(proposal.lines if proposal else ())
+    # Once more, since another process may have shown another box meanwhile.
+    lines += (finding for finding in run_checks(facts) if isinstance(finding, Phrase))
+    return _updated(Task(facts, folder, out or folder, (), proposal, closing), lines)
+
+
+def gather_facts(
+    folder: Location,
+    subject: Proposal | VerifiedClosing | PublicElection,
+    share_file: Location | None,
+    trustee: str,
+    clock: Clock,
+) -> DutyFacts:
+    """Return what the checks read, before any person's input."""
+    name, closing, root = OPEN, None, b""
+    if isinstance(subject, VerifiedClosing):
+        name, closing, root = DECRYPT, subject.closing, subject.root
+    elif isinstance(subject, Proposal):
+        name, closing = subject.name, subject.act if isinstance(subject.act, Closing) else None
+    election = subject if isinstance(subject, PublicElection) else subject.election
+    place: Literal["office", "exported", "server"] = "exported"
+    if is_copy_from_server(
+        folder
+    ):  # first, so that no folder that a server has filled passes for the office's
+        place = "server"
+    elif ElectionFolder(folder).is_office:
+        place = "office"
+    box = ClosedBox(folder, election, closing.ballots) if closing else None
+    usage = (
+        FileShareUsageLog.of_share_file(share_file, trustee, election.keys.digest()) if share_file else None
+    )
+    memory = TrusteeMemory(election, share_file)
+    return DutyFacts(name, election, place, clock, memory, closing, box, root, trustee, usage)
+
+
+def facts_of(task: Task) -> DutyFacts:
+    """Return what a task's checks read."""
+    return task._facts  # noqa: SLF001 - not for integrators
+
+
+def verify_settled(task: Task) -> None:
+    """Raise the `StateError` that `Trustee.perform` would, before anybody types an activation code in vain."""
+    verify_ready(facts_of(task))
+
+
+def meet_need(task: Task, need: Need, lines: Iterable[Phrase] = ()) -> Task:
+    """Count a need as met. Outside this module, only the exceptions of docs/spec/duties.md may call it."""
+    facts = facts_of(task)
+    refusal = facts.memory.refusal if need == "voting-codes" else facts.known_refusal
+    return _updated(task, lines, replace(facts, met=facts.met | {need}, known_refusal=refusal))
+
+
+def with_supplied(facts: DutyFacts, task: Task) -> DutyFacts:
+    """Add to the facts what a person has supplied for a task, if that was for the same election and box."""
+    given = facts_of(task)
+    if (given.election.id, given.fingerprint) != (facts.election.id, facts.fingerprint):
+        return facts
+    return replace(
+        facts, memory=given.memory, met=given.met, accepted=given.accepted, known_refusal=given.known_refusal
+    )
+
+
+def following(task: Task, earlier: Task) -> Task:
+    """Spare the trustee the questions that they have just answered for an earlier task."""
+    return _updated(task, (), with_supplied(facts_of(task), earlier))
+
+
+def may_decide_on_codes(task: Task) -> bool:
+    """Tell whether the bureau may go on without a passed check. Keys refused before the opening need a new seal."""
+    return _may_decide_on_codes(facts_of(task))
+
+
+def _may_decide_on_codes(facts: DutyFacts) -> bool:
+    return facts.name == DECRYPT or not facts.memory.refusal
+
+
+def _unverified_codes(facts: DutyFacts) -> Phrase:
+    """Say for the minutes what became of the check. A refusal may name a voter, so only its rule is given."""
+    if not _may_decide_on_codes(facts):
+        raise StateError(
+            "The voters' keys have failed their check on this machine, so no decision can open this vote. Check them "
+            "again with the issuer's newest files, or have the election sealed again.",
+            check="ELG-5",
+        )
+    if rule := facts.memory.refusal:
+        return Phrase("The check of the voting codes failed ({rule}).", rule=rule)
+    if facts.name == OPEN:
+        return Phrase("On at least one machine, the voting codes were not checked before the opening.")
+    return Phrase("On at least one machine, the voting codes were not checked before the count.")
+
+
+def _updated(task: Task, added: Iterable[Phrase | bytes], facts: DutyFacts | None = None) -> Task:
+    facts, lines = facts or facts_of(task), (*task.lines, *added)
+    if not facts.memory.is_saved and not any(line is _NOT_REMEMBERED for line in lines):
+        lines = (*lines, _NOT_REMEMBERED)
+    return replace(task, _facts=facts, lines=lines)
+
+
+def _open_needs(facts: DutyFacts) -> list[OpenNeed]:
+    return [finding for finding in run_checks(facts) if isinstance(finding, OpenNeed)]

@@ -1,0 +1,244 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Asking for what a trustee's task needs: receipts, fingerprints, the issuer's files, and the bureau's decisions.
+
+What is needed, and whether an answer will do, is decided in `office/trustee/`.
+
+Spec: CKP-2, CKP-3, RMT-11, ELG-5, ELG-11
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final, Literal
+
+from evote.errors import CouldNotCheck, ParameterError, VerificationError
+from evote.languages import describe_error
+from evote.office.organiser_api import Office
+from evote.office.trustee.credentials import ListSource, export_list
+from evote.office.trustee.duties import MISSING_BALLOT
+from evote.office.trustee.task import (
+    Task,
+    facts_of,
+    following,
+    may_decide_on_codes,
+    meet_need,
+    verify_settled,
+)
+from evote.phrases import Phrase
+from evote.storage.files import is_folder
+from evote.wizard.prompts import (
+    ask,
+    choose,
+    confirm,
+    progress_bar,
+    show_failure,
+    show_lines,
+    tell,
+    tell_each,
+    wording_for_ui,
+)
+from evote.wizard.runner import LATER, QuitSession
+from evote.wizard.ui import GoBack, current_ui
+
+NONE_RECEIVED: Final = ("none", "aucune", "aucun")
+CHECK_RECEIPTS: Final = Phrase("Check receipts: yours, and any you were given")
+_CHECK: Final = Phrase("Check with the issuer's folder")
+_DECIDE: Final = Phrase("The bureau has decided to go on regardless: enter its decision")
+
+
+def ask_list_file() -> Path:
+    """Ask for the bureau's list, which a trustee's copy lacks because it is secret."""
+    path = current_ui().ask_path(Phrase("The bureau's list attendance.csv, or its folder:"), "exchange")
+    return path / "attendance.csv" if is_folder(path) else path
+
+
+@dataclass(slots=True)
+class DutyDialogue:
+    """Meets the needs of one session's tasks, and asks nothing twice for the same box.
+
+    Attributes:
+        get_list: Gives the bureau's list, for the check of the voting codes.
+    """
+
+    get_list: ListSource = ask_list_file
+    _last: Task | None = None
+
+    @classmethod
+    def at(cls, office: Office) -> DutyDialogue:
+        """Return the dialogue of the office's own machine."""
+        return cls(lambda: export_list(office.folder, office.actor, office.clock, current_ui().language))
+
+    def settle(self, task: Task) -> Task:
+        """Ask until the task needs nothing. A trustee alone is first offered the check of receipts; a bureau has menus.
+
+        Raises:
+            StateError: Another trustee has a different box, so the count must stop (RMT-11).
+            QuitSession: The user does not go on.
+        """
+        is_new_box = task.fingerprint and (self._last is None or self._last.fingerprint != task.fingerprint)
+        task = following(task, self._last) if self._last else task
+        if is_new_box and facts_of(task).trustee:
+            task = check_receipts(task)
+        steps: dict[str, Callable[[Task], Task]] = {
+            "missing-ballots": _decide_on_missing_ballots,
+            "difference": explain_difference,
+            "fingerprints": compare_fingerprints,
+            "voting-codes": self._check_voting_codes,
+        }
+        while needs := task.needs:
+            task = steps[needs[0]](task)
+        self._last = task
+        return task
+
+    def _check_voting_codes(self, task: Task) -> Task:
+        tell(
+            "This election uses voting codes. Checking them needs the newest keys.csv and notes.csv, taken from the "
+            "issuer and never from the voting site."
+        )
+        while "voting-codes" in task.needs:
+            entries = [_CHECK, LATER, *([_DECIDE] if may_decide_on_codes(task) else [])]
+            chosen = entries[choose("What now?", entries)]
+            if chosen is LATER:
+                raise QuitSession
+            with suppress(GoBack):
+                if chosen is _CHECK:
+                    task = self._ask_issuer_files(task)
+                elif confirm(
+                    "Unless this check passes, the server could vote for abstainers. Go on regardless?"
+                ):
+                    task = _ask_decision(task, "voting-codes")
+        return task
+
+    def _ask_issuer_files(self, task: Task) -> Task:
+        letters = current_ui().ask_path(Phrase("The issuer's folder:"), "exchange")
+        try:
+            checked = check_issuer_files(task, letters, self.get_list)
+        except (VerificationError, CouldNotCheck) as error:
+            current_ui().show_failure(Phrase("{text}", text=describe_error(error)))
+            return task
+        report = checked.credentials
+        needs_review = report and (report.to_ask or report.replaced or report.by_proxy)
+        if needs_review and not confirm("Has the bureau reviewed these findings, and does it accept them?"):
+            return task
+        return checked
+
+
+def show_news(before: Task, after: Task) -> Task:
+    """Show the lines that an input has added to a task, and return the new task."""
+    show_lines(after.lines[len(before.lines) :])
+    return after
+
+
+def check_issuer_files(task: Task, letters: Path, get_list: ListSource) -> Task:
+    """Check the voting codes with the issuer's folder, and show what was found."""
+    with progress_bar("Checking the voting codes") as progress:
+        checked = task.with_issuer_files(letters, get_list, progress=progress)
+    return show_news(task, checked)
+
+
+def check_receipts(task: Task) -> Task:
+    """Ask for receipts until there are no more, and show whether their ballots are in the box."""
+    question = wording_for_ui(
+        terminal=Phrase(
+            "{offer}. Paste them, and finish with an empty line; with none, just press Enter.",
+            offer=CHECK_RECEIPTS,
+        ),
+        page=Phrase("{offer}. Paste them here; with none, leave this empty.", offer=CHECK_RECEIPTS),
+    )
+    given = {"", *NONE_RECEIVED}
+    while (text := current_ui().ask_receipts(question).strip()).lower() not in given:
+        given.add(text.lower())
+        try:
+            task = show_news(task, task.with_receipts(text))
+        except ParameterError as error:
+            show_failure(error)
+        question = wording_for_ui(
+            terminal=Phrase("Paste more receipts, or just press Enter."),
+            page=Phrase("Paste more receipts, or leave this empty."),
+        )
+    return task
+
+
+def _decide_on_missing_ballots(task: Task) -> Task:
+    if task.lines[-1:] != (MISSING_BALLOT,):  # else it has just been shown
+        tell(MISSING_BALLOT)
+    tell(
+        "A server that removes ballots can learn from the result how the remaining voters voted. Nothing is decrypted "
+        "here unless the bureau accepts that risk, and the minutes say so."
+    )
+    entries = [Phrase("Do not decrypt: quit now"), Phrase("The bureau accepts the risk: enter its decision")]
+    if choose("What now?", entries) == 0:
+        raise QuitSession
+    return _ask_decision(task, "missing-ballots")
+
+
+def _ask_decision(task: Task, need: Literal["missing-ballots", "voting-codes"]) -> Task:
+    text = ask("The bureau's decision and its reason (published; name no voter):")
+    return show_news(task, task.with_decision(text, need, language=current_ui().language))
+
+
+def explain_difference(task: Task) -> Task:
+    """Let the user state that a fingerprint that differed was pasted by mistake; otherwise raise `StateError`."""
+    tell(
+        "Last time, another trustee's fingerprint differed from yours. Do not accept a second, corrected one."
+    )
+    if not confirm("Did you paste something other than the first fingerprint that this person sent?"):
+        verify_settled(task)
+    return task.with_mistake_declared()
+
+
+def show_box_fingerprint(task: Task) -> None:
+    """Show the ballot box's fingerprint, and say to whom it must be sent."""
+    tell(
+        "Send this fingerprint of the ballot box to all the other trustees, absent ones included. Use the bureau's own "
+        "channel, such as the call's chat, and not the voting site:"
+    )
+    tell_each([task.fingerprint])
+    tell("You will never be asked to count a different box. If you are, refuse.")
+
+
+def compare_fingerprints(task: Task) -> Task:
+    """Have the box compared with the other trustees'; raise `StateError` if one differs (RMT-11)."""
+    facts = facts_of(task)
+    if (
+        facts.place == "exported"
+    ):  # the bureau is in one room, and reads the act's digest or the closing root aloud
+        return meet_need(task, "fingerprints")
+    show_box_fingerprint(task)
+    if not facts.trustee:
+        return _compare_at_station(task)
+    for other in task.election.keys.trustees:
+        while other.id != facts.trustee:
+            pasted = ask(
+                Phrase("Paste the first fingerprint that {name} sent, or type 'none':", name=other.name)
+            )
+            try:
+                task.with_fingerprints([] if pasted.lower() in NONE_RECEIVED else [pasted])
+                break
+            except ParameterError as error:
+                tell(error.phrase)
+    return task.with_fingerprints([])
+
+
+def _compare_at_station(task: Task) -> Task:
+    """Those at this machine all see one box, so only a trustee who is elsewhere can have another."""
+    others = list(task.election.keys.trustees)
+    while others:
+        pastes = [Phrase("Paste the fingerprint that {name} sent", name=trustee.name) for trustee in others]
+        entries = [Phrase("Ours is sent, and no other has come"), *pastes, CHECK_RECEIPTS]
+        chosen = choose("Has an absent trustee sent you a fingerprint?", entries)
+        if chosen == 0:
+            break
+        if entries[chosen] is CHECK_RECEIPTS:
+            task = check_receipts(task)
+            continue
+        try:
+            task.with_fingerprints(ask("The fingerprint, in full:"))
+        except ParameterError as error:
+            show_failure(error)
+        else:
+            tell("{name} has the same ballot box.", name=others.pop(chosen - 1).name)
+    return task.with_fingerprints([])

@@ -1,0 +1,120 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks before a share is used give what the vectors say, and the vectors need every one of them."""
+
+from __future__ import annotations
+
+import json
+from contextlib import suppress
+from functools import cache, reduce
+from operator import getitem
+from pathlib import Path
+
+import pytest
+
+from evote import StateError, VerificationError
+from evote.encoding import decode_base64url
+from evote.office import Proposal
+from evote.office.remote_client import local_copy
+from evote.office.trustee import duties
+from evote.office.trustee.memory import TrusteeMemory
+from evote.office.trustee.proposal import read_verified_closing
+from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.office.trustee.task import make_task, verify_settled
+from evote.storage import MemoryStorage, StoragePath
+from evote.verify.report import no_progress
+
+VECTORS = json.loads((Path(__file__).parents[3] / "vectors" / "trustee-duties.json").read_bytes())
+ACCEPTED = {case["name"]: case for case in VECTORS["accepted"]}
+
+
+def changed(case: dict) -> dict:
+    given = json.loads(json.dumps(ACCEPTED[case["from"]]["given"]))
+    reduce(getitem, case["at"][:-1], given)[case["at"][-1]] = case["value"]
+    return given
+
+
+CASES = {name: (case["given"], case["gives"]) for name, case in ACCEPTED.items()} | {
+    f"{case['change']} (from {case['from']})": (changed(case), case["check"]) for case in VECTORS["rejected"]
+}
+
+
+@cache
+def verified(record: str, act: str, now: int):
+    """Return a copy from a server, and the act or closing that was verified in it."""
+    files = {
+        path: decode_base64url(VECTORS["files"][key]) for path, key in VECTORS["records"][record].items()
+    }
+    folder = StoragePath(MemoryStorage({**files, f"{local_copy._SYNC}/{local_copy._INDEX}": b""}))
+    if act:
+        return folder, Proposal.read(folder, act, clock=lambda: now)
+    return folder, read_verified_closing(folder, 1, no_progress)
+
+
+def supply(task, given: dict):
+    if "decision" in given:
+        return task.with_decision(given["decision"], given["need"])
+    if "pasted_by_mistake" in given:
+        return task.with_mistake_declared()
+    if "fingerprints" in given:
+        with suppress(StateError):
+            return task.with_fingerprints(given["fingerprints"])
+        return task
+    files = {f"{name}.csv": text.encode() for name, text in given["issuer_files"].items()}
+    with suppress(VerificationError):
+        return task.with_issuer_files(StoragePath(MemoryStorage(files)), lambda: files["attendance.csv"])
+    return task
+
+
+def outcome(given: dict) -> dict | str:
+    folder, subject = verified(given["record"], given.get("act") or "", given["now"])
+    home, election, remembered = StoragePath(MemoryStorage()), subject.election, given["remembered"]
+    memory = TrusteeMemory(election, share := home / "share")
+    if used := remembered["decrypted"]:
+        usage = FileShareUsageLog.of_share_file(share, given["trustee"], election.keys.digest())
+        usage.bind(election.keys.digest(), bytes.fromhex(used["election"]), bytes.fromhex(used["root"]))
+    if remembered["shown"]:
+        memory.show(remembered["shown"])
+    memory.set_difference(found=remembered["difference"])
+    memory.add_missing(remembered["missing"])
+    memory.set_refusal(remembered["refused"])
+    verdicts = []
+    try:
+        task = make_task(folder, subject, share, given["trustee"], clock=lambda: given["now"], out=home)
+        for step in given["inputs"]:
+            for text in step.get("receipts", ()):
+                known, task = len(task.receipts), task.with_receipts(text)
+                verdicts.append(list(task.receipts[known:]))
+            task = task if "receipts" in step else supply(task, step)
+    except StateError as error:
+        return error.check
+    stops = ""
+    try:
+        verify_settled(task)
+    except StateError as error:
+        stops = error.check
+    return {
+        "needs": list(task.needs),
+        "stops": stops,
+        "verdicts": verdicts,
+        "small_count_warning": "show how th" in task.summary(),
+        "remembered": {
+            "shown": memory.shown or None,
+            "difference": memory.has_difference,
+            "missing": memory.missing,
+            "refused": memory.refusal,
+        },
+    }
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_duty_gives_what_the_vector_says(name: str) -> None:
+    given, expected = CASES[name]
+    assert outcome(given) == expected
+
+
+@pytest.mark.parametrize("number", range(1, len(duties.CHECKS) + 1))
+def test_deleting_a_check_fails_one_of_its_vectors(number: int, monkeypatch) -> None:
+    assert duties.CHECKS[number - 1].__doc__.startswith(f"{number}.")
+    monkeypatch.setattr(duties, "CHECKS", duties.CHECKS[: number - 1] + duties.CHECKS[number:])
+    own = (case for name, case in CASES.items() if name.startswith(f"{number}:"))
+    assert any(outcome(given) != expected for given, expected in own)

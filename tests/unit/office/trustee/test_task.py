@@ -1,0 +1,171 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`prepare_duty` and `Trustee.perform` in Python, what they remember, and the released `sign` and `decrypt`."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from evote import CouldNotCheck, Manifest, ParameterError, StateError, Trustee, VerificationError
+from evote.board.acts_awaiting_signatures import ActsFolder
+from evote.notices import collect_notices
+from evote.office import Proposal, RemoteElection, Task, prepare_duty
+from evote.office.trustee.receipts import MAX_RECEIPTS_BYTES
+from evote.office.trustee.share_usage import FileShareUsageLog
+from support.hosted import CODE, HostedElection
+from support.remote_in_process import answering_with
+from support.trustee_front_ends import DECISION, DUTY_AT, at, link
+
+__all__ = ["at"]
+OTHER_BOX = "b" * 64
+
+
+def alice(hosted: HostedElection, **options) -> Trustee:
+    """Return Alice with a copy from the server."""
+    with answering_with(hosted.app):
+        RemoteElection(link(hosted, "alice")).sync("copy")
+    return Trustee.open("copy", hosted.share_file("alice"), CODE, **options)
+
+
+def decryption(trustee: Trustee) -> Task:
+    return prepare_duty(trustee.folder, "decrypt", trustee.file)
+
+
+def settled(task: Task) -> Task:
+    return task.with_fingerprints([]).with_decision(DECISION, "voting-codes")
+
+
+def refusal(action, *arguments, error=StateError, **options) -> str:
+    with pytest.raises(error) as raised:
+        action(*arguments, **options)
+    return raised.value.check
+
+
+def test_share_is_used_only_once_nothing_is_needed(at) -> None:
+    trustee = alice(at("closed"))
+    (duty,) = trustee.duties()
+    task = prepare_duty(trustee.folder, duty, trustee.file)
+    assert task.needs == ("fingerprints", "voting-codes")
+    assert task.fingerprint in task.summary("fr")
+    assert refusal(trustee.perform, task) == "RMT-11"
+    assert refusal(trustee.perform, task.with_fingerprints(task.closing.root)) == "ELG-11"
+    assert trustee.duties()
+    assert all(map(Path.is_file, trustee.perform(settled(task))))
+    assert not trustee.duties()
+
+
+def test_office_checks_the_voting_codes_with_its_own_list(at) -> None:
+    task = prepare_duty((hosted := at("closed")).folder, "decrypt", None, clock=hosted.clock)
+    assert task.needs == ("voting-codes",)
+    assert task.with_issuer_files("letters").credentials.marks == 1
+
+
+@pytest.mark.parametrize("finding", ["receipt", "fingerprint"])
+def test_finding_in_another_window_stops_a_task_that_was_ready(at, finding: str) -> None:
+    ready = settled(decryption(trustee := alice(at("closed"))))
+    if finding == "receipt":
+        decryption(trustee).with_receipts(Path("missing.txt").read_text())
+    else:  # a text that is no fingerprint must not hide the difference
+        assert refusal(decryption(trustee).with_fingerprints, ["oops", OTHER_BOX]) == "RMT-11"
+    rule = "CKP-3" if finding == "receipt" else "RMT-11"
+    assert refusal(trustee.perform, ready) == refusal(trustee.decrypt, ready.closing) == rule
+
+
+def test_found_receipt_is_stored_nowhere(at, tmp_path: Path) -> None:
+    task, reference = decryption(alice(at("closed"))), Path("found.txt").read_text().split()[-1]
+    before = {path: path.stat().st_mtime_ns for path in tmp_path.rglob("*")}
+    task = task.with_receipts(f"{reference[:90]}\n{reference[:70]}\r\n> {reference[70:]}")
+    assert task.receipts == ("found",)
+    assert before == {path: path.stat().st_mtime_ns for path in tmp_path.rglob("*")}
+
+
+def test_unwritable_state_folder_is_reported_and_hides_nothing(at, tmp_path: Path, monkeypatch) -> None:
+    trustee = alice(at("closed"))
+    monkeypatch.setenv("EVOTE_STATE_HOME", str(tmp_path / "code"))  # a file
+    task = decryption(trustee).with_receipts(Path("missing.txt").read_text())
+    assert task.summary().count("will not be remembered") == 1
+    assert refusal(task.with_fingerprints, OTHER_BOX) == "RMT-11"
+    assert decryption(trustee).needs == ("missing-ballots", "difference", "voting-codes")
+
+
+@pytest.mark.parametrize("suffix", ["", ".missing", ".differs"])
+def test_damaged_memory_gives_no_verdict(at, tmp_path: Path, suffix: str) -> None:
+    task = decryption(trustee := alice(at("closed")))
+    (tmp_path / "state/boxes" / f"{task.election.keys.digest().hex()}{suffix}").write_bytes(b"\xff")
+    assert refusal(decryption, trustee, error=CouldNotCheck) == "RMT-11"
+
+
+def test_callers_mistakes_are_no_verdict(at) -> None:
+    task = decryption(trustee := alice(at("closed")))
+    both = task.with_receipts(Path("missing.txt").read_text())
+    for action, argument in (
+        (both.with_decision, "Which of the two?"),
+        (task.with_decision, " "),
+        (task.with_fingerprints, OTHER_BOX[:16]),
+        (task.with_receipts, "A" * (MAX_RECEIPTS_BYTES + 1)),
+        (task.with_receipts, [None]),
+        (trustee.perform, task.closing),
+        (lambda name: prepare_duty("copy", name, None), "destroy"),
+    ):
+        refusal(action, argument, error=ParameterError)
+    assert refusal(task.with_issuer_files, "letters", error=CouldNotCheck) == "ELG-11"
+    assert both.needs == ("missing-ballots", "fingerprints", "voting-codes")
+
+
+def test_hand_made_closing_is_verified_again(at) -> None:
+    task = settled(decryption(trustee := alice(at("closed"))))
+    ((name, total),) = task.closing.sums.items()
+    forged = replace(task.closing, sums={name: total.replace(ciphertext=total.ciphertext[::-1])})
+    trustee.decrypt(forged)
+    (posted,) = trustee.perform(replace(task, closing=forged))
+    with answering_with((hosted := HostedElection(Path("server").absolute())).app):
+        assert RemoteElection(link(hosted, "alice")).sync("copy").sent[-1] == f"inbox/alice/{posted.name}"
+
+
+def test_hand_made_proposal_is_verified_again(at) -> None:
+    (honest,) = (trustee := alice(at("closing"))).acts()
+    act = honest.act.replace(ballots=honest.act.ballots.replace(root=bytes(32)))
+    ActsFolder(trustee.folder).path("close").write_bytes(act.to_bytes())
+    forged = Proposal("close", act, honest.election, ())
+    assert refusal(trustee.sign, forged, error=VerificationError) == "ACT-3"
+
+
+@pytest.mark.parametrize(
+    ("stage", "rules"),
+    [
+        ("seal", ["RMT-22"]),
+        ("sealed", ["ELG-5"]),
+        ("closing", ["RMT-10", "RMT-11"]),
+        ("closed", ["RMT-11", "ELG-11"]),
+    ],
+)
+def test_released_methods_give_notice_of_each_skipped_check_until_version_4(
+    at, monkeypatch, stage, rules
+) -> None:
+    hosted = at(stage)
+    early = {"clock": lambda: hosted.office.election.timetable.closes - 1} if stage == "closing" else {}
+    trustee = alice(hosted, **early)
+    if stage in DUTY_AT:
+        (subject,), method = trustee.acts(), trustee.sign
+    else:
+        subject, method = decryption(trustee).closing, trustee.decrypt
+    if stage == "seal":
+        keys = subject.election.keys.digest()
+        FileShareUsageLog.of_share_file(trustee.file, "alice", keys).bind(keys, bytes(32), bytes(32))
+    with monkeypatch.context() as patch:
+        patch.setattr(Manifest, "allows_skipped_checks", False)
+        assert refusal(method, subject) == rules[0]
+    with collect_notices() as noticed:
+        assert method(subject)
+    assert [notice.values["rule"] for notice in noticed.sentences.values()] == rules
+
+
+def test_released_decrypt_remembers_a_difference_only_in_version_4(at, monkeypatch) -> None:
+    closing = decryption(trustee := alice(at("closed"))).closing
+    assert refusal(trustee.decrypt, closing, fingerprints=[OTHER_BOX]) == "RMT-11"
+    assert "difference" not in decryption(trustee).needs
+    monkeypatch.setattr(Manifest, "allows_skipped_checks", False)
+    assert refusal(trustee.decrypt, closing, fingerprints=[OTHER_BOX]) == "RMT-11"
+    assert "difference" in decryption(trustee).needs

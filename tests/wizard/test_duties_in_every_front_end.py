@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every check of docs/spec/duties.md, through every front end. Their details are tested on the vectors."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import nullcontext
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import pytest
+import time_machine
+
+from evote import KeyPolicy
+from evote.board.acts_awaiting_signatures import ActsFolder
+from evote.office import Proposal, RemoteDuty
+from evote.office.remote import server_key
+from evote.office.trustee import duties
+from evote.office.trustee.memory import TrusteeMemory
+from evote.office.trustee.share_usage import FileShareUsageLog
+from support.hosted import HostedElection, hosted_draft
+from support.hosted_credentials import cast_signed, use_voting_codes
+from support.trustee_front_ends import DECISION, DUTY_AT, FRONT_ENDS, Inputs, act_through, at, has_acted, sit
+
+__all__ = ["at"]
+OTHER_BOX = "b" * 64
+
+
+def election_of(hosted: HostedElection):
+    return ActsFolder(hosted.folder).election_of("seal" if hosted.stage == "seal" else "open")
+
+
+def after_another_count(hosted: HostedElection):
+    keys = election_of(hosted).keys.digest()
+    FileShareUsageLog.of_share_file(hosted.share_file("alice"), "alice", keys).bind(
+        keys, bytes(32), bytes(32)
+    )
+
+
+def before_the_closing_time(hosted: HostedElection):
+    """One second early, which ACT-12 lets pass."""
+    return time_machine.travel(hosted.office.election.timetable.closes - 1, tick=False)
+
+
+def after_another_box(hosted: HostedElection):
+    TrusteeMemory(election_of(hosted), None).show(OTHER_BOX)
+
+
+def after_a_difference(hosted: HostedElection):
+    TrusteeMemory(election_of(hosted), None).set_difference(found=True)
+
+
+@dataclass(frozen=True)
+class Row:
+    """A situation in which a check stops Alice, or warns her, with these words, everywhere but in the exceptions."""
+
+    check: int
+    stage: str
+    words: str
+    inputs: Inputs = field(default_factory=Inputs)
+    situation: Callable[[HostedElection], object] = lambda _: None
+    exceptions: tuple[str, ...] = ()
+    stops: bool = True
+
+
+ROWS = [
+    Row(1, "seal", "already", situation=after_another_count),
+    Row(2, "closing", "cannot be signed before", situation=before_the_closing_time, exceptions=("office",)),
+    Row(
+        2, "closed", "nothing can be opened before", situation=before_the_closing_time, exceptions=("office",)
+    ),
+    Row(3, "closed", "used for another box", situation=after_another_count),
+    Row(4, "closing", "already shown a different", situation=after_another_box),
+    Row(4, "closed", "already shown a different", situation=after_another_box),
+    Row(5, "closed", "accepted is missing", Inputs(receipts="missing.txt")),
+    Row(
+        6, "closing", "different ballot box", Inputs(fingerprint=OTHER_BOX), exceptions=("command", "office")
+    ),
+    Row(6, "closed", "different ballot box", Inputs(fingerprint=OTHER_BOX), exceptions=("office",)),
+    Row(6, "closed", "stays stopped", situation=after_a_difference),
+    Row(7, "sealed", "voting codes", Inputs(letters="")),
+    Row(7, "closed", "voting codes", Inputs(letters="")),
+    Row(8, "closed", "only one ballot", Inputs(receipts="found.txt"), stops=False),
+]
+
+
+def test_every_check_has_a_row() -> None:
+    assert {row.check for row in ROWS} == set(range(1, len(duties.CHECKS) + 1))
+
+
+@pytest.mark.parametrize("front_end", FRONT_ENDS)
+@pytest.mark.parametrize("row", ROWS, ids=lambda row: f"{row.check}-{row.stage}")
+def test_check_is_made_in_every_front_end(at, row: Row, front_end: str) -> None:
+    hosted = at(row.stage)
+    with row.situation(hosted) or nullcontext():
+        said = act_through(front_end, hosted, DUTY_AT.get(row.stage, "decrypt"), row.inputs)
+    is_made = front_end not in row.exceptions
+    assert (row.words in said) == is_made, said
+    assert has_acted(hosted) != (is_made and row.stops), said
+
+
+@pytest.mark.parametrize("front_end", FRONT_ENDS)
+def test_missing_ballot_is_remembered_until_the_minutes_have_the_decision(at, front_end: str) -> None:
+    hosted = at("closed")
+    TrusteeMemory(hosted.office.election, None).add_missing([Path("missing.txt").read_text()])
+    act_through(front_end, hosted, "decrypt", Inputs(accepts_missing=True))
+    assert has_acted(hosted)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("EVOTE_STATE_HOME", str(Path("bruno").absolute()))
+        hosted.do("bruno", RemoteDuty("decrypt"))
+    hosted.exchange.advance()
+    remarks = Proposal.read(hosted.folder, "minutes").act.remarks
+    assert remarks.endswith(f"missing from the box: 1. The bureau's decision: {DECISION}")
+
+
+def test_sign_command_shows_the_fingerprint_and_remembers_it(at) -> None:
+    said = act_through("command", hosted := at("closing"), "close", Inputs())
+    assert TrusteeMemory(hosted.office.election, None).shown in said.split()
+
+
+def test_exported_copy_has_the_closing_root_compared_aloud(at) -> None:
+    said = sit(hosted := at("closed"), "stick", "Check with", inputs=Inputs(receipts="found.txt"))
+    assert "Closing root, to be read aloud" in said
+    assert "in this box: 1 of 1" in said
+    assert has_acted(hosted)
+
+
+def test_server_held_key_makes_every_check_and_waives_only_the_voting_codes(monkeypatch) -> None:
+    made = set()
+
+    def recording(check):
+        return lambda facts: made.add((facts.name, check, facts.met)) or check(facts)
+
+    checks = duties.CHECKS
+    monkeypatch.setattr(duties, "CHECKS", tuple(map(recording, checks)))
+    hosted = HostedElection.create(draft=hosted_draft(KeyPolicy.server_held("Server")))
+    issuer = use_voting_codes(hosted)
+    cast_signed(hosted.run_until("voting"), issuer, "1", "2")
+    hosted.at(hosted.office.election.timetable.grace_ends)
+    assert hosted.stage == "ended"
+    assert server_key.WAIVED_NEEDS == ("voting-codes",)
+    names = ("seal", "open", "close", "decrypt", "minutes")
+    assert made >= {(name, check, frozenset(server_key.WAIVED_NEEDS)) for name in names for check in checks}
