@@ -5,6 +5,7 @@ from secrets import token_urlsafe
 
 from evote import BallotBox, Choice, Office, Trustee, encrypt_ballot, verify_record
 from evote.manifest import Contest, toy_draft
+from evote.office import prepare_duty
 from evote.storage import MemoryStorage
 
 draft = toy_draft(Contest.of_lists("Council", {"Together": ["First"], "Renewal": ["Second"]}, seats=1))
@@ -27,9 +28,9 @@ with BallotBox.open(office.folder) as box:
         ballot.check_receipt(receipt)  # the voter
 
 office.close_vote()
-closing = office.start_count()
+office.start_count()
 for trustee in trustees[:2]:  # any two of the three
-    trustee.decrypt(closing.root)
+    trustee.perform(prepare_duty(office.folder, "decrypt", trustee.file))
 outcome = office.count()
 
 verify_record(office.record, election=election.id)  # anybody

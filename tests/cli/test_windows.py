@@ -393,6 +393,8 @@ def test_trustee_wizard_completes_on_windows_without_echoing_activation_code(
             windows.console("ceremony stick" if step in ("ceremony check", "sign") else "tally stick")
         ) as console:
             console.answer("(0 = back)", '"clé USB"')
+            if step == "tally decrypt":
+                console.answer("> ", "")  # no receipts
             console.answer("Do you agree? (yes/no)", "yes")
             console.answer_hidden("(hidden):", code)
             if step == "share destroy":

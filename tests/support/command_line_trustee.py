@@ -59,6 +59,7 @@ class TrusteeAnswers:
             "Nobody can then add remarks or sign. (yes/no)": lambda: "yes" if self.ends_log else "no",
             "(yes/no)": lambda: "yes",
             "Your choice (number):": lambda: "2" if self.remarks else "1",
+            "just press Enter. >": lambda: "",
             "sent before. >": self._take_remarks,
         }
         self.questions = tuple(self._answers)

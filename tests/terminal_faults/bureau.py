@@ -16,6 +16,7 @@ CODE, NEW_CODE = (
     "New activation code for {name} (hidden):",
 )
 SHARE, OWN_SHARE = "Share file of {name}:", "Your share file:"
+RECEIPTS = "{offer}. Paste them, and finish with an empty line; with none, just press Enter."
 HAT = "Is this what came out of the hat?"
 HERE, SIGNS = "{who}, at this machine", "{who} signs, at this machine"
 ADD = "Add or correct observations; anyone who has signed must sign again"
@@ -95,6 +96,7 @@ class Sitting:
         self.slip = None
         self.answers = {
             MENU: self._choose,
+            RECEIPTS: str,
             OBSERVATION: self._observe,
             NEW_CODE: self._new_code,
             CODE: self._code,
@@ -183,7 +185,7 @@ class Sitting:
                 self._open()
                 return True
             self.window.send(key)
-            if (self.asked, name) == (OBSERVATION, "Ctrl-D"):  # ends the text, not the session
+            if self.asked in (OBSERVATION, RECEIPTS) and name == "Ctrl-D":  # ends the text, not the session
                 self._read()
                 return True
             self.window.question(())
@@ -195,7 +197,8 @@ class Sitting:
             if self.asked == OBSERVATION:
                 self.window.see(half)
                 self.window.send("\r")
-            assert self.window.question(self.answers)[0] == self.asked
+            asked = self.window.question(self.answers)[0]
+            assert asked == (OBSERVATION if self.asked == RECEIPTS else self.asked)  # only its ">" is shown again
         return False
 
     def _fumble(self) -> None:

@@ -68,7 +68,7 @@ class Window:
     def question(self, known: Iterable[str]) -> tuple[str, str]:
         """Wait for one of some questions, or for the shell; return which, and what was shown up to it."""
         raw = screen = ""
-        after = r"(?: \([^()]*\))?(?: \[.*\])?$"  # «(yes/no)», «(0 = back)», a default
+        after = r"(?: \([^()]*\))?(?: \[.*\])?(?: >)?$"  # «(yes/no)», «(0 = back)», a default
         try:
             while True:
                 raw += self._shell.read_nonblocking(1 << 16, float(os.environ.get("PATIENCE", DEADLINE)))
