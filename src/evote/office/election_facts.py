@@ -64,14 +64,22 @@ class ElectionFacts:
     """An election's folder, or a trustee's copy, at the time `now`. Each fact is read when first needed, and once.
 
     Args:
+        hosted: Add what the server remembers: submission, hold and key meeting. Commands and trustees' tools leave it
+            out, since only a running server changes it, and they must be able to finish an election without one.
         keys: For a trustee's tool, the verified key of their share; it then stands for the folder's key.
         out: Where that trustee posts, if the folder is read-only.
     """
 
     def __init__(
-        self, directory: Location, now: float, *, keys: KeyRecord | None = None, out: Location | None = None
+        self,
+        directory: Location,
+        now: float,
+        *,
+        hosted: bool = False,
+        keys: KeyRecord | None = None,
+        out: Location | None = None,
     ) -> None:
-        self.directory, self.now = directory, now
+        self.directory, self.now, self.is_hosted = directory, now, hosted
         self.folder, self.acts = ElectionFolder(directory), ActsFolder(directory)
         self.record = self.folder.record
         self._trustee_keys, self._out = keys, out
@@ -96,14 +104,9 @@ class ElectionFacts:
     # Hosting
 
     @cached_property
-    def is_hosted(self) -> bool:
-        """Whether a server runs the election."""
-        return self.folder.is_hosted
-
-    @cached_property
     def state(self) -> StoredState:
-        """What the server remembers, such as the submission and the hold; the defaults if none runs the election."""
-        return read_state(self.directory)
+        """What the server remembers, such as the submission and the hold; the defaults unless `hosted`."""
+        return read_state(self.directory) if self.is_hosted else StoredState.make()
 
     @property
     def is_submitted(self) -> bool:

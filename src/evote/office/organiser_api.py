@@ -225,7 +225,8 @@ class Office(Generic[LocationT_co]):
 
     def stage(self) -> ElectionStage:
         """Return where the election stands. Unlike `agenda`, it opens no database (BOX-18)."""
-        return stage_of(ElectionFacts(self.folder, self.clock()))
+        hosted = ElectionFolder(self.folder).is_hosted
+        return stage_of(ElectionFacts(self.folder, self.clock(), hosted=hosted))
 
     def agenda(self) -> Agenda:
         """Return the election's status: the steps completed, the next step, and who must take it (BOX-18)."""

@@ -25,6 +25,7 @@ from evote import (
     verify_record,
 )
 from evote.manifest import Contest, Question, QuestionContest, Timetable, toy_draft
+from evote.office import ElectionStage
 from evote.office import organiser_api as office_module
 from evote.office.archive import purge
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
@@ -242,6 +243,7 @@ class SignedElection:
             "Five"
         ]
         assert (outcome.ended, office.agenda().step) == (True, "verify")
+        assert office.stage() is ElectionStage.ENDED
         verify_record(read_files(office.record))
 
     def finish(self) -> None:

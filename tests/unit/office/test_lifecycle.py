@@ -21,6 +21,9 @@ from evote.storage import MemoryStorage, StoragePath, read_files
 from evote.storage.files import remove_file, write_durably
 from evote.verify.report import no_progress
 from support.hosted import CLOSES, CODE, GRACE_ENDS, OPENS, TRUSTEES, HostedElection, hosted_draft
+from support.hosted_stages import hosted_at
+
+__all__ = ["hosted_at"]
 
 WITNESS = WitnessSigner.generate("witness.example/one")
 QUORUM = ("alice", "bruno")
@@ -215,6 +218,16 @@ def test_hosted_election_shows_each_stage_in_agenda_status_and_duties() -> None:
         status = walk.exchange.status()
         found = [walk.office.stage().value, walk.office.agenda().step, in_words(status.duties["chloe"])]
         assert [*found, status.stage] == expected, action
+
+
+def test_commands_can_count_a_hosted_election_whose_server_has_stopped(hosted_at) -> None:
+    hosted = hosted_at("closing")
+    for trustee in QUORUM:
+        hosted.do(trustee, *hosted.exchange.status().duties[trustee])
+    hosted.office.close_vote()
+    hosted.office.start_count()
+    assert hosted.office.agenda().step == "decrypt"
+    assert in_words(pending_duties(hosted.folder, hosted.office.election.keys, "chloe")) == "decrypt"
 
 
 def test_walks_and_projections_cover_every_stage() -> None:

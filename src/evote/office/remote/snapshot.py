@@ -55,10 +55,8 @@ class RemoteDuty:
 class Snapshot(ElectionFacts):
     """The facts of an election that an `Exchange` runs, with its stage and its participants."""
 
-    is_hosted = True  # even before the server has stored anything
-
     def __init__(self, directory: Location, now: float) -> None:
-        super().__init__(directory, now)
+        super().__init__(directory, now, hosted=True)
         _ = self.state, self.phase  # as they are now: a step may change them before it asks
 
     @cached_property
