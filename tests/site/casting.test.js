@@ -122,7 +122,7 @@ async function started(changes = {}, settings = {}) {
   const client = {
     open: nothing,
     place: nothing,
-    prepare: async (_, choice) => ({ commitment: `${choice} ${++serial}` }),
+    prepare: async (_, choice) => ({ commitment: `${choice} ${++serial}`, code: `code ${serial}` }),
     audit: async ({ commitment }) => `opening of ${commitment}`,
     ...changes,
     cast: (ballot) => (sent.push(ballot.commitment), (changes.cast ?? nothing)()),
@@ -147,6 +147,7 @@ test("CHK-4: a copied ballot is not kept, and the next one waits for the voter",
   assert.deepEqual([page.view.notice, page.commitment, stored, sent], [["NotRecordedYet", "Copied"], "a 2", [], ["a 1"]]);
   await page.confirm();
   assert.deepEqual([page.commitment, stored, sent], ["a 3", [], ["a 1", "a 2"]]);
+  assert.deepEqual(page.refused, ["code 1", "code 2"]);
 });
 
 test("CHK-2: the commitment changes only with the choice or after an audit", async () => {

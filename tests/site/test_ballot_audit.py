@@ -12,6 +12,7 @@ from evote.box import BallotBox
 from support.accessibility import axe_faults
 from support.local_site import LocalSite
 from support.site_browser import LARGE, PHONE, SPILLING, Person, scan
+from support.site_stages import close
 from support.vote_status_checks import commitment_to
 
 pytestmark = pytest.mark.e2e
@@ -104,3 +105,15 @@ def test_copied_ballot_is_replaced_but_sent_only_once_confirmed_again(
     assert commitments_sent(anna, served) == [first] != [second]
     anna.confirm()
     assert commitments_sent(anna, served) == [first, second]
+
+    anna.reads("Give its tracking code to the election committee")  # the server may have kept that ballot
+    refused = anna.text("#refused code").removeprefix("(BAL-4) ")
+    with anna.page.expect_download() as download:
+        anna.click("Save my receipt")
+    close(served.folder)
+    anna.visit("/proof/")
+    anna.page.locator("#saved").set_input_files(download.value.path())
+    anna.reads("Your ballot is in the ballot box")
+    expect(anna.page.locator("#verdict .notice")).to_contain_text(
+        f"all the same. Give its tracking code to the election committee: {refused}"
+    )

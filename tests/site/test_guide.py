@@ -107,7 +107,7 @@ def test_three_voters_complete_voter_guide_and_record_verifies(
             if "not voted" in states:
                 person.click("Go to the next ballot")
         ask_for_proof_of_attendance(person, contest)
-        check(person, references[-1], "Your ballot is safely recorded", by="service")
+        check(person, references[-1], "Your ballot was found", "Not yet confirmed by the trustees")
         leave(person)
 
     assert shapes[anna, "csn"] == shapes[hugo, "csn"]  # a list, and blank
@@ -119,7 +119,7 @@ def test_three_voters_complete_voter_guide_and_record_verifies(
     site_tour.check(lina, codes[0], "A ballot with this tracking code")
     expect(lina.page.locator("#verdict")).to_contain_text("CSPM, collège 1")
     for reference in references:
-        check(lina, reference, "The ballot was found in the box.", by="device")
+        check(lina, reference, "The ballot was found in the box.", "In the closed box of a test")
     verified = subprocess.run(
         [sys.executable, "-m", "evote", "verify", site.folder / "election" / "record"],
         capture_output=True,
@@ -205,16 +205,14 @@ def ask_for_proof_of_attendance(person: Person, contest: str) -> None:
     assert (found.contest, found.voter) == (contest, person.identity["voter"])
 
 
-def check(person: Person, reference: str, presence: str, *, by: str) -> None:
+def check(person: Person, reference: str, presence: str, confirmation: str) -> None:
     """«Preuve de vote»."""
     person.visit("/proof/")
     person.write("Tracking code or ballot reference", reference)
     person.follow("#check button:enabled")
     person.reads("The signature is valid: the ballot is unaltered.")
     person.reads(presence)
-    assert person.page.get_by_text(person.word("The public ballot box can be read only")).count() == (
-        by == "service"
-    )
+    person.reads(confirmation)
 
 
 def leave(person: Person) -> None:

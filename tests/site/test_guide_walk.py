@@ -28,6 +28,7 @@ from voting_site.demo import VOTERS
 pytestmark = pytest.mark.e2e
 
 SIGNED, FOUND = "The signature is valid: the ballot is unaltered.", "The ballot was found in the box."
+LISTED = "Your ballot was found"
 LABELLED = "A ballot with this tracking code"
 
 
@@ -343,12 +344,12 @@ def expect_the_place(walk: Walk, person: Person) -> None:
 
 def check_by_reference_and_qr_code(walk: Walk, person: Person, receipt: Receipt) -> None:
     person.page.goto(receipt.scanned)
-    person.reads(FOUND)
+    person.reads(LISTED)
     expect_the_place(walk, person)
     person.visit("/proof/")
     site_tour.check(person, "", "Enter your tracking code")
     site_tour.check(person, receipt.reference, SIGNED)
-    person.reads(FOUND)
+    person.reads(LISTED)
     expect_the_place(walk, person)
 
 

@@ -117,7 +117,8 @@ def test_help_desk_tracking_code_lookup_shows_no_voter_and_stores_nothing(
     site = start_site("voted")
     helper, code = officer(site, "helper"), receipt_in(site.folder, "kept").code
     found = helper.fill(short_code=code.lower()).press("Search").response.text
-    assert "A ballot with this tracking code is in the ballot box" in found
+    assert "A ballot with this tracking code was found" in found
+    assert "In the server’s list. Not yet confirmed by the trustees." in found
     assert "Lemaire" not in found
     assert "mistyped" in helper.fill(short_code=changed(code, -1)).press("Search").text
     lost = receipt_in(site.folder, "lost").code

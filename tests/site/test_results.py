@@ -5,8 +5,9 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 import tarfile
-from base64 import b64decode
+from base64 import b64decode, b64encode
 from collections.abc import Callable
 from pathlib import Path
 from xml.etree import ElementTree as ET
@@ -27,6 +28,7 @@ from support.site_browser import PEOPLE
 from support.site_client import Stranger, changed, signed_in
 from support.site_stages import (
     NOW,
+    cast,
     close,
     count,
     receipt_in,
@@ -98,7 +100,8 @@ def test_offline_check_page_embeds_log_only_after_closing(
     assert set(early) == {"election", "seal.json", "manifest.json", "keys.json"}
     close(site.folder)
     log = {name: data for name, data in saved_files().items() if name not in early}
-    assert len(log) == 3  # checkpoint, hashes and entries
+    assert len(log) == 4  # checkpoint, hashes, entries and the closing
+    assert "record/close.json" in log
     assert log == {name: (site.election / name).read_bytes() for name in log}
 
 
@@ -119,8 +122,9 @@ def test_offline_check_page_verifies_ballot_references_without_network(
     page = opened(browser, tmp_path / "early.html", early)
     assert_verdict(page, reference, SIGNED, "This page was saved before voting closed")
     assert_verdict(page, wrong, "This reference is incomplete")
+    assert_verdict(page, kept.code, "This page was saved before voting closed")
     page = opened(browser, tmp_path / "late.html", late)
-    assert_verdict(page, reference, SIGNED, "The ballot was found in the box")
+    assert_verdict(page, reference, SIGNED, "The ballot was found in the box", "closing is unsigned")
     assert_verdict(page, str(lost.reference), SIGNED, "This ballot is missing")
     assert_verdict(page, wrong, "This reference is incomplete")
     page.locator("#saved").set_input_files(
@@ -140,6 +144,33 @@ def test_offline_check_page_verifies_ballot_references_without_network(
     )
     assert_verdict(page, reference, "Personnels enseignants et hospitaliers", "France entière")
     assert_verdict(page, lost.code, "No ballot in the public ballot box has this tracking code")
+
+
+@pytest.mark.e2e
+def test_saved_page_catches_a_log_that_is_not_the_one_closed(
+    start_site: Callable[..., LocalSite], browser: Browser, tmp_path: Path
+) -> None:
+    """CKP-1: the box that is closed holds another ballot in place of Hugo's."""
+    site, other = start_site("voted"), tmp_path / "other"
+    shutil.copytree(site.election, other / "election")
+    receipt = cast(site.election, "1002", "csn")
+    cast(other / "election", "1002", "csn")
+    count(site.folder)
+    close(other)
+    closing = site.election / "record" / "close.json"
+    honest = Stranger(site).http.get("/proof/offline.html").content
+    carried = b64encode(closing.read_bytes())
+    swapped = honest.replace(carried, b64encode((other / "election" / "record" / "close.json").read_bytes()))
+    withheld = honest.replace(b'"record/close.json"', b'"nothing"')
+    for data, verdict, untold in (
+        (honest, "In the closed box of a test", "Not yet confirmed"),
+        (withheld, "Not yet confirmed by the trustees", "Counted"),
+        (swapped, "This ballot box failed a security check", "was found"),
+    ):
+        for typed in (str(receipt.reference), receipt.code):
+            page = opened(browser, tmp_path / "saved.html", data)
+            assert_verdict(page, typed, verdict)
+            assert untold not in page.locator("#verdict").inner_text()
 
 
 @pytest.mark.e2e

@@ -105,7 +105,7 @@ def voting(person: Person, references: list[str]) -> Iterator[str]:
     yield "proof"
     check(person, code[:-1], "This tracking code is mistyped")
     yield "proof-mistyped"
-    check(person, references[-1], "The signature is valid:")
+    check(person, references[-1], "Your ballot was found")
     yield "proof-recorded"
     person.click("Check a proof of voting")
     person.heading("Check a proof of voting")

@@ -21,7 +21,9 @@ from evote.ballot import BallotChecker, Choice, EncryptedBallot, encrypt, encryp
 from evote.ballot.audit_codes import BallotOpening, write_commitment
 from evote.ballot.prepare import seed_stream
 from evote.ballot.receipt_qr_code import reference_url
+from evote.board.ballot_lookup import check_reference_in
 from evote.board.log_reader import LogReader
+from evote.board.record_folder import RecordFolder
 from evote.board.witness.server import Submission, consistency_refusal
 from evote.credentials import Credential, IssuerNote, VoterKeys, read_notes
 from evote.crypto.big_integer_arithmetic import encode_number, mpz
@@ -459,6 +461,14 @@ def references(given: Given) -> Gives:
         "publish_by": reference.publish_by,
         "withdrawn": signed.key.withdrawn,
     }
+
+
+def confirmations(given: Given) -> Gives:
+    files = {name: bytes_of(data) for name, data in given["log"].items()}
+    if "closing" in given:
+        files["close.json"] = canonical_json(given["closing"])
+    verdict = check_reference_in(RecordFolder(files), election_of(given), given["reference"], now=0)
+    return {name: getattr(verdict, name) for name in ("presence", "confirmed", "closing_signer")}
 
 
 def codes(given: Given) -> Gives:
@@ -996,7 +1006,7 @@ ANSWERS: dict[str, Callable[[Given], Gives]] = {
     for one in (
         base64url, texts, documents, framing, derived_units, signatures, moduli, public_keys, encryption, elections, manifests, key_records,
         drills, share_files, new_codes, statements, acts, closings, amendments, events, turnout, encrypted_ballots, selections, ballots,
-        references, codes, qr_codes, receipts, note_keys, note_signatures, notes, checkpoints, cosigning, cosignatures,
+        references, confirmations, codes, qr_codes, receipts, note_keys, note_signatures, notes, checkpoints, cosigning, cosignatures,
         witness_requests, trees, inclusion, consistency, tile_names, tiles, logs, attendance, attendance_proofs, places, attendance_lists, merges,
         credential_keys, credential_notes, credential_manifests, credential_proofs, credential_lists,
         sums, decryption, decryption_proofs, decryption_shares, openings, results, seats, unions, seats_records, minutes, drawings,

@@ -24,6 +24,7 @@ def main(*arguments: str) -> int:
         audit,
         ballots,
         circle,
+        confirmations,
         credentials,
         encoding,
         format_version_3,
@@ -41,7 +42,7 @@ def main(*arguments: str) -> int:
     seeded_random.take_over()
     files = {}
     modules = (keys, encoding, acts, ballots, log, tally, seats, questions, circle, format_version_3)
-    for module in (*modules, remote_trustees, audit, credentials, trustee_duties):
+    for module in (*modules, remote_trustees, audit, credentials, trustee_duties, confirmations):
         for one in module.files():
             files[one.name] = one
     rankings.extend(files)

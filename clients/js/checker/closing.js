@@ -1,20 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // The check after the closing (CHK-8). The whole log is read, so its host does not learn which ballots are looked for.
 
-import { hex } from "../src/bytes.js";
+import { hex, readHex } from "../src/bytes.js";
+import { confirmationOf, readClosedBox } from "../src/closed-box.js";
 import { Refused, ServiceError } from "../src/errors.js";
-import { findBallot } from "../src/log.js";
+import { readWholeLog } from "../src/log.js";
+import { shortCode } from "../src/reference.js";
 import { Service } from "../src/service.js";
 
 /** @typedef {import("../src/election.js").Election} Election */
+/** @typedef {import("../src/closed-box.js").Confirmation} Confirmation */
 
 /**
- * @typedef {{ answer: "right" | "wrong", cast: number, missing: number, opened: number, published: number }
+ * @typedef {{ answer: "right" | "wrong", cast: number, missing: number, opened: number, published: number, unreceipted: string[] } & Confirmation
+ *   | { answer: "wrong", closing: string }
  *   | { answer: "unchecked", reason: "unreachable" | "damaged" | "not-closed" }} Finding
- *   `missing`: cast, but not in the log. `published`: opened, but in the log.
+ *   `missing`: cast, but not in the log. `published`: opened, but in the log. `closing`: the rule that the closing breaks.
+ *   `unreceipted`: the tracking codes of ballots in the log whose commitment alone was scanned. Either the voter did not scan
+ *   the receipt, or the service refused the ballot as a copy and kept it.
  */
-
-const HASH_BYTES = 32;
 
 /**
  * @param {Election} election Gains the amendments that were made since the page was written.
@@ -26,12 +30,23 @@ const HASH_BYTES = 32;
 export async function checkLog(election, ballots, address, request) {
   const service = new Service("", (path, options) => request(address + String(path).slice("/record/".length), options));
   try {
-    const { closed, leaves } = await readLog(election, service.ofLog);
-    const [cast, opened] = ["cast", "opened"].map((use) => Object.keys(ballots).filter((leaf) => ballots[leaf] === use));
-    const published = opened.filter((leaf) => leaves.has(leaf)).length;
+    const log = await verifyLog(election, cached(service.ofLog));
+    const places = new Map(log.leaves.map((leaf, index) => [hex(leaf), index]));
+    const [cast, opened, scanned] = ["cast", "opened", "scanned"].map((use) => Object.keys(ballots).filter((leaf) => ballots[leaf] === use));
+    const published = opened.filter((leaf) => places.has(leaf)).length;
+    let box, confirmation;
+    try {
+      box = await readClosedBox(election, log, service.ofLog);
+      confirmation = confirmationOf(box, Math.max(-1, ...cast.map((leaf) => places.get(leaf) ?? -1)));
+    } catch (error) {
+      if (error instanceof Refused) return { answer: "wrong", closing: error.check };
+      throw error;
+    }
+    const closed = log.closed || box.size !== undefined;
     if (!closed && !published) return { answer: "unchecked", reason: "not-closed" };
-    const missing = closed ? cast.filter((leaf) => !leaves.has(leaf)).length : 0;
-    return { answer: missing || published ? "wrong" : "right", cast: cast.length, missing, opened: opened.length, published };
+    const missing = closed ? cast.filter((leaf) => !places.has(leaf)).length : 0;
+    const unreceipted = await Promise.all(scanned.filter((leaf) => places.has(leaf)).map((leaf) => shortCode(election.id, readHex(leaf))));
+    return { answer: missing || published ? "wrong" : "right", cast: cast.length, missing, opened: opened.length, published, unreceipted, ...confirmation };
   } catch (error) {
     if (error instanceof ServiceError) return { answer: "unchecked", reason: "unreachable" };
     if (error instanceof Refused) return { answer: "unchecked", reason: "damaged" };
@@ -39,31 +54,26 @@ export async function checkLog(election, ballots, address, request) {
   }
 }
 
-/** Verify the log, and return its leaf hashes. @param {Election} election @param {import("../src/log.js").ReadFile} fetchFile */
-async function readLog(election, fetchFile) {
-  /** Each is fetched once: a second answer might differ from the one that was verified. @type {Map<string, Uint8Array>} */
-  const files = new Map();
-  const read = async (/** @type {string} */ path) => {
-    const file = files.get(path) ?? (await fetchFile(path));
-    files.set(path, file);
-    return file;
-  };
-  const closed = await verifyLog(election, read);
-  const leaves = new Set();
-  for (const [path, file] of files)
-    if (path.startsWith("tile/0/")) for (let at = 0; at < file.length; at += HASH_BYTES) leaves.add(hex(file.subarray(at, at + HASH_BYTES)));
-  return { closed, leaves };
-}
-
-/** Return whether the log holds the closing. @param {Election} election @param {import("../src/log.js").ReadFile} read @returns {Promise<boolean>} */
+/** Verify the whole log, and tell whether it holds the closing. @param {Election} election @param {import("../src/log.js").ReadFile} read @returns {Promise<Awaited<ReturnType<typeof readWholeLog>> & { closed: boolean }>} */
 async function verifyLog(election, read) {
   try {
-    // No entry has this hash, so all tiles and entries are verified.
-    return (await findBallot(election, new Uint8Array(HASH_BYTES), await read("checkpoint"), read)).closed;
+    const log = await readWholeLog(election, await read("checkpoint"), read);
+    return { ...log, closed: await log.hasClosing() };
   } catch (error) {
     if (!(error instanceof Refused && error.check === "ACT-7")) throw error;
     const length = election.inForce.amendments.length + 1;
     await election.amend(await Promise.all(Array.from({ length }, (_, i) => read(`amendments/${i + 1}.json`))));
     return verifyLog(election, read);
   }
+}
+
+/** Fetch each file once, so that reading the log again for an amendment costs nothing. @param {import("../src/log.js").ReadFile} fetchFile @returns {import("../src/log.js").ReadFile} */
+function cached(fetchFile) {
+  /** @type {Map<string, Uint8Array>} */
+  const files = new Map();
+  return async (path) => {
+    const file = files.get(path) ?? (await fetchFile(path));
+    files.set(path, file);
+    return file;
+  };
 }

@@ -48,6 +48,16 @@ const DOUBTS = {
   "not-closed": t("The public log does not show the closing yet. Come back later.", "Le journal public ne mentionne pas encore la clôture. Revenez plus tard."),
 };
 
+/** By who signed the closing (CKP-1). */
+const CONFIRMED = {
+  trustees: t("This is the box that the trustees closed.", "Il s'agit de l'urne close par les détenteurs de la clé."),
+  server: t("This is the box that the server closed.", "Il s'agit de l'urne close par le serveur."),
+  nobody: t("This is the closed box of a test, whose closing is unsigned.", "Il s'agit de l'urne close d'un essai, dont la clôture n'est pas signée."),
+};
+const AWAITS_TRUSTEES = t("This is the server's list. Not yet confirmed by the trustees. Check again later, and tell the bureau if this stays.", "Il s'agit de la liste du serveur. Les détenteurs de la clé ne l'ont pas encore confirmée. Contrôlez à nouveau plus tard, et prévenez le bureau de vote si ce message demeure.");
+const AWAITS_CLOSING = t("This is the server's list. Not yet confirmed by the closing. Check again later.", "Il s'agit de la liste du serveur. La clôture ne l'a pas encore confirmée. Contrôlez à nouveau plus tard.");
+const OTHER_LOG = t("This log is not the one that was closed, or its closing is invalid. Keep your receipts.", "Ce journal n'est pas celui qui a été clos, ou sa clôture n'est pas valable. Conservez vos accusés de réception.");
+
 /** @param {string} phone */
 const help = (phone) =>
   phone
@@ -185,15 +195,19 @@ export function viewOfLog(finding, { phone, restart }) {
   const back = button(BACK, restart);
   if (finding.answer === "unchecked")
     return { title: UNCHECKED, tone: "wait", body: [notice("wait", DOUBTS[finding.reason]), finding.reason === "damaged" && help(phone), back] };
+  if ("closing" in finding) return { title: WRONG, tone: "bad", body: [notice("bad", OTHER_LOG), help(phone), cite(finding.closing), back] };
+  const unreceipted = finding.unreceipted.length > 0 && p(t("Also in the log, though you did not scan its receipt: {codes}. If the computer said that this ballot was refused as a copy, give its tracking code to the bureau.", "Figure aussi au journal, sans que vous ayez scanné son accusé de réception : {codes}. Si l'ordinateur a indiqué que ce bulletin était refusé comme copie, communiquez son code de vérification au bureau de vote.", { codes: finding.unreceipted.join(", ") }));
   if (finding.answer === "right")
     return {
       title: t("The public log agrees with this phone", "Le journal public concorde avec ce téléphone"),
-      tone: "good",
+      tone: finding.confirmed ? "good" : "wait",
       body: [
+        finding.confirmed ? p(CONFIRMED[finding.closingSigner]) : notice("wait", finding.closingSigner === "server" ? AWAITS_CLOSING : AWAITS_TRUSTEES),
         facts(
           [t("Cast ballots, found in the log", "Bulletins déposés, présents au journal"), number(finding.cast)],
           [t("Audited ballots, rightly absent", "Bulletins contrôlés, absents comme prévu"), number(finding.opened)],
         ),
+        unreceipted,
         back,
       ],
     };
@@ -202,5 +216,5 @@ export function viewOfLog(finding, { phone, restart }) {
     finding.missing > 0 && t("A ballot that you cast is missing from the public log. Keep your receipts.", "Un bulletin que vous avez déposé manque au journal public. Conservez vos accusés de réception."),
     finding.published > 0 && t("A ballot that you audited is in the public log. It was sent all the same, or another voter was given the same one.", "Un bulletin que vous avez contrôlé figure au journal public. Il a été envoyé malgré tout, ou le même a été remis à un autre électeur."),
   );
-  return { title: WRONG, tone: "bad", body: [faults, help(phone), cite("CHK-8"), back] };
+  return { title: WRONG, tone: "bad", body: [faults, unreceipted, help(phone), cite("CHK-8"), back] };
 }

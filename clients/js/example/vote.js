@@ -96,6 +96,10 @@ async function offerVote(client, contest, key, needsCode) {
       sessionStorage.removeItem(key);
     } catch (error) {
       if (!(error instanceof ServiceError) || error.passing) throw error;
+      if (error.check === "BAL-4") {
+        element("refused").hidden = false; // the service may have kept this ballot
+        element("refused-codes").append(` ${ballot.code}`);
+      }
       const verdict = await client.check(ballot); // once voting has closed there are no receipts, but there is the log
       sessionStorage.removeItem(key);
       needsCode ||= error.check === "ELG-8";

@@ -10,7 +10,7 @@ import { MOST } from "./questions.js";
 const MODE = oneOf("REAL", "TEST");
 const SET = oneOf("evote-2048", "evote-3072", "evote-4096", "toy-512");
 const ORIGIN = matching(/^[a-z0-9][a-z0-9./-]{0,199}$/);
-const SIGNATURES = list(object({ trustee: identifier, signature: bytes(64) }), 0, 200);
+export const SIGNATURES = list(object({ trustee: identifier, signature: bytes(64) }), 0, 200);
 const SOFTWARE = object({ name: words, release: words, digest });
 const ROLE = oneOf("president", "secretary", "delegate", "substitute", "trustee", "technician");
 
@@ -308,3 +308,40 @@ export const BALLOT = new Kind(
   1 << 20,
   { 2: { ...PLACE, ciphertexts: list(bytes(), 1, MOST.ciphertexts), proof: proof(MOST.forms) } },
 );
+
+/** @param {number} step @returns {import("./documents.js").Shape} */
+export const timeInStepsOf = (step) => (value) => time(value) && Number(value) % step === 0;
+
+/** One that is too short is refused when it is verified. @type {import("./documents.js").Shape} */
+const SIGNATURE = (value) => typeof value === "string" && value.length <= 86 && bytes()(value);
+export const BY_REGISTER = { election: digest, time, early: flag, signatures: SIGNATURES, register_signature: SIGNATURE };
+
+/** @typedef {{ election: string, time: number, early: boolean, signatures: ActSignature[], register_signature: string }} Opening */
+
+/**
+ * A unit's roll, or its attendance marks.
+ *
+ * @typedef {{ unit: string, voters: number, weight: number, weights?: { weight: number, voters: number }[], root: string }} Commitment
+ */
+
+/**
+ * @typedef {Opening & {
+ *   version: number,
+ *   ballots: { size: number, root: string },
+ *   marks: Commitment[],
+ *   turnout: { contest: string, represented?: number, cells: { start: number, end: number, voters: number }[] }[],
+ * }} Closing
+ */
+
+const MARKS = { unit: identifier, voters: count, weight: count, root: digest };
+const MARKED_WEIGHTS = list(object({ weight: positive, voters: positive }), 0, 100_000);
+const CELL = object({ start: timeInStepsOf(3600), end: timeInStepsOf(3600), voters: count });
+const CLOSED = {
+  ...BY_REGISTER, ballots: object({ size: count, root: digest }),
+  turnout: list(object({ contest: identifier, cells: list(CELL, 1, 400) }, { represented: count }), 0, 1000),
+}; // prettier-ignore
+
+/** @type {Kind<Closing>} */
+export const CLOSING = new Kind("evote/close", { ...CLOSED, marks: list(object(MARKS), 0, 1000) }, 32 << 20, {
+  2: { ...CLOSED, marks: list(object({ ...MARKS, weights: MARKED_WEIGHTS }), 0, 1000) },
+});

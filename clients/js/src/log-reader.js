@@ -3,11 +3,12 @@
 
 import { base64url, equal, readText } from "./bytes.js";
 import { throwIfAborted } from "./cancel.js";
+import { unconfirmed } from "./closed-box.js";
 import { canonicalBytes } from "./documents.js";
-import { CouldNotCheck, Refused } from "./errors.js";
-import { findBallot, proveBallot, verifyAmendments } from "./log.js";
+import { CouldNotCheck, Refused, ServiceError } from "./errors.js";
+import { claimedLeaf, findBallot, proveBallot, verifyAmendments } from "./log.js";
 import { readCheckpoint } from "./notes.js";
-import { readReference } from "./reference.js";
+import { readReference, shortCode } from "./reference.js";
 import { ATTEMPTS, absent, patiently, pause } from "./service.js";
 
 /** @typedef {import("./ballot.js").Prepared} Prepared */
@@ -17,6 +18,8 @@ import { ATTEMPTS, absent, patiently, pause } from "./service.js";
 
 const MOST_AMENDMENTS = 100;
 const PRESENCES = ["found", "pending", "missing", "unknown"];
+/** Ballots with one tracking code that are looked up; honest voters' codes hardly ever collide. */
+const MOST_MATCHES = 8;
 
 /** Read all amendments. @param {Service} service @param {Election} election */
 export async function readAmendments(service, election) {
@@ -79,20 +82,63 @@ export class LogReader {
     const known = { contest, publishBy };
     const late = Date.now() / 1000 > publishBy; // before the log is read, which may still grow
     const note = await this.#head(service);
-    const ask = async () => (text ? service.json("reference", { reference: text }) : { presence: "", section: "", index: -1 });
+    /** @type {() => Promise<Record<string, any>>} */
+    const ask = async () => (text ? service.json("reference", { reference: text }) : {});
     if (!note) {
-      const { presence: told, section } = await ask();
-      const presence = PRESENCES.includes(told) ? told : "unread";
-      return { ...known, ...(section && typeof section === "string" ? { section } : {}), presence, overdue: late && presence === "pending", by: "service", index: -1 };
+      const told = await ask();
+      const presence = PRESENCES.includes(told.presence) ? told.presence : "unread";
+      const waiting = mayBeWaiting(presence) ? waitingIn(told) : "unknown";
+      return { ...known, ...sectionIn(told), presence, overdue: late && presence === "pending", by: "service", index: -1, ...unconfirmed(election), waiting };
     }
-    this.#shown = note;
-    const seen = this.#seen?.head;
-    const proved = await proveBallot(election, leafHash, note, service.ofLog, seen, async () => (await ask()).index);
-    const { index, head, closed, dated } = proved ?? (await findBallot(election, leafHash, note, service.ofLog, seen));
-    this.#seen = { head, note };
+    const { index, closed, dated, confirmed, closingSigner } = await this.#locate(service, note, leafHash, async () => (await ask()).index);
     const missing = index < 0 && named && (closed || (late && dated && (await dated()) > publishBy));
     const presence = index >= 0 ? "found" : !named || named.withdrawn === "stolen" ? "unknown" : missing ? "missing" : "pending";
-    return { ...known, presence, overdue: late && presence === "pending", by: "device", index };
+    const told = mayBeWaiting(presence) && !closed ? await ask().catch(unanswered) : {};
+    return { ...known, ...sectionIn(told), presence, overdue: late && presence === "pending", by: "device", index, confirmed, closingSigner, waiting: waitingIn(told) };
+  }
+
+  /**
+   * Look for a leaf hash in the log, and compare the log with the closing.
+   *
+   * @param {Service} service
+   * @param {Uint8Array} note
+   * @param {Uint8Array} leaf
+   * @param {() => Promise<number>} place Where the service says it is.
+   */
+  async #locate(service, note, leaf, place) {
+    const [election, seen] = [this.#election(), this.#seen?.head];
+    this.#shown = note;
+    const found = (await proveBallot(election, leaf, note, service.ofLog, seen, place)) ?? (await findBallot(election, leaf, note, service.ofLog, seen));
+    throwIfAborted(service.signal); // an unread closing is no error, even if the call was cancelled
+    this.#seen = { head: found.head, note };
+    return found;
+  }
+
+  /**
+   * Say of each ballot that the service has found by a tracking code whether this device finds it in the closed box.
+   *
+   * @param {Service} service
+   * @param {string} code
+   * @param {Record<string, any>[]} ballots Untrusted.
+   */
+  confirm(service, code, ballots) {
+    const election = this.#election();
+    const attempt = async () => {
+      await readAmendments(service, election);
+      const note = await this.#head(service);
+      const head = note && (await readCheckpoint(note, election.logKey));
+      const confirmations = ballots.map(() => unconfirmed(election));
+      for (const [match, ballot] of ballots.slice(0, MOST_MATCHES).entries()) {
+        const index = ballot?.index;
+        if (!note || !head || !Number.isInteger(index) || index < 0 || index >= head.size) continue;
+        const leaf = await claimedLeaf(head, index, service.ofLog);
+        if ((await shortCode(election.id, leaf)) !== code) continue;
+        const { confirmed, closingSigner } = await this.#locate(service, note, leaf, async () => index);
+        confirmations[match] = { confirmed, closingSigner };
+      }
+      return confirmations;
+    };
+    return patiently(attempt, isBeingWritten, service.signal);
   }
 
   /** Fetch the checkpoint. Retry if it is older than the last one, since a replica may lag. @param {Service} service */
@@ -125,6 +171,26 @@ export class LogReader {
       checkpoints: [...checkpoints],
     });
   }
+}
+
+/** @param {string} presence */
+const mayBeWaiting = (presence) => presence === "pending" || presence === "unknown";
+
+/**
+ * Return what the service says of a ballot that was not published when the log was read.
+ *
+ * @param {Record<string, any>} told
+ * @returns {Verdict["waiting"]}
+ */
+const waitingIn = ({ presence, waiting }) => (presence === "found" ? "found" : ["found", "absent"].includes(waiting) ? waiting : "unknown");
+
+/** @param {Record<string, any>} told */
+const sectionIn = ({ section }) => (section && typeof section === "string" ? { section } : {});
+
+/** The verdict on the log stands without the service's word. @param {unknown} error @returns {Record<string, any>} */
+function unanswered(error) {
+  if (error instanceof ServiceError) return {};
+  throw error;
 }
 
 /** Return whether the log may look wrong only because it grew while being read. @param {unknown} error */

@@ -2,6 +2,7 @@
 // The public log: whether a ballot is in it (BRD). A short one is read whole, so that nobody learns which ballot was looked for.
 
 import { base64url, equal, readText } from "./bytes.js";
+import { confirmationOf, readClosedBox, unconfirmed } from "./closed-box.js";
 import { Refused, ServiceError, require } from "./errors.js";
 import { leafHash, nodeHash, sha256 } from "./hashes.js";
 import { readCheckpoint } from "./notes.js";
@@ -24,6 +25,14 @@ const NEWEST_BUNDLES = 32;
  * @property {Checkpoint} head
  * @property {boolean} closed It is absent, and no more ballots can be added.
  * @property {() => Promise<number>} [dated] If it is absent, reads the latest time that the log has signed.
+ * @property {boolean} confirmed It is in the box that the closing fixes (CKP-1).
+ * @property {import("./closed-box.js").ClosingSigner} closingSigner
+ */
+/**
+ * @typedef {object} VerifiedLog What a closing is compared with.
+ * @property {number} size
+ * @property {(size: number) => Promise<Uint8Array>} rootAt
+ * @property {() => Promise<boolean>} hasClosing
  */
 
 /**
@@ -114,7 +123,7 @@ async function filesOf(size, level, read, newest = Infinity) {
  *
  * This reads the hashes of all entries, but no ballots. Checking those is left to verifiers of the whole record.
  *
- * Spec: REF-4, REF-7
+ * Spec: REF-4, REF-7, CKP-1
  *
  * @param {import("./election.js").Election} election With all amendments.
  * @param {Uint8Array} leaf Leaf hash, from a reference.
@@ -123,20 +132,61 @@ async function filesOf(size, level, read, newest = Infinity) {
  * @param {Checkpoint} [seen] An earlier checkpoint, which the log must extend.
  * @returns {Promise<Found>}
  * @throws {import("./errors.js").Refused} The log is not what its key has signed: nothing can be said about the ballot.
+ *   ACT-3, ACT-8, ACT-10: the closing is invalid, or closes another log.
  */
 export async function findBallot(election, leaf, note, read, seen) {
+  const log = await readWholeLog(election, note, read, seen);
+  const { head, leaves } = log;
+  const index = leaves.findIndex((one) => equal(one, leaf));
+  if (index >= 0) return { index, head, closed: false, ...confirmationOf(await readClosedBox(election, log, read), index) };
+  const lines = await log.lines();
+  const closed = lines.some(isClosing) || (await readClosedBox(election, log, read)).size !== undefined;
+  return { index, head, closed, dated: () => dateOf(lines, read), ...unconfirmed(election) };
+}
+
+/**
+ * Read and verify the hashes of all entries. `lines` reads the entries themselves, once, and compares the amendments.
+ *
+ * @param {import("./election.js").Election} election
+ * @param {Uint8Array} note The file `checkpoint`.
+ * @param {ReadFile} read
+ * @param {Checkpoint} [seen]
+ * @returns {Promise<VerifiedLog & { head: Checkpoint, leaves: Uint8Array[], lines: () => Promise<string[]> }>}
+ */
+export async function readWholeLog(election, note, read, seen) {
   const head = await readCheckpoint(note, election.logKey);
   const leaves = (await filesOf(head.size, 0, read)).flatMap(({ file, width }) => hashesOf(file, width));
   await verifyLeaves(leaves, head, seen);
-  const index = leaves.findIndex((one) => equal(one, leaf));
-  if (index >= 0) return { index, head, closed: false };
-  const entries = await entriesOf(head.size, read);
-  const hashes = await Promise.all(entries.map(leafHash));
-  const right = hashes.length === leaves.length && hashes.every((hash, place) => equal(hash, leaves[place]));
-  require(right, "BRD-11", "A log file is damaged.");
-  const lines = entries.map(readText);
-  compareAmendments(election, lines);
-  return { index, head, closed: lines.some((line) => line.startsWith("evote/close/")), dated: () => dateOf(lines, read) };
+  const readLines = async () => {
+    const entries = await entriesOf(head.size, read);
+    const hashes = await Promise.all(entries.map(leafHash));
+    const right = hashes.length === leaves.length && hashes.every((hash, place) => equal(hash, leaves[place]));
+    require(right, "BRD-11", "A log file is damaged.");
+    const lines = entries.map(readText);
+    compareAmendments(election, lines);
+    return lines;
+  };
+  /** @type {Promise<string[]> | undefined} */
+  let known;
+  const lines = () => (known ??= readLines());
+  const hasClosing = async () => (await lines()).some(isClosing);
+  return { head, leaves, lines, hasClosing, size: head.size, rootAt: (size) => rootOf(leaves.slice(0, size)) };
+}
+
+/** @param {string} line */
+const isClosing = (line) => line.startsWith("evote/close/");
+
+/**
+ * Return the hash that the log's tiles hold at a place, unverified: it only says what to look for.
+ *
+ * @param {Checkpoint} head
+ * @param {number} index Below the log's size.
+ * @param {ReadFile} read
+ */
+export async function claimedLeaf(head, index, read) {
+  const number = Math.floor(index / TILE_WIDTH);
+  const width = Math.min(TILE_WIDTH, head.size - number * TILE_WIDTH);
+  return hashesOf(await read(tilePath(number, width)), width)[index % TILE_WIDTH];
 }
 
 /** Return the time of the log's newest operation; 0 without one. @param {string[]} lines @param {ReadFile} read */
@@ -151,7 +201,7 @@ async function dateOf(lines, read) {
 /**
  * Prove from a few tiles that a ballot is where the service says it is, if the log is long.
  *
- * Spec: REF-4, BRD-10, BRD-15
+ * Spec: REF-4, BRD-10, BRD-15, CKP-1
  *
  * @param {import("./election.js").Election} election
  * @param {Uint8Array} leaf Leaf hash, from a reference.
@@ -171,7 +221,10 @@ export async function proveBallot(election, leaf, note, read, seen, ask) {
     const tile = await signedTiles(head, read);
     const there = (await tile(0, Math.floor(index / TILE_WIDTH)))[index % TILE_WIDTH];
     const continued = !seen || equal(await rootAt(seen.size, tile), seen.root);
-    return continued && equal(there, leaf) ? { index, head, closed: false } : undefined;
+    if (!continued || !equal(there, leaf)) return undefined;
+    // Only the entries show whether the log has a closing. Assuming one leaves a log that ends early to `findBallot`.
+    const log = { size: head.size, rootAt: (/** @type {number} */ size) => rootAt(size, tile), hasClosing: async () => true };
+    return { index, head, closed: false, ...confirmationOf(await readClosedBox(election, log, read), index) };
   } catch (error) {
     if (error instanceof Refused || error instanceof ServiceError) return undefined;
     throw error;

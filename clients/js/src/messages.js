@@ -93,6 +93,10 @@ const ERRORS = {
     "The election record failed a security check, so your ballot could not be looked up. Tell the election officials.",
     "Un contrôle de sécurité du dossier public a échoué et votre bulletin n’a pas pu être recherché. Prévenez le bureau de vote.",
   ],
+  "ACT-10": [
+    "The list of ballots that you were shown is not the one that was closed. Keep your reference and contact the election officials.",
+    "La liste de bulletins qui vous a été présentée n’est pas celle qui a été close. Conservez votre référence et contactez le bureau de vote.",
+  ],
   other: [
     "Something went wrong. If it happens again, contact the help desk.",
     "Une erreur s’est produite. Si elle persiste, contactez l’assistance.",
@@ -101,7 +105,22 @@ const ERRORS = {
 
 /** @type {typeof ERRORS} */
 const VERDICTS = {
-  found: ["Your ballot is in the ballot box.", "Votre bulletin est dans l’urne."],
+  listed: ["Your ballot was found in the server’s list.", "Votre bulletin de vote a été trouvé dans la liste du serveur."],
+  awaitsTrustees: ["Not yet confirmed by the trustees.", "Les détenteurs de la clé ne l’ont pas encore confirmée."],
+  awaitsClosing: ["Not yet confirmed by the closing.", "La clôture ne l’a pas encore confirmée."],
+  trustees: [
+    "Your ballot is in the ballot box that the trustees closed.",
+    "Votre bulletin est dans l’urne close par les détenteurs de la clé.",
+  ],
+  server: ["Your ballot is in the ballot box that the server closed.", "Votre bulletin est dans l’urne close par le serveur."],
+  nobody: [
+    "Your ballot is in the closed ballot box. This is a test, and its closing is unsigned.",
+    "Votre bulletin est dans l’urne close. Il s’agit d’un essai, dont la clôture n’est pas signée.",
+  ],
+  absent: [
+    "The server accepted your ballot, but now says that it is not in the ballot box. Keep your reference and contact the election officials.",
+    "Le serveur a accepté votre bulletin, mais indique à présent qu’il n’est pas dans l’urne. Conservez votre référence et contactez le bureau de vote.",
+  ],
   pending: [
     "Your reference is valid. Your ballot has not been published yet.",
     "Votre référence est valable. Votre bulletin n’est pas encore publié.",
@@ -162,7 +181,14 @@ export function explainError(error, step, language = "en") {
  * @param {string} [language] As for `explainError`.
  * @returns {string}
  */
-export function explainVerdict({ presence, overdue, by }, language = "en") {
-  const names = [overdue ? "overdue" : presence, ...(by === "service" && presence !== "unread" ? ["service"] : [])];
-  return names.map((name) => VERDICTS[name][columnOf(language)]).join(" ");
+export function explainVerdict(verdict, language = "en") {
+  return sentencesOf(verdict).map((name) => VERDICTS[name][columnOf(language)]).join(" ");
+}
+
+/** @param {import("./client.js").Verdict} verdict */
+function sentencesOf({ presence, overdue, by, confirmed, closingSigner, waiting }) {
+  if (confirmed) return [closingSigner];
+  if (waiting === "absent" && presence === "pending") return ["absent"];
+  if (!overdue && (presence === "found" || waiting === "found")) return ["listed", closingSigner === "server" ? "awaitsClosing" : "awaitsTrustees"];
+  return [overdue ? "overdue" : presence, ...(by === "service" && presence !== "unread" ? ["service"] : [])];
 }

@@ -5,6 +5,7 @@ import { isForeign, notUnderstood, objectIn, refusal } from "./answers.js";
 import { concat, utf8 } from "./bytes.js";
 import { cancellable } from "./cancel.js";
 import { CouldNotCheck, PASSING, Refused, ServiceError } from "./errors.js";
+import { CLOSING } from "./kinds.js";
 
 export const ATTEMPTS = 4;
 /** Milliseconds of silence after which a service that has never answered is given up. */
@@ -13,7 +14,7 @@ const TIMEOUT = 10_000;
 const DEADLINE = 60_000;
 /** The slowest upload allowed for, in bytes per millisecond: `fetch` does not report upload progress. */
 const UPLOAD_RATE = 4;
-/** Size limit of the largest file a device reads, the manifest. */
+/** Size limit of the largest file a device reads, the manifest; the closing has its own. */
 const LONGEST_ANSWER = 4 << 20;
 /** Endpoints that identify the voter. All others are requested without cookies. */
 const SIGNED_IN = ["slot", "ballot"];
@@ -119,7 +120,7 @@ export class Service {
       try {
         const answer = await this.#fetch(`${this.#api}/${path}`, { ...options, signal: waiting.signal });
         this.#patience.timeout = Math.max(timeout, this.#patience.onceHeard); // it is there, and may get busy
-        return { ok: answer.ok, status: answer.status, bytes: await bytesOf(answer, heard) };
+        return { ok: answer.ok, status: answer.status, bytes: await bytesOf(answer, heard, path === "record/close.json" ? CLOSING.limit : LONGEST_ANSWER) };
       } catch (error) {
         if (error instanceof Refused || this.signal?.aborted) throw error;
         const timedOut = waiting.signal.aborted && /** @type {Error} */ (error)?.name === "AbortError";
@@ -174,12 +175,13 @@ export async function patiently(act, passes, signal) {
  *
  * @param {Response} answer
  * @param {() => void} heard Called whenever data arrives.
+ * @param {number} limit In bytes.
  */
-async function bytesOf({ body }, heard) {
+async function bytesOf({ body }, heard, limit) {
   /** @type {Uint8Array[]} */
   const parts = [];
   const reader = body?.getReader();
-  for (let left = LONGEST_ANSWER; reader; ) {
+  for (let left = limit; reader; ) {
     heard();
     const { done, value } = await reader.read();
     if (done) break;

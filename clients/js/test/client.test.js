@@ -7,6 +7,7 @@ import { beforeEach, mock, test } from "node:test";
 
 import { base64url, hex, utf8, writeNumber } from "../src/bytes.js";
 import { Client } from "../src/client.js";
+import { expectedSigner } from "../src/closed-box.js";
 import { canonicalBytes } from "../src/documents.js";
 import { Election } from "../src/election.js";
 import { DeviceError, ServiceError } from "../src/errors.js";
@@ -43,6 +44,7 @@ test("an honest service: vote, check, dispute file", async () => {
   const verdict = await client.check(receipt.reference);
   assert.deepEqual(verdict, {
     presence: "found", overdue: false, by: "device", index: 1, contest: "council", publishBy: receipt.publishBy,
+    confirmed: false, closingSigner: "trustees", waiting: "unknown",
   }); // prettier-ignore
   const dispute = JSON.parse(new TextDecoder().decode(await client.dispute(ballot, receipt.reference)));
   assert.equal(dispute.checkpoints.length, 1);
@@ -285,6 +287,64 @@ test("neither a cast nor a check reads a long log whole", LONG, async () => {
   await service.amend({ what: "reference-key", key: (await Signer.make(service.references.name)).text, cause: "stolen" });
   service.instead("election", () => ({ amendments: 0 }));
   await assert.rejects(client.vote("committee", "red"), { name: "Refused", check: "ACT-7" });
+});
+
+test("CKP-1: a long log is compared with the closing from a few tiles", LONG, async () => {
+  const service = await Service.open();
+  crowd(service, 33_000);
+  const client = await visit(service);
+  const { reference } = await client.vote("council", "together");
+  service.instead("reference", () => ({ index: 33_000 }));
+  await service.close();
+  crowd(service, 33_300); // the count's entries, which move the end of the log to another tile
+  service.asked = [];
+  assert.equal((await client.check(reference)).confirmed, true);
+  assert.equal(service.asked.filter((path) => path.startsWith("record/tile/")).length, 3);
+  await service.close(33_000);
+  await assert.rejects(client.check(reference), { name: "Refused", check: "ACT-10" });
+});
+
+test("CKP-1: only this device confirms a ballot, by reference or by tracking code", async () => {
+  const service = await Service.open();
+  const client = await visit(service);
+  const { reference, code } = await client.vote("council", "together");
+  const claim = { index: 1, confirmed: true, closingSigner: "nobody" };
+  service.instead(`code/${code}`, () => ({ ballots: [claim] }));
+  const confirmed = async () => [(await client.check(reference)).confirmed, (await client.find(code)).ballots[0].confirmed];
+  assert.deepEqual(await confirmed(), [false, false]);
+  await service.close();
+  assert.deepEqual(await confirmed(), [true, true]);
+  assert.equal((await new Client(API, service.fetch).find(code)).ballots[0].confirmed, false); // no election is pinned
+  for (claim.index of [0, -1, 3, "1"]) assert.deepEqual(await confirmed(), [true, false]);
+  claim.index = 1;
+  service.closing = refusal(500, "ServiceFailed");
+  assert.equal((await client.check(reference)).confirmed, false);
+
+  const other = Object.assign(new Service(), service, { entries: service.entries.slice(0, 1) });
+  crowd(other, 2);
+  await other.close();
+  service.closing = other.closing;
+  for (const look of [() => client.check(reference), () => client.find(code)]) await assert.rejects(look, { name: "Refused", check: "ACT-10" });
+});
+
+test("a ballot that awaits publication is found on the service's word, and never confirmed", async () => {
+  const service = await Service.open();
+  const { reference } = await (await visit(service)).vote("council", "together");
+  service.entries.pop();
+  for (const by of ["device", "service"]) {
+    if (by === "service") service.instead("record/checkpoint", () => refusal(401, "NotSignedIn"));
+    for (const [told, waiting] of [["found", "found"], ["absent", "absent"], [true, "unknown"], [undefined, "unknown"]]) {
+      service.instead("reference", () => ({ presence: "pending", waiting: told, confirmed: true }));
+      const verdict = await (await visit(service)).check(reference);
+      assert.deepEqual([verdict.presence, verdict.by, verdict.waiting, verdict.confirmed], ["pending", by, waiting, false]);
+    } // prettier-ignore
+  }
+});
+
+test("CKP-1: with a server-held key, the server is to sign the closing", () => {
+  const signer = (...members) => expectedSigner({ manifest: { policy: { groups: [{ members }] } } });
+  const [server, person] = [{ id: "server", role: "technician" }, { id: "server", role: "trustee" }]; // prettier-ignore
+  assert.deepEqual([signer(server), signer(person), signer(server, person)], ["server", "trustees", "trustees"]);
 });
 
 test("a place in a long log is proved by signed tiles alone", LONG, async () => {

@@ -150,11 +150,13 @@ test("each kind of error and verdict has its own text in both languages", () => 
     ...refusals.map((kind) => [new ServiceError(403, kind, "", ""), "cast"]),
     ...outages.flatMap((kind) => ["open", "cast"].map((step) => [new CouldNotCheck(0, kind, "", ""), step])),
     ...["open", "cast", "check"].map((step) => [new Refused("REF-3", ""), step]),
-    [new Refused("BRD-13", ""), "check"],
+    ...["BRD-13", "ACT-10"].map((check) => [new Refused(check, ""), "check"]),
     [new DeviceError("Unsupported", ""), "open"],
   ];
   const verdicts = ["found", "pending", "missing", "unknown", "unread"].map((presence) => ({ presence }));
-  verdicts.push({ presence: "pending", overdue: true }, { presence: "found", by: "service" });
+  verdicts.push({ presence: "pending", overdue: true }, { presence: "pending", by: "service" }, { presence: "pending", waiting: "absent" });
+  verdicts.push({ presence: "pending", waiting: "found", closingSigner: "server" });
+  for (const closingSigner of ["trustees", "server", "nobody"]) verdicts.push({ presence: "found", confirmed: true, closingSigner });
   const texts = ["en", "fr-CA"].flatMap((language) => [
     ...cases.map((one) => explainError(...one, language)),
     ...verdicts.map((one) => explainVerdict(one, language)),

@@ -116,6 +116,15 @@ export class Service {
     this.entries.push(`evote/event/v1 ${base64url(await sha256(this.events.at(-1)))}\n`);
   }
 
+  /** Close the log after its first entries. The closing is unsigned, as that of a test may be. */
+  async close(size = this.entries.length) {
+    this.closing = canonicalBytes({
+      type: "evote/close", version: 1, election: base64url(this.id), time: 0, early: false, signatures: [], register_signature: "",
+      ballots: { size, root: base64url(treeOf(this.entries.slice(0, size)).root) }, marks: [], turnout: [],
+    }); // prettier-ignore
+    this.entries.push(`evote/close/v1 ${base64url(await sha256(this.closing))}\n`);
+  }
+
   /** Publish a ballot, and return its receipt. */
   async take(bytes) {
     const election = (this.#election ??= await Election.read(this.files));
@@ -134,6 +143,7 @@ export class Service {
   }
 
   #record(path) {
+    if (path === "close.json") return this.closing;
     if (path.startsWith("amendments/")) return this.amendments[parseInt(path.slice(11)) - 1];
     if (path.startsWith("events/")) return this.events[parseInt(path.slice(7)) - 1];
     const same = this.#written?.length === this.entries.length && this.#written.every((one, i) => one === this.entries[i]);

@@ -16,11 +16,13 @@ import { require } from "../src/errors.js";
 import { framedDigest, hashToUnit, leafHash, sha256 } from "../src/hashes.js";
 import { PublicKey, verifyModulus } from "../src/key.js";
 import { rootOf, tilePath, verifyInclusion } from "../src/log.js";
+import { LogReader } from "../src/log-reader.js";
 import { openNote, readCheckpoint, readNoteKey } from "../src/notes.js";
 import { verifyPlace } from "../src/place.js";
 import { Plan } from "../src/questions.js";
 import { qrText, readCode, readReference, shortCode, verifyReceipt } from "../src/reference.js";
 import { verifySelection } from "../src/selection.js";
+import { Service } from "../src/service.js";
 import { auditAnswers, readAnswer } from "./audit-vectors.js";
 import { sizesOf, writtenPlan } from "./plans.js";
 
@@ -74,6 +76,14 @@ const ANSWERS = {
     const bytes = digits === undefined ? utf8(text) : readHex(digits);
     readDocument(bytes, EVENT);
     return { digest: base64url(await sha256(bytes)) };
+  },
+  confirmations: async (given) => {
+    const files = { election: canonicalBytes({ amendments: 0 }), "record/close.json": given.closing && canonicalBytes(given.closing) };
+    for (const [name, data] of Object.entries(given.log)) files[`record/${name}`] = readBase64url(data);
+    const service = new Service("", async (path) => new Response(files[path.slice(1)], { status: files[path.slice(1)] ? 200 : 404 }));
+    const election = await electionOf(given);
+    const { presence, confirmed, closingSigner } = await new LogReader(() => election).check(service, given.reference);
+    return { presence, confirmed, closing_signer: closingSigner };
   },
   framing: async ({ domain, items }) => ({
     digest: base64url(await framedDigest(domain, items.map(readBase64url))),

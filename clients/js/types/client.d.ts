@@ -10,15 +10,19 @@ export { ServiceError };
  * The result of checking a reference that this election signed.
  *
  * @typedef {object} Verdict
- * @property {"found" | "pending" | "missing" | "unknown" | "unread"} presence `found`: in the box. `pending`: due by
+ * @property {"found" | "pending" | "missing" | "unknown" | "unread"} presence `found`: in the log. `pending`: due by
  *   `publishBy`. `missing`: provably absent. `unknown`: absent, but there is no reference or its signing key was stolen.
  *   `unread`: the log could not be read.
  * @property {boolean} overdue Pending, but late according to this device's clock, which proves nothing.
+ * @property {boolean} confirmed This device found the ballot in the box that the closing fixes. Otherwise only the server
+ *   vouches for the log.
+ * @property {import("./closed-box.js").ClosingSigner} closingSigner Who signed the closing, or is to sign it.
+ * @property {"found" | "absent" | "unknown"} waiting Whether the service says that it holds a ballot that is not published yet.
  * @property {"device" | "service"} by Who read the log.
  * @property {string} contest
  * @property {number} publishBy
  * @property {number} index Position in the log, or -1.
- * @property {string} [section] Where the ballot is counted, in the service's words; only if it read the log, and names one.
+ * @property {string} [section] Where the ballot is counted, in the service's words; only if it was asked, and names one.
  */
 /** @typedef {import("./ballot.js").Prepared} Prepared */
 /** @typedef {import("./cancel.js").CallOptions} CallOptions */
@@ -28,7 +32,8 @@ export { ServiceError };
 /**
  * @typedef {object} VoteOptions
  * @property {(done: number, of: number) => void} [progress] Called as encryption advances.
- * @property {(code: string) => void} [copied] Called with the short code of a ballot that somebody copied.
+ * @property {(code: string) => void} [copied] Called with the short code of a ballot that the service refused as a copy.
+ *   Tell the voter to give it to the bureau, and `find` it after the closing: the service may have kept that ballot.
  * @property {AbortSignal} [signal] Cancels the call. A ballot that is already on its way may still be counted.
  */
 /**
@@ -190,14 +195,19 @@ export class Client {
      * @param {string | Prepared} given A reference, or a sent ballot without one (whose absence proves nothing).
      * @param {CallOptions} [options]
      * @returns {Promise<Verdict>}
-     * @throws {Refused} REF-1 to REF-3: this election did not issue it. BRD: the log is damaged.
+     * @throws {Refused} REF-1 to REF-3: this election did not issue it. BRD: the log is damaged. ACT-3, ACT-8, ACT-10:
+     *   the closing is invalid, or closes another log (CKP-1).
      */
     check(given: string | Prepared, { signal }?: CallOptions): Promise<Verdict>;
     /**
      * Return the published ballots that have a short code. A code is only a label, never evidence.
      *
+     * Each has `confirmed` and `closingSigner`, as a `Verdict` does. None is confirmed before `open`.
+     *
      * @param {string} typed
      * @param {CallOptions} [options]
+     * @returns {Promise<Record<string, any>>}
+     * @throws {Refused} REF-5: it is mistyped. Or as for `check`.
      */
     find(typed: string, { signal }?: CallOptions): Promise<Record<string, any>>;
     /**
@@ -229,7 +239,7 @@ export type Receipt = {
  */
 export type Verdict = {
     /**
-     * `found`: in the box. `pending`: due by
+     * `found`: in the log. `pending`: due by
      * `publishBy`. `missing`: provably absent. `unknown`: absent, but there is no reference or its signing key was stolen.
      * `unread`: the log could not be read.
      */
@@ -238,6 +248,19 @@ export type Verdict = {
      * Pending, but late according to this device's clock, which proves nothing.
      */
     overdue: boolean;
+    /**
+     * This device found the ballot in the box that the closing fixes. Otherwise only the server
+     * vouches for the log.
+     */
+    confirmed: boolean;
+    /**
+     * Who signed the closing, or is to sign it.
+     */
+    closingSigner: import("./closed-box.js").ClosingSigner;
+    /**
+     * Whether the service says that it holds a ballot that is not published yet.
+     */
+    waiting: "found" | "absent" | "unknown";
     /**
      * Who read the log.
      */
@@ -249,7 +272,7 @@ export type Verdict = {
      */
     index: number;
     /**
-     * Where the ballot is counted, in the service's words; only if it read the log, and names one.
+     * Where the ballot is counted, in the service's words; only if it was asked, and names one.
      */
     section?: string | undefined;
 };
@@ -264,7 +287,8 @@ export type VoteOptions = {
      */
     progress?: ((done: number, of: number) => void) | undefined;
     /**
-     * Called with the short code of a ballot that somebody copied.
+     * Called with the short code of a ballot that the service refused as a copy.
+     * Tell the voter to give it to the bureau, and `find` it after the closing: the service may have kept that ballot.
      */
     copied?: ((code: string) => void) | undefined;
     /**

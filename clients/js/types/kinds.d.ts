@@ -1,3 +1,4 @@
+export const SIGNATURES: import("./documents.js").Shape;
 /** @type {Kind<Seal>} */
 export const SEAL: Kind<Seal>;
 /** @type {Kind<Manifest>} */
@@ -34,6 +35,16 @@ export const KEYS: Kind<Keys>;
 export const AMENDMENT: Kind<Amendment>;
 /** @type {Kind<Ballot>} */
 export const BALLOT: Kind<Ballot>;
+export function timeInStepsOf(step: number): import("./documents.js").Shape;
+export namespace BY_REGISTER {
+    export { digest as election };
+    export { time };
+    export { flag as early };
+    export { SIGNATURES as signatures };
+    export { SIGNATURE as register_signature };
+}
+/** @type {Kind<Closing>} */
+export const CLOSING: Kind<Closing>;
 export type ActSignature = {
     trustee: string;
     signature: string;
@@ -308,4 +319,47 @@ export type Ballot = BallotFields & ({
 } | {
     ciphertexts: string[];
 });
+export type Opening = {
+    election: string;
+    time: number;
+    early: boolean;
+    signatures: ActSignature[];
+    register_signature: string;
+};
+/**
+ * A unit's roll, or its attendance marks.
+ */
+export type Commitment = {
+    unit: string;
+    voters: number;
+    weight: number;
+    weights?: {
+        weight: number;
+        voters: number;
+    }[];
+    root: string;
+};
+export type Closing = Opening & {
+    version: number;
+    ballots: {
+        size: number;
+        root: string;
+    };
+    marks: Commitment[];
+    turnout: {
+        contest: string;
+        represented?: number;
+        cells: {
+            start: number;
+            end: number;
+            voters: number;
+        }[];
+    }[];
+};
 import { Kind } from "./documents.js";
+import { digest } from "./documents.js";
+import { time } from "./documents.js";
+import { flag } from "./documents.js";
+/** One that is too short is refused when it is verified. @type {import("./documents.js").Shape} */
+declare const SIGNATURE: import("./documents.js").Shape;
+export {};

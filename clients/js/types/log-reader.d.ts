@@ -12,6 +12,14 @@ export class LogReader {
     compareAmendments(service: Service): Promise<void>;
     /** See `Client.check`. @param {Service} service @param {string | Prepared} given */
     check(service: Service, given: string | Prepared): Promise<import("./client.js").Verdict>;
+    /**
+     * Say of each ballot that the service has found by a tracking code whether this device finds it in the closed box.
+     *
+     * @param {Service} service
+     * @param {string} code
+     * @param {Record<string, any>[]} ballots Untrusted.
+     */
+    confirm(service: Service, code: string, ballots: Record<string, any>[]): Promise<import("./closed-box.js").Confirmation[]>;
     /** See `Client.dispute`. @param {Service} service @param {Prepared} ballot @param {string} reference */
     dispute(service: Service, ballot: Prepared, reference: string): Promise<Uint8Array<ArrayBuffer>>;
     #private;

@@ -7,6 +7,14 @@
  * @property {Checkpoint} head
  * @property {boolean} closed It is absent, and no more ballots can be added.
  * @property {() => Promise<number>} [dated] If it is absent, reads the latest time that the log has signed.
+ * @property {boolean} confirmed It is in the box that the closing fixes (CKP-1).
+ * @property {import("./closed-box.js").ClosingSigner} closingSigner
+ */
+/**
+ * @typedef {object} VerifiedLog What a closing is compared with.
+ * @property {number} size
+ * @property {(size: number) => Promise<Uint8Array>} rootAt
+ * @property {() => Promise<boolean>} hasClosing
  */
 /**
  * Check the proof that an entry is in a log.
@@ -51,7 +59,7 @@ export function tilePath(number: number, width: number, level?: number | "entrie
  *
  * This reads the hashes of all entries, but no ballots. Checking those is left to verifiers of the whole record.
  *
- * Spec: REF-4, REF-7
+ * Spec: REF-4, REF-7, CKP-1
  *
  * @param {import("./election.js").Election} election With all amendments.
  * @param {Uint8Array} leaf Leaf hash, from a reference.
@@ -60,12 +68,35 @@ export function tilePath(number: number, width: number, level?: number | "entrie
  * @param {Checkpoint} [seen] An earlier checkpoint, which the log must extend.
  * @returns {Promise<Found>}
  * @throws {import("./errors.js").Refused} The log is not what its key has signed: nothing can be said about the ballot.
+ *   ACT-3, ACT-8, ACT-10: the closing is invalid, or closes another log.
  */
 export function findBallot(election: import("./election.js").Election, leaf: Uint8Array, note: Uint8Array, read: ReadFile, seen?: Checkpoint): Promise<Found>;
 /**
+ * Read and verify the hashes of all entries. `lines` reads the entries themselves, once, and compares the amendments.
+ *
+ * @param {import("./election.js").Election} election
+ * @param {Uint8Array} note The file `checkpoint`.
+ * @param {ReadFile} read
+ * @param {Checkpoint} [seen]
+ * @returns {Promise<VerifiedLog & { head: Checkpoint, leaves: Uint8Array[], lines: () => Promise<string[]> }>}
+ */
+export function readWholeLog(election: import("./election.js").Election, note: Uint8Array, read: ReadFile, seen?: Checkpoint): Promise<VerifiedLog & {
+    head: Checkpoint;
+    leaves: Uint8Array[];
+    lines: () => Promise<string[]>;
+}>;
+/**
+ * Return the hash that the log's tiles hold at a place, unverified: it only says what to look for.
+ *
+ * @param {Checkpoint} head
+ * @param {number} index Below the log's size.
+ * @param {ReadFile} read
+ */
+export function claimedLeaf(head: Checkpoint, index: number, read: ReadFile): Promise<Uint8Array<ArrayBuffer>>;
+/**
  * Prove from a few tiles that a ballot is where the service says it is, if the log is long.
  *
- * Spec: REF-4, BRD-10, BRD-15
+ * Spec: REF-4, BRD-10, BRD-15, CKP-1
  *
  * @param {import("./election.js").Election} election
  * @param {Uint8Array} leaf Leaf hash, from a reference.
@@ -110,4 +141,17 @@ export type Found = {
      * If it is absent, reads the latest time that the log has signed.
      */
     dated?: (() => Promise<number>) | undefined;
+    /**
+     * It is in the box that the closing fixes (CKP-1).
+     */
+    confirmed: boolean;
+    closingSigner: import("./closed-box.js").ClosingSigner;
+};
+/**
+ * What a closing is compared with.
+ */
+export type VerifiedLog = {
+    size: number;
+    rootAt: (size: number) => Promise<Uint8Array>;
+    hasClosing: () => Promise<boolean>;
 };

@@ -15,4 +15,4 @@ export function explainError(error: unknown, step: "open" | "cast" | "check", la
  * @param {string} [language] As for `explainError`.
  * @returns {string}
  */
-export function explainVerdict({ presence, overdue, by }: import("./client.js").Verdict, language?: string): string;
+export function explainVerdict(verdict: import("./client.js").Verdict, language?: string): string;

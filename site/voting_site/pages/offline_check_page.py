@@ -59,7 +59,8 @@ def _withheld(served: ServedElection) -> list[str] | None:
 def saved_files(served: ServedElection) -> Iterator[tuple[str, bytes]]:
     """Yield the path and content of each web API response that the offline page for checking ballots embeds.
 
-    The log is included only once the vote is closed: an earlier copy would report later ballots as missing.
+    The log and the closing (CKP-1) are included only once the vote is closed: an earlier copy would report later
+    ballots as missing.
     """
     election = served.public
     record = served.record
@@ -68,7 +69,8 @@ def saved_files(served: ServedElection) -> Iterator[tuple[str, bytes]]:
         yield name, record.bytes_of(name)
     names = [paths.amendment_path(number) for number in range(1, len(election.amendments) + 1)]
     if has_whole_log(served):
-        yield from ((f"record/{name}", data) for name, data in record.log_files(election))
+        files = record.while_still(lambda: list(record.log_files(election)))  # the count appends to the log
+        yield from ((f"record/{name}", data) for name, data in files)
     for name in names:
         yield f"record/{name}", record.bytes_of(name)
 

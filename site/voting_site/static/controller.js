@@ -26,6 +26,8 @@ export class Controller {
   ballot;
   /** The receipt that is shown, with its ballot. */
   receipt;
+  /** The tracking codes of ballots that were refused as copies. The service may have kept them. */
+  refused = [];
 
   /**
    * @param {{ election: string, contest: string, open: boolean, voted: boolean, needsCode: boolean, last: boolean }} settings
@@ -192,6 +194,7 @@ export class Controller {
   /** Somebody sent a copy first. The voter sees the new commitment, and confirms again (CHK-4). */
   async #replaceCopied() {
     this.#ports.kept.forget(); // the copy has a receipt, which is not this voter's
+    this.refused.push(this.ballot.code);
     this.#ports.reportCopy().catch(() => {});
     this.#on("copied");
     if (this.state.stage === "encrypting") await this.#encrypt();

@@ -2,6 +2,7 @@
 // «Preuve de vote»: this device checks the signature, and reads the log where it is public.
 
 import { now, written } from "/static/site/time.js";
+import { isWrongClosing } from "/static/client/closed-box.js";
 import { BackgroundClient, Client, Refused, readCode } from "/static/client/index.js";
 import { fetchSaved } from "/static/site/saved.js";
 
@@ -11,6 +12,8 @@ const verdict = find("#verdict");
 const field = find("#reference");
 const fault = find("#reference-error");
 const MOST_BYTES = 1 << 16; // of a saved receipt
+/** How a saved receipt names a ballot that the service refused as a copy. */
+const REFUSED = /\(BAL-4\)\W+(\w{4}-\w{4}-\w{4})/g;
 
 const text = (kind) => find(`[data-for="${kind}"]`, find("#texts").content).cloneNode(true);
 const note = (textContent) => Object.assign(document.createElement("p"), { className: "small", textContent });
@@ -62,10 +65,36 @@ async function factsOf(one, ballot) {
   return facts;
 }
 
-/** Of what a verdict can say about the count, keep what holds for a contest, or else for the election. */
-function keepTrueOfCount(said, { counted, withheld }, contest) {
-  const state = !withheld ? "unknown" : withheld.includes(contest) ? "withheld" : counted;
-  for (const one of said.querySelectorAll(`[data-counted]:not([data-counted="${state}"])`)) one.remove();
+/** Of what a verdict can say, keep what holds for a ballot. Without its contest, that is what holds for the election. */
+function keepTrue(said, { counted, withheld }, { contest, closingSigner, waiting }) {
+  const states = {
+    counted: !withheld ? "unknown" : withheld.includes(contest) ? "withheld" : counted,
+    signer: closingSigner,
+    waiting: waiting === "found",
+  };
+  for (const [name, state] of Object.entries(states))
+    for (const one of said.querySelectorAll(`[data-${name}]:not([data-${name}="${state}"])`)) one.remove();
+}
+
+/** Return the name of the text for a verdict on a reference. */
+function kindOf(verdict) {
+  const { presence, overdue, confirmed, waiting } = verdict;
+  if (presence === "pending" && waiting === "absent") return "absent";
+  if (overdue) return doubtOf(verdict);
+  if (presence === "found" || waiting === "found") return confirmed ? "found" : "listed";
+  return presence;
+}
+
+/** Return a warning for each ballot that a saved receipt names as refused, and that is in the log all the same. */
+async function keptCopies(one, receipt) {
+  const warnings = [];
+  for (const [, code] of receipt.matchAll(REFUSED)) {
+    const found = await one.client.find(code).catch(() => undefined); // the verdict on the voter's own ballot stands
+    if (!found?.ballots.length) continue;
+    warnings.push(text("kept"));
+    find("code", warnings.at(-1)).textContent = code;
+  }
+  return warnings;
 }
 
 /** Return what can be said of a reference or a code. */
@@ -77,10 +106,11 @@ async function check(typed) {
     await manifestOf(one);
     try {
       const found = await one.client.check(typed);
-      const said = about(found.overdue ? doubtOf(found) : found.presence, await factsOf(one, found));
-      keepTrueOfCount(said, one, found.contest);
+      const kind = kindOf(found);
+      const said = about(kind, ...(await keptCopies(one, typed)), await factsOf(one, found));
+      keepTrue(said, one, found);
       find("time", said)?.append(written(new Date(found.publishBy * 1000)));
-      if (found.by === "service" && found.presence !== "unread") said.append(text("service"));
+      if (found.by === "service" && !["unread", "listed", "absent"].includes(kind)) said.append(text("service"));
       return said;
     } catch (error) {
       if (!(error instanceof Refused && error.check.startsWith("REF"))) throw error;
@@ -99,17 +129,19 @@ async function checkCode(typed) {
     return text(/^\d{8}(\d{8})?$/.test(typed.replace(/\s/g, "")) ? "sign-in" : "mistyped");
   }
   for (const one of clients) {
+    await manifestOf(one);
     const { ballots } = await one.client.find(typed);
-    if (!ballots) return text("early");
     if (!ballots.length) continue;
-    const said = about("label", ...(await Promise.all(ballots.map((ballot) => factsOf(one, ballot)))));
-    keepTrueOfCount(said, one);
+    const kind = ballots.every(({ confirmed }) => confirmed) ? "label" : "listed-label";
+    const said = about(kind, ...(await Promise.all(ballots.map((ballot) => factsOf(one, ballot)))));
+    keepTrue(said, one, { closingSigner: ballots[0].closingSigner });
     return said;
   }
-  return text("nothing");
+  return text(clients.some(({ files }) => files && !files["record/checkpoint"]) ? "early" : "nothing");
 }
 
-const failure = (error) => about(error.kind === "Unsupported" ? "unsupported" : "failed", ...(error.check ? [note(error.check)] : []));
+const kindOfFailure = (error) => (error.kind === "Unsupported" ? "unsupported" : error instanceof Refused && isWrongClosing(error) ? "wrong" : "failed");
+const failure = (error) => about(kindOfFailure(error), ...(error.check ? [note(error.check)] : []));
 
 let questions = 0;
 /** Show a verdict above the form, or what is wrong with the text beside its field. */

@@ -30,6 +30,7 @@ export function draw({ code, reference, sections, weight }, time) {
     [find(".keep h2"), find(".code")],
     ...facts.map((one) => [...one.children]),
     [find(".where-to-check"), find(".left-out")],
+    ...[...document.querySelectorAll("#refused:not([hidden])")].map((one) => [one]),
   ];
   const lines = parts.flatMap((part) => [...part.filter(Boolean).map((one) => one.textContent.trim()), ""]);
   URL.revokeObjectURL(find(".save").href);

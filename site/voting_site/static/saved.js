@@ -15,8 +15,7 @@ export const fetchSaved = ({ api, election, files }) => async (address) => {
   if (Object.hasOwn(files, name)) return new Response(decoded(files[name]));
   if (name === "reference") return answer({ presence: "unread" });
   if (!name.startsWith("code/")) return answer({}, 404);
-  const hasLog = "record/checkpoint" in files;
-  return answer({ ballots: hasLog && (await withCode(name.slice(5), readHex(election), files)) });
+  return answer({ ballots: await withCode(name.slice(5), readHex(election), files) });
 };
 
 /** Return the index of each entry of the log that has a short code. The tiles were saved in order. */

@@ -144,6 +144,7 @@ async function render() {
   drawAuditCode("#opening-code", openingCode);
   drawCodeField(stage, sentences(view.codeFault));
   drawNotice(view);
+  drawRefused(controller.refused);
   drawPanel(view.panel);
   drawActivity(view.activity);
   find("#signed-out").hidden = !view.saysSignedOut;
@@ -162,6 +163,12 @@ async function render() {
 
 const text = (name) => find(`[data-for="${name}"]`, find("#texts").content).cloneNode(true);
 const sentences = (names) => names.flatMap((name) => [text(name), " "]);
+
+/** Name the ballots that were refused as copies, until the page is left. The check page reads this form in a saved receipt. */
+function drawRefused(codes) {
+  find("#refused").hidden = !codes.length;
+  find("#refused code").textContent = codes.map((code) => `(BAL-4) ${code}`).join(", ");
+}
 
 function drawNotice({ tone, notice, check }) {
   const alert = find("#alert");

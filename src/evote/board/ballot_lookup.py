@@ -4,7 +4,7 @@
 A found ballot is proven by inclusion under the signed checkpoint. A missing one is stated only after the whole
 log was read and verified.
 
-Spec: REF-4, REF-5
+Spec: REF-4, REF-5, CKP-1
 """
 
 from __future__ import annotations
@@ -12,11 +12,12 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from functools import partial
 from typing import BinaryIO, ClassVar, Final, Literal
 
 from evote.board.ballot_bundle_reader import bundle_error
+from evote.board.closed_box import ClosingSigner, describe_found, expected_signer, read_closed_box
 from evote.board.log_reader import LogReader
 from evote.board.record_folder import RecordFolder
 from evote.board.verified_log_cache import LogCache, indices_of
@@ -41,9 +42,9 @@ from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import open_plain, read_bounded, unreadable
 
 Presence = Literal["found", "pending", "missing", "unknown"]
+Waiting = Literal["found", "absent", "unknown"]
 
 _PRESENCE: Final = {
-    "found": Phrase("The ballot was found in the published log."),
     "pending": Phrase("The ballot was accepted and is not due to be published yet."),
     "missing": Phrase(
         "The ballot is NOT in the published log though it is overdue. Keep this reference and get the "
@@ -57,6 +58,9 @@ _OVERDUE: Final = Phrase(
     "Cannot tell whether the ballot is late: by this machine's clock it is overdue, but nothing in this log "
     "is dated that late. Check your clock and get the latest record; if this persists, report it."
 )
+_ABSENT: Final = Phrase(
+    "The server accepted this ballot, but now says that it is NOT in the box. Keep this reference, and tell the bureau."
+)
 _STOLEN: Final = Phrase(
     "The ballot was not found, and this reference is no evidence that it was accepted: its key was stolen, and the "
     "bureau has withdrawn it. If you kept the ballot, request its receipt again while the vote is open."
@@ -67,7 +71,8 @@ _STOLEN: Final = Phrase(
 class ReferenceVerdict:
     """Two separate verdicts on a ballot reference: whether its signature is valid, and whether its ballot is published.
 
-    It is true only if the signature is valid and the ballot is found, or is pending and not overdue.
+    It is true only if the signature is valid and the ballot is found, or is pending and not overdue. That does not
+    depend on `confirmed` or `waiting`.
 
     Attributes:
         signature: Whether this election's reference key signed the reference.
@@ -81,8 +86,13 @@ class ReferenceVerdict:
         index: Index in the log, once it is published.
         withdrawn: Whether the key that signed was withdrawn since, as lost or stolen.
         overdue: Pending, and late only by the local clock, so no verdict is possible (ANS-1).
+        confirmed: Found, and in the box that the closing fixes. Otherwise only the server vouches for the log.
+        closing_signer: Who signed the closing, or is to sign it: "trustees", "server" if it holds the key, or "nobody"
+            for a test's unsigned closing.
+        waiting: Whether the server has the ballot among those that await publication: "found", "absent" or "unknown".
+            Only `BallotBox.check_reference` looks there.
 
-    Spec: REF-4, REF-7
+    Spec: REF-4, REF-7, CKP-1
     """
 
     _invalid: ClassVar[Phrase] = Phrase(
@@ -100,6 +110,9 @@ class ReferenceVerdict:
     index: int = -1
     withdrawn: bool = False
     overdue: bool = False
+    confirmed: bool = False
+    closing_signer: ClosingSigner = "trustees"
+    waiting: Waiting = "unknown"
 
     def __bool__(self) -> bool:
         return self.signature and self.presence in ("found", "pending") and not self.overdue
@@ -126,8 +139,12 @@ class ReferenceVerdict:
     @property
     def presence_phrase(self) -> Phrase:
         """The verdict on whether the ballot is in the log, as a translatable text."""
+        if self.presence == "found" or (self.waiting == "found" and not self.overdue):
+            return describe_found(self.closing_signer, confirmed=self.confirmed)
         if self.signature and self.presence == "unknown":
             return _STOLEN
+        if self.waiting == "absent":
+            return _ABSENT
         return _OVERDUE if self.overdue else _PRESENCE[self.presence]
 
     def to_dict(self) -> dict[str, object]:
@@ -164,6 +181,8 @@ class FoundBallot:
         unit: Counting unit id.
         college: College of the contest.
         section: Names of the sections that the unit counts.
+        confirmed: Whether it is in the box that the closing fixes (CKP-1).
+        closing_signer: As in `ReferenceVerdict`.
     """
 
     index: int
@@ -171,6 +190,8 @@ class FoundBallot:
     unit: str
     college: str
     section: str
+    confirmed: bool = False
+    closing_signer: ClosingSigner = "trustees"
 
 
 def check_reference_in(
@@ -187,9 +208,10 @@ def check_reference_in(
 
     Raises:
         StorageError: There is no log here, or it cannot be read.
-        EncodingError, VerificationError: The log is damaged or an amendment is invalid (ACT-7).
+        EncodingError, VerificationError: The log is damaged, an amendment is invalid (ACT-7), or the closing is
+            invalid or closes another log (CKP-1).
 
-    Spec: REF-1 to REF-4, REF-7
+    Spec: REF-1 to REF-4, REF-7, CKP-1
     """
     _ = election.reference_keys  # blame invalid amendments on the record, not the reference
     try:
@@ -207,11 +229,15 @@ def check_reference_in(
     index = _index_of(log, reference.leaf_hash, known)
     presence: Presence = "found"
     section, is_due = "", now > reference.publish_by
+    confirmed, signer = False, expected_signer(election)
     if index >= 0:
         section = _ballot_at(log, election, index, reference.leaf_hash).section
+        box = read_closed_box(folder, election, log, known)
+        confirmed, signer = box.confirms(index), box.signer
     else:  # verify the log before reporting a missing ballot; nothing is pending after the closing
         acts = _verify_log_and_amendments(log, election, known)
         closed = any(entry.kind == Kind.CLOSE for entry in acts)
+        closed = closed or read_closed_box(folder, election, log, known).size is not None
         late = closed or (is_due and _latest_event_time(folder, acts) > reference.publish_by)
         presence = "missing" if late else "pending"
         if found.key.withdrawn == "stolen":  # the thief could have forged it
@@ -228,6 +254,8 @@ def check_reference_in(
         index=index,
         withdrawn=bool(found.key.withdrawn),
         overdue=presence == "pending" and is_due,
+        confirmed=confirmed,
+        closing_signer=signer,
     )
 
 
@@ -282,16 +310,22 @@ def find_code_in(
     Raises:
         ParameterError: Not a code (REF-5).
         StorageError: There is no log here, or it cannot be read.
-        EncodingError, VerificationError: The log is damaged.
+        EncodingError, VerificationError: The log is damaged, or the closing is invalid or closes another log (CKP-1).
 
-    Spec: REF-5
+    Spec: REF-5, CKP-1
     """
     wanted, code_of = bits_of_code(parse_code(code)), partial(code_bits, election.id)
     log = folder.log(election)
-    return tuple(
+    found = [
         _ballot_at(log, election, index, leaf)
         for index, leaf in _entries_with_code(log, wanted, code_of, known)
         if _entry_at(log, index, leaf).kind == Kind.BALLOT
+    ]
+    if not found:
+        return ()
+    box = read_closed_box(folder, election, log, known)
+    return tuple(
+        replace(ballot, confirmed=box.confirms(ballot.index), closing_signer=box.signer) for ballot in found
     )
 
 
@@ -361,9 +395,14 @@ def _ballot_at(log: LogReader, election: PublicElection, index: int, leaf: bytes
         raise bundle_error(path, "{path} holds a ballot that is not the one its entry names.")
     ballot = Ballot.from_bytes(data)
     contest = election.manifest.contest(ballot.contest)
-    sections = election.manifest.unit(ballot.unit).sections
-    names = ", ".join(section.name for section in contest.sections if section.id in sections)
-    return FoundBallot(index, contest.id, ballot.unit, contest.college, names)
+    return FoundBallot(index, contest.id, ballot.unit, contest.college, section_names(election, ballot))
+
+
+def section_names(election: PublicElection, ballot: Ballot) -> str:
+    """Return the names of the sections that a ballot's unit counts."""
+    counted = election.manifest.unit(ballot.unit).sections
+    sections = election.manifest.contest(ballot.contest).sections
+    return ", ".join(section.name for section in sections if section.id in counted)
 
 
 def _nth_ballot(bundle: BinaryIO, offset: int) -> bytes:

@@ -273,12 +273,14 @@ class RecordFolder(Generic[Location_co]):
     def log_files(self, election: PublicElection) -> Iterator[tuple[str, bytes]]:
         """Yield the name and contents of the files in which a client looks up a ballot.
 
-        These are the checkpoint, and the tiles of leaf hashes and of entries that it covers.
+        These are the checkpoint, the tiles of leaf hashes and of entries that it covers, and any closing (CKP-1).
         """
         yield CHECKPOINT, (note := self.bytes_of(CHECKPOINT))
         for number, width in tile_widths(Checkpoint.from_note(note, log_key(election)).size):
             for name in (tile_path(0, number, width), entries_path(number, width)):
                 yield name, self.bytes_of(name)
+        if self.has(paths.CLOSE):
+            yield paths.CLOSE, self.bytes_of(paths.CLOSE)
 
     def closing_checkpoint(self, election: PublicElection) -> Checkpoint:
         """Read the log checkpoint saved when the vote closed; verify its signature, but not that the log extends it."""

@@ -12,7 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
-from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict, check_reference_in, find_code_in
+from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict, find_code_in
 from evote.board.verified_log_cache import LogCache
 from evote.board.witness.client import CosignResult
 from evote.box import (
@@ -27,6 +27,7 @@ from evote.box.election_integrity_check import check_integrity
 from evote.box.election_phase import Phase
 from evote.box.integrity_problem_types import Alert, IntegrityReport, log_alert
 from evote.box.proxies import Proxy, read_proxies, revoke_proxy
+from evote.box.reference_lookup import check_reference
 from evote.box.roll_proofs import cache_missing_trees
 from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import verify_at_start
@@ -289,18 +290,15 @@ class BallotBox:
     def check_reference(self, text: str | Reference) -> ReferenceVerdict:
         """Verify the signature of a voter's ballot reference, and look for its ballot in the published log.
 
+        If it is not published yet, `waiting` in the verdict says whether the box holds it.
+
         Args:
             text: As pasted, or a receipt's `reference`; untrusted.
 
-        Spec: REF-4
+        Spec: REF-4, CKP-1
         """
         verify_type("text", text, str, Reference)
-        context = self._context
-        return context.record.while_still(
-            lambda: check_reference_in(
-                context.record, self.public, str(text), context.clock(), self._known_log
-            )
-        )
+        return check_reference(self._context, str(text), self._known_log)
 
     def find(self, code: str) -> tuple[FoundBallot, ...]:
         """Return every published ballot that has this short tracking code.

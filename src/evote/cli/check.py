@@ -14,6 +14,7 @@ from pathlib import Path
 import click
 
 from evote.board.ballot_lookup import FoundBallot, check_reference_in, find_code_in
+from evote.board.closed_box import describe_found
 from evote.board.record_folder import RecordFolder
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_json
@@ -71,6 +72,8 @@ def check(
     If omitted, it is prompted for, which keeps it out of the shell history; a script can write it, or the whole
     receipt, to standard input.
 
+    After the closing, it also says whether the ballot is in the box that the trustees closed.
+
     Exit status 0 if the ballot is found, or accepted and not due yet.
 
     Example: evote check --record election/record
@@ -118,7 +121,9 @@ def _look_up_code(folder: RecordFolder, election: PublicElection, text: str) -> 
     matches = find_code_in(folder, election, code)
     lines = [Phrase("Ballots with this code in the published log: {number}.", number=len(matches))]
     lines += [_describe_ballot(election, match) for match in matches]
-    if not matches:
+    if matches:  # one closing decides for all of them
+        lines.append(describe_found(matches[0].closing_signer, confirmed=matches[0].confirmed))
+    else:
         lines.append(Phrase("It is not published yet, or was mistyped; the full reference tells which."))
     answer: dict[str, object] = {
         "code": code,

@@ -98,11 +98,15 @@ def _verify_target(page: Path, record: RecordFolder, election: PublicElection) -
 
 
 def _log_files(record: RecordFolder) -> dict[str, bytes]:
-    """Return the log without its ballots. The checkpoint comes last, so that a copy never names files that it lacks."""
+    """Return the log without its ballots, and the closing that confirms it (CKP-1).
+
+    The checkpoint comes last, so that a copy never names files that it lacks.
+    """
     names = [
         f"{part}/{name}" for part in ("tile", paths.AMENDMENTS) for name in file_names(record.path / part)
     ]
-    return {name: read_bounded(record.path / name, _MAX_FILE_BYTES) for name in (*names, CHECKPOINT)}
+    files = {name: read_bounded(record.path / name, _MAX_FILE_BYTES) for name in names}
+    return files | {name: record.bytes_of(name) for name in (paths.CLOSE, CHECKPOINT)}
 
 
 def _render(election: PublicElection, files: list[bytes], phone: str, log: str, *, closed: bool) -> bytes:

@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Annotated, Any, Final, Literal
 
-from evote.board.ballot_lookup import Presence
+from evote.board.ballot_lookup import Presence, Waiting
+from evote.board.closed_box import ClosingSigner
 from evote.box import Phase, VoterStatus
 from evote.encoding import Count, Field, Identifier, Part, Text, Time
 from evote.manifest import Mode
@@ -157,7 +158,7 @@ class ReferenceAnswer(Part):
         signature=True,
         signature_sentence="The signature is valid: this election accepted the ballot, unaltered.",
         presence="found",
-        presence_sentence="The ballot was found in the published log.",
+        presence_sentence="The ballot was found in the server's list. Not yet confirmed by the trustees.",
         event="Élections de juin",
         college="Praticiens hospitaliers",
         contest="CSPM, collège 2",
@@ -167,6 +168,9 @@ class ReferenceAnswer(Part):
         index=-1,
         withdrawn=False,
         overdue=False,
+        confirmed=False,
+        closing_signer="trustees",
+        waiting="unknown",
     )
 
     signature: bool
@@ -182,6 +186,9 @@ class ReferenceAnswer(Part):
     index: LogIndex
     withdrawn: bool
     overdue: bool
+    confirmed: bool
+    closing_signer: ClosingSigner
+    waiting: Waiting
 
 
 class FoundAnswer(Part):
@@ -192,6 +199,8 @@ class FoundAnswer(Part):
     college: str
     section: str
     index: LogIndex
+    confirmed: bool
+    closing_signer: ClosingSigner
 
 
 class CodeAnswer(Part):
@@ -206,6 +215,8 @@ class CodeAnswer(Part):
                 "college": "Praticiens hospitaliers",
                 "section": "France",
                 "index": -1,
+                "confirmed": False,
+                "closing_signer": "trustees",
             }
         ],
     )

@@ -9,8 +9,10 @@ from pathlib import Path
 
 import pytest
 
+from evote.board import Entry, Kind
 from evote.box.stores.ballot_sealing_key import SPARE_MARK, SlotKey, SlotKeyFiles, mark_spare
 from evote.box.stores.interfaces import SealedHead
+from evote.crypto.merkle import leaf_hash
 from evote.errors import StateError, StorageError
 
 KEY = SlotKey(bytes(range(32)))
@@ -33,6 +35,12 @@ def test_publication_slot_key_encryption_matches_specification() -> None:
     assert KEY.seal(BODY, SQUARE, 7).sealed != sealed.sealed  # a fresh nonce
 
 
+def test_new_slot_key_names_a_ballot_by_its_leaf_hash() -> None:
+    key, leaf = SlotKey.generate(), leaf_hash(Entry.of(Kind.BALLOT, BODY).to_bytes())
+    assert (len(key.key), key.key[0]) == (33, 2)
+    assert key.seal(BODY, SQUARE, 7).key == hmac.digest(key.key, b"ballot\x00" + leaf, "sha256")
+
+
 @pytest.mark.parametrize("change", ["key", "byte", "short", "name"])
 def test_publication_slot_key_decryption_rejects_altered_ballot_or_wrong_key(change: str) -> None:
     sealed, key = KEY.seal(BODY, SQUARE, 7), KEY
@@ -43,7 +51,7 @@ def test_publication_slot_key_decryption_rejects_altered_ballot_or_wrong_key(cha
     elif change == "short":
         sealed = replace(sealed, sealed=sealed.sealed[:20])
     else:
-        sealed = replace(sealed, key=KEY.name(b"other"))
+        sealed = replace(sealed, key=KEY.name(bytes(32)))
     with pytest.raises(StateError) as caught:
         key.open(sealed)
     assert caught.value.check == "BOX-4"

@@ -114,7 +114,7 @@ UNMARKED = {
     "replaced": replace,
     "copied": copy.copy,
     "deep-copied": copy.deepcopy,
-    "unpickled": lambda one: pickle.loads(pickle.dumps(one)),  # noqa: S301
+    "unpickled": lambda one: pickle.loads(pickle.dumps(one)),
     "changed": with_changed_sum,
 }
 

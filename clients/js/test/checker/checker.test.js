@@ -137,20 +137,25 @@ test("an unrelated text is no input", async () => {
 });
 
 /** Look for A as cast and B as opened, in a log that holds some ballots. */
-async function afterClosing(ballots, change = () => {}) {
+async function afterClosing(ballots, change = () => {}, b = "opened") {
   const host = Object.assign(new Service(), service, { entries: [...service.entries], amendments: [], asked: [] });
   for (const { bytes } of ballots) await host.take(bytes);
-  host.entries.push(`evote/close/v1 ${base64url(service.id)}\n`);
+  await host.close();
   await change(host);
-  const request = async (address) => new Response(await host.answer(address.slice(API.length + 1)));
-  return checkLog(await Election.read(service.files), { [A.leaf]: "cast", [B.leaf]: "opened", ["0".repeat(64)]: "scanned" }, `${API}/record/`, request);
+  const request = async (address) => {
+    const file = await host.answer(address.slice(API.length + 1));
+    return new Response(file, { status: file ? 200 : 404 });
+  };
+  return checkLog(await Election.read(service.files), { [A.leaf]: "cast", [B.leaf]: b, ["0".repeat(64)]: "scanned" }, `${API}/record/`, request);
 }
-const RIGHT = { answer: "right", cast: 1, missing: 0, opened: 1, published: 0 };
+const RIGHT = { answer: "right", cast: 1, missing: 0, opened: 1, published: 0, unreceipted: [], confirmed: true, closingSigner: "nobody" };
 
 test("CHK-8 accepts an honest log, also a longer one with later amendments", async () => {
   assert.deepEqual(await afterClosing([A]), RIGHT);
   const grow = async (host) => {
+    host.entries.pop();
     host.entries.splice(1, 0, ...Array.from({ length: 260 }, (_, i) => `evote/ballot/v1 ${i}\n`));
+    await host.close();
     for (const what of ["suspend", "resume"]) await host.amend({ what, contests: [] });
   };
   assert.deepEqual(await afterClosing([A], grow), RIGHT);
@@ -161,9 +166,20 @@ test("CHK-8 refuses a missing ballot, and an opened ballot in the log", async ()
   assert.deepEqual(await afterClosing([A, B]), { ...RIGHT, answer: "wrong", published: 1 });
 });
 
+test("CHK-8 compares the log with the closing (CKP-1)", async () => {
+  const withheld = (host) => delete host.closing;
+  assert.deepEqual(await afterClosing([A], withheld), { ...RIGHT, confirmed: false, closingSigner: "trustees" });
+  for (const other of [(host) => host.entries.reverse(), (host) => host.close(1)])
+    assert.deepEqual(await afterClosing([A], other), { answer: "wrong", closing: "ACT-10" });
+});
+
+test("CHK-8 names a ballot that is in the log without a receipt, as one refused as a copy may be", async () => {
+  assert.deepEqual(await afterClosing([A, B], undefined, "scanned"), { ...RIGHT, opened: 0, unreceipted: [B.code] });
+});
+
 test("CHK-8 gives no verdict on a log that is open, unreachable or damaged", async () => {
   const faults = [
-    ["not-closed", (host) => host.entries.pop()],
+    ["not-closed", (host) => (host.entries.pop(), delete host.closing)],
     ["unreachable", (host) => host.instead("record/checkpoint", () => Promise.reject(new TypeError("offline")))],
     ["unreachable", (host) => host.instead("record/tile/0/000.p/2", () => "<!doctype html>Sign in")],
     ["damaged", (host) => host.instead("record/tile/0/000.p/2", damaged)],

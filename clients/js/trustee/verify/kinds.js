@@ -6,6 +6,7 @@ import {
   Kind, bytes, canonicalBytes, count, digest, either, empty, flag, identifier, integer, list, object, oneOf, positive, time,
   words,
 } from "../../src/documents.js"; // prettier-ignore
+import { BY_REGISTER, CLOSING, SIGNATURES, timeInStepsOf } from "../../src/kinds.js";
 
 /** @typedef {import("../../src/documents.js").Shape} Shape */
 /** @typedef {import("../../src/kinds.js").ActSignature} ActSignature */
@@ -19,46 +20,14 @@ export const isDistinct = (values) => new Set(values).size === values.length;
 /** @param {number[]} numbers */
 export const total = (numbers) => numbers.reduce((sum, number) => sum + number, 0);
 
-/** @param {number} step @returns {Shape} */
-const timeInStepsOf = (step) => (value) => time(value) && Number(value) % step === 0;
+/** @typedef {import("../../src/kinds.js").Opening} Opening */
+/** @typedef {import("../../src/kinds.js").Commitment} Commitment */
+/** @typedef {import("../../src/kinds.js").Closing} Closing */
 
-const SIGNATURES = list(object({ trustee: identifier, signature: bytes(64) }), 0, 200);
-/** One that is too short is refused when it is verified. @type {Shape} */
-const SIGNATURE = (value) => typeof value === "string" && value.length <= 86 && bytes()(value);
-const BY_REGISTER = { election: digest, time, early: flag, signatures: SIGNATURES, register_signature: SIGNATURE };
-
-/** @typedef {{ election: string, time: number, early: boolean, signatures: ActSignature[], register_signature: string }} Opening */
+export { CLOSING };
 
 /** @type {Kind<Opening>} */
 export const OPENING = new Kind("evote/open", { ...BY_REGISTER, ballots: integer(0, 0), marks: integer(0, 0) });
-
-/**
- * A unit's roll, or its attendance marks.
- *
- * @typedef {{ unit: string, voters: number, weight: number, weights?: { weight: number, voters: number }[], root: string }} Commitment
- */
-
-/**
- * @typedef {Opening & {
- *   version: number,
- *   ballots: { size: number, root: string },
- *   marks: Commitment[],
- *   turnout: { contest: string, represented?: number, cells: { start: number, end: number, voters: number }[] }[],
- * }} Closing
- */
-
-const MARKS = { unit: identifier, voters: count, weight: count, root: digest };
-const WEIGHTS = list(object({ weight: positive, voters: positive }), 0, 100_000);
-const CELL = object({ start: timeInStepsOf(3600), end: timeInStepsOf(3600), voters: count });
-const CLOSED = {
-  ...BY_REGISTER, ballots: object({ size: count, root: digest }),
-  turnout: list(object({ contest: identifier, cells: list(CELL, 1, 400) }, { represented: count }), 0, 1000),
-}; // prettier-ignore
-
-/** @type {Kind<Closing>} */
-export const CLOSING = new Kind("evote/close", { ...CLOSED, marks: list(object(MARKS), 0, 1000) }, 32 << 20, {
-  2: { ...CLOSED, marks: list(object({ ...MARKS, weights: WEIGHTS }), 0, 1000) },
-});
 
 /** @type {Kind<{ number: number, previous: string, time: number, operation: string, detail: string }>} */
 export const EVENT = new Kind("evote/event", {

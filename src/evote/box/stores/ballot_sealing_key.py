@@ -19,9 +19,11 @@ from dataclasses import dataclass, field
 from typing import Final, Self
 
 from evote.box.stores.interfaces import SealedBallot, SealedHead
+from evote.crypto.merkle import leaf_hash
 from evote.crypto.password_encryption import decrypt_with_key, encrypt_with_key
 from evote.errors import CouldNotCheck, StateError, WrongFile
 from evote.phrases import printable
+from evote.record.log_entry import Entry, Kind
 from evote.storage.file_location_type import Location
 from evote.storage.files import (
     exists,
@@ -38,20 +40,25 @@ FILE: Final = "slot.key"
 _NEXT: Final = "slot.key.next"
 SPARE_MARK: Final = "evote-spare"
 _KEY_BYTES: Final = 32
+_VERSION_2: Final = b"\x02"
+_FILE_BYTES: Final = len(_VERSION_2) + _KEY_BYTES
 _MARK_BYTES: Final = 8
 _DIGEST_BYTES: Final = 32
 
 
 @dataclass(frozen=True, slots=True)
 class SlotKey:
-    """A secret 32-byte key that encrypts stored ballots, and derives their storage names, until they are published."""
+    """A secret key that encrypts stored ballots, and derives their storage names, until they are published.
+
+    It is a version byte and 32 random bytes. Keys of earlier releases have no version byte, and derive other names.
+    """
 
     key: bytes = field(repr=False)
 
     @classmethod
     def generate(cls) -> Self:
         """Generate a random key for encrypting stored ballots until their publication."""
-        return cls(secrets.token_bytes(_KEY_BYTES))
+        return cls(_VERSION_2 + secrets.token_bytes(_KEY_BYTES))
 
     def _derive(self, purpose: bytes, data: bytes = b"") -> bytes:
         """Return an HMAC under this key, domain-separated by `purpose`."""
@@ -64,7 +71,12 @@ class SlotKey:
 
     def name(self, digest: bytes) -> bytes:
         """Return the keyed hash under which an unpublished ballot is stored, given the SHA-256 of its bytes."""
-        return self._derive(b"ballot", digest)
+        leaf = leaf_hash(Entry(Kind.BALLOT, digest).to_bytes())
+        return self.name_of_leaf(leaf) or self._derive(b"ballot", digest)
+
+    def name_of_leaf(self, leaf: bytes) -> bytes | None:
+        """Return `name`, given the leaf hash in the ballot's reference; None for a key of an earlier release."""
+        return self._derive(b"ballot", leaf) if len(self.key) == _FILE_BYTES else None
 
     def ticket(self, head: SealedHead) -> bytes:
         """Return the token that links a voter's attendance mark to their stored ballot while it is being cast.
@@ -225,11 +237,11 @@ def _read(path: Location) -> SlotKey | None:
     """Read the key for unpublished ballots from a file; return None if the file is missing, truncated or erased."""
     if not is_file(path):
         return None
-    data = read_bounded(path, _KEY_BYTES)
-    return SlotKey(data) if len(data) == _KEY_BYTES and any(data) else None
+    data = read_bounded(path, _FILE_BYTES)
+    return SlotKey(data) if len(data) >= _KEY_BYTES and any(data) else None
 
 
 def _erase(path: Location) -> None:
     """Overwrite a key file with zeros, in place as far as the storage allows."""
     if exists(path):
-        overwrite(path, bytes(_KEY_BYTES), sync=True)
+        overwrite(path, bytes(_FILE_BYTES), sync=True)

@@ -82,6 +82,21 @@ class SealedBallots:
         square, body = key.open(found[0])
         return PublishedBallot(digest, square, found[0].slot, body)
 
+    def waiting(self, leaf: bytes) -> list[bytes] | None:
+        """Return the bytes of the unpublished ballot with this leaf hash, in a list of one or none; None if unknown.
+
+        It takes no lock, so that voters' checks neither wait for a closing nor delay one.
+
+        Spec: REF-4
+        """
+        key = self.keys.find()
+        if key is None or (name := key.name_of_leaf(leaf)) is None:
+            return None
+        found = self.store.sealed([name])
+        if not found and self.store.state().slot_key != key.mark:  # a publication has renamed the ballots
+            return None
+        return [key.open(ballot)[1] for ballot in found]
+
     # Under the exclusive lock
 
     def is_settled(self) -> bool:
