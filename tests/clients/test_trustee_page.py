@@ -21,7 +21,7 @@ from evote.record.key_share import KeyShareFile, KeyShareSecret
 from support import webdriver
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
 from support.all_question_kinds import CHOSEN, CONTESTS, LIST_B, OTHERS
-from support.browser_trustee import BrowserTrustee, ChromiumTab, WebDriverTab, seeded_secrets
+from support.browser_trustee import STORED, BrowserTrustee, ChromiumTab, WebDriverTab, seeded_secrets
 from support.hosted import CLOSES, CODE, GRACE_ENDS, OPENS, TRUSTEES, HostedElection, hosted_draft
 from support.node import ROOT
 from support.second_verifier import second_report
@@ -32,19 +32,6 @@ from support.trustee_tour import count, make_key_and_seal, vote
 pytestmark = pytest.mark.e2e
 
 MARKUP = "<img src=x onerror=alert(1)> {name} & <b>"
-STORED = """return (async () => {
-  const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
-  const found = [{ ...localStorage }, { ...sessionStorage }, document.cookie, history.state, await caches.keys()];
-  for (const { name } of await indexedDB.databases()) {
-    const database = await done(indexedDB.open(name));
-    for (const store of database.objectStoreNames) {
-      for (const read of ["getAllKeys", "getAll"]) found.push(await done(database.transaction(store).objectStore(store)[read]()));
-    }
-    database.close();
-  }
-  const plain = (_, value) => (ArrayBuffer.isView(value) ? String.fromCharCode(...value) : value);
-  return JSON.stringify(found, plain);
-})();"""
 ERASE = """sessionStorage.clear();
 return new Promise((resolve) => (indexedDB.deleteDatabase("evote-trustee").onsuccess = () => resolve()));"""
 
@@ -270,10 +257,8 @@ def test_page_does_not_decrypt_early_or_without_its_memory(
     alice.set_clock(CLOSES - 3600)
     alice.reads("clock and the server’s differ")
     alice.unlock()
-    alice.until(lambda: alice.screen == "fingerprints" or "does not close until" in alice.text())
-    if alice.screen == "fingerprints":
-        alice.compare([None, None])
     alice.reads("does not close until")
+    assert not alice.count("#fingerprint")
 
     alice.set_clock(hosted.clock.now)
     alice.open()

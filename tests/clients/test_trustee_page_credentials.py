@@ -80,6 +80,12 @@ def test_honest_election_is_decrypted_only_after_the_check_and_a_press(
     alice.sign_seal()
     assert "Choose two files" in check(alice, keys)
     assert "says nothing about the election" in check(alice, keys, Path(__file__))
+    (outdated := tmp_path / "keys.csv").write_bytes(
+        b"".join(keys.read_bytes().splitlines(keepends=True)[:-1])
+    )
+    check(alice, outdated, notes)
+    assert "must be sealed again" in alice.text("#refusal")
+    assert "Go on without" not in alice.text()
     assert not check(alice, keys, notes)
     alice.press("checked")
     alice.sign_opening()

@@ -72,11 +72,17 @@ def test_verifier_passes_vectors_batch_tests_and_fuzzing() -> None:
     assert run_node_tests("vectors") > 110
 
 
+@pytest.mark.smoke
+def test_page_passes_the_vectors_of_duties_and_fails_one_without_any_check() -> None:
+    """CKP-2, CKP-3, RMT-10, RMT-11, RMT-22, SHR-5."""
+    assert run_node_tests("duties") > 90
+
+
 @pytest.mark.parametrize("mutations", [1, pytest.param(12, marks=pytest.mark.exhaustive)])
 @pytest.mark.e2e
 def test_failing_reads_give_no_verdict_and_mutated_files_are_refused(mutations: int, monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_MUTATIONS", str(mutations))
-    assert run_node_tests("record") == 16
+    assert run_node_tests("record") == 15
 
 
 # Whole records
@@ -237,7 +243,7 @@ def test_each_act_of_a_hosted_election_is_verified_and_no_ballot_twice(tmp_path:
     assert seal["rollDigest"] == roll_digest(hosted.office.election.manifest.roll).hex()
     assert opening["election"]["id"] == closed["electionId"] == hosted.office.election.id.hex()
     assert [len(one["bundles"]) for one in found] == [0, 0, 1, 0, 0]
-    assert preview["result"]["fingerprint"] == closing["box"]["fingerprint"] == closed["box"]["fingerprint"]
+    assert len({one["closing"]["fingerprint"] for one in (preview["result"], closing, closed)}) == 1
     (expected,) = verify_closing(tmp_path / "decryption" / "record").sums.values()
     assert [int(one["ciphertext"], 16) for one in closed["sums"]] == [int.from_bytes(expected.ciphertext)]
     assert (closed["size"], closed["root"]) == (expected.closing_size, expected.closing_root.hex())
@@ -385,7 +391,7 @@ def test_extension_is_signed_in_time_and_postpones_the_count(voting: World, tmp_
         "NotDue AMD-1 too-late",
         "Wrong AMD-1 invalid",
         "NotDue AMD-4 in-force",
-        "NotDue RMT-10 too-early",
+        "NotDue SHR-5 too-early",
         "right",
     ]
 

@@ -30,6 +30,20 @@ from support.webdriver import Tell
 
 STOPS = ("refused", "attempt-ended", "different-box", "unsupported")
 """Screens on which waiting for anything else is in vain."""
+STORED = """return (async () => {
+  const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+  const found = [{ ...localStorage }, { ...sessionStorage }, document.cookie, history.state, await caches.keys()];
+  for (const { name } of await indexedDB.databases()) {
+    const database = await done(indexedDB.open(name));
+    for (const store of database.objectStoreNames) {
+      for (const read of ["getAllKeys", "getAll"]) found.push(await done(database.transaction(store).objectStore(store)[read]()));
+    }
+    database.close();
+  }
+  const plain = (_, value) => (ArrayBuffer.isView(value) ? String.fromCharCode(...value) : value);
+  return JSON.stringify(found, plain);
+})();"""
+"""A script that returns everything that the page has stored, as text."""
 
 
 def seeded_secrets(seed: str) -> str:

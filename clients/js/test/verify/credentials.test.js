@@ -9,8 +9,8 @@ import { concat, hex, readHex, readNumber, readText, utf8, writeNumber } from ".
 import { CouldNotCheck } from "../../src/errors.js";
 import { Point } from "../../src/vendor/noble-ed25519.js";
 import { Api } from "../../trustee/api.js";
-import { findForged } from "../../trustee/verify/credentials.js";
-import { Unchecked, Wrong, verifyCredentials } from "../../trustee/verify/index.js";
+import { findForged, verifyCredentials } from "../../trustee/verify/credentials.js";
+import { Unchecked, Wrong } from "../../trustee/verify/index.js";
 import { ELECTION, closedElection, encoded, issuerOf, keyOf, messageOf } from "./issuer.js";
 import { contextOf, mutate, seeded, sha256 } from "./support.js";
 

@@ -6,8 +6,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { base64url, utf8, writeNumber } from "../../src/bytes.js";
-import { Unchecked, Wrong, previewBox, recordDecryption, verifyAdoption, verifyClosing } from "../../trustee/verify/index.js";
+import { Unchecked, Wrong, verifyAdoption } from "../../trustee/verify/index.js";
 import { followElection } from "../../trustee/verify/memory.js";
+import { previewBox, verifyClosing } from "../../trustee/verify/procedures.js";
 import { WorkerPool } from "../../trustee/workers.js";
 import { ROOT, Storage, contextOf, json, mutate, readFolder, seeded, sha256 } from "./support.js";
 
@@ -40,10 +41,10 @@ test("the counts are those of the seats record, and neither ballots nor drill ar
 test("progress ends at the total, and the preview estimates only what is left", async () => {
   const ballots = closed.box.contests[0].ballots;
   assert.deepEqual(first.progress.at(-1), { step: "ballots", done: ballots, total: ballots });
-  const { seconds, ...before } = await previewBox(fresh());
-  assert.deepEqual(before, { fingerprint: closed.box.fingerprint, ballots, bytes: FILES.get(BUNDLE).length });
-  assert.ok(seconds > 0);
-  assert.deepEqual(await previewBox(first), { ...before, bytes: 0, seconds: 0 });
+  const [before, after] = [await previewBox(fresh()), await previewBox(first)];
+  assert.deepEqual([before.closing.fingerprint, before.bytes], [closed.closing.fingerprint, FILES.get(BUNDLE).length]);
+  assert.ok(before.seconds > 0);
+  assert.deepEqual([after.bytes, after.seconds], [0, 0]);
 });
 
 test("saved totals that another page has altered, moved or made are not decrypted", async () => {
@@ -121,11 +122,10 @@ test("a file above its limit is refused without being read", async () => {
   assert.ok(!context.reads.includes("record/open.json"));
 });
 
-test("a storage or a worker that fails is no verdict, and then nothing is decrypted", async () => {
+test("a storage or a worker that fails is no verdict", async () => {
   const refuse = () => Promise.reject(new Error("full"));
   for (const memory of [{ get: refuse }, { get: async () => undefined, set: refuse }]) {
     await assert.rejects(verifyClosing(fresh(FILES, { memory })), { name: "Unchecked", code: "memory" });
-    await assert.rejects(recordDecryption(closed, memory), { name: "Unchecked", code: "memory" });
   }
   const pool = new WorkerPool(() => assert.fail("out of memory"));
   await assert.rejects(verifyClosing(fresh(FILES, { pool })), { name: "Unchecked", code: "device" });
@@ -135,13 +135,6 @@ test("a cancelled verification ends with the signal's reason", async () => {
   const [controller, reason] = [new AbortController(), new Error("cancelled")];
   const onProgress = ({ step }) => step === "ballots" && controller.abort(reason);
   await assert.rejects(verifyClosing(fresh(FILES, { signal: controller.signal, onProgress })), (error) => error === reason);
-});
-
-test("of two tabs that verified different boxes, only the first may decrypt, and may do so again", async () => {
-  const { memory } = fresh();
-  await recordDecryption(closed, memory);
-  await assert.rejects(recordDecryption({ ...closed, root: new Uint8Array(32) }, memory), { check: "SHR-5", code: "second-box" });
-  await recordDecryption(closed, memory);
 });
 
 test("no mutation of a file that is read is accepted, or breaks the verifier", async () => {

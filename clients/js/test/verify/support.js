@@ -26,7 +26,7 @@ export class Storage {
   }
 
   async get(key) {
-    return this.values.has(key) ? JSON.parse(this.values.get(key)) : undefined;
+    return JSON.parse(this.values.get(key) ?? "null") ?? undefined;
   }
 
   async set(key, value) {
@@ -52,6 +52,7 @@ export function contextOf(files, changes = {}) {
       },
     },
     memory: new Storage(),
+    exclusively: (act) => act(),
     storageKey: sha256("one trustee"),
     pool: new WorkerPool(),
     keys: sha256(files.get("acts/proposed/keys.json") ?? files.get("record/keys.json") ?? ""),
@@ -62,6 +63,13 @@ export function contextOf(files, changes = {}) {
     progress,
     ...changes,
   };
+}
+
+/** Return a stand-in for a trustee's opened share, which counts its uses. */
+export function shareOf(id) {
+  const use = async () => share.uses++;
+  const share = { trustee: { id }, uses: 0, signAct: use, decrypt: use };
+  return share;
 }
 
 /** Return a seeded source of whole numbers below a bound. */

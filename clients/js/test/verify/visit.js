@@ -8,17 +8,23 @@ import { text } from "node:stream/consumers";
 import { hex } from "../../src/bytes.js";
 import * as verifier from "../../trustee/verify/index.js";
 import { WorkerPool } from "../../trustee/workers.js";
-import { Storage, contextOf, readFolder } from "./support.js";
+import { Storage, contextOf, readFolder, shareOf } from "./support.js";
+
+const share = shareOf("");
+
+/** Meet the needs as a trustee would whose bureau has no objection, and use the share. */
+async function perform(duty) {
+  if (duty.needs.includes("fingerprints")) await duty.compareFingerprints([], true);
+  if (duty.needs.includes("voting-codes")) await duty.decide("voting-codes", async () => {});
+  await (duty.kind === "decrypt" ? duty.decrypt({}) : duty.sign());
+  return duty.subject;
+}
 
 const CALLS = {
-  closing: async (context) => {
-    const closed = await verifier.verifyClosing(context);
-    await verifier.recordDecryption(closed, context.memory);
-    return closed;
-  },
+  closing: async (context) => perform(await verifier.prepareDecryption(share, context, new verifier.Answers())),
   adoption: verifier.verifyAdoption,
   election: verifier.verifyElection,
-  preview: verifier.previewBox,
+  preview: async (context) => (await verifier.previewCount(share, context, new verifier.Answers())).subject,
 };
 
 const browsers = new Map();
@@ -28,11 +34,7 @@ for (const { folder, prefix, call, browser, now } of JSON.parse(await text(proce
   const memory = (latest = browsers.get(browser) ?? latest.keyChecks());
   if (browser) browsers.set(browser, memory);
   const context = contextOf(readFolder(folder, prefix), { memory, pool: new WorkerPool(undefined, 2), now: () => now });
-  const sign = async () => {
-    const proposal = await verifier.verifyProposal(call, context);
-    await verifier.recordSigning(proposal, memory);
-    return proposal;
-  };
+  const sign = async () => perform(await verifier.prepareSigning(call, share, context, new verifier.Answers()));
   try {
     const result = await (CALLS[call] ?? sign)(context);
     outcomes.push({ outcome: "right", result, bundles: context.reads.filter((name) => name.startsWith("record/ballots/")) });

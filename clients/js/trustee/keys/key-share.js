@@ -124,7 +124,7 @@ export class KeyShare {
    * Spec: DEC, SHR-1, SHR-3, SHR-7
    *
    * @param {import("./decryption-share.js").Closing & {sums: import("./decryption-share.js").Sum[]}} closed From
-   *   `verifyClosing`, once `recordDecryption` has accepted it (SHR-5).
+   *   `Duty.decrypt`, which has made the checks (SHR-5).
    * @param {Work & {machine?: "own" | "common"}} work `common` declares that several trustees use this device.
    * @returns {Promise<InboxFile[]>}
    */

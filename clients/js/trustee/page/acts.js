@@ -5,28 +5,26 @@ import { hex } from "../../src/bytes.js";
 import { readDocument } from "../../src/documents.js";
 import { sha256 } from "../../src/hashes.js";
 import { CIRCLE } from "../keys/index.js";
-import { Unchecked, recordSigning, verifyProposal, verifyRollList } from "../verify/index.js";
+import { Unchecked, prepareSigning, verifyRollList } from "../verify/index.js";
 import { checkCredentials } from "./credentials.js";
 import { contestOf, describeElection, describeSoftware, digits, electionName } from "./describe_election.js";
-import { button, details, digest, element, facts, fill, h2, lead, notice, p, paper, quoted, small, strong, working } from "./dom.js";
+import { button, copyButton, details, digest, element, facts, fill, h2, lead, notice, p, paper, quoted, small, strong, working } from "./dom.js";
 import { explain, sending } from "./problems.js";
 import { ask, busy, conclude, field, requireTicked, show, submit, tick } from "./screen.js";
-import { cache, exclusively, memory } from "./storage.js";
+import { cache } from "./storage.js";
 import { unlock } from "./unlock.js";
 import { listed, moment, t } from "./words.js";
 
 /** @typedef {import("../verify/index.js").Proposal} Proposal */
 /** @typedef {import("./visit.js").Visit} Visit */
-/** @typedef {import("../keys/index.js").KeyShare} KeyShare */
 
 const LIST_LIMIT = 256 << 20;
 
-/** Record that the act is signed, then sign it and post the signature. @param {Visit} visit @param {KeyShare} share @param {Proposal} proposal */
-export async function sign(visit, share, proposal) {
-  await exclusively(() => recordSigning(proposal, memory));
-  const { name, bytes } = await share.signAct(proposal);
+/** Sign an act, and post the signature. @param {Visit} visit @param {import("../verify/index.js").Duty<Proposal>} duty */
+export async function sign(visit, duty) {
+  const { name, bytes } = await duty.sign();
   await visit.api.putInbox(name, bytes);
-  await cache.set(signatureEntry(proposal), hex(proposal.digest));
+  await cache.set(signatureEntry(duty.subject), hex(duty.subject.digest));
 }
 
 /** @param {Proposal} proposal */
@@ -66,11 +64,12 @@ export async function signAct(visit, signal, name) {
     : t("An amendment awaits your signature.", "Un acte modificatif attend votre signature."); // prettier-ignore
   const share = await unlock(visit, signal, purpose);
   busy(t("Checking what you are asked to sign…", "Vérification de l'acte à signer…"));
-  const proposal = await verifyProposal(name, visit.context(share, signal));
-  if (proposal.kind === "open") await checkCredentials(visit, signal, share, proposal.election);
+  const duty = await prepareSigning(name, share, visit.context(share, signal), visit.answers);
+  const proposal = duty.subject;
+  while (duty.needs.includes("voting-codes")) await checkCredentials(visit, signal, share, duty);
   const lapsed = await lapsedNotice(proposal);
   signal.throwIfAborted();
-  const send = () => sending(() => sign(visit, share, proposal));
+  const send = () => sending(() => sign(visit, duty));
   if (proposal.kind === "seal") await signSeal(visit, signal, proposal, send, lapsed);
   else if (proposal.kind === "open") await signOpening(visit, signal, proposal, send, lapsed);
   else if (proposal.kind === "amend") await signAmendment(signal, proposal, send, lapsed);
@@ -179,17 +178,6 @@ async function signOpening(visit, signal, { act, election }, send, lapsed) {
     return send();
   });
   conclude(notice("good", strong(t("You have signed the opening", "Vous avez signé l'ouverture")), t("Keep your link and your activation code. You need both for the count, which can begin on {ends} at the latest.", "Conservez votre lien et votre code d'activation. Ils vous serviront au dépouillement, qui pourra commencer au plus tard le {ends}.", { ends: moment(election.inForce.graceEnds) })));
-}
-
-/** @param {string} text @param {import("./words.js").Phrase} label */
-export function copyButton(text, label) {
-  const outcome = element("span", { role: "status" });
-  const copy = () =>
-    navigator.clipboard.writeText(text).then(
-      () => fill(outcome, t("Copied.", "Copié.")),
-      () => fill(outcome, t("The browser refused. Select the text, and copy it.", "Le navigateur a refusé. Sélectionnez le texte et copiez-le.")),
-    );
-  return element("div", { class: "buttons" }, button(label, copy), outcome);
 }
 
 /** @param {AbortSignal} signal @param {Proposal & { kind: "amend" }} proposal @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-// The screens of the count: trustees compare the box's fingerprint, then sign the closing and decrypt (RMT-10 to RMT-12).
+// The screens of the count: trustees check receipts and compare the box's fingerprint, then sign the closing and decrypt
+// (RMT-10 to RMT-12).
 
 import { hex } from "../../src/bytes.js";
-import { NotDue, Wrong, previewBox, recordDecryption, verifyClosing, verifyProposal } from "../verify/index.js";
-import { copyButton, lapsedNotice, testNotice, sign } from "./acts.js";
+import { NotDue, Wrong, prepareDecryption, prepareSigning, previewCount } from "../verify/index.js";
+import { lapsedNotice, testNotice, sign } from "./acts.js";
 import { checkCredentials } from "./credentials.js";
 import { describeTurnout, electionName } from "./describe_election.js";
-import { details, digest, element, facts, h2, lead, notice, p, paper, strong } from "./dom.js";
-import { Mistake, VERBATIM, ask, busy, conclude, field, report, requireTicked, show, submit, tick } from "./screen.js";
+import { copyButton, details, digest, element, facts, fill, h2, lead, notice, p, paper, strong } from "./dom.js";
+import { sending } from "./problems.js";
+import { ReceiptCheck, stopForMissingBallots } from "./receipts.js";
+import { Mistake, VERBATIM, ask, busy, conclude, field, report, requireTicked, retitle, show, submit, tick } from "./screen.js";
 import { reportWaiting } from "./status.js";
-import { cache, exclusively, memory } from "./storage.js";
 import { unlock } from "./unlock.js";
 import { duration, listed, moment, t } from "./words.js";
 
 /** @typedef {import("./visit.js").Visit} Visit */
-/** @typedef {import("../verify/index.js").Context} Context */
-/** @typedef {import("../verify/index.js").Proposal & { kind: "close" }} Closing */
-/** @typedef {import("../verify/index.js").Closed} Closed */
+/** @typedef {import("../verify/index.js").Duty<any>} Duty */
 
 /** Above either, RMT-12 suggests a computer. */
 const SLOW = { seconds: 600, bytes: 100e6 };
@@ -26,92 +26,103 @@ export async function count(visit, signal) {
   const share = await unlock(visit, signal, t("The vote has ended, and the ballots can be counted.", "Le vote est terminé et les bulletins peuvent être dépouillés."));
   const context = visit.context(share, signal);
   busy(t("Reading the closing…", "Lecture de l'acte de clôture…"));
-  const preview = await previewBox(context);
-  const { fingerprint } = preview;
-  // The trustee sends this fingerprint to the others as soon as it is shown, so from then on no other box will do.
-  const entry = `fingerprint/${hex(share.keys.digest)}`;
-  const earlier = await cache.get(entry);
-  requireSameBox(earlier?.fingerprint ?? (visit.compared || fingerprint), fingerprint);
-  if (!earlier) await cache.set(entry, { fingerprint });
-
+  const preview = await previewCount(share, context, visit.answers);
+  const receipts = new ReceiptCheck(preview);
   const others = share.keys.trustees.filter(({ id }) => id !== share.trustee.id).map(({ name }) => name);
-  /** @type {string[]} */
-  let differing = earlier?.differing ?? [];
-  /** @type {Promise<Closing | Closed> | undefined} */
+  /** Receipts may have been checked since the duty was prepared. @param {Duty} duty */
+  const turnTo = async (duty) => {
+    await receipts.idle();
+    return (receipts.duty = await duty.review());
+  };
+
+  /** @type {Promise<Duty> | undefined} */
   let verifying;
-  while (visit.compared !== fingerprint) {
-    if (differing.length) await showDifference(signal, differing);
+  const verify = () => (verifying ??= prepareCount(share, context, visit.answers));
+  while (preview.needs.includes("difference") || preview.needs.includes("fingerprints")) {
+    if (preview.needs.includes("difference")) await showDifference(signal, preview);
     const refused = new AbortController();
-    const comparing = compareFingerprints(AbortSignal.any([signal, refused.signal]), preview, others);
-    verifying ??= verifyBox(context);
-    verifying.then(
+    const comparing = compareFingerprints(AbortSignal.any([signal, refused.signal]), receipts, others);
+    verify().then(
       () => signal.aborted || report(notice("good", t("This page has checked every ballot.", "Cette page a vérifié chaque bulletin."))),
       // Other failures wait until the fingerprints are compared, so that nothing pasted is lost.
       (error) => error instanceof Wrong && refused.abort(error),
     );
-    differing = await comparing;
-    await cache.set(entry, { fingerprint, differing });
-    if (!differing.length) visit.compared = fingerprint;
+    await comparing;
   }
-  const verified = await (verifying ?? verifyBox(context));
-  requireSameBox(fingerprint, verified.box.fingerprint);
+  const verified = await turnTo(await verify());
 
-  const closing = "digest" in verified && visit.owes("sign", "close") ? verified : undefined;
-  const pressed = `${fingerprint} ${closing ? hex(closing.digest) : ""}`;
+  const signs = verified.kind === "close" && visit.owes("sign", "close");
+  const pressed = `${verified.subject.closing.fingerprint} ${signs ? hex(verified.subject.digest) : ""}`;
   // A closing that is proposed again is another act, and needs another press.
-  if (!visit.consented.startsWith(pressed)) await askToDecrypt(signal, verified, closing);
-  visit.consented = closing ? pressed : visit.consented || pressed;
-  if (closing && visit.owes("sign", "close")) {
-    await sign(visit, share, closing);
-    const next = verified.election.manifest.issuer
-      ? t("You have signed the closing. Keep this page open: once enough trustees have signed, you check the voters' signatures.", "Vous avez signé la clôture. Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, vous contrôlerez les signatures des électeurs.")
-      : t("You have signed the closing. Keep this page open: it decrypts by itself once enough trustees have signed.", "Vous avez signé la clôture. Laissez cette page ouverte : elle déchiffrera d'elle-même dès qu'assez de détenteurs auront signé.");
-    conclude(notice("good", next));
+  if (!visit.consented.startsWith(pressed)) await askToDecrypt(signal, receipts, signs);
+  visit.consented = signs ? pressed : visit.consented || pressed;
+  if (signs && visit.owes("sign", "close")) {
+    await sign(visit, verified);
+    const next = element("div", {});
+    const describe = () => fill(next, notice("good", afterSigning(verified)));
+    describe();
+    receipts.onChange = describe;
+    conclude(next);
   }
   for (await visit.refresh(); !visit.owes("decrypt"); await visit.changed(signal)) reportWaiting(visit.state);
 
-  const closed = await verifyClosing(context);
-  requireSameBox(fingerprint, closed.box.fingerprint);
-  await checkCredentials(visit, signal, share, closed.election, closed);
-  // No decryption share exists before the memory is on disk (SHR-5).
-  await exclusively(() => recordDecryption(closed, memory));
+  const duty = await turnTo(await prepareDecryption(share, context, visit.answers));
+  /** Check what was pasted while the page waited. If that fails, only a new press decrypts. */
+  const checkPasted = () =>
+    receipts.finish().catch((error) => {
+      visit.consented = "";
+      throw error;
+    });
+  for (await checkPasted(); duty.needs.length; await checkPasted()) {
+    const [need] = duty.needs;
+    if (need === "missing-ballots") await stopForMissingBallots(visit, signal, share, receipts);
+    else if (need === "voting-codes") await checkCredentials(visit, signal, share, duty, receipts);
+    else break; // another tab has seen a difference: decrypting is refused, and the count starts again
+  }
+  receipts.close();
   const decrypting = t("Decrypting your part of the totals…", "Déchiffrement de votre part des totaux…");
   busy(decrypting);
-  const files = await share.decrypt(closed, { pool: visit.pool, signal, onProgress: (done, total) => busy(decrypting, done / total) });
+  const files = await duty.decrypt({ pool: visit.pool, signal, onProgress: (done, total) => busy(decrypting, done / total) });
   for (const { name, bytes } of files) await visit.api.putInbox(name, bytes);
   conclude(notice("good", t("Your part of the decryption is sent. The results come next.", "Votre part du déchiffrement est envoyée. Les résultats viennent ensuite.")));
 }
 
-/** @param {string} expected @param {string} found */
-function requireSameBox(expected, found) {
-  if (expected !== found) throw new Wrong("RMT-11", "second-box", "");
-}
-
-/** Verify every ballot against the closing, whether that is proposed or already signed. @param {Context} context @returns {Promise<Closing | Closed>} */
-async function verifyBox(context) {
+/** Verify every ballot against the closing, whether that is proposed or already signed. @param {Parameters<typeof prepareDecryption>} given @returns {Promise<Duty>} */
+async function prepareCount(...given) {
   try {
-    return /** @type {Closing} */ (await verifyProposal("close", context));
+    return await prepareSigning("close", ...given);
   } catch (error) {
-    if (error instanceof NotDue && (error.code === "in-force" || error.code === "no-proposal")) return verifyClosing(context);
+    if (error instanceof NotDue && (error.code === "in-force" || error.code === "no-proposal")) return prepareDecryption(...given);
     throw error;
   }
 }
 
+/** @param {Duty} duty */
+function afterSigning({ lacksBallots, subject }) {
+  if (lacksBallots) return t("You have signed the closing. This page does not decrypt, since a ballot is missing.", "Vous avez signé la clôture. Cette page ne déchiffre pas, car il manque un bulletin.");
+  return subject.election.manifest.issuer
+    ? t("You have signed the closing. Keep this page open: once enough trustees have signed, you check the voters' signatures.", "Vous avez signé la clôture. Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, vous contrôlerez les signatures des électeurs.")
+    : t("You have signed the closing. Keep this page open: it decrypts by itself once enough trustees have signed.", "Vous avez signé la clôture. Laissez cette page ouverte : elle déchiffrera d'elle-même dès qu'assez de détenteurs auront signé.");
+}
+
 /**
- * RMT-11, steps 2 and 3. Return the names of those whose fingerprint differs.
+ * RMT-11, steps 2 and 3. Resolve once the fingerprints are the same, or one differs.
  *
  * @param {AbortSignal} signal
- * @param {{ fingerprint: string, bytes: number, seconds: number }} preview
+ * @param {ReceiptCheck} receipts Its duty is the preview.
  * @param {string[]} others
  */
-async function compareFingerprints(signal, { fingerprint, bytes, seconds }, others) {
+async function compareFingerprints(signal, receipts, others) {
   signal.throwIfAborted();
+  const { duty } = receipts;
+  const { closing: { fingerprint }, bytes, seconds } = duty.subject; // prettier-ignore
   show(
     "fingerprints",
     t("Check that you all count the same box", "Vérifiez que vous dépouillez tous la même urne"),
     lead(t("You will never be asked to count a different box. If you are, refuse: two counts could reveal a person's vote.", "On ne vous demandera jamais de dépouiller une autre urne. Si cela arrive, refusez : deux dépouillements pourraient révéler le vote d'une personne.")),
     (seconds > SLOW.seconds || bytes > SLOW.bytes) &&
       notice("wait", t("Checking the ballots will download {size} MB and take about {time} on this device. Use a computer with a good connection if you can. If you are interrupted, the check resumes where it stopped.", "La vérification des bulletins téléchargera {size} Mo et prendra environ {time} sur cet appareil. Utilisez si possible un ordinateur bien connecté. En cas d'interruption, elle reprend où elle s'était arrêtée.", { size: Math.ceil(bytes / 1e6), time: duration(seconds) })),
+    receipts.place(),
     element(
       "div",
       { class: "paper keep flow" },
@@ -132,27 +143,24 @@ async function compareFingerprints(signal, { fingerprint, bytes, seconds }, othe
     ...rows.map(({ pasted, none }) => element("div", {}, pasted.node, none.node)),
     sent.node,
   ];
-  return ask(signal, content, [submit(t("Compare the fingerprints", "Comparer les empreintes"), "compare")], () => {
-    const received = rows.map(({ name, pasted, none }) => ({ name, input: pasted.input, none, text: pasted.input.value.replace(/\s/g, "").toLowerCase() }));
-    const whole = (/** @type {string} */ text) => /^[0-9a-f]{64}$/.test(text);
-    // A difference comes before any other remark, so that it cannot be corrected away.
-    const differing = received.filter(({ text }) => whole(text) && text !== fingerprint).map(({ name }) => name);
-    if (differing.length) return differing;
-    for (const { name, input, none, text } of received) {
-      if (!text && !none.input.checked) throw new Mistake(t("Paste the fingerprint from {name}, or tick that nothing has come.", "Collez l'empreinte de {name}, ou cochez que vous n'avez rien reçu.", { name }), input);
-      if (text && !whole(text)) throw new Mistake(t("The fingerprint from {name} is not whole. Paste all its 64 characters, and nothing else.", "L'empreinte de {name} est incomplète. Collez ses 64 caractères, et rien d'autre.", { name }), input);
-    }
+  return ask(signal, content, [submit(t("Compare the fingerprints", "Comparer les empreintes"), "compare")], async () => {
+    const received = rows.map(({ name, pasted: { input } }) => ({ name, input, text: input.value })).filter(({ text }) => text.trim());
+    const unanswered = rows.find(({ pasted, none }) => !pasted.input.value.trim() && !none.input.checked);
+    const broken = received[await sending(() => duty.compareFingerprints(received, !unanswered && sent.input.checked))];
+    if (duty.needs.includes("difference")) return;
+    if (broken) throw new Mistake(t("The fingerprint from {name} is not whole. Paste all its 64 characters, and nothing else.", "L'empreinte de {name} est incomplète. Collez ses 64 caractères, et rien d'autre.", { name: broken.name }), broken.input);
+    if (unanswered) throw new Mistake(t("Paste the fingerprint from {name}, or tick that nothing has come.", "Collez l'empreinte de {name}, ou cochez que vous n'avez rien reçu.", { name: unanswered.name }), unanswered.pasted.input);
     requireTicked([sent], t("Send your fingerprint to all the others, then tick the box.", "Envoyez votre empreinte à tous les autres, puis cochez la case."));
-    return [];
+    await receipts.requireRead();
   });
 }
 
-/** Resolve only if the trustee says that they pasted something that was no fingerprint. @param {AbortSignal} signal @param {string[]} names */
-function showDifference(signal, names) {
+/** Resolve only if the trustee says that they pasted something that was no fingerprint. @param {AbortSignal} signal @param {Duty} duty */
+function showDifference(signal, duty) {
   show(
     "different-box",
     t("Stop: the fingerprints differ", "Arrêtez : les empreintes diffèrent"),
-    notice("bad", strong(t("This page does not decrypt", "Cette page ne déchiffre pas")), t("The fingerprint from {names} is not yours, so you may have been shown different boxes.", "L'empreinte de {names} n'est pas la vôtre : on vous a peut-être montré des urnes différentes.", { names: listed(names) })),
+    notice("bad", strong(t("This page does not decrypt", "Cette page ne déchiffre pas")), t("The fingerprint from {names} is not yours, so you may have been shown different boxes.", "L'empreinte de {names} n'est pas la vôtre : on vous a peut-être montré des urnes différentes.", { names: listed(duty.differing) })),
     p(t("Tell all the trustees now, so that nobody decrypts. Keep the messages, and call in an independent expert. Do not accept a second, corrected fingerprint.", "Prévenez immédiatement tous les détenteurs, pour que personne ne déchiffre. Conservez les messages et faites appel à un expert indépendant. N'acceptez pas une seconde empreinte, même « corrigée ».")),
   );
   const slip = details(
@@ -160,35 +168,46 @@ function showDifference(signal, names) {
     p(t("Go back only if what you pasted was not the first fingerprint that this person sent, for instance the election id.", "Ne revenez en arrière que si vous avez collé autre chose que la première empreinte de cette personne, par exemple l'identifiant de l'élection.")),
     submit(t("Paste again", "Coller de nouveau"), "paste-again", true),
   );
-  return ask(signal, undefined, [slip], () => {});
+  return ask(signal, undefined, [slip], () => sending(() => duty.retractDifference()));
 }
 
-/** Return a title and a button's label. With voting codes, this press does not yet decrypt. @param {boolean} signs @param {boolean} hasCodes */
-function wordsToGoOn(signs, hasCodes) {
-  if (hasCodes && signs) return [t("Sign the closing", "Signez la clôture"), t("Sign the closing", "Signer la clôture")];
+/** Return a title and a button's label. With voting codes or a missing ballot, this press does not yet decrypt. @param {boolean} signs @param {Duty} duty */
+function wordsToGoOn(signs, { lacksBallots, subject }) {
+  const hasCodes = subject.election.manifest.issuer !== undefined;
+  if (signs && (hasCodes || lacksBallots)) return [t("Sign the closing", "Signez la clôture"), t("Sign the closing", "Signer la clôture")];
+  if (lacksBallots) return [t("Read the closing", "Relisez la clôture"), t("Go on without decrypting", "Poursuivre sans déchiffrer")];
   if (hasCodes) return [t("Read the closing", "Relisez la clôture"), t("Go on to the voters' signatures", "Passer aux signatures des électeurs")];
   if (signs) return [t("Sign the closing, and decrypt", "Signez la clôture et déchiffrez"), t("Sign and decrypt", "Signer et déchiffrer")];
   return [t("Decrypt the totals", "Déchiffrez les totaux"), t("Decrypt", "Déchiffrer")];
 }
 
-/** @param {AbortSignal} signal @param {Closing | Closed} verified @param {Closing | undefined} closing */
-async function askToDecrypt(signal, { election, box }, closing) {
-  const lapsed = closing && (await lapsedNotice(closing));
+/** @param {AbortSignal} signal @param {ReceiptCheck} receipts Its duty has verified the box. @param {boolean} signs */
+async function askToDecrypt(signal, receipts, signs) {
+  const { duty } = receipts;
+  const { election, box, closing } = duty.subject;
+  const lapsed = signs && (await lapsedNotice(duty.subject));
   signal.throwIfAborted();
-  const [title, action] = wordsToGoOn(closing !== undefined, election.manifest.issuer !== undefined);
+  const [title, action] = wordsToGoOn(signs, duty);
+  const goOn = submit(action, "decrypt");
+  const reword = () => {
+    const [newTitle, newAction] = wordsToGoOn(signs, duty);
+    retitle(newTitle);
+    fill(goOn, newAction);
+  };
   show(
     "decrypt",
     title,
     lead(t("This page has checked every ballot, and that there are as many as voters marked on the list. Only totals are decrypted.", "Cette page a vérifié chaque bulletin, et qu'il y en a autant que d'émargements. Seuls des totaux sont déchiffrés.")),
     testNotice(election),
-    closing?.act.early && notice("wait", t("The vote was stopped before its closing time.", "Le vote a été arrêté avant l'heure de clôture.")),
+    closing.early && notice("wait", t("The vote was stopped before its closing time.", "Le vote a été arrêté avant l'heure de clôture.")),
     paper(
       h2(electionName(election.manifest)),
       facts([t("Closing time", "Heure de clôture"), moment(election.inForce.closes)], [t("Election id", "Identifiant de l'élection"), digest(election.id)]),
-      describeTurnout(election.manifest, box),
+      describeTurnout(election.manifest, box, duty.smallCounts),
     ),
-    !closing && p(t("The closing needs no further signature from you.", "La clôture n'attend plus votre signature.")),
+    receipts.place(reword),
+    !signs && p(t("The closing needs no further signature from you.", "La clôture n'attend plus votre signature.")),
     lapsed,
   );
-  await ask(signal, undefined, [submit(action, "decrypt")], () => {});
+  await ask(signal, undefined, [goOn], () => receipts.requireRead());
 }

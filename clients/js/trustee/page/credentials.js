@@ -1,90 +1,64 @@
 // SPDX-License-Identifier: Apache-2.0
 // The screen on which a trustee checks the voters' keys before the opening, and their signatures before decrypting (RMT-23).
 
-import { hex, utf8 } from "../../src/bytes.js";
-import { MAX_ISSUER_FILE_BYTES, Wrong, verifyCredentials } from "../verify/index.js";
-import { postStatement, statementOf } from "./decisions.js";
+import { utf8 } from "../../src/bytes.js";
+import { MAX_ISSUER_FILE_BYTES, Wrong } from "../verify/index.js";
+import { postStatement, statementOnCodes } from "./decisions.js";
 import { electionName } from "./describe_election.js";
 import { button, details, download, element, facts, fill, h2, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
 import { explain, sending } from "./problems.js";
-import { Mistake, ask, busy, conclude, field, report, requireTicked, show, submit, tick } from "./screen.js";
-import { cache } from "./storage.js";
+import { Mistake, add, ask, busy, conclude, field, report, requireTicked, show, submit, tick } from "./screen.js";
 import { number, t } from "./words.js";
 
 /** @typedef {import("./visit.js").Visit} Visit */
 /** @typedef {import("../verify/index.js").ElectionFacts} ElectionFacts */
 /** @typedef {import("../verify/credentials.js").CredentialReport} CredentialReport */
-/** @typedef {Pick<Wrong, "check" | "code" | "subject" | "voters">} Refusal */
+/** @typedef {import("../verify/duties.js").Refusal} Refusal */
 
 const VOTERS_SHOWN = 50;
 /** An outdated or mistaken file gives these too, so they are not shown as a verdict on the server. */
 const DEPENDS_ON_FILES = ["other-issuer", "key-missing", "note-missing"];
 
-/** A refusal is remembered, so that a reload does not turn "failed" into "not checked". @param {ElectionFacts} election @param {boolean} isClosed */
-const refusalEntry = ({ id }, isClosed) => `credentials/${id}/${isClosed ? "signatures" : "keys"}`;
-
 /**
  * Resolve once the check has passed and the trustee has pressed to go on, or has stated that the bureau goes on without it.
- * An election without voting codes has no such step.
  *
  * @param {Visit} visit
  * @param {AbortSignal} signal
  * @param {import("../keys/index.js").KeyShare} share
- * @param {ElectionFacts} election
- * @param {import("../verify/index.js").Closed} [closed] Before decrypting.
+ * @param {import("../verify/index.js").Duty<any>} duty
+ * @param {import("./receipts.js").ReceiptCheck} [receipts] Before decrypting.
  */
-export async function checkCredentials(visit, signal, share, election, closed) {
-  const subject = `${election.id} ${closed ? hex(closed.root) : ""}`;
-  if (!election.manifest.issuer || visit.credentialsSettled === subject) return;
-  const isClosed = closed !== undefined;
-  const entry = refusalEntry(election, isClosed);
-  /** @type {Refusal | undefined} */
-  let refusal = await cache.get(entry);
+export async function checkCredentials(visit, signal, share, duty, receipts) {
+  const [{ election }, isClosed] = [duty.subject, duty.kind === "decrypt"];
   signal.throwIfAborted();
   introduce(election, isClosed);
+  if (receipts) add(receipts.place());
   const form = makeForm(isClosed);
-  const statement = () => statementOf(election, isClosed, refusal?.check);
-  form.describe(refusal, statement());
+  const statement = () => statementOnCodes(election, isClosed, duty.refusal?.check);
+  const describe = () => form.describe(duty, statement());
+  describe();
 
   const check = async () => {
     const files = await form.readFiles();
     busy(t("Checking the list…", "Vérification de la liste…"));
-    const readList = () => visit.api.until(signal).attendance();
-    try {
-      const found = await verifyCredentials({ election, marks: closed?.marks, readList, ...files }, visit.context(share, signal));
-      await cache.set(entry, undefined);
-      return found;
-    } catch (error) {
-      signal.throwIfAborted();
-      if (!(error instanceof Wrong)) throw error;
-      refusal = { check: error.check, code: error.code, subject: error.subject, voters: error.voters };
-      await cache.set(entry, refusal);
-      form.describe(refusal, statement());
-      form.outcome.focus();
-      throw new Mistake("");
-    } finally {
-      report();
-    }
+    const passed = await duty.checkCodes({ readList: () => visit.api.until(signal).attendance(), ...files }).finally(() => report());
+    if (passed) return passed;
+    describe();
+    form.outcome.focus();
+    throw new Mistake("");
   };
   const goOn = async () => {
+    await receipts?.requireRead();
     requireTicked([form.decided], t("Only the committee can decide this. If it has, tick the box.", "Seul le bureau peut en décider. S'il l'a fait, cochez la case."));
-    await postStatement(visit, share, statement());
+    await duty.decide("voting-codes", () => postStatement(visit, share, statement()));
     return undefined;
   };
-  const found = await ask(signal, form.content, form.actions, (pressed) => sending(pressed === "go-on" ? goOn : check));
+  const passed = await ask(signal, form.content, form.actions, (pressed) => sending(pressed === "go-on" ? goOn : check));
   signal.throwIfAborted();
-  if (found) {
-    conclude(describeReport(found, isClosed));
-    await ask(signal, undefined, [submit(isClosed ? t("Decrypt", "Déchiffrer") : t("Go on to the opening", "Passer à l'ouverture"), "checked")], () => {});
-  }
-  visit.credentialsSettled = subject;
-}
-
-/** For the minutes: the others may have decrypted while this page refused. @param {ElectionFacts} election */
-export async function refusalReminder(election) {
-  /** @type {Refusal | undefined} */
-  const refusal = await cache.get(refusalEntry(election, true));
-  return refusal && notice("wait", t("Your check of the voters' signatures failed (rule {rule}). The remarks should say so before you sign.", "Votre contrôle des signatures des électeurs a échoué (règle {rule}). Les observations doivent le mentionner avant que vous signiez.", { rule: refusal.check }));
+  if (!passed) return;
+  conclude(describeReport(passed.report, isClosed));
+  await ask(signal, undefined, [submit(isClosed ? t("Decrypt", "Déchiffrer") : t("Go on to the opening", "Passer à l'ouverture"), "checked")], () => receipts?.requireRead());
+  await passed.accept();
 }
 
 /** @param {ElectionFacts} election @param {boolean} isClosed */
@@ -124,10 +98,11 @@ function makeForm(isClosed) {
     decided,
     content: [outcome, issuer.node, roll.node],
     actions: [submit(t("Check", "Contrôler"), "check-credentials"), without],
-    /** @param {Refusal | undefined} refusal @param {string} statement */
-    describe(refusal, statement) {
-      fill(outcome, refusal && describeRefusal(refusal));
+    /** @param {import("../verify/index.js").Duty<any>} duty @param {string} statement */
+    describe({ refusal, mayWaiveCodes }, statement) {
+      fill(outcome, refusal && describeRefusal(refusal), !mayWaiveCodes && p(explain(new Wrong("ELG-5", "keys-refused", "")).text));
       outcome.hidden = !refusal;
+      without.hidden = !mayWaiveCodes;
       fill(wording, statement);
       decided.input.checked = false;
     },

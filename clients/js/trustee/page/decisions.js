@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// A trustee's statement that the bureau goes on without a successful check of the voting codes, and its way into the minutes (RMT-23).
+// A trustee's statement that the bureau goes on without a successful check of the voting codes, or without a ballot, and its way
+// into the minutes (RMT-23, CKP-3).
 
 import { hex } from "../../src/bytes.js";
-import { Unchecked } from "../verify/index.js";
+import { read, write } from "../verify/memory.js";
 import { memory } from "./storage.js";
-import { say, t } from "./words.js";
+import { plural, say, t } from "./words.js";
 
 /** @typedef {import("./visit.js").Visit} Visit */
 /** @typedef {import("../keys/index.js").KeyShare} KeyShare */
@@ -16,7 +17,7 @@ import { say, t } from "./words.js";
  * @param {boolean} isClosed
  * @param {string} [rule] The one that failed, if the check was made.
  */
-export function statementOf({ id, manifest }, isClosed, rule) {
+export function statementOnCodes({ id, manifest }, isClosed, rule) {
   const values = {
     id: id.slice(0, 16),
     act: isClosed ? t("count the ballots", "dépouiller") : t("open the vote", "ouvrir le vote"),
@@ -29,6 +30,17 @@ export function statementOf({ id, manifest }, isClosed, rule) {
   return say(statement, /** @type {any} */ (manifest).languages[0]);
 }
 
+/** Likewise. @param {import("../verify/index.js").ElectionFacts} election @param {number} count Of missing ballots. */
+export function statementOnMissing({ id, manifest }, count) {
+  const values = { id: id.slice(0, 16), count };
+  const statement = plural(
+    count,
+    t("The committee decided to count the ballots although {count} ballot that the server accepted is missing (rule CKP-3, election {id}).", "Le bureau a décidé de dépouiller malgré l'absence de {count} bulletin accepté par le serveur (règle CKP-3, élection {id}).", values),
+    t("The committee decided to count the ballots although {count} ballots that the server accepted are missing (rule CKP-3, election {id}).", "Le bureau a décidé de dépouiller malgré l'absence de {count} bulletins acceptés par le serveur (règle CKP-3, élection {id}).", values),
+  );
+  return say(statement, /** @type {any} */ (manifest).languages[0]);
+}
+
 /** @param {Visit} visit */
 export const ownRemarks = ({ state }) => state.remarks.find(({ trustee }) => trustee === state.you.id)?.text ?? "";
 
@@ -38,20 +50,15 @@ export const withStatements = (text, statements) => [text, ...statements.filter(
 /** @param {KeyShare} share */
 const entryOf = ({ keys, trustee }) => `statements/${hex(keys.digest)}/${trustee.id}`;
 
-/** @param {unknown} error @returns {never} */
-function noMemory(error) {
-  throw new Unchecked("memory", "", error);
-}
-
 /** @param {KeyShare} share @returns {Promise<string[]>} */
-const statementsMade = async (share) => (await memory.get(entryOf(share)).catch(noMemory)) ?? [];
+const statementsMade = async (share) => (await read(memory, entryOf(share))) ?? [];
 
 /** Add a statement to the trustee's remarks, and remember it, since the server could drop it. @param {Visit} visit @param {KeyShare} share @param {string} statement */
 export async function postStatement(visit, share, statement) {
   const statements = [...new Set([...(await statementsMade(share)), statement])];
   await visit.refresh();
   await visit.api.postRemarks(withStatements(ownRemarks(visit), statements));
-  await memory.set(entryOf(share), statements).catch(noMemory);
+  await write(memory, entryOf(share), statements);
 }
 
 /** Return the statements made in this browser that the minutes do not give under the trustee's name. @param {KeyShare} share @param {string} remarks Of the minutes. */

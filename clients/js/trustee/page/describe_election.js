@@ -206,12 +206,10 @@ const row = (label, figures, within) =>
 /** @param {Manifest} manifest @param {string} id */
 export const contestOf = (manifest, id) => /** @type {Contest} */ (manifest.contests.find((contest) => contest.id === id));
 
-/** Below this, a count is worth a warning even if the sealed minimum allows it. */
-const FEW_BALLOTS = 5;
 const WITHHELD = t("Too few ballots: this contest is not counted, to keep the votes secret.", "Trop peu de bulletins : ce scrutin n'est pas dépouillé, pour préserver le secret du vote.");
 
-/** @param {Manifest} manifest @param {import("../verify/index.js").Box} box */
-export const describeTurnout = (manifest, box) => [
+/** @param {Manifest} manifest @param {import("../verify/index.js").Box} box @param {import("../verify/index.js").Box["contests"]} smallCounts Those to warn of. */
+export const describeTurnout = (manifest, box, smallCounts) => [
   table(
     [t("Contest", "Scrutin"), t("On the roll", "Inscrits"), t("Ballots", "Bulletins")],
     box.contests.map(({ contest, registered, ballots }) => row(contestOf(manifest, contest).title, [registered, ballots])),
@@ -219,7 +217,7 @@ export const describeTurnout = (manifest, box) => [
   ...box.contests.filter((one) => one.withheld).map((one) => notice("wait", strong(contestOf(manifest, one.contest).title), WITHHELD)),
   ...box.contests.map((counted) => {
     const [contest, { fewest }] = [contestOf(manifest, counted.contest), counted];
-    const isFew = fewest > 0 && fewest < Math.max(FEW_BALLOTS, manifest.counting.minimum);
+    const isFew = smallCounts.includes(counted);
     return (isFew || exposesRankings(contest, fewest)) && notice("wait", strong(contest.title), isFew ? describeExposure(counted) : TABLE_EXPOSES);
   }),
 ];

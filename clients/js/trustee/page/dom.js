@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds elements. A string always becomes a text node, so nothing from the server is ever read as markup (RMT-13).
 
-import { grouped, say } from "./words.js";
+import { grouped, say, t } from "./words.js";
 
 /** @typedef {import("./words.js").Phrase} Phrase */
 /** @typedef {import("./words.js").Language} Language */
@@ -96,6 +96,17 @@ export function button(label, act, style = "button second") {
   const made = element("button", { type: "button", class: style }, label);
   made.addEventListener("click", act);
   return made;
+}
+
+/** @param {string} text @param {Phrase} label */
+export function copyButton(text, label) {
+  const outcome = element("span", { role: "status" });
+  const copy = () =>
+    navigator.clipboard.writeText(text).then(
+      () => fill(outcome, t("Copied.", "Copié.")),
+      () => fill(outcome, t("The browser refused. Select the text, and copy it.", "Le navigateur a refusé. Sélectionnez le texte et copiez-le.")),
+    );
+  return element("div", { class: "buttons" }, button(label, copy), outcome);
 }
 
 /** Offer bytes as a download. @param {string} name @param {Uint8Array} bytes */

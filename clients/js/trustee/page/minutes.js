@@ -2,9 +2,8 @@
 // The screens after the count: results and minutes, the end of the log, and destroying the key share (KEY-12).
 
 import { readHex } from "../../src/bytes.js";
-import { verifyAdoption, verifyProposal } from "../verify/index.js";
+import { findingsAgainstCount, prepareSigning, verifyAdoption } from "../verify/index.js";
 import { lapsedNotice, testNotice, sign } from "./acts.js";
-import { refusalReminder } from "./credentials.js";
 import { missingStatements, ownRemarks, withStatements } from "./decisions.js";
 import { describeResults, electionName } from "./describe_election.js";
 import { details, h2, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
@@ -20,16 +19,23 @@ import { t } from "./words.js";
 /** @param {string} remarks */
 const describeRemarks = (remarks) => paper(h2(t("Remarks and complaints", "Observations et réclamations")), remarks ? quoted(remarks) : p(t("None.", "Néant.")));
 
+/** @param {Awaited<ReturnType<typeof findingsAgainstCount>>} findings */
+const describeFindings = ({ missing, refusal }) => [
+  missing.length > 0 && notice("wait", t("Receipts whose ballot you found missing: {count}. The remarks should say so before you sign.", "Accusés dont vous n'avez pas retrouvé le bulletin : {count}. Les observations doivent le mentionner avant que vous signiez.", { count: missing.length })),
+  refusal && notice("wait", t("Your check of the voters' signatures failed (rule {rule}). The remarks should say so before you sign.", "Votre contrôle des signatures des électeurs a échoué (règle {rule}). Les observations doivent le mentionner avant que vous signiez.", { rule: refusal.check })),
+];
+
 /** @param {Visit} visit @param {AbortSignal} signal */
 export async function signMinutes(visit, signal) {
   const share = await unlock(visit, signal, t("The ballots are counted, and the minutes await your signature.", "Les bulletins sont dépouillés et le procès-verbal attend votre signature."));
   busy(t("Checking the count…", "Vérification du décompte…"));
-  const proposal = await verifyProposal("minutes", visit.context(share, signal));
+  const duty = await prepareSigning("minutes", share, visit.context(share, signal), visit.answers);
+  const proposal = duty.subject;
   if (proposal.kind !== "minutes") throw new TypeError("Another act was verified.");
   const lapsed = await lapsedNotice(proposal);
   const { election, act } = proposal;
   const missing = await missingStatements(share, act.remarks);
-  const reminder = await refusalReminder(election);
+  const reminder = describeFindings(await findingsAgainstCount(memory, election));
   signal.throwIfAborted();
   show(
     "minutes",
@@ -61,7 +67,7 @@ export async function signMinutes(visit, signal) {
       remarks.open = true;
       throw new Mistake(t("Your remarks are not in the minutes yet. Add them first, or erase them.", "Vos observations ne figurent pas encore au procès-verbal. Inscrivez-les d'abord, ou effacez-les."), input);
     }
-    await sending(() => sign(visit, share, proposal));
+    await sending(() => sign(visit, duty));
     return true;
   });
   if (signed) conclude(notice("good", t("You have signed the minutes.", "Vous avez signé le procès-verbal.")));

@@ -30,6 +30,7 @@ const WRONG = {
   "key-missing": t("Your files lack the sealed keys of some voters. They may be outdated: get the newest from the issuer. If they are the newest, somebody else made these keys.", "Les clés scellées de certains électeurs manquent dans vos fichiers. Ceux-ci sont peut-être périmés : reprenez-les sur le poste émetteur. S'ils sont à jour, ces clés ont été créées par un tiers."),
   "note-missing": t("Some marks rely on a replacement letter or a proxy that your notes.csv lacks. It may be outdated: get the newest from the issuer. If it is the newest, the server may have voted for these voters.", "Certains émargements reposent sur un courrier de remplacement ou une procuration qui manque dans votre fichier notes.csv. Il est peut-être périmé : reprenez-le sur le poste émetteur. S'il est à jour, le serveur a pu voter à la place de ces électeurs."),
   "bad-signature": t("Some voters are marked as having voted without a valid signature. The server may have voted for them.", "Certains électeurs sont émargés sans signature valide. Le serveur a pu voter à leur place."),
+  "keys-refused": t("The vote cannot open with keys that failed the check. If your files are the right ones and the newest, the election must be sealed again.", "Le vote ne peut pas ouvrir avec des clés dont le contrôle a échoué. Si vos fichiers sont les bons et sont à jour, l'élection doit être scellée de nouveau."),
   "invalid-invitation": t("The invitation to the key meeting is invalid.", "L'invitation à la réunion de création de la clé est invalide."),
   "no-consent": t("The committee has not accepted this way of making a key.", "Le bureau n'a pas accepté cette méthode de création de clé."),
   "absent-trustees": t("The invitation leaves out a trustee. On this page, all of them must take part.", "L'invitation omet un détenteur. Sur cette page, tous doivent participer."),
@@ -57,6 +58,8 @@ const UNCHECKED = {
   "roll-format": t("This page cannot read the committee's roll. Save it as CSV in UTF-8, with the columns that the organiser imported.", "Cette page ne peut pas lire la liste du bureau. Enregistrez-la en CSV (UTF-8), avec les colonnes importées par l'organisateur."),
   "keys-format": t("Neither file is a readable keys.csv. Choose it as the issuer wrote it. This says nothing about the election.", "Aucun des deux fichiers n'est un keys.csv lisible. Choisissez-le tel que le poste émetteur l'a écrit. Cela ne préjuge en rien de l'élection."),
   "notes-format": t("The other file is not a readable notes.csv from the same issuer as keys.csv. This says nothing about the election.", "L'autre fichier n'est pas un notes.csv lisible, issu du même poste émetteur que keys.csv. Cela ne préjuge en rien de l'élection."),
+  "receipts-size": t("This is too much to check at once. Paste fewer receipts, or choose smaller files.", "C'est trop pour une seule vérification. Collez moins d'accusés, ou choisissez des fichiers plus petits."),
+  "receipts-file": t("A receipt's file could not be read. Choose it again.", "Le fichier d'un accusé n'a pas pu être lu. Choisissez-le de nouveau."),
   memory: NO_MEMORY,
   device: DEVICE,
 };
@@ -67,6 +70,7 @@ function notDue({ code, time }) {
   if (code === "too-early") return t("By this computer's clock, the vote does not close until {time}. The page does not count before then.", "D'après l'horloge de cet ordinateur, le vote ne sera clos que le {time}. La page ne dépouille pas avant.", when);
   if (code === "dated-ahead") return t("The act is dated {time}, which is in the future by this computer's clock. Check your clock.", "L'acte est daté du {time}, ce qui est dans le futur d'après l'horloge de cet ordinateur. Vérifiez votre horloge.", when);
   if (code === "too-late") return t("The vote closed on {time}, and can no longer be extended.", "Le vote est clos depuis le {time} et ne peut plus être prolongé.", when);
+  if (code === "open-need") return t("Something needs your attention first. The page shows it in a moment.", "Un point demande d'abord votre attention. La page l'affiche dans un instant.");
   if (code === "awaits-witnesses") return t("Waiting for the witnesses to cosign the closing…", "En attente du contreseing de la clôture par les témoins…");
   return t("The server does not yet show what it asks you to act on. The page keeps looking.", "Le serveur ne présente pas encore l'acte qu'il vous demande de traiter. La page continue de le chercher.");
 }

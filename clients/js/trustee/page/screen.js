@@ -49,14 +49,20 @@ export const shown = () => main().dataset.screen?.split(" ")[0] ?? "";
  * @param {Content[]} content
  */
 export function show(name, title, ...content) {
-  const heading = element("h1", { tabindex: "-1" }, title);
+  const heading = element("h1", { tabindex: "-1" });
   status = element("div", { id: "status", class: "flow", role: "status", tabindex: "-1" });
   bar = element("progress", { "aria-labelledby": "status", hidden: "" });
   fill(byId("screen"), stepsAround(name), heading, ...content, status, bar);
-  fill(/** @type {Element} */ (document.querySelector("title")), title, " – evote");
+  retitle(title);
   main().dataset.screen = `${name} ${Number(main().dataset.screen?.split(" ")[1] ?? 0) + 1}`;
   scrollTo(0, 0);
   heading.focus({ preventScroll: true });
+}
+
+/** Set the title of the screen that is shown. @param {Phrase} title */
+export function retitle(title) {
+  fill(/** @type {Element} */ (byId("screen").querySelector("h1")), title);
+  fill(/** @type {Element} */ (document.querySelector("title")), title, " – evote");
 }
 
 /** @param {string} name */

@@ -4,9 +4,10 @@
 import { ServiceError } from "../../src/errors.js";
 import { sha256 } from "../../src/hashes.js";
 import { KEYS } from "../../src/kinds.js";
+import { Answers } from "../verify/index.js";
 import { byId, fill, notice, strong, update } from "./dom.js";
 import { busy } from "./screen.js";
-import { cache, memory, shareEntry } from "./storage.js";
+import { cache, exclusively, memory, shareEntry } from "./storage.js";
 import { duration, t } from "./words.js";
 
 /** Milliseconds between polls. */
@@ -27,12 +28,10 @@ export class Visit extends EventTarget {
   invitedMode;
   /** The digest of the manifest whose seal was signed in this visit. */
   sealRead = "";
-  /** The box's fingerprint, once it was compared with the other trustees' (RMT-11). */
-  compared = "";
+  /** What the trustee has answered to the needs of their duties. */
+  answers = new Answers();
   /** The box's fingerprint and the closing's digest, once the trustee pressed to sign and decrypt. */
   consented = "";
-  /** The election id and any closing checkpoint for which the trustee has gone past the check of the voting codes (RMT-23). */
-  credentialsSettled = "";
   /** Remarks that are typed and not yet sent. @type {string | undefined} */
   remarks;
   /** Whether the server has refused the link. */
@@ -116,7 +115,7 @@ export class Visit extends EventTarget {
   context(share, signal) {
     /** @param {import("../verify/index.js").Progress} progress */
     const onProgress = ({ step, done, total }) => signal.aborted || busy(checking(step, total), total > 1 ? done / total : undefined);
-    return { source: this.api.until(signal).source, memory, pool: this.pool, keys: share.keys.digest, storageKey: share.storageKey, signal, onProgress };
+    return { source: this.api.until(signal).source, memory, exclusively, pool: this.pool, keys: share.keys.digest, storageKey: share.storageKey, signal, onProgress };
   }
 }
 

@@ -4,11 +4,11 @@
 // A function resolves if everything is right. Otherwise it rejects with `Wrong`, `Unchecked` or `NotDue`, or with the
 // reason of `context.signal`.
 
-export { verifyCredentials } from "./credentials.js";
+export { Answers, Duty, findingsAgainstCount, prepareDecryption, prepareSigning, previewCount } from "./duties.js";
 export { MAX_ISSUER_FILE_BYTES } from "./issuer-files.js";
-export { recordDecryption, recordSigning } from "./memory.js";
 export { NotDue, Unchecked, Wrong } from "./outcomes.js";
-export { previewBox, verifyAdoption, verifyClosing, verifyElection, verifyProposal } from "./procedures.js";
+export { verifyAdoption, verifyElection } from "./procedures.js";
+export { MAX_RECEIPT_CHARACTERS } from "./receipts.js";
 export { verifyRollList } from "./roll.js";
 
 /**
@@ -20,7 +20,7 @@ export { verifyRollList } from "./roll.js";
  */
 
 /**
- * This browser's storage. Values are JSON values; keys begin with `verify/`. It must be ONE store for all links and
+ * This browser's storage. Values are JSON values. It must be ONE store for all links and
  * elections, since it is what recognises a second election under the same key.
  *
  * @typedef {object} Memory
@@ -39,6 +39,7 @@ export { verifyRollList } from "./roll.js";
  * @typedef {object} Context
  * @property {Source} source
  * @property {Memory} memory
+ * @property {(act: () => Promise<void>) => Promise<void>} exclusively Runs `act` while no other tab does.
  * @property {Uint8Array} storageKey Secret, from the opened share. It authenticates the work that is saved in `memory`.
  * @property {import("../workers.js").WorkerPool} pool
  * @property {Uint8Array} keys SHA-256 of `keys.json`, from the header of the trustee's share file.
@@ -61,8 +62,24 @@ export { verifyRollList } from "./roll.js";
  */
 
 /**
- * @typedef {object} Box
+ * What a closing, proposed or signed, says about the ballots of the verified log.
+ *
+ * @typedef {object} ClosingFacts
  * @property {string} fingerprint RMT-11, 64 lower-case hexadecimal digits.
+ * @property {boolean} early
+ * @property {string[]} signers Trustees' ids; verified only if the closing is in force.
+ * @property {(text: string) => Promise<import("./receipts.js").Receipt[]>} checkReceipts
+ */
+
+/**
+ * A closing whose ballots are not verified yet. `root` is the closing checkpoint's, if there is one. `bytes` and `seconds`
+ * estimate what is left to download and to compute on this device (RMT-12).
+ *
+ * @typedef {{ election: ElectionFacts, closing: ClosingFacts, root?: Uint8Array, bytes: number, seconds: number }} Preview
+ */
+
+/**
+ * @typedef {object} Box
  * @property {{ contest: string, registered: number, ballots: number, weight: number, withheld: boolean, fewest: number }[]} contests
  *   `fewest` is the least number of ballots of one weight in a sum that is opened, or 0 if no ballot is in any.
  */
@@ -87,7 +104,7 @@ export { verifyRollList } from "./roll.js";
  *   { kind: "seal", act: import("../../src/kinds.js").Seal, rollDigest: string }
  *   | { kind: "open", act: { time: number, early: boolean } }
  *   | { kind: "amend", act: import("../../src/kinds.js").Amendment }
- *   | { kind: "close", act: { time: number, early: boolean }, box: Box }
+ *   | { kind: "close", act: { time: number, early: boolean }, box: Box, closing: ClosingFacts }
  *   | { kind: "minutes", act: { time: number, remarks: string }, box: Box, results: ContestResult[],
  *       stated: import("./kinds.js").Seats[] }
  * )} Proposal
@@ -110,5 +127,5 @@ export { verifyRollList } from "./roll.js";
  * A closed box that may be decrypted. `size` and `root` are the closing checkpoint; `sums` are those with ballots.
  *
  * @typedef {{ election: ElectionFacts, electionId: Uint8Array, size: number, root: Uint8Array, box: Box, sums: Sum[],
- *   marks: import("./kinds.js").Commitment[] }} Closed
+ *   closing: ClosingFacts, marks: import("./kinds.js").Commitment[] }} Closed
  */

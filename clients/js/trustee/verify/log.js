@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The whole log: its signed checkpoint, cosignatures, entries, order, hash tiles and root (BRD, WIT-3).
 
-import { concat, equal, readBase64, readNumber, readText, utf8 } from "../../src/bytes.js";
+import { concat, equal, hex, readBase64, readNumber, readText, utf8 } from "../../src/bytes.js";
 import { verifySignature } from "../../src/ed25519.js";
 import { leafHash } from "../../src/hashes.js";
 import { rootOf, tilePath } from "../../src/log.js";
@@ -71,6 +71,15 @@ export class Log {
     const full = Math.floor(size / TILE_WIDTH);
     const rest = await Promise.all(this.entries.slice(full * TILE_WIDTH, size).map(leafOf));
     return rootOf([...this.#tileRoots.slice(0, full), ...(rest.length ? [await rootOf(rest)] : [])]);
+  }
+
+  /** Return the leaf hashes of the ballots, in hexadecimal. */
+  async ballotLeaves() {
+    /** @type {Set<string>} */
+    const leaves = new Set();
+    for (const tile of inTiles(this.entries.filter(({ kind }) => kind === "ballot")))
+      for (const leaf of await Promise.all(tile.map(leafOf))) leaves.add(hex(leaf));
+    return leaves;
   }
 
   /** Return the files of ballots, each with the digest of every entry's ballot, or "" (BRD-12). */

@@ -1,29 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
-// What this browser remembers, and must never contradict (BRD-15, SHR-5, RMT-9, RMT-15, RMT-22).
+// What this browser remembers, and must never contradict (BRD-15, SHR-5, RMT-9, RMT-11, RMT-15, RMT-22, CKP-3).
 
 import { hex } from "../../src/bytes.js";
 import { isSame } from "./kinds.js";
 import { Unchecked, ensure } from "./outcomes.js";
 
 /** @typedef {import("./index.js").Memory} Memory */
+/** @typedef {Pick<import("./index.js").ElectionFacts, "id" | "keysDigest">} Election */
+
+/** Where a duty's findings are stored. Browsers hold what earlier pages wrote under these names. */
+export const entries = {
+  fingerprint: (/** @type {Election} */ { keysDigest }) => `fingerprint/${hex(keysDigest)}`,
+  missing: (/** @type {Election} */ { keysDigest }) => `missing/${hex(keysDigest)}`,
+  refusal: (/** @type {Election} */ { id }, /** @type {boolean} */ isClosed) => `credentials/${id}/${isClosed ? "signatures" : "keys"}`,
+};
+
+/** @param {Memory} memory @param {string} entry */
+export async function read(memory, entry) {
+  try {
+    return await memory.get(entry);
+  } catch (error) {
+    throw new Unchecked("memory", "", error);
+  }
+}
+
+/** @param {Memory} memory @param {string} entry @param {unknown} value */
+export async function write(memory, entry, value) {
+  try {
+    await memory.set(entry, value);
+  } catch (error) {
+    throw new Unchecked("memory", "", error);
+  }
+}
 
 /** @param {Memory} memory @param {string} key */
-export async function recall(memory, key) {
-  try {
-    return await memory.get(`verify/${key}`);
-  } catch (error) {
-    throw new Unchecked("memory", "", error);
-  }
-}
+export const recall = (memory, key) => read(memory, `verify/${key}`);
 
 /** @param {Memory} memory @param {string} key @param {unknown} value */
-export async function remember(memory, key, value) {
-  try {
-    await memory.set(`verify/${key}`, value);
-  } catch (error) {
-    throw new Unchecked("memory", "", error);
-  }
-}
+export const remember = (memory, key, value) => write(memory, `verify/${key}`, value);
 
 /**
  * Check that the log extends the one seen before, and remember it. Return whether one was seen before.
@@ -75,13 +89,14 @@ export async function followElection(memory, { keys, id, seal, mode, supersedes,
 
 /** Spec: RMT-22. @param {Memory} memory @param {string} keys Digest of `keys.json`, in hexadecimal. */
 export async function verifyKeyUnused(memory, keys) {
-  ensure(!(await recall(memory, `election/${keys}`))?.opened, "RMT-22", "acts/proposed/keys.json", "key-reused");
+  const isUsed = (await recall(memory, `served/${keys}`)) || (await recall(memory, `election/${keys}`))?.opened;
+  ensure(!isUsed, "RMT-22", "acts/proposed/keys.json", "key-reused");
 }
 
 /**
  * Record that a proposal is about to be signed. Call it under the Web Lock, and sign only if it resolves.
  *
- * Spec: RMT-9, RMT-22
+ * Spec: RMT-9
  *
  * @param {import("./index.js").Proposal} proposal
  * @param {Memory} memory
@@ -89,7 +104,6 @@ export async function verifyKeyUnused(memory, keys) {
 export async function recordSigning({ kind, digest, election }, memory) {
   const keys = hex(election.keysDigest);
   if (kind === "seal") {
-    await verifyKeyUnused(memory, keys);
     await remember(memory, `signed-seal/${keys}`, hex(digest));
   } else if (kind === "open") {
     const signed = await recall(memory, `opening/${election.sealDigest}`);
@@ -110,7 +124,7 @@ export async function verifyOnlyBox({ election, root }, memory) {
 }
 
 /**
- * Record the one box that this key decrypts. Call it under the Web Lock, and decrypt only if it resolves.
+ * Record the one box that this key decrypts. Call it under the Web Lock, after `verifyOnlyBox`, and decrypt only if it resolves.
  *
  * Spec: SHR-5
  *
@@ -118,6 +132,5 @@ export async function verifyOnlyBox({ election, root }, memory) {
  * @param {Memory} memory
  */
 export async function recordDecryption({ election, root }, memory) {
-  await verifyOnlyBox({ election, root }, memory);
   await remember(memory, `served/${hex(election.keysDigest)}`, { election: election.id, root: hex(root) });
 }

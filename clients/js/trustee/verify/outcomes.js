@@ -5,19 +5,20 @@ import { Refused } from "../../src/errors.js";
 
 /**
  * @typedef {"invalid" | "other-key" | "other-election" | "other-history" | "second-box" | "second-opening" | "key-reused"
- *   | "list-differs" | "not-the-list" | "other-issuer" | "weak-key" | "key-missing" | "note-missing" | "bad-signature"} WrongCode
+ *   | "list-differs" | "not-the-list" | "other-issuer" | "weak-key" | "key-missing" | "note-missing" | "bad-signature" | "keys-refused"} WrongCode
  *
  * - `invalid`: a file breaks the rule `check`.
  * - `other-key`: `keys.json` is not the one that the trustee's share file names.
  * - `other-election`: this browser knows another election under this key, which this one does not replace.
  * - `other-history`: the log contradicts the one that this browser verified before.
- * - `second-box`: this browser has already decrypted another box with this key.
+ * - `second-box`: this browser has already shown or decrypted another box with this key.
  * - `second-opening`: this browser has already seen this seal, or signed its opening, under another election id.
  * - `key-reused`: a seal is proposed for a key that has already served in an election that was opened.
  * - `list-differs`: the bureau's list is malformed (ATT-7), not the sealed roll (ATT-8), or not the bureau's own (ATT-10).
  * - `not-the-list`: the list that the server gave is malformed, or is not that of the seal and the closing (ATT-7 to ATT-9).
  * - `other-issuer`, `weak-key`, `key-missing`: the three refusals of ELG-5.
  * - `note-missing`, `bad-signature`: the two refusals of ELG-11.
+ * - `keys-refused`: the bureau would open the vote although this browser has refused the voters' keys.
  */
 
 /** The files were read in full, twice, and break a rule. `message` is for developers. */
@@ -38,7 +39,8 @@ export class Wrong extends Refused {
 }
 
 /**
- * @typedef {"unreadable" | "changed" | "log-behind" | "memory" | "device" | "roll-format" | "keys-format" | "notes-format"} UncheckedCode
+ * @typedef {"unreadable" | "changed" | "log-behind" | "memory" | "device" | "roll-format" | "keys-format" | "notes-format"
+ *   | "receipts-size" | "receipts-file"} UncheckedCode
  *
  * - `unreadable`: the server did not give a file.
  * - `changed`: the files kept changing while they were read, or the server has not finished publishing them.
@@ -47,6 +49,7 @@ export class Wrong extends Refused {
  * - `device`: a worker failed, or the device ran out of memory.
  * - `roll-format`: the bureau's own roll is not a CSV file with the columns of BOX-1; `subject` is the row, if one is at fault.
  * - `keys-format`, `notes-format`: the issuer's file is missing among those chosen, or is damaged (ELG-3).
+ * - `receipts-size`, `receipts-file`: the receipts are too long, or a file of them cannot be read.
  */
 
 /** No verdict: a machine or the network failed. The same call can be made again. */
@@ -65,7 +68,7 @@ export class Unchecked extends Error {
 }
 
 /**
- * @typedef {"no-proposal" | "in-force" | "not-closed" | "too-early" | "dated-ahead" | "too-late" | "awaits-witnesses"} NotDueCode
+ * @typedef {"no-proposal" | "in-force" | "not-closed" | "too-early" | "dated-ahead" | "too-late" | "awaits-witnesses" | "open-need"} NotDueCode
  *
  * - `no-proposal`: no such act is proposed (any more), or nothing is sealed yet.
  * - `in-force`: the record already holds the act, or has moved past it.
@@ -74,6 +77,7 @@ export class Unchecked extends Error {
  * - `dated-ahead`: the act's `time` is more than five minutes ahead of this device's clock (ACT-12).
  * - `too-late`: by this device's clock, the vote closed at `time`, so it cannot be extended (AMD-1).
  * - `awaits-witnesses`: too few witnesses have cosigned the closing checkpoint (ACT-6).
+ * - `open-need`: a duty still needs something from the trustee.
  */
 
 /** Nothing was found wrong, but the trustee must not sign or decrypt now. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which checks come before each thing that a trustee does (ACT-8, ACT-11, ACT-12, RMT-9, RMT-10).
+// Verifying the record and the act for each thing that a trustee does (ACT-8, ACT-11, ACT-12, RMT-9, RMT-10). The checks of
+// duties.js follow.
 
 import { hex } from "../../src/bytes.js";
 import { canonicalBytes } from "../../src/documents.js";
@@ -13,9 +14,10 @@ import { verifyCount } from "./count.js";
 import { withRereading } from "./files.js";
 import { CLOSING, MINUTES_ACT, OPENING, isSame, total } from "./kinds.js";
 import { readLog } from "./log.js";
-import { verifyKeyUnused, verifyOnlyBox } from "./memory.js";
+import { verifyOnlyBox } from "./memory.js";
 import { verifyMinutes } from "./minutes.js";
 import { NotDue, checking, ensure } from "./outcomes.js";
+import { receiptChecker } from "./receipts.js";
 import { deadlineOf, readRecord, verifyAmendment } from "./record.js";
 import { keysDigestOf, readSetup, verifyKey } from "./setup.js";
 import { computeSums, fewestOpened, groupsOfContest } from "./sums.js";
@@ -29,7 +31,7 @@ import { computeSums, fewestOpened, groupsOfContest } from "./sums.js";
 const MAX_CLOCK_SKEW = 300;
 
 /** @param {Context} context */
-const clockOf = ({ now }) => (now ? now() : Date.now() / 1000);
+export const clockOf = ({ now }) => (now ? now() : Date.now() / 1000);
 
 /**
  * Verify a proposed act against the record that it will enter.
@@ -58,7 +60,6 @@ async function proposedSeal(files, context) {
   const { seal: act, election: { manifest, keys, inForce } } = setup; // prettier-ignore
   const [digest, keysDigest] = [await signedDigest(act), keysDigestOf(setup)];
   await verifyReplacement(files, act);
-  await verifyKeyUnused(context.memory, hex(keysDigest));
   // Stored seals that fix neither the weights nor who made the key still verify, but no new one is signed.
   ensure(manifest.version > 1 && (keys.ceremony === "dealer" || act.circle), "ACT-1", "acts/seal.json");
   await verifyKey(files, context, setup);
@@ -110,9 +111,8 @@ async function proposedClosing(files, context) {
   const record = await verifyRecord(files, context);
   const { opened, ...proposal } = await readProposedClosing(record);
   const { box } = await verifyBox(record, proposal.act, context);
-  verifyClosingTime(record, proposal.act, context);
   verifyNotAhead(proposal.act, opened, context);
-  return { kind: "close", ...proposal, box };
+  return { kind: "close", ...proposal, box, closing: await closingFacts(record, proposal.act) };
 }
 
 /** @param {VerifiedRecord} record Without a closing. */
@@ -142,25 +142,30 @@ async function proposedMinutes(files, context) {
 export const verifyElection = (context) => withRereading(context, async (files) => (await verifyRecord(files, context)).facts);
 
 /**
- * Read the closing, proposed or signed, without any ballot, so that trustees can exchange fingerprints during the
- * verification. The caller must compare this fingerprint with the verified `box.fingerprint` afterwards.
+ * Read the closing, proposed or signed, without any ballot.
  *
  * @param {Context} context
- * @returns {Promise<{ fingerprint: string, ballots: number, bytes: number, seconds: number }>} `bytes` and `seconds`
- *   estimate what is left to download and to compute for the ballots on this device (RMT-12).
+ * @returns {Promise<import("./index.js").Preview>}
  */
 export function previewBox(context) {
   return withRereading(context, async (files) => {
     const record = await readRecord(files, context);
     if (!record.closing && !files.has("acts/close.json")) throw new NotDue("END-1", "not-closed");
-    const closing = record.closing ?? (await readProposedClosing(record)).act;
-    const fingerprint = await boxFingerprint(record.election.id, closing.ballots);
-    return { fingerprint, ballots: record.log.ofKind("ballot").length, ...(await estimateBallots(record, context)) };
+    const closing = await closingFacts(record, record.closing ?? (await readProposedClosing(record)).act);
+    return { election: record.facts, closing, root: record.closed?.root, ...(await estimateBallots(record, context)) };
   });
 }
 
+/** @param {VerifiedRecord} record @param {import("./kinds.js").Closing} act It passed `verifyClosingAct`. @returns {Promise<import("./index.js").ClosingFacts>} */
+const closingFacts = async (record, { ballots, early, signatures }) => ({
+  fingerprint: await boxFingerprint(record.election.id, ballots),
+  early,
+  signers: signatures.map(({ trustee }) => trustee),
+  checkReceipts: receiptChecker(record),
+});
+
 /**
- * Verify everything that RMT-10 requires before decrypting. Ballots that `verifyProposal` verified are not read again.
+ * Verify the closed box, and compute its sums (RMT-10). Ballots that `verifyProposal` verified are not read again.
  *
  * @param {Context} context
  * @returns {Promise<import("./index.js").Closed>}
@@ -169,12 +174,11 @@ export function verifyClosing(context) {
   return withRereading(context, async (files) => {
     const record = await verifyClosedRecord(files, context);
     const { facts: election, closed: { size, root } } = record; // prettier-ignore
-    await verifyOnlyBox({ election, root }, context.memory);
     const { box, totals } = await verifyBox(record, record.closing, context);
-    verifyClosingTime(record, record.closing, context);
     verifyCosigned(record);
     const sums = (await computeSums(record, totals, context)).filter((sum) => sum.ballots > 0);
-    return { election, electionId: record.election.id, size, root, box, sums, marks: record.closing.marks };
+    const closing = await closingFacts(record, record.closing);
+    return { election, electionId: record.election.id, size, root, box, closing, sums, marks: record.closing.marks };
   });
 }
 
@@ -242,7 +246,7 @@ async function verifyBox(record, closing, context) {
     withheld: groupsOfContest(record.manifest, counting, totals).length === 0,
     fewest: fewestOpened(record.manifest, counting, totals),
   }));
-  return { totals, box: { fingerprint: await boxFingerprint(record.election.id, closing.ballots), contests } };
+  return { totals, box: { contests } };
 }
 
 /**
@@ -264,19 +268,6 @@ async function verifyOutcome(record, act, name, context) {
 /** Spec: ACT-6. @param {ClosedRecord} record */
 function verifyCosigned({ closed, manifest }) {
   if (closed.cosignatures < manifest.witness_quorum) throw new NotDue("ACT-6", "awaits-witnesses");
-}
-
-/**
- * Refuse to end the vote before its time. Only a test may be closed early, and its closing then says so (ACT-3).
- *
- * Spec: RMT-10, SHR-5
- *
- * @param {VerifiedRecord} record
- * @param {import("./kinds.js").Closing} closing It passed `verifyClosingAct`.
- * @param {Context} context
- */
-function verifyClosingTime({ election: { inForce } }, closing, context) {
-  if (!closing.early && clockOf(context) < inForce.closes) throw new NotDue("RMT-10", "too-early", inForce.closes);
 }
 
 /** Spec: ACT-12. @param {{ time: number }} act @param {number} known A time of the record that it may state. @param {Context} context */

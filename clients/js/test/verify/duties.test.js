@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+// The trustee's numbered checks, on the vectors that Python runs too (docs/spec/duties.md).
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { isDeepStrictEqual } from "node:util";
+
+import { hex, utf8 } from "../../src/bytes.js";
+import { CHECKS } from "../../trustee/verify/duties.js";
+import { Answers, MAX_RECEIPT_CHARACTERS, NotDue, Wrong, prepareDecryption, prepareSigning, previewCount } from "../../trustee/verify/index.js";
+import { WorkerPool } from "../../trustee/workers.js";
+import { Storage, contextOf, sha256, shareOf, vectors } from "./support.js";
+
+const FILE = vectors("trustee-duties");
+const accepted = (name) => FILE.accepted.find((one) => one.name === name);
+
+function changed({ from, at, value }) {
+  const given = structuredClone(accepted(from).given);
+  at.slice(0, -1).reduce((place, key) => place[key], given)[at.at(-1)] = value;
+  return given;
+}
+
+const CASES = [
+  ...FILE.accepted,
+  ...FILE.rejected.map((one) => ({ name: `${one.change} (${one.from})`, given: changed(one), gives: { refused: one.check } })),
+];
+
+/** Leaves out the proofs about a key, which take seconds at 2048 bits and have their own vectors. */
+class QuickPool extends WorkerPool {
+  run(task, ...given) {
+    return ["verifyKeyEquations", "verifyDecryptions", "verifyQuorums"].includes(task) ? Promise.resolve() : super.run(task, ...given);
+  }
+}
+
+const pool = new QuickPool();
+/** Verified keys and ballots, which all cases share. */
+const savedWork = new Map();
+
+/** Fill a browser's storage. The names and forms are those that released pages wrote. */
+async function browserOf({ record, duty, trustee, now, remembered }) {
+  const files = new Map(Object.entries(FILE.records[record]).map(([path, key]) => [path, new Uint8Array(Buffer.from(FILE.files[key], "base64url"))]));
+  const context = contextOf(files, { memory: new Storage(savedWork), pool, now: () => now });
+  const [keys, id] = [hex(context.keys), hex(sha256(files.get("record/seal.json") ?? ""))];
+  const names = { box: `fingerprint/${keys}`, missing: `missing/${keys}`, refusal: `credentials/${id}/${duty === "decrypt" ? "signatures" : "keys"}` };
+  const { memory } = context;
+  if (remembered.decrypted) await memory.set(`verify/served/${keys}`, remembered.decrypted);
+  if (remembered.shown) await memory.set(names.box, { fingerprint: remembered.shown, ...(remembered.difference && { differing: ["Anne"] }) });
+  if (remembered.missing.length) await memory.set(names.missing, remembered.missing);
+  if (remembered.refused) await memory.set(names.refusal, { check: remembered.refused, code: "key-missing", subject: "", voters: [] });
+  const recall = async () => {
+    const [box, missing, refusal] = await Promise.all(Object.values(names).map((name) => memory.get(name)));
+    return { shown: box?.fingerprint ?? null, difference: Boolean(box?.differing?.length), missing: missing ?? [], refused: refusal?.check ?? "" };
+  };
+  return { context, recall, share: shareOf(trustee) };
+}
+
+const prepare = ({ duty, act }, { share, context }) =>
+  duty === "decrypt" ? prepareDecryption(share, context, new Answers()) : prepareSigning(act, share, context, new Answers());
+const use = (duty) => (duty.kind === "decrypt" ? duty.decrypt({}) : duty.sign());
+
+/** Give a duty one input, and return the verdicts on any receipts. */
+async function supply(duty, { receipts, fingerprints, pasted_by_mistake: isMistake, issuer_files: files, need }) {
+  if (receipts) return (await duty.checkReceipts(receipts)).map((some) => some.map(({ verdict }) => verdict));
+  if (fingerprints) await duty.compareFingerprints(fingerprints.map((text) => ({ name: "Anne", text })), true);
+  else if (isMistake) await duty.retractDifference();
+  else if (files) await (await duty.checkCodes({ issuerFiles: [files.keys, files.notes].map(utf8), readList: async () => utf8(files.attendance) }))?.accept();
+  else await duty.decide(need, async () => {});
+  return [];
+}
+
+function ruleOf(error) {
+  if (!(error instanceof Wrong || error instanceof NotDue)) throw error;
+  return error.check;
+}
+
+async function run(given) {
+  const browser = await browserOf(given);
+  try {
+    const [duty, verdicts] = [await prepare(given, browser), []];
+    for (const input of given.inputs) verdicts.push(...(await supply(duty, input)));
+    const gives = { needs: duty.needs, verdicts, small_count_warning: duty.smallCounts.length > 0, remembered: await browser.recall() };
+    const stops = await use(duty).then(() => "", ruleOf);
+    assert.equal(browser.share.uses, stops ? 0 : 1);
+    return { ...gives, stops };
+  } catch (error) {
+    return { refused: ruleOf(error) };
+  } finally {
+    for (const [key, value] of browser.context.memory.values) if (value?.includes('"mac"')) savedWork.set(key, value);
+  }
+}
+
+for (const { name, given, gives } of CASES) test(name, async () => assert.deepEqual(await run(given), gives));
+
+for (const [index, check] of CHECKS.entries()) {
+  for (const kind of check.before) {
+    test(`a vector fails without check ${index + 1} before ${kind}`, async (context) => {
+      const { before } = check;
+      check.before = before.filter((other) => other !== kind);
+      context.after(() => (check.before = before));
+      for (const { given, gives } of CASES.filter(({ name, given }) => name.startsWith(`${index + 1}:`) && (given.act || "decrypt") === kind))
+        if (!isDeepStrictEqual(await run(given), gives)) return;
+      assert.fail("Every vector passes.");
+    });
+  }
+}
+
+const { given: DECRYPT } = accepted("5: a receipt without its ballot");
+const [{ receipts: [LOST] }, COMPARED] = DECRYPT.inputs; // prettier-ignore
+const FOUND = accepted("5: the first and the last ballot").given.inputs[0].receipts[0];
+
+test("the preview makes the checks that need no ballot, and cannot use the share", async () => {
+  for (const { given, gives } of CASES.filter(({ name }) => /^[234]: /.test(name))) {
+    const { share, context, recall } = await browserOf(given);
+    const { decrypted, ...before } = given.remembered;
+    if (gives.refused) {
+      await assert.rejects(previewCount(share, context, new Answers()), { check: gives.refused });
+      assert.deepEqual(await recall(), before);
+    } else await assert.rejects(use(await previewCount(share, context, new Answers())), TypeError);
+  }
+});
+
+test("what another tab finds after the duty was prepared stops the share", async () => {
+  for (const [input, check] of [[{ receipts: [LOST] }, "CKP-3"], [{ fingerprints: ["0".repeat(64)] }, "RMT-11"]]) {
+    const browser = await browserOf(DECRYPT);
+    const [first, second] = [await prepare(DECRYPT, browser), await prepare(DECRYPT, browser)];
+    await supply(first, COMPARED);
+    await supply(second, input);
+    assert.deepEqual(first.needs, []);
+    await assert.rejects(use(first), { check });
+  }
+});
+
+test("a decrypted box is remembered: another is refused, and the same may be decrypted again", async () => {
+  const browser = await browserOf(DECRYPT);
+  const [first, second] = [await prepare(DECRYPT, browser), await prepare(DECRYPT, browser)];
+  second.subject.root = new Uint8Array(32);
+  for (const duty of [first, second]) await supply(duty, COMPARED);
+  await use(first);
+  await assert.rejects(use(second), { check: "SHR-5", code: "second-box" });
+  await use(first);
+});
+
+test("showing a box that has the ballot does not erase the memory that it was missing", async () => {
+  const given = { ...DECRYPT, remembered: { ...DECRYPT.remembered, shown: "0".repeat(64), missing: [FOUND] } };
+  const browser = await browserOf(given);
+  await assert.rejects(prepare(given, browser), { check: "RMT-11" });
+  assert.deepEqual((await browser.recall()).missing, [FOUND]);
+});
+
+test("nothing is decrypted while the storage fails, and a missing ballot is not forgotten meanwhile", async () => {
+  const browser = await browserOf(DECRYPT);
+  const [duty, { memory }] = [await prepare(DECRYPT, browser), browser.context];
+  await supply(duty, COMPARED);
+  memory.set = () => Promise.reject(new Error("full"));
+  await assert.rejects(use(duty), { name: "Unchecked", code: "memory" });
+  await assert.rejects(duty.checkReceipts([LOST]), { name: "Unchecked", code: "memory" });
+  delete memory.set;
+  await assert.rejects(use(duty), { check: "CKP-3" });
+});
+
+test("a decision that does not reach the remarks meets no need", async () => {
+  const duty = await prepare(DECRYPT, await browserOf(DECRYPT));
+  for (const input of DECRYPT.inputs) await supply(duty, input);
+  await assert.rejects(duty.decide("missing-ballots", () => Promise.reject(new Error("offline"))), /offline/);
+  await assert.rejects(use(duty), { check: "CKP-3" });
+});
+
+test("a found receipt is not stored, a cut-off one hides no other, and too long a text gets no verdict", async () => {
+  const browser = await browserOf(DECRYPT);
+  const duty = await prepare(DECRYPT, browser);
+  for (const receipts of await duty.checkReceipts([1, 2, 65, 66, 157, 158].map((length) => LOST.slice(0, length) + FOUND)))
+    assert.deepEqual(receipts, [{ verdict: "found", reference: FOUND }]);
+  assert.ok(!JSON.stringify([...browser.context.memory.values]).includes(FOUND.slice(20, 60)));
+  await assert.rejects(duty.checkReceipts([LOST, " ".repeat(MAX_RECEIPT_CHARACTERS)]), { name: "Unchecked", code: "receipts-size" });
+});

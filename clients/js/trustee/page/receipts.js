@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+// Checking receipts before decrypting, and the screen on which a missing ballot stops the count (CKP-2, CKP-3).
+
+import { MAX_RECEIPT_CHARACTERS, Unchecked } from "../verify/index.js";
+import { postStatement, statementOnMissing } from "./decisions.js";
+import { button, copyButton, details, element, fill, notice, p, paper, quoted, small, strong, working } from "./dom.js";
+import { explain, sending } from "./problems.js";
+import { Mistake, VERBATIM, ask, field, requireTicked, show, submit, tick } from "./screen.js";
+import { t } from "./words.js";
+
+/** @typedef {import("../verify/index.js").Duty<any>} Duty */
+/** @typedef {import("../verify/receipts.js").Receipt} Receipt */
+
+/** The fold for receipts, below the warning if a ballot is missing. One follows the trustee through the screens of the count. */
+export class ReceiptCheck {
+  #text = field(t("Receipts", "Accusés de réception"), t("Paste one or several, with their long reference. A tracking code is not enough.", "Collez-en un ou plusieurs, avec leur longue référence. Un code de suivi ne suffit pas."), { ...VERBATIM, rows: "4", name: "receipts" });
+  #files = field(t("Or choose saved receipts", "Ou choisissez des accusés enregistrés"), undefined, { type: "file", name: "receipt-files", multiple: "" });
+  #outcome = element("div", { id: "receipt-outcome", class: "flow", role: "status" });
+  #warning = element("div", { id: "missing-ballots", class: "flow", tabindex: "-1" });
+  #fold = details(
+    t("Check receipts: yours, and any you were given", "Vérifier des accusés de réception : les vôtres et ceux qu'on vous a remis"),
+    paper(
+      p(t("This shows whether the server has removed these ballots from the box. The receipts are checked on this computer, and sent nowhere.", "Vous saurez si le serveur a retiré ces bulletins de l'urne. Les accusés sont vérifiés sur cet ordinateur et ne sont envoyés nulle part.")),
+      this.#text.node,
+      this.#files.node,
+      button(t("Check the receipts", "Vérifier les accusés"), () => this.#press()),
+      this.#outcome,
+    ),
+  );
+  #node = element("div", { id: "receipts", class: "flow" }, this.#warning, this.#fold);
+  /** Checks take turns. @type {Promise<unknown>} */
+  #running = Promise.resolve();
+  /** Called after each check. */
+  onChange = () => {};
+
+  /** @param {Duty} duty The current one; the count replaces it as it goes on. */
+  constructor(duty) {
+    this.duty = duty;
+    this.#fold.addEventListener("input", () => fill(this.#outcome)); // earlier verdicts would seem to be on the new text
+  }
+
+  /** Return the element for a new screen. @param {() => void} [onChange] */
+  place(onChange = () => {}) {
+    this.onChange = onChange;
+    this.#showMissing();
+    return this.#node;
+  }
+
+  /** Wait for a check that is under way. */
+  idle() {
+    return this.#running;
+  }
+
+  /** Check what was entered and not yet checked. Return whether that needs the trustee's attention. @returns {Promise<boolean>} */
+  finish() {
+    const checked = this.#running.then(() => this.#check());
+    this.#running = checked.catch(() => {});
+    return checked;
+  }
+
+  /** Call this when a screen's own button is pressed, so that no receipt is passed over and no verdict goes unread. */
+  async requireRead() {
+    if (await sending(() => this.finish())) throw new Mistake(t("Not every receipt was found. Read the result above, then press again.", "Certains accusés n'ont pas été retrouvés. Lisez le résultat ci-dessus, puis appuyez de nouveau."));
+  }
+
+  /** Take no further receipt: decryption begins. */
+  close() {
+    this.#fold.remove();
+  }
+
+  get #chosen() {
+    return [...(this.#files.input.files ?? [])];
+  }
+
+  get #isEmpty() {
+    return !this.#text.input.value.trim() && !this.#chosen.length;
+  }
+
+  #press() {
+    if (this.#isEmpty) fill(this.#outcome, notice("wait", t("First paste a receipt, or choose its file.", "Collez d'abord un accusé, ou choisissez son fichier.")));
+    else this.finish().catch(() => {}); // the outcome says why
+  }
+
+  async #check() {
+    if (this.#isEmpty) return false;
+    const [pasted, files] = [this.#text.input.value, this.#chosen];
+    this.#fold.open = true;
+    fill(this.#outcome, working(t("Checking the receipts…", "Vérification des accusés…")));
+    try {
+      if (files.reduce((bytes, { size }) => bytes + size, 0) > MAX_RECEIPT_CHARACTERS) throw new Unchecked("receipts-size");
+      const texts = await Promise.all(files.map((file) => file.text().catch(() => Promise.reject(new Unchecked("receipts-file")))));
+      const receipts = (await this.duty.checkReceipts(pasted.trim() ? [pasted, ...texts] : texts)).flat();
+      if (this.#text.input.value === pasted) this.#text.input.value = "";
+      if (this.#chosen[0] === files[0]) this.#files.input.value = "";
+      fill(this.#outcome, describeVerdicts(receipts));
+      this.#showMissing();
+      this.onChange();
+      if (receipts.some(({ verdict }) => verdict === "missing")) this.#warning.focus();
+      return receipts.some(({ verdict }) => verdict !== "found");
+    } catch (error) {
+      const { tone, text } = explain(error);
+      fill(this.#outcome, notice(tone, text));
+      throw error;
+    }
+  }
+
+  #showMissing() {
+    const { missing } = this.duty;
+    this.#warning.hidden = !missing.length;
+    fill(this.#warning, missing.length > 0 && [
+      notice(
+        "bad",
+        strong(t("A ballot that the server accepted is missing. Others may be. Tell every trustee.", "Un bulletin accepté par le serveur manque dans l'urne. D'autres peuvent manquer. Prévenez tous les détenteurs.")),
+        t("Receipts without a ballot: {count}. Send them to the other trustees, who can check them too.", "Accusés sans bulletin : {count}. Envoyez-les aux autres détenteurs, qui pourront les vérifier à leur tour.", { count: missing.length }),
+        small(t("For an expert: rule {rule}", "Pour un expert : règle {rule}", { rule: "CKP-3" })),
+      ),
+      copyButton(missing.join("\n"), t("Copy these receipts", "Copier ces accusés")),
+    ]); // prettier-ignore
+  }
+}
+
+/** @param {Receipt[]} receipts */
+function describeVerdicts(receipts) {
+  const [found, missing] = ["found", "missing"].map((wanted) => new Set(receipts.filter(({ verdict }) => verdict === wanted).map(({ reference }) => reference)).size);
+  const invalid = receipts.filter(({ verdict }) => verdict === "invalid").length;
+  return [
+    missing > 0 && notice("bad", t("Missing from this box: {missing}.", "Absents de cette urne : {missing}.", { missing })),
+    found > 0 && notice("good", t("Found in this box: {found}.", "Retrouvés dans cette urne : {found}.", { found })),
+    invalid > 0 && notice("wait", t("Invalid: {invalid}. Such a text is cut off, mistyped or not signed by this election. It proves nothing, and does not stop the count.", "Non valables : {invalid}. Un tel texte est tronqué, mal recopié ou n'est pas signé par cette élection. Il ne prouve rien et n'arrête pas le dépouillement.", { invalid })),
+  ];
+}
+
+/**
+ * Resolve only if the trustee states that the bureau accepts the risk.
+ *
+ * @param {import("./visit.js").Visit} visit
+ * @param {AbortSignal} signal
+ * @param {import("../keys/index.js").KeyShare} share
+ * @param {ReceiptCheck} receipts
+ */
+export function stopForMissingBallots(visit, signal, share, receipts) {
+  signal.throwIfAborted();
+  const { duty } = receipts;
+  const statement = () => statementOnMissing(duty.subject.election, duty.missing.length);
+  const wording = quoted(statement());
+  const decided = tick(t("The committee has decided so", "Le bureau en a décidé ainsi"), "risk-accepted");
+  const reword = () => {
+    if (wording.textContent !== statement()) decided.input.checked = false;
+    fill(wording, statement());
+  };
+  show(
+    "missing-ballots",
+    t("Stop: a ballot is missing", "Arrêtez : il manque un bulletin"),
+    p(t("This page does not decrypt. A server that removes ballots changes the result, and can learn the votes of those that remain. A restored backup also loses ballots. Ask the organiser to explain, and decide together.", "Cette page ne déchiffre pas. Un serveur qui retire des bulletins modifie le résultat et peut connaître le contenu de ceux qui restent. La restauration d'une sauvegarde fait aussi perdre des bulletins. Demandez des explications à l'organisateur, puis décidez ensemble.")),
+    receipts.place(reword),
+  );
+  const regardless = details(
+    t("The committee accepts the risk", "Le bureau accepte le risque"),
+    p(t("This sentence goes into the minutes, under your name:", "Cette phrase sera inscrite au procès-verbal, sous votre nom :")),
+    wording,
+    decided.node,
+    submit(duty.needs.length > 1 ? t("State this, and go on", "Le déclarer et poursuivre") : t("State this, and decrypt", "Le déclarer et déchiffrer"), "accept-risk", true),
+  );
+  return ask(signal, undefined, [regardless], async () => {
+    await receipts.requireRead();
+    requireTicked([decided], t("Only the committee can decide this. If it has, tick the box.", "Seul le bureau peut en décider. S'il l'a fait, cochez la case."));
+    await sending(() => duty.decide("missing-ballots", () => postStatement(visit, share, statement())));
+  });
+}

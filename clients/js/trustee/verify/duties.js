@@ -1,0 +1,319 @@
+// SPDX-License-Identifier: Apache-2.0
+// The numbered checks before a key share signs or decrypts (docs/spec/duties.md). Screens show a duty's needs, and supply what
+// the trustee answers; only `Duty.sign` and `Duty.decrypt` use the share for an act or a count.
+
+import { hex } from "../../src/bytes.js";
+import { verifyCredentials } from "./credentials.js";
+import { entries, read, recordDecryption, recordSigning, verifyKeyUnused, verifyOnlyBox, write } from "./memory.js";
+import { NotDue, Unchecked, Wrong, ensure } from "./outcomes.js";
+import { clockOf, previewBox, verifyClosing, verifyProposal } from "./procedures.js";
+import { MAX_RECEIPT_CHARACTERS } from "./receipts.js";
+
+/** @typedef {import("./index.js").Context} Context */
+/** @typedef {import("./index.js").Proposal} Proposal */
+/** @typedef {import("./index.js").Closed} Closed */
+/** @typedef {import("./index.js").Preview} Preview */
+/** @typedef {Pick<import("../keys/index.js").KeyShare, "trustee" | "signAct" | "decrypt">} Share */
+/** @typedef {"missing-ballots" | "difference" | "fingerprints" | "voting-codes"} Need */
+/** @typedef {Pick<Wrong, "check" | "code" | "subject" | "voters">} Refusal */
+
+/** Below this, a count is worth a warning even if the sealed minimum allows it. */
+const FEW_BALLOTS = 5;
+
+/** What a trustee has seen and answered during one visit. It outlasts a duty, and is never stored. */
+export class Answers {
+  /** The box's fingerprint, in case the browser's storage is erased meanwhile. */
+  shown = "";
+  /** The same, once it was compared with the other trustees'. */
+  compared = "";
+  /** References that were found missing, in case they could not be stored. @type {Set<string>} */
+  missing = new Set();
+  /** Those for which the bureau has accepted the risk. @type {Set<string>} */
+  accepted = new Set();
+  /** For what the check of the voting codes has passed, or the bureau has decided. */
+  codes = "";
+}
+
+/** In the specification's order. A check throws, or returns its open need. @type {{ before: string[], run: (duty: Duty<any>) => Promise<Need | void> }[]} */
+export const CHECKS = [
+  { before: ["seal"], run: checkKeyUnused },
+  { before: ["close", "decrypt"], run: checkClosingTime },
+  { before: ["decrypt"], run: checkOnlyDecryption },
+  { before: ["close", "decrypt"], run: checkOnlyBoxShown },
+  { before: ["decrypt"], run: checkNoBallotMissing },
+  { before: ["close", "decrypt"], run: checkFingerprints },
+  { before: ["open", "decrypt"], run: checkVotingCodes },
+  { before: ["close", "decrypt"], run: findSmallCounts },
+];
+
+/** 1. @param {Duty<Proposal>} duty */
+function checkKeyUnused({ subject, context }) {
+  return verifyKeyUnused(context.memory, hex(subject.election.keysDigest));
+}
+
+/** 2. Only a test may be closed early, and its closing then says so (ACT-3). @param {Duty<Closed | Preview>} duty */
+async function checkClosingTime({ kind, subject: { election, closing }, context }) {
+  const { closes } = election.inForce;
+  if (!closing.early && clockOf(context) < closes) throw new NotDue(kind === "decrypt" ? "SHR-5" : "RMT-10", "too-early", closes);
+}
+
+/** 3. @param {Duty<Closed>} duty */
+function checkOnlyDecryption({ subject, context }) {
+  return verifyOnlyBox(subject, context.memory);
+}
+
+/** 4. The trustee sends a fingerprint to the others as soon as it is shown, so from then on no other box will do. @param {Duty<Closed | Preview>} duty */
+async function checkOnlyBoxShown({ subject: { election, closing: { fingerprint } }, context: { memory }, answers }) {
+  const stored = await read(memory, entries.fingerprint(election));
+  ensure([stored?.fingerprint, answers.shown].every((shown) => !shown || shown === fingerprint), "RMT-11", "", "second-box");
+  if (!stored) await write(memory, entries.fingerprint(election), { fingerprint });
+  answers.shown = fingerprint;
+}
+
+/** 5. It must follow check 4, or showing another box would erase the memory of a missing ballot. @param {Duty<Closed | Preview>} duty @returns {Promise<Need | void>} */
+async function checkNoBallotMissing(duty) {
+  const { subject, context, missing } = duty;
+  const receipts = await Promise.all(missing.map(subject.closing.checkReceipts));
+  duty.missing = missing.filter((_, i) => receipts[i][0].verdict !== "found");
+  if (duty.missing.length < missing.length) await write(context.memory, entries.missing(subject.election), duty.missing);
+  if (duty.lacksBallots) return "missing-ballots";
+}
+
+/** 6. @param {Duty<Closed | Preview>} duty @returns {Promise<Need | void>} */
+async function checkFingerprints(duty) {
+  const { subject, context, answers } = duty;
+  duty.differing = (await read(context.memory, entries.fingerprint(subject.election)))?.differing ?? [];
+  if (duty.differing.length) return "difference";
+  if (answers.compared !== subject.closing.fingerprint) return "fingerprints";
+}
+
+/** 7. @param {Duty<Proposal | Closed>} duty @returns {Promise<Need | void>} */
+async function checkVotingCodes(duty) {
+  const { kind, subject, context, answers } = duty;
+  if (!subject.election.manifest.issuer) return;
+  duty.refusal = await read(context.memory, entries.refusal(subject.election, kind === "decrypt"));
+  if (answers.codes !== codesSubject(duty)) return "voting-codes";
+}
+
+/** A decision covers one election, one box and one refusal or none. @param {Duty<any>} duty */
+const codesSubject = ({ subject, refusal }) => [subject.election.id, subject.closing?.fingerprint, refusal?.check].join();
+
+/** 8. A trustee who signed the closing was warned then. @param {Duty<Closed | Preview>} duty */
+async function findSmallCounts(duty) {
+  const { kind, subject, trustee } = duty;
+  if (!("box" in subject) || (kind === "decrypt" && subject.closing.signers.includes(trustee))) return;
+  const enough = Math.max(FEW_BALLOTS, subject.election.manifest.counting.minimum);
+  duty.smallCounts = subject.box.contests.filter(({ fewest }) => fewest > 0 && fewest < enough);
+}
+
+/**
+ * Signing one act, or decrypting one box. Every method that changes something makes the checks again.
+ *
+ * @template {Proposal | Closed | Preview} Subject
+ */
+export class Duty {
+  /** What only a person can supply, in the order of the checks. @type {Need[]} */
+  needs = [];
+  /** The references whose ballots are not in the box (CKP-3). @type {string[]} */
+  missing = [];
+  /** The names of those whose fingerprint differed. @type {string[]} */
+  differing = [];
+  /** Why the check of the voting codes last failed. @type {Refusal | undefined} */
+  refusal;
+  /** The contests to warn of. @type {import("./index.js").Box["contests"]} */
+  smallCounts = [];
+  #share;
+
+  /** @param {Proposal["kind"] | "decrypt"} kind @param {Subject} subject @param {Share} share @param {Context} context @param {Answers} answers */
+  constructor(kind, subject, share, context, answers) {
+    this.kind = kind;
+    this.subject = subject;
+    this.trustee = share.trustee.id;
+    this.context = context;
+    this.answers = answers;
+    this.#share = share;
+  }
+
+  /** Whether a missing ballot stops decryption. It does not stop the signing of the closing. */
+  get lacksBallots() {
+    return this.missing.some((reference) => !this.answers.accepted.has(reference));
+  }
+
+  /** Whether the bureau may go on without a passed check of the voting codes. Keys that were refused must be sealed again. */
+  get mayWaiveCodes() {
+    return this.kind === "decrypt" || !this.refusal;
+  }
+
+  /** Make the checks, after a change if one is given, while no other tab can use the memory. @param {() => Promise<unknown>} [change] */
+  async review(change) {
+    await this.context.exclusively(async () => {
+      await change?.();
+      await this.#check();
+    });
+    return this;
+  }
+
+  async #check() {
+    if ("closing" in this.subject) this.missing = await this.#allMissing();
+    /** @type {Need[]} */
+    const needs = [];
+    for (const { before, run } of CHECKS) {
+      const need = before.includes(this.kind) && (await run(this));
+      if (need) needs.push(need);
+    }
+    this.needs = needs;
+  }
+
+  /** @returns {Promise<string[]>} */
+  async #allMissing() {
+    const stored = await read(this.context.memory, entries.missing(this.subject.election));
+    return [...new Set([...(stored ?? []), ...this.answers.missing])];
+  }
+
+  get #closing() {
+    if (!("closing" in this.subject)) throw new TypeError("This duty has no box.");
+    return this.subject.closing;
+  }
+
+  /** Judge the receipts in each untrusted text, and remember only the missing ones (CKP-2). @param {string[]} texts */
+  async checkReceipts(texts) {
+    if (texts.reduce((length, text) => length + text.length, 0) > MAX_RECEIPT_CHARACTERS) throw new Unchecked("receipts-size");
+    const receipts = await Promise.all(texts.map(this.#closing.checkReceipts));
+    const missing = receipts.flat().filter(({ verdict }) => verdict === "missing");
+    for (const { reference } of missing) this.answers.missing.add(reference);
+    if (missing.length) await this.review(async () => write(this.context.memory, entries.missing(this.subject.election), await this.#allMissing()));
+    return receipts;
+  }
+
+  /**
+   * Compare the fingerprints that have come (RMT-11). A difference counts even if another text is not whole, so that it cannot be
+   * corrected away.
+   *
+   * @param {{ name: string, text: string }[]} received
+   * @param {boolean} isComplete Whether the trustee has sent their own, and states that no other has come.
+   * @returns {Promise<number>} The index of the first text that is no whole fingerprint, or -1.
+   */
+  async compareFingerprints(received, isComplete) {
+    const { fingerprint } = this.#closing;
+    const texts = received.map(({ text }) => text.replace(/\s/g, "").toLowerCase());
+    const areWhole = texts.map((text) => /^[0-9a-f]{64}$/.test(text));
+    const differing = received.filter((_, i) => areWhole[i] && texts[i] !== fingerprint).map(({ name }) => name);
+    this.answers.compared = isComplete && texts.every((text) => text === fingerprint) ? fingerprint : "";
+    await this.review(async () => differing.length && this.#rememberDiffering(differing));
+    return areWhole.indexOf(false);
+  }
+
+  /** The trustee states that what differed was not a fingerprint that they were sent. They must then compare again. */
+  async retractDifference() {
+    this.answers.compared = "";
+    await this.review(() => this.#rememberDiffering([]));
+  }
+
+  /** @param {string[]} differing */
+  #rememberDiffering(differing) {
+    return write(this.context.memory, entries.fingerprint(this.subject.election), { fingerprint: this.#closing.fingerprint, differing });
+  }
+
+  /**
+   * Check the voting codes (ELG-5, ELG-11). A refusal is remembered in `refusal`, and gives no result.
+   *
+   * @param {Omit<import("./credentials.js").CredentialInputs, "election" | "marks">} inputs
+   * @returns {Promise<{ report: import("./credentials.js").CredentialReport, accept: () => Promise<unknown> } | undefined>} The need
+   *   is met once the trustee has read the report, and accepts it.
+   */
+  async checkCodes(inputs) {
+    const { subject, context } = this;
+    const marks = "marks" in subject ? subject.marks : undefined;
+    if (this.kind === "decrypt" && !marks) throw new TypeError("A preview has no verified marks.");
+    /** @param {Refusal} [refusal] */
+    const remember = (refusal) => this.review(() => write(context.memory, entries.refusal(subject.election, this.kind === "decrypt"), refusal));
+    this.answers.codes = "";
+    try {
+      const report = await verifyCredentials({ ...inputs, election: subject.election, marks }, context);
+      await remember();
+      const passed = codesSubject(this);
+      return { report, accept: () => this.review(async () => (this.answers.codes = passed)) };
+    } catch (error) {
+      context.signal?.throwIfAborted();
+      if (!(error instanceof Wrong)) throw error;
+      await remember({ check: error.check, code: error.code, subject: error.subject, voters: error.voters });
+      return undefined;
+    }
+  }
+
+  /**
+   * Meet a need by the bureau's decision. It covers what the trustee was last shown, and counts only once it is in the remarks.
+   *
+   * @param {"missing-ballots" | "voting-codes"} need
+   * @param {() => Promise<unknown>} publish Adds the trustee's statement to their remarks.
+   */
+  async decide(need, publish) {
+    const [missing, codes] = [this.missing, codesSubject(this)];
+    ensure(need === "missing-ballots" || this.mayWaiveCodes, "ELG-5", "", "keys-refused");
+    await publish();
+    if (need === "voting-codes") this.answers.codes = codes;
+    else for (const reference of missing) this.answers.accepted.add(reference);
+    await this.review();
+  }
+
+  /** Make the checks a last time, and store what the share is about to do. @param {() => Promise<void>} record */
+  #commit(record) {
+    return this.context.exclusively(async () => {
+      await this.#check();
+      const [need] = this.needs;
+      const rules = { "missing-ballots": "CKP-3", difference: "RMT-11", fingerprints: "RMT-11", "voting-codes": this.kind === "open" ? "ELG-5" : "ELG-11" };
+      if (need) throw new NotDue(rules[need], "open-need");
+      await record();
+    });
+  }
+
+  /** Return the signature's file for the inbox. */
+  async sign() {
+    const { subject } = this;
+    if (!("digest" in subject)) throw new TypeError("Only a verified act is signed.");
+    await this.#commit(() => recordSigning(subject, this.context.memory));
+    return this.#share.signAct(subject);
+  }
+
+  /** Return the decryption shares' files. None exists before the memory is on disk (SHR-5). @param {Parameters<Share["decrypt"]>[1]} work */
+  async decrypt(work) {
+    const { subject } = this;
+    if (!("sums" in subject)) throw new TypeError("Only a verified box is decrypted.");
+    await this.#commit(() => recordDecryption(subject, this.context.memory));
+    return this.#share.decrypt(subject, work);
+  }
+}
+
+/** Verify a proposed act, and make its checks. @param {string} name As in `verifyProposal`. @param {Share} share @param {Context} context @param {Answers} answers */
+export async function prepareSigning(name, share, context, answers) {
+  const proposal = await verifyProposal(name, context);
+  return new Duty(proposal.kind, proposal, share, context, answers).review();
+}
+
+/** Verify the closed box, and make the checks before decrypting. @param {Share} share @param {Context} context @param {Answers} answers */
+export const prepareDecryption = async (share, context, answers) => new Duty("decrypt", await verifyClosing(context), share, context, answers).review();
+
+/**
+ * Make the checks of the closing, proposed or signed, without reading a ballot, so that trustees can check receipts and exchange
+ * fingerprints meanwhile. This duty can neither sign nor decrypt.
+ *
+ * @param {Share} share
+ * @param {Context} context
+ * @param {Answers} answers
+ */
+export async function previewCount(share, context, answers) {
+  const preview = await previewBox(context);
+  return new Duty(preview.root ? "decrypt" : "close", preview, share, context, answers).review();
+}
+
+/**
+ * Return what this browser found against a count. The others may have decrypted all the same.
+ *
+ * @param {import("./index.js").Memory} memory
+ * @param {import("./index.js").ElectionFacts} election
+ * @returns {Promise<{ missing: string[], refusal?: Refusal }>}
+ */
+export const findingsAgainstCount = async (memory, election) => ({
+  missing: (await read(memory, entries.missing(election))) ?? [],
+  refusal: await read(memory, entries.refusal(election, true)),
+});
