@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from evote.board.record_folder import RecordFolder
+from evote.documents.bureau_members_text import describe_members
 from evote.documents.credential_text import describe_credentials
 from evote.documents.outcome_text import describe_outcome
 from evote.documents.proxy_text import describe_proxies
@@ -22,8 +23,17 @@ from evote.documents.question_text import (
 from evote.documents.record_reader import ContestResult, read_contest_result
 from evote.documents.works_council_results_text import describe_mandates
 from evote.languages import hour_in_words
-from evote.manifest import AnyContest, CandidateList, Contest, Manifest, QuestionContest, namesake_warnings
+from evote.manifest import (
+    AnyContest,
+    CandidateList,
+    Contest,
+    KeyPolicy,
+    Manifest,
+    QuestionContest,
+    namesake_warnings,
+)
 from evote.manifest.small_unit_merging import merge_small_units
+from evote.manifest.trustee_threshold_policy import has_disjoint_quorums
 from evote.manifest.voter_anonymity_check import describe_exposed_voters
 from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
@@ -133,6 +143,7 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
     yield from describe_minimum(manifest)
     yield describe_credentials(manifest)
     yield from describe_drawings(manifest.drawings, manifest)
+    yield from _describe_policy(manifest.policy)
     if election.keys.is_distributed:
         yield Phrase("The key was made by a circle, with a protocol not yet reviewed from outside.")
     if circle:
@@ -141,6 +152,23 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
     yield act.keys
     if software() != manifest.software:
         yield Phrase("The software to be sealed is not the one running here; ask why before you sign.")
+
+
+def _describe_policy(policy: KeyPolicy) -> Lines:
+    yield Phrase("Needed to decrypt:")
+    for group in policy.groups:
+        yield Phrase(
+            "  {threshold} of {size} shares in '{group}', held by {holders}.",
+            threshold=group.threshold,
+            size=group.size,
+            group=group.name,
+            holders=describe_members(group.members),
+        )
+    if has_disjoint_quorums(policy):
+        yield Phrase(
+            "Two separate groups of trustees could each decrypt without the other. If they were given different "
+            "boxes, the two results could reveal a vote."
+        )
 
 
 def describe_hours(manifest: Manifest) -> Lines:
@@ -172,7 +200,7 @@ def describe_minimum(manifest: Manifest) -> Lines:
             "No minimum number of ballots, so the result may reveal how people voted: {contests}.",
             contests="; ".join(small),
         )
-    if few := describe_exposed_voters(manifest):
+    if few := describe_exposed_voters(manifest, in_full=True):
         yield Phrase("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
     yield from describe_proxies(manifest)
 

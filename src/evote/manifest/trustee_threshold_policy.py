@@ -154,14 +154,18 @@ def verify_policy(policy: KeyPolicy) -> None:
                 rule=rule,
                 broken=broken,
             )
-    disjoint = all(2 * group.threshold <= group.size for group in policy.groups)
-    if disjoint and not policy.accept_disjoint_quorums:
+    if has_disjoint_quorums(policy) and not policy.accept_disjoint_quorums:
         raise refuse(
             "MAN-9",
             "policy",
             "The policy allows two quorums with no member in common; raise a threshold above half of its "
             "group, or accept that explicitly (accept_disjoint_quorums).",
         )
+
+
+def has_disjoint_quorums(policy: KeyPolicy) -> bool:
+    """Tell whether two quorums of a key policy can have no key share in common (MAN-9)."""
+    return all(2 * group.threshold <= group.size for group in policy.groups)
 
 
 def _verify_group(group: Group) -> None:

@@ -76,20 +76,31 @@ def describe_small_groups(units: Iterable[Unit], roll: Iterable[RollCommitment],
 
     Spec: WGT
     """
+    return _join_truncated(_small_groups(zip(units, roll, strict=True), enough))
+
+
+def _small_groups(rolls: Iterable[tuple[Unit, RollCommitment]], enough: int) -> list[Phrase]:
     found: list[Phrase] = []
-    for unit, people in zip(units, roll, strict=True):
+    for unit, people in rolls:
         if 0 < people.voters < FEW:
             found.append(_describe_size(unit.id, people.voters))
         if len(people.voters_by_weight) > 1:
             found += _rare_weights(unit.id, people.voters_by_weight, enough)
-    return _join_truncated(found)
+    return found
 
 
-def describe_exposed_voters(manifest: Manifest) -> Phrase:
-    """Describe the groups of voters that are too small for anonymity, in counting units where ballots can be cast."""
+def describe_exposed_voters(manifest: Manifest, *, in_full: bool = False) -> Phrase:
+    """Describe the groups of voters that are too small for anonymity, in counting units where ballots can be cast.
+
+    `in_full` is for those who approve the seal: it omits no group, and no weight below the sealed minimum (WGT-1).
+    """
     idle = idle_units(manifest)
-    units = [unit for unit in manifest.counting.units if unit.id not in idle]
-    return describe_small_groups(units, (entry for entry in manifest.roll if entry.unit not in idle))
+    rolls = [
+        pair for pair in zip(manifest.counting.units, manifest.roll, strict=True) if pair[0].id not in idle
+    ]
+    if in_full:
+        return Joined(", ", _small_groups(rolls, max(FEW, manifest.counting.minimum)))
+    return _join_truncated(_small_groups(rolls, FEW))
 
 
 def idle_units(election: Election) -> set[str]:

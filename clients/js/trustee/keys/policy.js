@@ -60,9 +60,11 @@ export function verifyPolicy(policy) {
   for (const group of policy.groups) ensure(isWellFormed(group), "MAN-7", "invalid", group.id);
   const holds = shapeRules(policy.groups);
   for (const rule of policy.shape_rules ?? []) ensure(holds[rule], "MAN-8", "invalid", rule);
-  const overlap = policy.groups.some((group) => 2 * group.threshold > sizeOf(group));
-  ensure(overlap || policy.accept_disjoint_quorums, "MAN-9", "invalid", "policy");
+  ensure(!hasDisjointQuorums(policy) || policy.accept_disjoint_quorums, "MAN-9", "invalid", "policy");
 }
+
+/** Tell whether two quorums can have no key share in common (MAN-9). @param {Pick<Policy, "groups">} policy */
+export const hasDisjointQuorums = ({ groups }) => groups.every((group) => 2 * group.threshold <= sizeOf(group));
 
 /** Tell whether each rule of MAN-8 holds. @param {Group[]} groups @returns {Record<string, boolean>} */
 function shapeRules(groups) {

@@ -3,6 +3,7 @@
 
 import { hex, readBase64url } from "../../src/bytes.js";
 import { isRanked, questionsOf, scaleOf } from "../../src/questions.js";
+import { hasDisjointQuorums } from "../keys/policy.js";
 import { bullets, details, digest, element, facts, h2, h3, notice, p, paper, small, strong } from "./dom.js";
 import { listed, moment, number, plural, sentences, t } from "./words.js";
 
@@ -22,6 +23,10 @@ const RULES = {
   voters: t("of those who voted", "des votants"),
   registered: t("of the electorate", "des inscrits"),
 };
+
+/** A smaller group gives no anonymity, whatever the sealed minimum. */
+const FEW_VOTERS = 5;
+const WEIGHTS_UNFOLDED = 10;
 
 /** Below this, a pairwise table often has a cell of 0, which tells something about every voter. */
 const FEW_RANKINGS = 20;
@@ -67,6 +72,8 @@ export function describeElection(manifest) {
         [t("Voting codes", "Codes de vote"), describeCodes(manifest)],
         manifest.proxy_limit !== undefined && [t("Most proxies that one elector may hold", "Nombre maximal de procurations par électeur"), number(manifest.proxy_limit)],
       ),
+      hasDisjointQuorums(manifest.policy) &&
+        notice("wait", t("Two separate groups of trustees could each decrypt without the other. If the server gave them different boxes, the two results could reveal a vote.", "Deux groupes distincts de détenteurs pourraient déchiffrer l'un sans l'autre. Si le serveur leur présentait des urnes différentes, les deux résultats pourraient révéler un vote.")),
       details(
         t("Technical settings", "Réglages techniques"),
         facts(
@@ -103,9 +110,25 @@ function describeContest(manifest, contest) {
     ),
     /** @type {any} */ (contest).accept_small &&
       notice("wait", t("This contest is counted however few people vote. With very few, the result can show how they voted.", "Ce scrutin sera dépouillé même s'il y a très peu de votants. Le résultat peut alors révéler leur vote.")),
+    describeRareWeights(rolls, manifest.counting.minimum, units.length > 1 ? units.map((unit) => sections(unit.sections)) : []),
     exposesRankings(contest, voters) && notice("wait", TABLE_EXPOSES),
     ...questionsOf(contest).map((question) => describeQuestion(contest, question)),
   );
+}
+
+/** A ballot shows its weight, so a weight that few voters of a unit have identifies them (WGT-1). @param {Manifest["roll"]} rolls @param {number} minimum @param {Phrase[]} names Of the units, if there are several. */
+function describeRareWeights(rolls, minimum, names) {
+  const lines = rolls.flatMap(({ weights = [] }, place) =>
+    weights
+      .filter(({ voters }) => weights.length > 1 && voters < Math.max(FEW_VOTERS, minimum))
+      .map((held) => {
+        const line = plural(held.voters, t("Weight {weight}: {voters} voter", "{weight} voix : {voters} électeur", held), t("Weight {weight}: {voters} voters", "{weight} voix : {voters} électeurs", held));
+        return names[place] ? [line, " (", names[place], ")"] : line;
+      }),
+  );
+  if (!lines.length) return undefined;
+  const list = lines.length > WEIGHTS_UNFOLDED ? details(t("Show these {count} weights", "Afficher ces {count} nombres de voix", { count: lines.length }), bullets(lines)) : bullets(lines);
+  return notice("wait", t("Few voters have these weights. Anyone can see whether they voted, and the result may reveal how.", "Peu d'électeurs ont ces nombres de voix. Chacun peut voir s'ils ont voté, et le résultat peut révéler leur vote."), list);
 }
 
 /** @param {Contest} contest @param {import("../../src/kinds.js").Question} question */
