@@ -22,6 +22,7 @@ from support import webdriver
 from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
 from support.all_question_kinds import CHOSEN, CONTESTS, LIST_B, OTHERS
 from support.browser_trustee import STORED, BrowserTrustee, ChromiumTab, WebDriverTab, seeded_secrets
+from support.exposed_election import RARE_WEIGHTS, exposed_election
 from support.hosted import CLOSES, CODE, GRACE_ENDS, OPENS, TRUSTEES, HostedElection, hosted_draft
 from support.node import ROOT
 from support.second_verifier import second_report
@@ -179,6 +180,8 @@ def test_election_goes_on_after_an_interruption_at_each_screen_from_the_seal(
 
     interrupt_at("unlock")
     interrupt_at("seal")
+    alice.reaches("seal")
+    assert not re.search("Two separate groups|these weights", alice.text())
     hosted.play("bruno")
     alice.sign_seal()
     interrupt_at("open")
@@ -275,6 +278,19 @@ def test_page_does_not_decrypt_early_or_without_its_memory(
     alice.press("retry")
     alice.reads("Your part of the decryption is sent")
     assert decryption_shares(hosted, "alice")
+
+
+def test_seal_warns_of_disjoint_quorums_and_of_every_rare_weight(
+    tmp_path: Path, serve: Callable, visitor: Visitor
+) -> None:
+    """RMT-9."""
+    alice = visitor(serve(exposed_election(tmp_path / "server")).hosted, "alice")
+    alice.unlock()
+    alice.reads("1 of Alice Martin, Bruno Petit and Chloé Durand")
+    assert "Two separate groups of trustees could each decrypt" in alice.text()
+    alice.tab.click(".notice summary", 0)
+    assert re.findall(r"Weight (\d+): ", alice.text()) == list(map(str, RARE_WEIGHTS))
+    alice.sign_seal()
 
 
 def test_key_of_a_counted_election_is_not_sealed_again(
