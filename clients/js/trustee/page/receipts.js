@@ -13,7 +13,7 @@ import { t } from "./words.js";
 
 /** The fold for receipts, below the warning if a ballot is missing. One follows the trustee through the screens of the count. */
 export class ReceiptCheck {
-  #text = field(t("Receipts", "Accusés de réception"), t("Paste one or several, with their long reference. A tracking code is not enough.", "Collez-en un ou plusieurs, avec leur longue référence. Un code de suivi ne suffit pas."), { ...VERBATIM, rows: "4", name: "receipts" });
+  #text = field(t("Receipts", "Accusés de réception"), t("Paste one or several, with their long reference. A tracking code is not enough.", "Collez-en un ou plusieurs, avec leur longue référence. Un code de vérification ne suffit pas."), { ...VERBATIM, rows: "4", name: "receipts" });
   #files = field(t("Or choose saved receipts", "Ou choisissez des accusés enregistrés"), undefined, { type: "file", name: "receipt-files", multiple: "" });
   #outcome = element("div", { id: "receipt-outcome", class: "flow", role: "status" });
   #warning = element("div", { id: "missing-ballots", class: "flow", tabindex: "-1" });
