@@ -152,6 +152,7 @@ function readBallot(election, bytes) {
  * @param {string} check The rule to cite if the contest does not exist.
  */
 function countingOf(election, { contest, unit, weight }, check = "MAN-1") {
+  require(!election.isProposed, "ACT-8", "The trustees have not signed this election yet.");
   const known = election.manifest.contests.some((one) => one.id === contest);
   require(known, check, "The election has no such contest.");
   const counting = election.counting(contest);

@@ -9,7 +9,6 @@ import { deriveCredential, readVotingCode, signMark, verifyOwnPlace } from "./cr
 import { verifyDevice } from "./device.js";
 import { Election } from "./election.js";
 import { CouldNotCheck, ServiceError, require } from "./errors.js";
-import { verifyModulus } from "./key.js";
 import { LogReader, readAmendments } from "./log-reader.js";
 import { isRare, verifyPlace } from "./place.js";
 import { readCode, readReference, verifyReceipt } from "./reference.js";
@@ -141,7 +140,6 @@ export class Client {
     const [seal, manifest, keys] = await Promise.all(names.map((name) => service.file(name)));
     const announced = expected === undefined ? undefined : readHex(expected);
     const election = await Election.read({ seal, manifest, keys }, announced);
-    await verifyModulus(election.key, election.keys.certificate);
     await readAmendments(service, election);
     election.key.prepare();
     this.#election = election;

@@ -6,7 +6,7 @@ import { canonicalBytes, readDocument } from "./documents.js";
 import { isUsableKey, verifySignature } from "./ed25519.js";
 import { citing, require } from "./errors.js";
 import { framedDigest, sha256 } from "./hashes.js";
-import { PublicKey } from "./key.js";
+import { PublicKey, verifyModulus } from "./key.js";
 import { AMENDMENT, KEYS, MANIFEST, SEAL } from "./kinds.js";
 import { readNoteKey } from "./notes.js";
 import { Plan, questionsOf, verifyQuestions } from "./questions.js";
@@ -42,6 +42,8 @@ export class Election {
     this.key = key;
     this.noteKeys = noteKeys;
     this.inForce = asSealed(manifest, noteKeys);
+    /** A real election that was read without its signatures takes no ballot. */
+    this.isProposed = false;
   }
 
   get logKey() {
@@ -49,9 +51,9 @@ export class Election {
   }
 
   /**
-   * Read the files of an election. `Client` also verifies the key's certificate with `verifyModulus`.
+   * Read the files of an election, and verify its seal, its key policy and its key's certificate.
    *
-   * Spec: ACT-1, ACT-7, ACT-8, KEY-7, KEY-8
+   * Spec: ACT-1, ACT-7, ACT-8, KEY-7, KEY-8, MOD
    *
    * @param {object} files As published in the record; untrusted.
    * @param {Uint8Array} files.seal
@@ -59,7 +61,7 @@ export class Election {
    * @param {Uint8Array} files.keys
    * @param {Uint8Array[]} [files.amendments] In order.
    * @param {Uint8Array} [expected] The election id that the bureau announced.
-   * @param {boolean} [proposed] For trustees: the seal is not signed yet.
+   * @param {boolean} [proposed] For trustees: the seal is not signed yet, so a real election takes no ballot.
    * @throws {import("./errors.js").Refused}
    */
   static async read({ seal: sealed, manifest: written, keys: dealt, amendments = [] }, expected, proposed = false) {
@@ -97,7 +99,9 @@ export class Election {
     for (const parts of [contests, counting.units, trustees]) requireNames(parts.map((one) => one.id));
     if (!proposed) await verifyBureau(keys, seal);
     const key = await PublicKey.read(keys.parameters, keys.modulus);
+    await verifyModulus(key, keys.certificate);
     const election = new Election(id, manifest, keys, key, noteKeys);
+    election.isProposed = proposed && manifest.mode === "REAL";
     await election.amend(amendments);
     return election;
   }

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { beforeEach, mock, test } from "node:test";
 
+import { encryptBallot } from "../src/ballot.js";
 import { base64url, hex, utf8, writeNumber } from "../src/bytes.js";
 import { Client } from "../src/client.js";
 import { expectedSigner } from "../src/closed-box.js";
@@ -116,7 +117,17 @@ for (const [what, [check, change]] of Object.entries(KEYS))
   test(`refused: ${what}`, async () => {
     const service = await Service.open({ keys: change });
     await assert.rejects(visit(service), { name: "Refused", check });
+    await assert.rejects(Election.read(service.files), { name: "Refused", check });
   });
+
+test("a real election that was read as a proposal takes no ballot", async () => {
+  const { accepted } = JSON.parse(readFileSync(new URL("../../../tests/vectors/elections.json", import.meta.url), "utf8"));
+  const { manifest, keys } = accepted.find(({ name }) => name === "evote-2048").given;
+  const service = await Service.open({ manifest: { ...manifest, mode: "REAL" }, keys: { ...keys, mode: "REAL" } });
+  const election = await Election.read(service.files, undefined, true);
+  const slot = { contest: election.manifest.contests[0].id, unit: election.manifest.counting.units[0].id, weight: 1 };
+  await assert.rejects(encryptBallot(election, slot, "blank"), { name: "Refused", check: "ACT-8" });
+});
 
 const [council, committee] = SEALED.manifest.contests;
 const [together, renewal] = council.lists;
