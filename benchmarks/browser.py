@@ -21,8 +21,7 @@ from typing import TYPE_CHECKING
 from evote import PublicElection
 from evote.demo import Bench
 from evote.encoding import encode_base64url
-from evote.manifest import AnyContest, Group, Member
-from evote.protocol import NoteSigner
+from evote.manifest import AnyContest
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser
@@ -59,20 +58,8 @@ class BrowserFigures:
 
 
 def bench_election(parameters: str, lists: int | AnyContest, voters: int = 1000) -> PublicElection:
-    """Return an election with a stand-in key that a device reads as a real one."""
-    made = Bench(parameters, lists, voters).election
-    names = {"log_key": "", "reference_key": "/reference", "register_key": "/register"}
-    texts = {
-        field: NoteSigner.generate(made.manifest.origin + end).note_key.to_text()
-        for field, end in names.items()
-    }
-    (held,) = made.keys.groups
-    members = tuple(
-        Member.make(**{name: getattr(one, name) for name in Member.model_fields}) for one in held.trustees
-    )
-    group = Group.make(id=held.id, name="Nobody", threshold=held.threshold, members=members)
-    manifest = made.manifest.replace(policy=made.manifest.policy.replace(groups=(group,)))
-    return PublicElection(made.seal.replace(manifest=manifest.digest(), **texts), manifest, made.keys)
+    """Return an election with a throwaway key."""
+    return Bench(parameters, lists, voters).election
 
 
 def election_files(election: PublicElection) -> dict[str, str]:

@@ -19,6 +19,7 @@ from support.local_web import local_web  # noqa: F401 - a fixture
 from support.network_namespace import machine  # noqa: F401 - a fixture
 from support.postgres import Cluster, Servers, private_servers
 from support.tiers import selected_tiers
+from support.unverified_setup import toy_key_in_real_mode  # noqa: F401 - a fixture
 
 settings.register_profile(
     "evote", max_examples=25, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]

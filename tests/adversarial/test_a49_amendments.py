@@ -40,7 +40,7 @@ def world(base, tmp_path) -> World:
 
 
 @pytest.fixture
-def real(tmp_path) -> World:
+def real(tmp_path, toy_key_in_real_mode) -> World:
     """A real election; with toy keys its manifest is refused before, so its acts are looked at alone."""
     return World(tmp_path / "r", sealed_manifest(draft((contest("one"),), mode="REAL"), {"one-all": (3, 3)}))
 

@@ -164,6 +164,7 @@ def real(tmp_path) -> World:
     return World(tmp_path / "r", sealed_manifest(draft((contest("one"),), mode="REAL"), {"one-all": (3, 3)}))
 
 
+@pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_unsigned_reference_key_rotation_is_rejected_in_real_election(tmp_path) -> None:
     world = real(tmp_path)
     world.open()
@@ -183,6 +184,7 @@ def test_unsigned_reference_key_rotation_is_rejected_in_real_election(tmp_path) 
 @pytest.mark.parametrize(
     "trustees", [LAWFUL, ("lefevre", "petit", "fontaine"), ("garnier", "lefevre", *LAWFUL[1:])]
 )
+@pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_quorum_can_rotate_reference_key_in_real_election(tmp_path, trustees) -> None:
     world = real(tmp_path)
     world.amend(world.amendment("lost", trustees))
@@ -196,6 +198,7 @@ def test_quorum_can_rotate_reference_key_in_real_election(tmp_path, trustees) ->
     ids="-".join,
 )
 @pytest.mark.parametrize("mode", ["REAL", "TEST"])
+@pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_reference_key_rotation_signed_by_less_than_quorum_is_rejected(
     tmp_path, world, mode, trustees
 ) -> None:

@@ -22,6 +22,7 @@ from support.scripted_terminal import ScriptedTerminal
 from support.shared import built_once
 from support.simulator import contest, dealt, draft, post_signatures
 from support.terminal import BaseTerminal, Terminal
+from support.unverified_setup import setup_unverified
 
 PASSING = (".lock", "-wal", "-shm", "-journal", ".db")  # databases are compared by what they hold
 DAY = 86_400
@@ -123,9 +124,10 @@ def make_stages(base: Path) -> dict[str, Path]:
         succeed("tally", "decrypt", folder, *share_options(folder, trustee))
     succeed("tally", "finish", stage("ended", "quorum"))
     seal_for_real(stage("real", "ready"))
-    assert run("open", found["real"]).exit_code == 1
-    post_signatures(found["real"], "open", dealt()[1], looking=False)
-    succeed("open", found["real"])
+    with setup_unverified():  # tests that use this stage need the fixture `toy_key_in_real_mode`
+        assert run("open", found["real"]).exit_code == 1
+        post_signatures(found["real"], "open", dealt()[1], looking=False)
+        succeed("open", found["real"])
     return found
 
 

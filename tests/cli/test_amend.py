@@ -205,6 +205,7 @@ def test_replacing_receipt_signing_key_is_rejected_before_sealing_and_after_tall
     refused("ACT-7", "amend", "reference-key", at(stage), "--cause", "lost", "--reason", "r")
 
 
+@pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_unsigned_amendment_is_accepted_only_in_test_mode(at, stages, tmp_path) -> None:
     folder = at("voted")
     propose(folder)
@@ -215,6 +216,7 @@ def test_unsigned_amendment_is_accepted_only_in_test_mode(at, stages, tmp_path) 
     assert not (tmp_path / "real" / "record" / "amendments").exists()
 
 
+@pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_signed_amendment_replaces_reference_key_of_real_election(stages, tmp_path) -> None:
     shutil.copytree(stages["real"], tmp_path / "real")
     proposed(tmp_path / "real")

@@ -225,6 +225,7 @@ def test_amendments_are_rejected_after_results_are_published(at, stages) -> None
 # A real election
 
 
+@pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_suspending_real_election_requires_quorum_of_signatures(stages, tmp_path) -> None:
     folder, stick = tmp_path / "real", tmp_path / "stick"
     shutil.copytree(stages["real"], folder)

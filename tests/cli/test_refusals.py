@@ -222,8 +222,10 @@ def assert_is_one_sentence(stderr: str, check: str) -> None:
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_rejected_command_prints_one_sentence_and_changes_nothing(at, name) -> None:
+def test_rejected_command_prints_one_sentence_and_changes_nothing(at, name, request) -> None:
     stage, arguments_of, check = CASES[name]
+    if stage == "real":
+        request.getfixturevalue("toy_key_in_real_mode")
     folder = at(stage)
     arguments = arguments_of(folder)
     before = contents(folder)

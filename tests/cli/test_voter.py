@@ -67,6 +67,7 @@ def test_check_finds_ballot_by_tracking_code_in_any_formatting(at) -> None:
     assert answer["ballots"][0]["contest"] == "one"
 
 
+@pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_ballot_check_distinguishes_incomplete_mistyped_and_other_election_references(at, stages) -> None:
     folder = at("opened")
     text = cast(folder)[1].split()[1]

@@ -96,6 +96,7 @@ from support.forgery import (
 from support.forgery import changed as changed_proof
 from support.preference_forgery import BALLOTS
 from support.simulator import CLOSES, OPENS, ORIGIN, contest, dealt, drilled, one_cell_each, signed_by
+from support.unverified_setup import setup_unverified
 
 # Ballots
 
@@ -1025,10 +1026,11 @@ class Workshop:
 
     def false(self, lie: Lie) -> Election:
         """Return an election in which somebody lies."""
-        world = self.start(lie.start, lie.name)
-        twist = lie.tell(world)
-        if lie.until == "end":
-            world.finish(twist or as_it_is)
+        with setup_unverified():
+            world = self.start(lie.start, lie.name)
+            twist = lie.tell(world)
+            if lie.until == "end":
+                world.finish(twist or as_it_is)
         return world
 
 

@@ -240,7 +240,8 @@ def test_device_signs_for_no_other_place_weight_or_unit(box, issuer):
 
 def replayed_signatures(box, issuer):
     """Signatures that a server may have, none of which is voter 4's for the council (ELG-7)."""
-    resealed = replace(box.public, seal=box.public.seal.replace(reason="another election"))
+    seal = box.public.seal.replace(supersedes=[box.public.id], reason="another election", signatures=())
+    resealed = replace(box.public, seal=seal)
     return {
         "made up": bytes(64),
         "voter": prepared(box, issuer, "5")[1],

@@ -14,7 +14,7 @@ import pytest
 from evote.encoding import canonical_json
 from evote.manifest import QuestionContest
 from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.protocol.outcome_derivation import find_ties
+from evote.protocol.outcome_derivation import _ties_of
 from evote.protocol.sum_verification import ContestCount
 from records.edits import LARGEST
 from records.outcomes import ELECTION, random_drawing
@@ -82,7 +82,7 @@ def test_both_verifiers_derive_identical_outcomes_from_random_tables(method: str
         counted = ContestCount(
             made, (count_of(random_table(source, question, valid), valid),), valid + 1, False
         )
-        tie = find_ties(ELECTION, counted).get("one.q")
+        tie = _ties_of(ELECTION, counted).get("one.q")
         drawing = random_drawing(source, "one.q", list(made.questions[0].ids), tie.items if tie else ())
         lots = {"one.q": drawing} if drawing else {}
         first = first_seats(counted, lots)

@@ -21,7 +21,7 @@ from evote.encoding import canonical_json
 from evote.errors import EvoteError
 from evote.manifest import Drawing, Manifest, QuestionContest, verify_manifest
 from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.protocol.outcome_derivation import derive_outcome, find_ties
+from evote.protocol.outcome_derivation import _ties_of, derive_outcome
 from evote.protocol.sum_verification import ContestCount
 from records.outcomes import ELECTION, RULES, UNIONS, random_drawing
 from support.questions import contest, question
@@ -141,7 +141,7 @@ def random_results(
         registered = max(weight, source.choice((0, edge, edge, edge + 1)))
         made = QuestionContest.from_edited_text(canonical_json(plain))
         counted = ContestCount(made, counts, registered, withheld)
-        ties, lots = find_ties(ELECTION, counted), {}
+        ties, lots = _ties_of(ELECTION, counted), {}
         for one in questions:
             name, options = f"one.{one['id']}", [option["id"] for option in one["options"]]
             if drawing := random_drawing(source, name, options, ties[name].items if name in ties else ()):

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from evote.manifest import Contest, Drawing
 from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.protocol.outcome_derivation import derive_outcome, find_ties
+from evote.protocol.outcome_derivation import _ties_of, derive_outcome
 from evote.protocol.sum_verification import ContestCount
 from evote.record.sealed_election_data import PublicElection
 from evote.record.tally import SeatsRecord
@@ -21,7 +21,7 @@ def counted(contest: Contest, counts: Sequence[int] | None) -> ContestCount:
 
 
 def tied_lists(election: PublicElection, contest: Contest, counts: Sequence[int] | None) -> tuple[str, ...]:
-    return tuple(item for one in find_ties(election, counted(contest, counts)).values() for item in one.items)
+    return tuple(item for one in _ties_of(election, counted(contest, counts)).values() for item in one.items)
 
 
 def derive_seats(

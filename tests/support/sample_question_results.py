@@ -33,7 +33,7 @@ from evote.manifest.questions import HALF
 from evote.manifest.roll_commitment import RollCommitment
 from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes
-from evote.protocol.outcome_derivation import derive_outcome, find_ties
+from evote.protocol.outcome_derivation import _ties_of, derive_outcome
 from evote.protocol.sum_verification import ClosingPoint, ContestCount
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import ContestTurnout, TurnoutCell, UnitMarks
@@ -142,7 +142,7 @@ def read(*held: Held, version: int = 2, title: str = "Élection") -> RecordConte
         counted = ContestCount(contest, tuple(found or nothing), registered, withheld=not found)
         drawings = {
             name: drawn_by_hand(subject, subject.items[::-1], ["Irène Peyronnet"], "Dans un chapeau.")
-            for name, subject in find_ties(election, counted, *[outcomes] * (version > 2)).items()
+            for name, subject in _ties_of(election, counted, *[outcomes] * (version > 2)).items()
         }
         outcomes[contest.id] = derive_outcome(election, counted, drawings, *[outcomes] * (version > 2))
         minutes = derive_minutes(election, contest, course, outcomes[contest.id])

@@ -12,7 +12,7 @@ import pytest
 
 from evote import software
 from evote.crypto import password_encryption as password_sealing
-from evote.office.ceremony import dealer_key_generation, quorum_decryption_drill
+from evote.office.ceremony import quorum_decryption_drill
 from evote.office.setup import pre_sealing_checklist, sealing
 from evote.protocol import seal_verification
 from evote.record.keys import Drill, KeyRecord
@@ -32,13 +32,9 @@ def computing_once() -> Iterator[None]:
         patch.setattr(software, "_sources", cache(lambda: tuple(read_sources())))
         patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
         patch.setattr(password_sealing, "_derive_key", lru_cache(256)(password_sealing._derive_key))
-        for name, ceremony in (
-            ("verify_key_record", dealer_key_generation),
-            ("verify_drill", quorum_decryption_drill),
-        ):
-            remembering = lru_cache(64)(getattr(audit, name))
-            for module in (audit, ceremony, pre_sealing_checklist, seal_verification, sealing):
-                patch.setattr(module, name, remembering)
+        remembering = lru_cache(64)(audit.verify_drill)
+        for module in (audit, quorum_decryption_drill, pre_sealing_checklist, seal_verification, sealing):
+            patch.setattr(module, "verify_drill", remembering)
         for kind in (KeyRecord, Drill):  # frozen, and by far the largest files of a small election
             patch.setattr(kind, "from_bytes", staticmethod(lru_cache(16)(kind.from_bytes)))
             patch.setattr(kind, "to_bytes", _remembering_method(kind.to_bytes))

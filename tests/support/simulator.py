@@ -89,6 +89,7 @@ from evote.storage.signing_key_files import save_key
 from evote.verify import verify_closing
 from evote.verify.log_audit import DuplicateFinder
 from support.seeding import seed_dealer
+from support.unverified_setup import setup_unverified
 from vectors.cases.seeded_random import PRIMES
 
 OPENS = 1_718_089_200
@@ -447,6 +448,7 @@ class World:
         )
         self.append(Kind.OPEN, self.record.write(paths.OPEN, self._act(bare)))
 
+    @setup_unverified()
     def encrypt(self, unit: str, choice: str | Choice, weight: int = 1) -> bytes:
         """Encrypt a vote, on a device that does not ask whose place on the roll this is."""
         where = self.election.manifest.unit(unit)
@@ -465,6 +467,7 @@ class World:
             log.append(lines)
         self.ballots += ballots
 
+    @setup_unverified()
     def close(
         self,
         marks: Mapping[str, People] | None = None,

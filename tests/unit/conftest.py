@@ -59,8 +59,14 @@ def opened(tmp_path_factory: pytest.TempPathFactory, sealed: Path) -> Path:
     return directory
 
 
+@pytest.fixture
+def sealed_for_real(toy_key_in_real_mode: None, sealed_past_the_rules: Path) -> Path:
+    """Return a real election with toy keys, which the library uses for the length of the test."""
+    return sealed_past_the_rules
+
+
 @pytest.fixture(scope="session")
-def sealed_for_real(tmp_path_factory: pytest.TempPathFactory, drafted: Path) -> Path:
+def sealed_past_the_rules(tmp_path_factory: pytest.TempPathFactory, drafted: Path) -> Path:
     """Seal in mode REAL with toy keys, which `seal_election` refuses: for the hours alone."""
     directory = tmp_path_factory.mktemp("real") / "election"
     shutil.copytree(drafted, directory)

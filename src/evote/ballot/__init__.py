@@ -16,9 +16,10 @@ from evote.lazy_imports import lazy_exports
 if TYPE_CHECKING:
     from evote.ballot.checker import AuditedBallot, BallotChecker
     from evote.ballot.prepare import PreparedBallot, prepare_ballot
+    from evote.ballot.receipt import sign_receipt
     from evote.ballot.receipt_qr_code import verify_site_host
     from evote.protocol.ballot_verification import verify_ballot
-    from evote.record.ballot_reference import SignedReference, sign_receipt, verify_reference
+    from evote.record.ballot_reference import SignedReference, verify_reference
 
 
 __all__ = [

@@ -15,7 +15,7 @@ from evote.ballot.prepare import seed_stream
 from evote.errors import EncodingError, VerificationError, verify_type
 from evote.manifest import Answer
 from evote.record.ballot_reference import Reference, SignedReference, verify_reference
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +39,7 @@ class BallotChecker:
 
     def __init__(self, election: PublicElection) -> None:
         """Start with an election that is pinned by the id which the bureau announced."""
-        verify_type("election", election, PublicElection)
+        verify_usable(election)
         self._election = election
         self._seen: set[bytes] = set()
         self._pending = b""

@@ -13,13 +13,13 @@ from evote.ballot.choice import Choice
 from evote.crypto.big_integer_arithmetic import RandomBits, random_bits
 from evote.crypto.fixed_base_exponentiation import PowerOfBase, signed_power
 from evote.crypto.merkle import leaf_hash
-from evote.errors import FaultyBoard, ParameterError, VerificationError, verify_type
+from evote.errors import FaultyBoard, ParameterError, VerificationError
 from evote.proofs.ballot_validity import SelectionWitness, encrypt_selection, exponent_bits, prove_selection
 from evote.protocol.roll_inclusion_check import verify_slot
 from evote.record.ballot import Ballot, Slot
 from evote.record.ballot_reference import Receipt, short_code, verify_reference
 from evote.record.log_entry import Entry, Kind
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 
 
 @dataclass(frozen=True)
@@ -64,6 +64,7 @@ class EncryptedBallot:
 
         Spec: REF-6
         """
+        verify_usable(self.election)  # its faults are not the receipt's
         try:
             signed = verify_reference(self.election, receipt.reference)
         except VerificationError as error:
@@ -115,7 +116,7 @@ def encrypt_ballot(
     Raises:
         ParameterError: The choice is unknown or is not a `Choice` (MAN-1), or the ballot does not allow it (QST-8).
         VerificationError: The contest, unit or weight is unknown (BAL-3), or is not the voter's on the sealed roll
-            (WGT-4).
+            (WGT-4); or the election is invalid, as `PublicElection` describes.
 
     Spec: BAL, SEL-P1 to SEL-P4, WGT-4
     """
@@ -124,8 +125,8 @@ def encrypt_ballot(
 
 
 def verify_inputs(election: PublicElection, slot: Slot, choice: Choice) -> None:
-    """Check the caller's types, and that the place is the voter's on the sealed roll (WGT-4)."""
-    verify_type("election", election, PublicElection)
+    """Check the election, the caller's types, and that the place is the voter's on the sealed roll (WGT-4)."""
+    verify_usable(election)
     if not isinstance(choice, Choice):
         raise ParameterError("Create a choice with Choice.blank() or Choice.list(id).", check="MAN-1")
     # A service that gave one voter a unit or weight of their own could read that vote in the result.
@@ -140,7 +141,7 @@ def encrypt_at(
     randomness: RandomBits,
     powers: PowerOfBase | None = None,
 ) -> EncryptedBallot:
-    """Encrypt and prove a choice without WGT-4, drawing numbers in the order of CHK-1."""
+    """Encrypt and prove a choice in a verified election, without WGT-4, drawing numbers in the order of CHK-1."""
     plan, key = election.plan(slot.contest), election.key
     picks = plan.picks(choice.answers_to(plan.contest))
     nonces = tuple(randomness(key.parameters.nonce_bits) for _ in range(plan.clauses.ciphertexts))

@@ -43,6 +43,7 @@ from evote.record.log_tiles import (
     tile_widths,
 )
 from evote.record.sealed_election_data import PublicElection
+from evote.record.setup_verification import verify_setup
 from evote.storage.file_location_type import Location, RecordSource, as_location, name_below
 from evote.storage.files import (
     AnyDocument,
@@ -203,19 +204,27 @@ class RecordFolder(Generic[Location_co]):
     def election(self) -> PublicElection:
         """Read the record's seal, manifest, keys and amendments, and return them as a `PublicElection`.
 
+        Seal, manifest and key are verified, once in each process; the seal's signatures only when the election is used.
+
         Raises:
             StateError: Nothing is sealed here (ACT-1).
-            VerificationError: A file is missing, or the seal names others (REC-2, ACT-1).
+            VerificationError: A file is missing (REC-2), or the seal (ACT-1), manifest (MAN) or key (KEY, MOD) is
+                invalid.
             EncodingError: A file is not canonical (ENC).
         """
         if not self.has(paths.SEAL):
             raise StateError(self._explain_missing_seal(), check="ACT-1")
-        return PublicElection(
+        election = PublicElection(
             self.read(paths.SEAL, Seal),
             self.read(paths.MANIFEST, Manifest),
             self.read(paths.KEYS, KeyRecord),
             tuple(self._amendments()),
         )
+        self._verify_setup(election, signed=False)
+        return election
+
+    def _verify_setup(self, election: PublicElection, *, signed: bool = True) -> None:
+        verify_setup(election, signed=signed)
 
     def verify_is_record(self) -> None:
         """Raise an error if the folder is clearly not an election's public record; a missing `seal.json` is allowed.
@@ -268,6 +277,7 @@ class RecordFolder(Generic[Location_co]):
 
     def log(self, election: PublicElection) -> LogReader:
         """Open a reader of the election's public log, verifying its checkpoint with the key fixed at sealing."""
+        self._verify_setup(election)
         return LogReader(self.path, log_key(election))
 
     def log_files(self, election: PublicElection) -> Iterator[tuple[str, bytes]]:
@@ -275,6 +285,7 @@ class RecordFolder(Generic[Location_co]):
 
         These are the checkpoint, the tiles of leaf hashes and of entries that it covers, and any closing (CKP-1).
         """
+        self._verify_setup(election)
         yield CHECKPOINT, (note := self.bytes_of(CHECKPOINT))
         for number, width in tile_widths(Checkpoint.from_note(note, log_key(election)).size):
             for name in (tile_path(0, number, width), entries_path(number, width)):
@@ -284,7 +295,15 @@ class RecordFolder(Generic[Location_co]):
 
     def closing_checkpoint(self, election: PublicElection) -> Checkpoint:
         """Read the log checkpoint saved when the vote closed; verify its signature, but not that the log extends it."""
+        self._verify_setup(election)
         return read_checkpoint(self.path / paths.CLOSING_CHECKPOINT, log_key(election))
+
+
+class UnverifiedRecord(RecordFolder[Location]):
+    """A record whose election is checked by somebody else: by `audit_record` in steps, or by a worker's parent."""
+
+    def _verify_setup(self, election: PublicElection, *, signed: bool = True) -> None:
+        """Check nothing."""
 
 
 class ElectionFolder(Generic[Location_co]):

@@ -15,7 +15,7 @@ from functools import lru_cache, partial
 from pathlib import Path
 from typing import Final
 
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import RecordFolder, UnverifiedRecord
 from evote.box.stores.throttled_problem_logging import log_for_operator
 from evote.crypto.fixed_base_exponentiation import adaptive_power
 from evote.errors import CouldNotCheck, EncodingError, InvalidProof, ParameterError, VerificationError
@@ -164,8 +164,11 @@ def _verify(election: PublicElection, data: bytes) -> bytes:
 
 @lru_cache(maxsize=2)
 def _election(source: _Source, identifier: bytes) -> PublicElection:
-    """Read an election's seal, manifest and keys, cached so that each worker process reads them once."""
-    found = RecordFolder(source if isinstance(source, str) else dict(source)).election()
+    """Read an election's seal, manifest and keys, once in each worker process.
+
+    The ballot box has verified the election with this id.
+    """
+    found = UnverifiedRecord(source if isinstance(source, str) else dict(source)).election()
     if found.id != identifier:
         raise CouldNotCheck("The record is from another election.", check="BAL-2")
     return found

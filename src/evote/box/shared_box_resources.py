@@ -52,7 +52,7 @@ from evote.record.log_entry import LogPhase
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.operations_audit_log import Operation
 from evote.record.roll import RegisteredVoter, Roll
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.storage.file_location_type import Location
 from evote.storage.file_lock import require_posix
 
@@ -148,6 +148,7 @@ class BoxContext:
             if not self.record.has(following):
                 return self._opened
         election = self.record.election()
+        verify_usable(election)
         if log_phase(self.private) not in (LogPhase.EMPTY, LogPhase.SEALED):
             self._opened = election  # it can no longer be resealed
         return election

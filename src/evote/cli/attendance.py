@@ -16,7 +16,7 @@ from evote.cli.terminal.console import format_time, progress_bar, say, say_diges
 from evote.cli.terminal.i18n import Misuse, language_chosen, translated
 from evote.credentials import MAX_FILE_BYTES, IssuerNote, VoterKeys, read_notes
 from evote.errors import REFUSALS, CouldNotCheck, ParameterError, TooEarly
-from evote.manifest import Manifest, verify_manifest
+from evote.manifest import Manifest
 from evote.manifest.validation import issuer_key
 from evote.office.organiser_api import Office
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
@@ -24,7 +24,7 @@ from evote.phrases import Phrase, printable
 from evote.record import paths
 from evote.record.attendance import ATTENDANCE_NOTE_HEADER, AttendanceLine, AttendanceNote, AttendanceProof
 from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.storage.files import read_bounded, write_durably
 from evote.translatable_count_phrases import voters_in_words
 from evote.verify.claims.attendance_proof_checks import (
@@ -195,7 +195,7 @@ def check_list(
     lines = read_attendance_list(read_bounded(file, MAX_LIST_BYTES))
     folder = options.open_record_argument(record)
     election = folder.election()
-    verify_manifest(election.manifest)
+    verify_usable(election)
     closing, report = read_closing(folder, election) if folder.has(paths.CLOSE) else None, None
     if election.manifest.issuer or letters or keys_file:
         keys, notes = _read_issuer_files(letters, keys_file, election.manifest.issuer)

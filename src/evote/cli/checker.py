@@ -19,7 +19,7 @@ from evote.cli.terminal.i18n import translated
 from evote.encoding import encode_base64url
 from evote.record import paths
 from evote.record.log_tiles import CHECKPOINT
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.storage.file_location_type import local_path
 from evote.storage.files import exists, file_names, is_folder, read_bounded, write_durably
 
@@ -61,6 +61,7 @@ def checker(folder: Path, out: Path, announced: str | None, phone: str, log: str
         raise click.UsageError(translated("--log takes the https address of the record's folder."))
     record = options.open_record_argument(folder / "record" if is_folder(folder / "record") else folder)
     election = record.election()
+    verify_usable(election)
     files = [
         one.to_bytes() for one in (election.seal, election.manifest, election.keys, *election.amendments)
     ]

@@ -20,7 +20,7 @@ from evote.record.attendance import mark_message
 from evote.record.ballot import Slot
 from evote.record.ballot_reference import format_code, parse_code
 from evote.record.issuer_note import current_key
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 
 # The server knows the public keys, so it can guess offline. The rounds add 17 bits to the code's 55.
 _ROUNDS: Final = 200_000
@@ -81,6 +81,7 @@ class Credential:
             NotEligible: The code is somebody else's, or was replaced (ELG-6).
             ParameterError: The election has no voting codes (ELG-4).
         """
+        verify_usable(election)
         if not election.manifest.issuer:
             raise ParameterError("This election uses no voting codes.", check="ELG-4")
         verify_slot(election, slot)

@@ -170,6 +170,8 @@ def signed_power(key: PublicKey, bits: int, powers: PowerOfBase | None = None) -
 def base_table(key: PublicKey) -> PowerOfBase:
     """Return a function that raises a public key's base H to a power modulo n^2, using a precomputed table.
 
+    It does not verify the key.
+
     The table is built at the first call and cached.
 
     This suits a process that encrypts or verifies many ballots. At 3072 bits the table takes 60 MB and about as long as

@@ -25,13 +25,13 @@ from evote.ballot import Choice, encrypt_ballot
 from evote.crypto.big_integer_arithmetic import is_prime, mpz, power, random_below, random_bits
 from evote.crypto.fixed_base_exponentiation import FixedBase, PowerOfBase, base_table
 from evote.crypto.paillier_phe_wrapper import encrypt_integer
-from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
-from evote.crypto.signing import SigningKey
+from evote.crypto.paillier_public_key import PublicKey, verification_base
 from evote.errors import StateError
+from evote.keys.dealer import Deal, deal_from_primes
 from evote.manifest import Manifest, RollCommitment, Software, Unit, count_weights, verify_manifest
 from evote.manifest.contests import AnyContest
 from evote.manifest.templates import demonstration_draft
-from evote.params import DEFAULT_PARAMETERS, ParameterSet, parameter_set
+from evote.params import DEFAULT_PARAMETERS
 from evote.proofs.ballot_validity import (
     SelectionItem,
     find_invalid_selections,
@@ -46,13 +46,13 @@ from evote.proofs.decryption import (
     tally_context,
 )
 from evote.protocol.encrypted_unit_totals import UnitTally
+from evote.protocol.manifest_and_seal_building import generate_service_keys, make_seal
 from evote.record.ballot import Ballot, Slot
-from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
+from evote.record.keys import KeyRecord
 from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import Seal
+from evote.record.setup_verification import verify_setup
 
 _OPENS = 1_718_089_200
-_LARGEST_GROUP = 4  # the bureau's size, which sets Delta
 
 Task = Callable[[], object]
 Progress = Callable[[str, int, int], None]
@@ -130,9 +130,10 @@ class Bench:
         manifest = _manifest(
             parameters, _contest_with_lists(lists) if isinstance(lists, int) else lists, voters
         )
-        sizes = parameter_set(parameters)
-        self._share = random_bits(sizes.modulus_bits - 2)
-        self.election = _election(manifest, sizes, self._share)
+        deal = _throwaway_deal(parameters)
+        self._share = deal.shares[deal.record.trustees[0].id].secret
+        self.election = _election(manifest, deal.record)
+        verify_setup(self.election)  # here, so that no timing includes it
         self.key = self.election.key
         self.contest = manifest.contests[0]
         self.naive = NaiveMethod(self.key, len(self.election.plan(self.contest.id).clauses.forms))
@@ -223,48 +224,23 @@ def _contest_with_lists(count: int) -> AnyContest:
     return contest.replace(lists=tuple(lists))
 
 
-def _election(manifest: Manifest, sizes: ParameterSet, share: mpz) -> PublicElection:
-    """Return a benchmark election with a throwaway key, whose modulus has no certificate of correctness."""
-    key = _stand_in_key(sizes)
-    v = verification_base(key, delta(_LARGEST_GROUP))
-    commitment = key.number_bytes(power(v, share, key.n))
-    signing_key = SigningKey.generate().public
-    trustee = TrusteeRecord.make(index=1, id="nobody", name="Nobody", role="trustee", key=signing_key)
-    group = KeyGroup.make(
-        id="nobody", threshold=1, size=_LARGEST_GROUP, commitments=(commitment,), trustees=(trustee,)
-    )
-    keys = KeyRecord.make(
-        mode=manifest.mode,
-        parameters=sizes.name,
-        ceremony="dealer",
-        modulus=key.n_bytes,
-        share_bits=sizes.modulus_bits,
-        groups=(group,),
-        certificate=CertificateRecord.make(roots=(), square_roots=()),
-    )
-    note_keys = dict.fromkeys(("log_key", "reference_key", "register_key"), "none")
-    seal = Seal.make(
-        manifest=manifest.digest(),
-        keys=keys.digest(),
-        drill=bytes(32),
-        supersedes=(),
-        reason="",
-        signatures=(),
-        **note_keys,
-    )
-    return PublicElection(seal, manifest, keys)
+def _election(manifest: Manifest, keys: KeyRecord) -> PublicElection:
+    """Return a benchmark election, sealed without a test decryption."""
+    digests = {"manifest": manifest.digest(), "keys": keys.digest(), "drill": bytes(32)}
+    return PublicElection(make_seal(digests, generate_service_keys(manifest.origin)), manifest, keys)
 
 
 @lru_cache(maxsize=4)
-def _stand_in_key(sizes: ParameterSet) -> PublicKey:
-    """Return a public key made of two ordinary primes, which are quick to find; for timing only."""
-    return PublicKey(sizes, _prime(sizes.modulus_bits // 2) * _prime(sizes.modulus_bits // 2))
+def _throwaway_deal(parameters: str) -> Deal:
+    """Return a key made of two ordinary primes, which are quicker to find than safe ones; for timing only."""
+    plan = demonstration_draft(_OPENS, parameters, 3)
+    return deal_from_primes(plan, *(_prime(plan.sizes.modulus_bits // 2) for _ in range(2)))
 
 
 def _prime(bits: int) -> mpz:
-    """Return a random prime whose top two bits are set."""
+    """Return a random prime that is 3 modulo 4, and whose top two bits are set."""
     while True:
-        candidate = random_bits(bits - 2) | mpz(3) << (bits - 2) | 1
+        candidate = random_bits(bits - 2) | mpz(3) << (bits - 2) | 3
         if is_prime(candidate):
             return candidate
 

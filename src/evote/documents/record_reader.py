@@ -20,7 +20,7 @@ from evote.record.checkpoint import Checkpoint
 from evote.record.key_share import ShareDestruction
 from evote.record.minutes import AnyMinutes, minutes_kind
 from evote.record.operations_audit_log import Event
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.seats.elected_candidates import elected_places, order_names
 from evote.storage.file_location_type import Location
 from evote.verify import Progress, Report, VerifyOptions, audit_record
@@ -256,6 +256,7 @@ def read_contest_result(folder: RecordFolder, election: PublicElection, contest:
         StateError: The minutes belong to another election or contest (DOC-4).
         VerificationError: The contest has no minutes yet (REC-2).
     """
+    verify_usable(election)
     name = paths.minutes_path(contest.id)
     minutes: AnyMinutes = folder.read(name, minutes_kind(contest))
     outcomes = minutes.outcome.questions

@@ -28,6 +28,7 @@ from evote.languages import Language, display_zone
 from evote.phrases import printable
 from evote.record import paths
 from evote.record.sealed_election_data import PublicElection
+from evote.record.setup_verification import verify_setup
 from evote.storage.file_location_type import Location, RecordSource, as_location, suffix_of
 from evote.storage.files import exists, is_file, write_durably
 from evote.verify.local_workers import local_engine
@@ -101,6 +102,7 @@ def render_candidate_lists(
         ParameterError: A contest is unknown (MAN-1).
         StateError: PDF is asked for, and typst is not installed (DOC-3).
     """
+    verify_setup(election, signed=False)  # the bureau proofreads them before it signs
     document = compose(lists_printout(election, contests), LocaleFormatter(language, display_zone()))
     return render_pdf(document) if pdf else render_html(document)
 

@@ -12,7 +12,7 @@ import hashlib
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, ClassVar, Final, Self
+from typing import TYPE_CHECKING, Any, ClassVar, Final, Self, TypeVar
 
 from pydantic import VERSION, BaseModel, ConfigDict, Discriminator, Tag, ValidationError
 
@@ -27,6 +27,7 @@ from evote.encoding.streaming import (
 from evote.errors import EncodingError, EvoteError, ParameterError, verify_type
 from evote.phrases import Joined, Phrase
 
+_Model = TypeVar("_Model", bound=BaseModel)
 _MEGABYTE: Final = 1 << 20
 _BUILDS_LATE: Final = tuple(map(int, VERSION.split(".")[:2])) >= (2, 14)
 """Commands start a quarter sooner if only the types that they use are built. Older pydantic has no lock around that."""
@@ -149,6 +150,13 @@ def _with_tuples(value: Any) -> Any:
     return tuple(map(_with_tuples, value)) if isinstance(value, list | tuple) else value
 
 
+def _without_cached_properties(copy: _Model) -> _Model:
+    """Strip a new copy of its cached properties: `model_copy` then changes the fields that they were derived from."""
+    for name in vars(copy).keys() - type(copy).model_fields.keys():
+        del vars(copy)[name]
+    return copy
+
+
 class Part(BaseModel):
     """Base class of immutable, strictly validated JSON objects that are nested in a `Document`."""
 
@@ -176,6 +184,12 @@ class Part(BaseModel):
             raise ParameterError("This object is frozen; derive another with replace({name}=…).", name=name)
 
         __delattr__ = __setattr__
+
+    def __copy__(self) -> Self:
+        return _without_cached_properties(super().__copy__())
+
+    def __deepcopy__(self, memo: dict[int, Any] | None = None) -> Self:
+        return _without_cached_properties(super().__deepcopy__(memo))
 
     @classmethod
     def make(cls, **fields: Any) -> Self:

@@ -16,7 +16,7 @@ from evote.encoding.base64url import decode_base64url, encode_base64url
 from evote.errors import ParameterError
 
 _MAX_COUNT = (1 << 53) - 1
-_END_OF_9990 = 253_118_303_999  # calendars end at 9999; leave room for any time zone and two more years
+MAX_TIME = 253_118_303_999  # the end of 9990: calendars end at 9999; leave room for time zones and delays
 
 
 def _bytes_from_text(value: object) -> object:
@@ -57,7 +57,7 @@ Digest = Annotated[Bytes, Field(min_length=32, max_length=32)]
 PublicKeyBytes = Annotated[Bytes, Field(min_length=32, max_length=32)]
 SignatureBytes = Annotated[Bytes, Field(min_length=64, max_length=64)]
 Count = Annotated[int, Field(ge=0, le=_MAX_COUNT)]
-Time = Annotated[int, BeforeValidator(_time_from_text), Field(ge=0, le=_END_OF_9990)]
+Time = Annotated[int, BeforeValidator(_time_from_text), Field(ge=0, le=MAX_TIME)]
 _IDENTIFIER = r"[a-z0-9](?:[a-z0-9-]{0,62}[a-z0-9])?"
 Identifier = Annotated[str, Field(pattern=rf"^{_IDENTIFIER}$")]
 DottedName = Annotated[str, Field(pattern=rf"^{_IDENTIFIER}(?:\.{_IDENTIFIER})?$")]

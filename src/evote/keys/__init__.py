@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The election key: dealing it to trustees, their shares at rest, the drill, and sealing a test election. No I/O.
+"""The election key: dealing it to trustees, their shares at rest, the drill, and sealing an election. No I/O.
 
 Spec: KEY, DRL
 """
@@ -9,7 +9,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from evote.keys.dealer import Deal, deal_keys
-from evote.keys.draft_sealing import SealedElection, seal_draft
+from evote.keys.draft_sealing import (
+    SealedElection,
+    finish_seal,
+    propose_seal,
+    run_drill,
+    seal_draft,
+    sign_seal,
+)
 from evote.keys.share_encryption import decrypt_share, encrypt_share
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.lazy_imports import lazy_exports
@@ -21,6 +28,7 @@ if TYPE_CHECKING:
 
 __all__ = [
     "Deal", "KeyShare", "SealedElection", "contribute_to_drill", "deal_keys", "decrypt_share", "encrypt_share",
-    "finish_drill", "make_drill_shares", "random_code", "seal_draft",
+    "finish_drill", "finish_seal", "make_drill_shares", "propose_seal", "random_code", "run_drill", "seal_draft",
+    "sign_seal",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -71,8 +71,12 @@ def deal_keys(plan: Election, progress: Callable[[], None] | None = None) -> Dea
     Spec: KEY-1 to KEY-4, KEY-6
     """
     verify_type("plan", plan, Election)
+    return deal_from_primes(plan, *safe_prime_pair(plan.sizes.modulus_bits // 2, progress))
+
+
+def deal_from_primes(plan: Election, p: mpz, q: mpz) -> Deal:
+    """Split the key with these secret factors, both 3 modulo 4; for an election they must be safe primes."""
     parameters, policy = plan.sizes, plan.policy
-    p, q = safe_prime_pair(parameters.modulus_bits // 2, progress)
     key = PublicKey(parameters, p * q)
     _self_test(key, p, q)
     order = (p >> 1) * (q >> 1)  # m' = p' q'

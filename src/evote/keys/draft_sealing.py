@@ -1,37 +1,47 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sealing a test election in one call, without an office or a storage.
+"""Sealing an election without an office or a storage: a test in one call, a real one with the trustees' signatures.
 
-Spec: ACT-1, DRL, WGT-4
+Spec: ACT-1, ACT-8, DRL, WGT-4
 """
 
 from __future__ import annotations
 
 import secrets
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
-from typing import Final
+from dataclasses import dataclass, field, replace
+from types import NoneType
 
 from evote.crypto.merkle import list_nodes, tree_inclusion
-from evote.crypto.signed_notes import NoteSigner
 from evote.encoding import encode_base64url
 from evote.errors import NotEligible, ParameterError, verify_type
 from evote.keys.dealer import Deal
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
-from evote.manifest import Draft, Manifest, Software, complete_draft
-from evote.protocol.manifest_and_seal_building import ServiceKeys, commit_to_roll, make_manifest, make_seal
+from evote.manifest import Draft, Manifest, complete_draft
+from evote.manifest.voter_anonymity_check import describe_turnout_risks
+from evote.notices import notice
+from evote.protocol.manifest_and_seal_building import (
+    UNSPECIFIED_SOFTWARE,
+    ServiceKeys,
+    commit_to_roll,
+    generate_service_keys,
+    make_manifest,
+    make_seal,
+)
+from evote.protocol.seal_verification import verify_proposed_seal, verify_sealed_circle
 from evote.record.attendance import unit_trees
 from evote.record.ballot import Slot
+from evote.record.key_share import KeyShare, sign_act
 from evote.record.key_verification import verify_key_record
-from evote.record.keys import Drill
+from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.roll import Roll, verify_roll_keys
 from evote.record.sealed_election_data import PublicElection
-
-_NO_SOFTWARE: Final = Software.make(name="unspecified", release="unspecified", digest=bytes(32))
+from evote.record.setup_verification import verify_setup
+from evote.record.signatures import ActSignature
 
 
 @dataclass(frozen=True)
 class SealedElection:
-    """An election that is ready for ballots, with what its voting service needs.
+    """An election with what its voting service needs. It is ready for ballots, unless it is real and only proposed.
 
     Attributes:
         election: The public part, from which ballots are encrypted and verified.
@@ -67,7 +77,7 @@ def seal_draft(draft: Draft, deal: Deal, voters: Roll | Iterable[str] | Mapping[
     and seals.
 
     Args:
-        draft: In mode TEST. A real election's seal is signed by trustees who hold their shares apart: use `Office`.
+        draft: In mode TEST. The trustees sign a real election's seal: see `propose_seal`.
         deal: From `deal_keys` for this draft.
         voters: A roll, or what `Roll.of` takes: ids, or id -> weight.
 
@@ -78,22 +88,131 @@ def seal_draft(draft: Draft, deal: Deal, voters: Roll | Iterable[str] | Mapping[
     verify_type("draft", draft, Draft)
     verify_type("deal", deal, Deal)
     if draft.mode == "REAL":
-        raise ParameterError("A real election is sealed by its bureau; use Office.", check="ACT-8")
+        raise ParameterError(
+            "A real election is sealed by its bureau; use propose_seal, or Office.", check="ACT-8"
+        )
+    verify_key_record(deal.record, draft)
+    return propose_seal(draft, deal.record, run_drill(deal), voters)
+
+
+def propose_seal(
+    draft: Draft,
+    keys: KeyRecord,
+    drill: Drill,
+    voters: Roll | Iterable[str] | Mapping[str, int],
+    circle: CircleRecord | None = None,
+) -> SealedElection:
+    """Commit to the voter roll, make the voting service's keys, and propose the seal that the trustees are to sign.
+
+    Give each trustee the result's `election` and `drill` for `sign_seal`; the rest is secret. In mode REAL nothing can
+    be encrypted until `finish_seal`. A notice names any contest that has too few voters to be decrypted, or that a real
+    key would decrypt however few its ballots.
+
+    Args:
+        keys: The public record of the key, such as `Deal.record`.
+        drill: From `run_drill`, or from `finish_drill` if the trustees already hold their shares apart.
+        voters: A roll, or what `Roll.of` takes: ids, or id -> weight.
+        circle: The attestation, if the trustees made the key together.
+
+    Raises:
+        ParameterError: The draft or the roll breaks a rule (MAN, WGT, BOX-1).
+        VerificationError: The key is invalid or was dealt for another draft (KEY, MOD), or `circle` is not its (DKG-9).
+
+    Spec: ACT-1
+    """
+    verify_type("draft", draft, Draft)
+    verify_type("keys", keys, KeyRecord)
+    verify_type("drill", drill, Drill)
+    verify_type("circle", circle, CircleRecord, NoneType)
     roll, salt = voters if isinstance(voters, Roll) else Roll.of(draft, voters), secrets.token_bytes(32)
     verify_roll_keys(draft, roll)
     planned, commitments = commit_to_roll(draft, roll, salt)
-    manifest = make_manifest(complete_draft(planned), commitments, _NO_SOFTWARE)
-    verify_key_record(deal.record, manifest)
-    drill = _run_drill(deal)
-    key_names = (draft.origin + suffix for suffix in ("", "/reference", "/register"))
-    signers = ServiceKeys(*map(NoteSigner.generate, key_names))
-    digests = {"manifest": manifest.digest(), "keys": deal.record.digest(), "drill": drill.digest()}
-    election = PublicElection(make_seal(digests, signers), manifest, deal.record)
+    manifest = make_manifest(complete_draft(planned), commitments, UNSPECIFIED_SOFTWARE)
+    documents = {"manifest": manifest, "keys": keys, "drill": drill, "circle": circle}
+    digests = {name: document.digest() for name, document in documents.items() if document is not None}
+    signers = generate_service_keys(draft.origin)
+    election = PublicElection(make_seal(digests, signers), manifest, keys)
+    verify_setup(election, signed=False)
+    verify_sealed_circle(election, circle)
+    _warn_of_small_counts(manifest)
     return SealedElection(election, drill, signers, _proved_slots(manifest, roll, salt))
 
 
-def _run_drill(deal: Deal) -> Drill:
-    """Run the whole test decryption in this process, with every dealt key share."""
+def _warn_of_small_counts(manifest: Manifest) -> None:
+    """Issue a notice for contests that cannot reach the minimum number of ballots, and for those that waive it."""
+    if few := describe_turnout_risks(manifest, manifest.roll, manifest.counting.minimum):
+        notice("Too few voters for their ballots to be decrypted: {few}.", few=few)
+    contests = [contest.id for contest in manifest.contests if contest.accept_small]
+    if contests and not manifest.sizes.toy:  # a real key suggests real votes
+        notice(
+            "The trustees will decrypt even a single ballot of {contests}: accept_small is set, as toy_draft does. "
+            "For real votes, use real_draft.",
+            contests=", ".join(contests),
+        )
+
+
+def sign_seal(
+    election: PublicElection, drill: Drill, share: KeyShare, circle: CircleRecord | None = None
+) -> ActSignature:
+    """Verify a proposed seal as `verify_proposed_seal` does, and return a trustee's signature on it.
+
+    The checks cannot tell whether `election.manifest` is what the bureau decided. Show the trustee its contests, times,
+    key policy, roll sizes and weights, `counting.minimum` and any `accept_small` first.
+
+    Args:
+        election: Untrusted, like `drill` and `circle`.
+        share: Secret.
+        circle: Needed if the trustees made the key together.
+
+    Raises:
+        VerificationError: The seal, manifest, key, drill or circle is invalid (ACT-1, MAN, KEY, MOD, DRL, DKG-9).
+        StateError: The share is of another key (KEY-8).
+
+    Spec: ACT-1, ACT-8
+    """
+    verify_type("election", election, PublicElection)
+    verify_type("drill", drill, Drill)
+    verify_type("share", share, KeyShare)
+    verify_type("circle", circle, CircleRecord, NoneType)
+    verify_setup(election, signed=False)
+    verify_sealed_circle(election, circle)  # `verify_proposed_seal` would only note that it is missing
+    verify_proposed_seal(election, drill, circle)
+    return sign_act(election.keys, election.seal, share)
+
+
+def finish_seal(proposal: SealedElection, signatures: Iterable[ActSignature]) -> SealedElection:
+    """Add the trustees' signatures to a proposed seal, and return the election, ready for ballots.
+
+    The election id covers the signatures, so finish a proposal once, and announce that `election.id`.
+
+    Args:
+        proposal: From `propose_seal`.
+        signatures: From `sign_seal`; untrusted.
+
+    Raises:
+        VerificationError: A signature is invalid or for another proposal, or the signers are no quorum (ACT-8).
+
+    Spec: ACT-8
+    """
+    verify_type("proposal", proposal, SealedElection)
+    proposed, seal = proposal.election, proposal.election.seal
+    verify_setup(proposed, signed=False)
+    for signature in signatures:
+        verify_type("signatures", signature, ActSignature)
+        seal = seal.with_signatures(signature.verify(proposed.keys, seal))
+    election = replace(proposed, seal=seal)
+    verify_setup(election)
+    return replace(proposal, election=election)
+
+
+def run_drill(deal: Deal) -> Drill:
+    """Run the whole test decryption on the dealer's machine, which shows that every required quorum can decrypt.
+
+    It assumes that `deal` is from `deal_keys`. The errors are those of `finish_drill`.
+
+    Spec: DRL-1 to DRL-5
+    """
+    verify_type("deal", deal, Deal)
     # A substitute has the same share as their delegate, and each position takes part once.
     by_position = {(share.position.group, share.position.member): share for share in deal.shares.values()}
     shares = [by_position[position] for position in deal.record.positions]

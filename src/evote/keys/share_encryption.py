@@ -46,6 +46,8 @@ def encrypt_share(keys: KeyRecord, share: KeyShare, code: str) -> bytes:
 def decrypt_share(keys: KeyRecord, data: bytes, code: str) -> KeyShare:
     """Decrypt a trustee's untrusted key share file, and check the share against the election key's commitments.
 
+    It assumes that `keys` has passed `verify_key_record`.
+
     Raises:
         EncodingError: The bytes are no share file (ENC).
         ParameterError: The file belongs to another key (KEY-8).

@@ -46,7 +46,7 @@ def make_drill_shares(
     They are computed on all free cores.
 
     Args:
-        keys: The key record, verified.
+        keys: Assumed to have passed `verify_key_record`.
         share: Opened and checked; secret.
         contributions: One from every position, in order, this trustee's own among them.
 
@@ -68,7 +68,7 @@ def finish_drill(
 ) -> Drill:
     """Finish the test decryption: decrypt its values with every required quorum, and return the transcript.
 
-    The key must have been verified.
+    It assumes that `keys` has passed `verify_key_record`.
 
     `contributions` and the untrusted `posted` each hold one item per position, in order.
 

@@ -267,7 +267,8 @@ def demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:
 def toy_draft(*contests: AnyContest) -> Draft:
     """Return a test election for experiments, with an insecure 512-bit key that is made at once.
 
-    Any two of the trustees `chair`, `clerk` and `observer` can decrypt. A count is opened however few its ballots.
+    Any two of the trustees `chair`, `clerk` and `observer` can decrypt. A count is opened however few its ballots,
+    even if the key is replaced by a real one: for real votes, use `real_draft`.
     """
     for contest in contests:
         verify_type("contests", contest, Contest, QuestionContest)

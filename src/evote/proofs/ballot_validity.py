@@ -153,6 +153,8 @@ def encrypt_selection(
 ) -> tuple[mpz, ...]:
     """Encrypt a voter's secret selection, and return the ballot's ciphertexts.
 
+    It assumes a key that has passed `verify_key_record`; another key may hide nothing.
+
     On them, the linear forms that the witness picks encrypt 0.
 
     `powers` is as in `prove_selection`. Raises `ParameterError` if the witness does not fit the clauses.
@@ -189,6 +191,8 @@ def prove_selection(
     statement: SelectionStatement, witness: SelectionWitness, powers: PowerOfBase, randomness: RandomBits
 ) -> SelectionProof:
     """Make a ballot's zero-knowledge validity proof, which does not reveal the vote.
+
+    It assumes a key that has passed `verify_key_record`; another key may hide nothing.
 
     It proves that in every clause at least one linear form encrypts 0, without revealing which.
 
@@ -268,6 +272,8 @@ def check_selection_ranges(statement: SelectionStatement, proof: SelectionProof)
 def verify_selection(statement: SelectionStatement, proof: SelectionProof) -> None:
     """Verify one ballot's validity proof, equation by equation.
 
+    It assumes a key that has passed `verify_key_record`; under another key, a false proof can pass.
+
     This is the reference for the batch test. Not constant time; handles no secret.
 
     Args:
@@ -318,6 +324,8 @@ def find_invalid_selections(
 ) -> dict[int, InvalidProof]:
     """Verify ballots' validity proofs in a batch, and return the index and error of each invalid one.
 
+    It assumes a key that has passed `verify_key_record`; under another key, a false proof can pass.
+
     Args:
         items: Statements of one key, with untrusted proofs; all fixed before this call.
         randomness: For the batch's own exponents; nobody may know them beforehand.
@@ -340,6 +348,8 @@ def verify_selections(
     items: Sequence[SelectionItem], randomness: RandomBits = random_bits, powers: PowerOfBase | None = None
 ) -> None:
     """Verify ballots' validity proofs in a batch, and raise if any is invalid.
+
+    It assumes a key that has passed `verify_key_record`; under another key, a false proof can pass.
 
     This is faster even for a single proof.
 

@@ -108,6 +108,9 @@ def drill_context(key: PublicKey, keys_digest: bytes, index: int, value: mpz) ->
 def compute_decryption_share(key: PublicKey, clearing: int, value: mpz, key_share: mpz) -> mpz:
     """Compute a trustee's decryption share of a value X with their key share s: the smaller of +-X^(2 Delta s) mod n.
 
+    It decrypts whatever it is given, so the caller must have computed X from verified ballots. It assumes the key
+    for which s was dealt; under another modulus, the result can reveal s.
+
     Args:
         clearing: Delta, the factorial of the largest group's size.
         value: X in (0, n), a unit.
@@ -134,6 +137,8 @@ def prove_decryption(
     statement: DecryptionStatement, key_share: mpz, randomness: RandomBits
 ) -> DecryptionProof:
     """Prove that a decryption share was made with the committed key share.
+
+    It assumes the key and the bound on shares for which s was dealt; with others, the proof can reveal s.
 
     Args:
         key_share: s; secret.
@@ -175,6 +180,8 @@ def check_decryption_ranges(statement: DecryptionStatement, proof: DecryptionPro
 def verify_decryption(statement: DecryptionStatement, proof: DecryptionProof) -> None:
     """Verify the proof that one trustee's decryption share is correct.
 
+    It assumes a key that has passed `verify_key_record`; under another key, a false proof can pass.
+
     Args:
         statement: Context rebuilt by the caller; the share in it untrusted.
         proof: Untrusted.
@@ -212,6 +219,8 @@ def find_invalid_decryptions(
     items: Sequence[DecryptionItem], randomness: RandomBits = random_bits
 ) -> dict[int, InvalidProof]:
     """Verify the proofs of decryption shares in a batch, and return the index and error of each invalid one.
+
+    It assumes a key that has passed `verify_key_record`; under another key, a false proof can pass.
 
     Args:
         items: Statements of one key and one Delta, with untrusted proofs.

@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Final
+from weakref import WeakValueDictionary
 
 from evote.crypto.big_integer_arithmetic import mpz, power
 from evote.crypto.fixed_base_exponentiation import PowerOfBase
@@ -24,12 +25,14 @@ from evote.proofs.ballot_validity import (
 )
 from evote.protocol.encrypted_unit_totals import UnitTally, empty_tallies
 from evote.record.ballot import Ballot
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 
 _BATCH_BYTES: Final = 80 << 20  # 5,000 ballots of 11 options at 3072 bits
 _INDEX_BYTES: Final = 8
 _SQUARE_BYTES: Final = _INDEX_BYTES + 32
 _SQUARES_AT_ONCE: Final = 1 << 18  # per pass of the search for duplicates
+_verified: Final = WeakValueDictionary[int, Ballot]()
+"""What `verify_ballot` has returned, by `id`; a copy or a changed ballot is another object."""
 
 
 def square_digest(election: PublicElection, ciphertext: mpz) -> bytes:
@@ -51,14 +54,21 @@ def verify_ballot(election: PublicElection, data: bytes) -> Ballot:
 
     Raises:
         InvalidBallot: It is not; `check` names the rule (ENC, BAL, SEL, PAR-3).
+        VerificationError: The election is invalid, as `PublicElection` describes.
     """
-    verify_type("election", election, PublicElection)
+    verify_usable(election)
     verify_type("data", data, bytes)
     try:
         verify_ballot_proof(election, ballot := Ballot.from_bytes(data))
     except REFUSALS as error:
         raise invalid_ballot(error) from None
+    _verified[id(ballot)] = ballot
     return ballot
+
+
+def is_verified(ballot: Ballot) -> bool:
+    """Tell whether `verify_ballot` returned this very object; it then did so for the election that the ballot names."""
+    return _verified.get(id(ballot)) is ballot
 
 
 def invalid_ballot(cause: EvoteError | BallotFinding) -> InvalidBallot:
@@ -67,7 +77,7 @@ def invalid_ballot(cause: EvoteError | BallotFinding) -> InvalidBallot:
 
 
 def verify_ballot_proof(election: PublicElection, ballot: Ballot, powers: PowerOfBase | None = None) -> bytes:
-    """Verify one untrusted ballot, and return the digest by which copies of it are detected (`square_digest`).
+    """Verify one untrusted ballot of a verified election, and return its `square_digest`.
 
     Raises:
         VerificationError, EncodingError: The ballot is invalid (BAL, SEL, PAR-3).
@@ -102,12 +112,16 @@ class BallotAuditor:
     """
 
     def __init__(self, election: PublicElection, batch_bytes: int = _BATCH_BYTES) -> None:
+        self._verify_election(election)
         self._election, self._batch_bytes = election, batch_bytes
         self._pending: list[tuple[int, SelectionItem]] = []
         self._pending_bytes = 0
         self.tallies = empty_tallies(election)
         self.squares = bytearray()
         self.findings: list[BallotFinding] = []
+
+    def _verify_election(self, election: PublicElection) -> None:
+        verify_usable(election)
 
     def add(self, index: int, data: bytes) -> None:
         """Queue an untrusted ballot, found at this index of the public log, for verification in a batch.
@@ -150,6 +164,13 @@ class BallotAuditor:
         if weight > 1:
             weighted = tuple(power(ciphertext, mpz(weight), modulus) for ciphertext in weighted)
         self.tallies[statement.unit].add(UnitTally(Counter((weight,)), weighted), modulus)
+
+
+class RecordBallotAuditor(BallotAuditor):
+    """The `BallotAuditor` of `audit_record` and its workers, which checks the election in steps of its own."""
+
+    def _verify_election(self, election: PublicElection) -> None:
+        """Check nothing: a seal with bad signatures is a finding, after which the ballots are still examined."""
 
 
 def find_duplicates(parts: Callable[[], Iterable[bytes]]) -> Iterator[BallotFinding]:

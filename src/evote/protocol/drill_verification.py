@@ -112,7 +112,7 @@ def verify_drill(keys: KeyRecord, drill: Drill, *, trusting: bool = False) -> No
     """Verify the transcript of the test decryption, which shows that every required quorum of trustees can decrypt.
 
     Args:
-        keys: Checked before (KEY).
+        keys: Assumed to have passed `verify_key_record`.
         drill: Untrusted.
         trusting: Accept the very transcript that this process has verified before, for the same key (REC-7).
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import Final
 
 from evote.crypto.signed_notes import NoteSigner
 from evote.manifest.explicit_rule_defaults import format_version
@@ -18,6 +19,9 @@ from evote.manifest.small_unit_merging import join_small_rolls
 from evote.manifest.validation import verify_manifest
 from evote.record.roll import Roll
 from evote.record.signed_acts import Seal
+
+UNSPECIFIED_SOFTWARE: Final = Software.make(name="unspecified", release="unspecified", digest=bytes(32))
+"""What the manifest of an election names if it was sealed with the core alone."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +37,11 @@ class ServiceKeys:
     log: NoteSigner
     reference: NoteSigner
     register: NoteSigner
+
+
+def generate_service_keys(origin: str) -> ServiceKeys:
+    """Generate the voting service's signing keys, named after the election's origin as the seal requires (ACT-1)."""
+    return ServiceKeys(*(NoteSigner.generate(origin + suffix) for suffix in ("", "/reference", "/register")))
 
 
 def commit_to_roll(draft: Draft, roll: Roll, salt: bytes) -> tuple[Draft, tuple[RollCommitment, ...]]:

@@ -25,7 +25,7 @@ from evote.manifest import (
 )
 from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.protocol.sum_verification import ContestCount
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.record.tally import (
     SHARED_FIELDS,
     AnyOutcome,
@@ -70,7 +70,7 @@ class _OutcomeContext(NamedTuple):
 
 
 def _outcome_context(
-    election: PublicElection, counted: ContestCount, earlier: Mapping[str, AnyOutcome] | None
+    election: PublicElection, counted: ContestCount, earlier: Mapping[str, AnyOutcome] | None = None
 ) -> _OutcomeContext:
     """Collect what a contest's outcome depends on besides the votes.
 
@@ -111,7 +111,7 @@ def derive_outcomes(
         StateError: A tie needs a drawing of lots (SEA-6).
         VerificationError: A drawing is invalid (LOT), or there is no tie for it (SEA-8).
     """
-    verify_type("election", election, PublicElection)
+    verify_usable(election)
     verify_type("counts", counts, tuple, list)
     if tuple(counted.contest for counted in counts) != election.manifest.contests:
         raise ParameterError("Give the counts of all contests of this election.")
@@ -130,6 +130,13 @@ def find_ties(
 
     Spec: SEA-6, SEA-12
     """
+    verify_usable(election)
+    return _ties_of(election, counted, earlier)
+
+
+def _ties_of(
+    election: PublicElection, counted: ContestCount, earlier: Mapping[str, AnyOutcome] | None = None
+) -> dict[str, DrawingSubject]:
     found, context = {}, _outcome_context(election, counted, earlier)
     for (name, question), count in zip(counted.contest.by_name.items(), counted.questions, strict=True):
         try:
@@ -186,7 +193,7 @@ def derive_outcome(
     Spec: SEA-1 to SEA-19, SEA-23, RNK-9
     """
     ties, context, outcomes = (
-        find_ties(election, counted, earlier),
+        _ties_of(election, counted, earlier),
         _outcome_context(election, counted, earlier),
         [],
     )

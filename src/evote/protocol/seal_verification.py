@@ -13,7 +13,7 @@ from evote.protocol.drill_verification import verify_drill
 from evote.record.key_verification import verify_circle, verify_key_record
 from evote.record.keys import CircleRecord, Drill
 from evote.record.sealed_election_data import PublicElection
-from evote.record.setup_verification import verify_seal
+from evote.record.setup_verification import verify_seal, verify_sealed_ceremony
 
 
 def verify_proposed_seal(election: PublicElection, drill: Drill, circle: CircleRecord | None = None) -> None:
@@ -68,13 +68,11 @@ def verify_sealed_circle(election: PublicElection, circle: CircleRecord | None) 
         VerificationError: The seal binds another file, or binds one to a dealer's key (ACT-1); the file is missing or
             does not vouch for the key (DKG-9).
     """
-    bound = election.seal.circle
+    verify_sealed_ceremony(election)
     if not election.keys.is_distributed:
-        if bound is not None:
-            raise VerificationError("The seal names a circle, but a dealer made the key.", check="ACT-1")
         return
     if circle is None:
         raise VerificationError("The key was made by a circle, but circle.json is missing.", check="DKG-9")
-    if bound not in (None, circle.digest()):
+    if election.seal.circle not in (None, circle.digest()):
         raise VerificationError("The seal names another circle.json.", check="ACT-1")
     verify_circle(election.keys, circle)

@@ -28,7 +28,7 @@ from evote.protocol.sum_verification import (
     verify_result,
 )
 from evote.record.log_entry import Entry, Kind
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.record.tally import DecryptionShare, Result, Sum
 
 
@@ -50,7 +50,6 @@ class VerifiedSums:
 
     def __init__(self, election: PublicElection, ballots: Iterable[bytes]) -> None:
         """Verify the ballots, and add them homomorphically into encrypted sums, as `add_ballots` describes."""
-        verify_type("election", election, PublicElection)
         auditor, leaves = BallotAuditor(election), []
         for index, data in enumerate(ballots):
             verify_type("ballots", data, bytes)
@@ -105,6 +104,7 @@ class TallyResult:
 
         Raises `InvalidProof` if no valid ballots could have produced them (OPN-4).
         """
+        verify_usable(election)
         for group in opened_group_sums(election, sums, openings):
             verify_counters(election, group, openings)
         return cls(tuple(count_contests(election, sums, openings)), openings, tuple(shares))
@@ -152,12 +152,13 @@ def verify_shares(
 def verify_tally(election: PublicElection, ballots: Iterable[bytes], result: TallyResult) -> None:
     """Check that an untrusted result is the tally of exactly these ballots, decrypted by a quorum of trustees.
 
-    It says nothing of who cast them, or of the key; `verify_record` checks a whole election.
+    The election's seal, manifest and key are verified too. It says nothing of who cast the ballots;
+    `verify_record` checks a whole election.
 
     Raises:
         InvalidBallot: As in `add_ballots`.
         VerificationError: A decryption share (SHR, DEC), the quorum (RES-3), an opening (RES-1, OPN) or a count
-            (RES-2) is wrong.
+            (RES-2) is wrong; or the election is invalid, as `PublicElection` describes.
     """
     verify_type("result", result, TallyResult)
     sums = VerifiedSums(election, ballots).sums
@@ -182,5 +183,6 @@ def add_ballots(election: PublicElection, ballots: Iterable[bytes]) -> VerifiedS
     Raises:
         InvalidBallot: A ballot is invalid (BAL, SEL) or a copy (BAL-4); `subject` is its index, from 0.
         TallyMismatch: There are more ballots than voters on the roll (ACT-4).
+        VerificationError: The election is invalid, as `PublicElection` describes.
     """
     return VerifiedSums(election, ballots)

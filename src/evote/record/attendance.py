@@ -36,7 +36,7 @@ from evote.encoding import (
 )
 from evote.errors import InvalidSignature, NotEligible, VerificationError
 from evote.manifest import Election
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 
 MAX_VOTER_ID_LENGTH = 100
 """Maximum number of characters of a voter id."""
@@ -297,6 +297,7 @@ class AttendanceNote(Part):
 
     def to_text(self, election: PublicElection) -> str:
         """Return the text of this statement that a voter has voted, which the voter register's key signs."""
+        verify_usable(election)
         head = (ATTENDANCE_NOTE_HEADER, election.manifest.origin, encode_base64url(election.id))
         return "".join(f"{line}\n" for line in (*head, self.contest, self.voter, self.minute))
 
@@ -313,6 +314,7 @@ class AttendanceNote(Part):
             InvalidSignature: Not signed by the register of this election (BRD-6).
             VerificationError: Signed, but not an attendance note for this election (ATT-12).
         """
+        verify_usable(election)
         text = open_note(data, [NoteKey.from_text(election.seal.register_key)])
         *_, contest, voter, minute = ("", "", *text.removesuffix("\n").split("\n"))
         with suppress(ValueError):  # unknown contest or invalid value

@@ -23,7 +23,7 @@ from evote.errors import EncodingError, ParameterError, VerificationError, verif
 from evote.record.amendments import ReferenceKey
 from evote.record.ballot import Ballot
 from evote.record.log_entry import Entry, Kind
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 
 _VERSION: Final = 1
 _FIELDS: Final = struct.Struct(">B4s8sH32sQ64s")  # the version, then the fields of `Reference` in order
@@ -192,6 +192,7 @@ def verify_reference(election: PublicElection, reference: Reference) -> SignedRe
 
     Spec: REF-2, REF-3
     """
+    verify_usable(election)
     verify_type("reference", reference, Reference)
     keys = {entry.key.id: entry for entry in election.reference_keys}
     contests = election.manifest.contests
@@ -289,35 +290,6 @@ class Dispute(Document):
     reference: Text
     ballot: Ballot
     checkpoints: Annotated[tuple[Bytes, ...], Field(max_length=MAX_CHECKPOINTS)]
-
-
-def sign_receipt(
-    election: PublicElection, signer: NoteSigner, ballot: Ballot, publication_time: int | None = None
-) -> Receipt:
-    """Sign a ballot's reference: the service's promise to publish it. Sign only once the ballot is safely stored.
-
-    The same arguments give the same receipt again.
-
-    Args:
-        signer: The election's reference key; secret.
-        ballot: From `verify_ballot`.
-        publication_time: One of `election.publication_times`; by default the last.
-
-    Raises:
-        ParameterError: The voter's device would refuse the receipt: the ballot is of another election (BAL-2), or the
-            key or time is not this election's (REF-6).
-
-    Spec: REF-1
-    """
-    verify_type("ballot", ballot, Ballot)
-    if ballot.election != election.id:
-        raise ParameterError("The ballot belongs to another election.", check="BAL-2")
-    due = election.timetable.grace_ends if publication_time is None else publication_time
-    if signer.note_key != current_reference_key(election) or due not in election.publication_times:
-        raise ParameterError(
-            "Give this election's reference key and one of its publication times.", check="REF-6"
-        )
-    return make_receipt(election, signer, ballot, due)
 
 
 def make_receipt(election: PublicElection, signer: NoteSigner, ballot: Ballot, due: int) -> Receipt:

@@ -7,6 +7,7 @@ Spec: KEY-6, KEY-7, KEY-8, KEY-14, MOD, DKG-9
 from __future__ import annotations
 
 from collections.abc import Container, Sequence
+from typing import Final
 
 from evote.crypto.big_integer_arithmetic import is_unit, power, product
 from evote.crypto.paillier_public_key import verification_base
@@ -15,12 +16,16 @@ from evote.errors import InvalidProof, VerificationError
 from evote.manifest.trustee_threshold_policy import KeyPlan
 from evote.proofs.modulus_certificate import verify_modulus
 from evote.record.keys import CircleRecord, KeyRecord
+from evote.record.verified_digests import VerifiedDigests
+
+_valid_keys: Final = VerifiedDigests()
 
 
 def verify_key_record(keys: KeyRecord, plan: KeyPlan) -> None:
     """Check that the public record of an election key, `keys.json`, is valid for an election.
 
-    Only the test decryption shows that the key can decrypt.
+    It assumes that `plan` is valid and is the election's: it checks neither the manifest's rules nor the seal. Only the
+    test decryption shows that the key can decrypt. A process verifies the certificate of a key once.
 
     Args:
         keys: Untrusted.
@@ -34,6 +39,13 @@ def verify_key_record(keys: KeyRecord, plan: KeyPlan) -> None:
     Spec: KEY-6, KEY-7, KEY-8, KEY-14, MOD-1 to MOD-8
     """
     verify_key_policy(keys, plan)
+    if (digest := keys.digest()) not in _valid_keys:
+        _verify_key(KeyRecord.from_bytes(keys.to_bytes()))  # exactly what the digest names
+        _valid_keys.add(digest)
+
+
+def _verify_key(keys: KeyRecord) -> None:
+    """Check all of a key record that does not depend on the election: its form, certificate and commitments."""
     key = keys.public_key
     n = key.n
     # KEY-7. Counts, ranges, units; one signing key for each trustee.

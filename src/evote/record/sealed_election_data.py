@@ -21,6 +21,7 @@ from evote.proofs.ballot_validity import SelectionItem, SelectionStatement
 from evote.record.amendments import Amendment, EffectiveTerms, ReferenceKey
 from evote.record.ballot import Ballot
 from evote.record.keys import KeyRecord
+from evote.record.setup_verification import verify_setup
 from evote.record.signatures import verify_signed_act
 from evote.record.signed_acts import Seal
 
@@ -28,6 +29,10 @@ from evote.record.signed_acts import Seal
 @dataclass(frozen=True)
 class PublicElection:
     """The public data of a sealed election, enough to encrypt and verify its ballots.
+
+    The constructor only checks that the seal names this manifest and these keys. Every function that encrypts, adds up,
+    decrypts or verifies with an election first checks its seal, manifest and key as `verify_record` does, once in each
+    process, and raises `VerificationError` if they are invalid. In mode REAL that includes the seal's signatures.
 
     Attributes:
         seal: `seal.json`.
@@ -59,7 +64,7 @@ class PublicElection:
     ) -> Self:
         """Parse an election's public data from its published files, for example as fetched by a voter's device.
 
-        This checks that they belong together; `verify_record` checks the manifest's rules and the key.
+        Seal, manifest and key are verified. The seal's signatures are not needed yet, so a proposed seal can be loaded.
 
         Args:
             seal: `seal.json`; untrusted, like the others.
@@ -70,13 +75,14 @@ class PublicElection:
 
         Raises:
             EncodingError: A file is not canonical (ENC).
-            VerificationError: The files do not belong together or are from another election (ACT-1), or an
-                amendment is invalid (ACT-7).
+            VerificationError: The files do not belong together or are from another election (ACT-1); or the
+                manifest (MAN), the key (KEY, MOD) or an amendment (ACT-7) is invalid.
         """
         expected, acts = election_id(election), tuple(map(Amendment.from_bytes, amendments))
         found = cls(Seal.from_bytes(seal), Manifest.from_bytes(manifest), KeyRecord.from_bytes(keys), acts)
         if expected and found.id != expected:
             raise VerificationError("The record is not from the expected election.", check="ACT-1")
+        verify_setup(found, signed=False)
         _ = found.in_force  # verifies the amendments
         return found
 
@@ -87,7 +93,7 @@ class PublicElection:
 
     @property
     def key(self) -> PublicKey:
-        """The election's Paillier public key."""
+        """The election's Paillier public key; reading it verifies nothing."""
         return self.keys.public_key
 
     def _apply_amendment(self, before: EffectiveTerms, number: int, act: Amendment) -> EffectiveTerms:
@@ -121,6 +127,7 @@ class PublicElection:
 
         Spec: ACT-7, AMD
         """
+        verify_setup(self)
         return self._apply_amendment(self.in_force, len(self.amendments) + 1, act)
 
     @property
@@ -225,6 +232,8 @@ class PublicElection:
     ) -> SelectionStatement:
         """Return the public inputs of a ballot's validity proof, for its contest, counting unit and weight.
 
+        Like the functions of `evote.proofs` that take them, this assumes a verified key.
+
         Raises:
             VerificationError: A contest, unit or weight that the election does not have (BAL-3).
 
@@ -239,6 +248,8 @@ class PublicElection:
     def selection_item(self, ballot: Ballot) -> SelectionItem:
         """Return a ballot's validity proof together with the statement against which it must be verified.
 
+        It assumes a verified key, as `statement` does.
+
         Raises:
             VerificationError: Another election (BAL-2), or a contest, unit or weight that it does not
                 have (BAL-3).
@@ -252,6 +263,12 @@ class PublicElection:
         if ballot.version != self._plan_for_slot(*slot).version:
             raise VerificationError("The ballot is not of the kind that its contest takes.", check="BAL-3")
         return self.statement(*slot, *ballot.ciphertext_numbers(self.key)), ballot.proof_numbers(self.key)
+
+
+def verify_usable(election: PublicElection) -> None:
+    """Check a public function's argument `election`: its type, and then as `verify_setup` does."""
+    verify_type("election", election, PublicElection)
+    verify_setup(election)
 
 
 def election_id(given: bytes | str) -> bytes:

@@ -1,20 +1,82 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The check of an election's seal.
+"""The check that every use of an election begins with: its seal, manifest and key.
 
-Spec: ACT-1, ACT-8
+`verify_record` calls the same functions, step by step. It also checks the files that a
+`PublicElection` does not hold: the test decryption, and the attestation of distributed key generation.
+
+Spec: ACT-1, ACT-8, KEY, MAN, MOD
 """
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Final
 
 from evote.crypto.signed_notes import NoteKey
-from evote.errors import VerificationError
-from evote.manifest.validation import issuer_key
+from evote.errors import EncodingError, ParameterError, VerificationError, concerning
+from evote.manifest.model import Manifest
+from evote.manifest.validation import issuer_key, verify_manifest
+from evote.record import paths
+from evote.record.key_verification import verify_key_record
 from evote.record.signatures import verify_signed_act
+from evote.record.verified_digests import VerifiedDigests
 
 if TYPE_CHECKING:
     from evote.record.sealed_election_data import PublicElection
+
+_valid_manifests: Final = VerifiedDigests()
+_valid_proposals: Final = VerifiedDigests()
+_valid_seals: Final = VerifiedDigests()
+
+
+def verify_setup(election: PublicElection, *, signed: bool = True) -> None:
+    """Check an untrusted election's seal, manifest and key, unless this process has already done so.
+
+    The election id is the digest of the seal, which holds those of the manifest and the key. So a repeated check is
+    one look-up, and no copy of an election can carry a verdict over to other contents.
+
+    Args:
+        signed: False accepts a proposed seal, which the trustees have yet to sign.
+
+    Raises:
+        VerificationError: The seal (ACT-1, ELG-4), manifest (MAN) or key (KEY, MOD) is invalid, or the signatures on
+            the seal are (ACT-8); `subject` is the file.
+        EncodingError: A key or number is malformed (BRD-5, PAR-3).
+    """
+    if election.id in _valid_seals:
+        return
+    if election.id not in _valid_proposals:
+        with _judging(paths.SEAL):
+            verify_seal(election, signed=False)
+            verify_sealed_ceremony(election)
+        if election.seal.manifest not in _valid_manifests:
+            with _judging(paths.MANIFEST):
+                verify_manifest(Manifest.from_bytes(election.manifest.to_bytes()))  # as a verifier reads it
+            _valid_manifests.add(election.seal.manifest)
+        with _judging(paths.KEYS):
+            verify_key_record(election.keys, election.manifest)
+        _valid_proposals.add(election.id)
+    if signed:
+        with _judging(paths.SEAL):
+            verify_signed_act(election.keys, election.seal, election.manifest.mode)
+        _valid_seals.add(election.id)
+
+
+@contextmanager
+def _judging(file: str) -> Iterator[None]:
+    """Blame a file for the errors of the block: a rule that sealed data breaks is no mistake of the caller."""
+    try:
+        with concerning(file, VerificationError, EncodingError):
+            yield
+    except ParameterError as error:
+        raise VerificationError(error.phrase, check=error.check, subject=file) from None
+
+
+def verify_sealed_ceremony(election: PublicElection) -> None:
+    """Check that the seal does not present a dealer's key as one that the trustees made together (ACT-1)."""
+    if election.seal.circle is not None and not election.keys.is_distributed:
+        raise VerificationError("The seal names a circle, but a dealer made the key.", check="ACT-1")
 
 
 def verify_seal(election: PublicElection, *, signed: bool = True) -> None:

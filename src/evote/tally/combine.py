@@ -16,7 +16,7 @@ from evote.protocol.sum_verification import VerifiedClosing, needs_opening, open
 from evote.protocol.tally import TallyResult, VerifiedSums, verify_shares
 from evote.record.keys import KeyRecord
 from evote.record.quorum_text import describe_need
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.record.tally import DecryptionShare, Result, Sum
 
 
@@ -35,6 +35,7 @@ def open_sums(
         ProtocolError: The shares are valid but a sum does not open, so the key is faulty (OPN-2).
     """
     verify_type("sums", sums, VerifiedSums, VerifiedClosing)
+    verify_usable(sums.election)
     posted = [share for of_trustee in shares for share in of_trustee]
     for share in posted:
         verify_type("shares", share, DecryptionShare)

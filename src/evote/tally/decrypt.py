@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A trustee's part of the tally: decrypting only the sums that the trustee has recomputed, for one set of ballots.
 
-No function here accepts an outside ciphertext: the sums come from ballots that this process has verified. A usage
-log refuses a second set of ballots, because subtracting two results would reveal the votes in which the sets differ.
+The sums come from ballots that this process has verified, under an election that it has verified. A usage log refuses
+a second set of ballots, because subtracting two results would reveal the votes in which the sets differ.
 
 Spec: SHR
 """
@@ -13,11 +13,16 @@ from functools import partial
 from typing import Protocol
 
 from evote.crypto.thread_pool import parallel_map
+from evote.encoding.fields import MAX_TIME
 from evote.errors import ParameterError, StateError, verify_type
-from evote.phrases import utc
-from evote.protocol.sum_verification import VerifiedClosing, needs_opening, sum_context
+from evote.manifest import Manifest
+from evote.notices import notice
+from evote.phrases import Phrase, utc
+from evote.protocol.manifest_and_seal_building import UNSPECIFIED_SOFTWARE
+from evote.protocol.sum_verification import VerifiedClosing, is_marked, needs_opening, sum_context
 from evote.protocol.tally import VerifiedSums
 from evote.record.key_share import KeyShare, prove_share, verify_own_share
+from evote.record.sealed_election_data import verify_usable
 from evote.record.tally import DecryptionShare, Machine
 
 
@@ -61,17 +66,22 @@ def decrypt_sums(
 ) -> tuple[DecryptionShare, ...]:
     """Return a trustee's signed and proved decryption share of every encrypted sum that holds at least one ballot.
 
-    The decryption shares are public.
+    The decryption shares are public. A contest with too few ballots has no sum (SUM-2). If `add_ballots` leaves nothing
+    to decrypt, `usage` is not touched: a real election from `propose_seal` raises `StateError`, and any other gives
+    no share and a notice.
 
     Args:
-        sums: From `add_ballots` or `verify_closing`, on the trustee's own machine.
+        sums: From `add_ballots` or `verify_closing`, in this process. A closing that was built, copied, changed or
+            unpickled could hold a single ballot: it gets a notice, and is refused above manifest version 3.
         share: Secret.
         usage: What the share has decrypted before; updated before anything is computed.
         now: The time in POSIX seconds. Mode REAL needs it, and decrypts nothing before the closing time.
         machine: "common" declares that several trustees decrypt on this machine (SHR-7).
 
     Raises:
-        StateError: The share is of another key (KEY-8), was used for other ballots, or it is too early (SHR-5).
+        StateError: The share is of another key (KEY-8) or was used for other ballots, or it is too early, or there
+            are too few ballots (SHR-5).
+        VerificationError: The election is invalid, as `PublicElection` describes.
         StorageError: `usage` cannot be saved (SHR-5).
 
     Spec: SHR-1, SHR-5, SHR-7
@@ -79,11 +89,17 @@ def decrypt_sums(
     verify_type("sums", sums, VerifiedSums, VerifiedClosing)
     verify_type("share", share, KeyShare)
     election = sums.election
+    verify_usable(election)
     verify_own_share(election.keys, share)
     if election.manifest.mode == "REAL":
         verify_closed(election.timetable.closes, now)
-    usage.bind(election.keys.digest(), election.id, sums.point.root)
     totals = list(filter(needs_opening, sums.sums.values()))
+    if isinstance(sums, VerifiedClosing):
+        _verify_marked(sums)
+    elif not totals:  # nobody has signed this box, so the share stays free for the true one
+        _decline_small_box(election.manifest)
+        return ()
+    usage.bind(election.keys.digest(), election.id, sums.point.root)
     contexts = [sum_context(election, total) for total in totals]
     proofs = parallel_map(partial(prove_share, election.keys, share), contexts, election.key.n.bit_length())
     signed = []
@@ -103,10 +119,34 @@ def decrypt_sums(
     return tuple(signed)
 
 
+def _verify_marked(closing: VerifiedClosing) -> None:
+    """Refuse a closing that `verify_closing` did not return; programs of earlier releases only get a notice."""
+    if is_marked(closing):
+        return
+    sentence = Phrase(
+        "This closing was built, copied or changed, so its sums could be single ballots. Decrypt only the object that "
+        "verify_closing returned."
+    )
+    if not closing.election.manifest.allows_skipped_checks:
+        raise StateError(sentence, check="SHR-5")
+    notice("{reason}", reason=sentence)
+
+
+def _decline_small_box(manifest: Manifest) -> None:
+    """Say that too few ballots were given; by an error, unless a program of an earlier release could be the caller."""
+    sentence = Phrase("Nothing was decrypted: there are too few ballots to keep the votes secret.")
+    is_new = manifest.software == UNSPECIFIED_SOFTWARE or not manifest.allows_skipped_checks
+    if manifest.mode == "REAL" and is_new:
+        raise StateError(sentence, check="SHR-5")
+    notice("{reason}", reason=sentence)
+
+
 def verify_closed(closes: int, now: float | None) -> None:
     """Refuse to decrypt unless the current time is given and is not before the close of voting (SHR-5)."""
     if now is None:
         raise ParameterError("To decrypt a real election, pass the current time as now.", check="SHR-5")
+    if not 0 <= now <= MAX_TIME:  # NaN, or a time in milliseconds, would pass for one after the closing
+        raise ParameterError("Give the current time in POSIX seconds.", check="SHR-5")
     if now < closes:
         raise StateError(
             "By this machine's clock it is {now}, and the vote closes {closes}; nothing can be opened "

@@ -13,7 +13,7 @@ from dataclasses import replace
 
 from evote.board.acts_awaiting_signatures import MINUTES
 from evote.board.log_reader import LogReader
-from evote.board.record_folder import RecordFolder
+from evote.board.record_folder import RecordFolder, UnverifiedRecord
 from evote.errors import CouldNotCheck, EvoteError, ParameterError, TooEarly, VerificationError, reason_of
 from evote.manifest import verify_manifest
 from evote.notices import collect_notices
@@ -159,7 +159,7 @@ def run_audit(
         raise ParameterError(
             "There is no stage {stage!r}; choose one of {stages}.", stage=until, stages=", ".join(STAGES[1:])
         )
-    report, folder = Report(until), RecordFolder(path)
+    report, folder = Report(until), UnverifiedRecord(path)
     if isinstance(folder.path, StoragePath):  # workers cannot read it, and it must leave no trace on a disk
         options = replace(options, engine=Engine(), certificates=None)
     folder.verify_is_record()

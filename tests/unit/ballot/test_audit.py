@@ -31,7 +31,8 @@ from support.questions import contest, question
 
 TOY = elections()["toy-512"]
 SIGNER = NoteSigner.generate(f"{TOY.manifest.origin}/reference")
-ELECTION = PublicElection(TOY.seal.replace(reference_key=SIGNER.note_key.to_text()), TOY.manifest, TOY.keys)
+SEAL = TOY.seal.replace(reference_key=SIGNER.note_key.to_text(), signatures=())
+ELECTION = PublicElection(SEAL, TOY.manifest, TOY.keys)
 SLOT = Slot("council", "north", "mainland", 2)
 
 

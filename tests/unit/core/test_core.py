@@ -16,11 +16,13 @@ from pathlib import Path
 
 import pytest
 
-from evote import Choice, Draft, KeyPolicy, ballot, errors, keys, protocol, tally, verify
+from evote import Ballot, Choice, Draft, KeyPolicy, ballot, errors, keys, protocol, tally, verify
 from evote.crypto.merkle import leaf_hash, root_of
 from evote.manifest import Contest, Question, QuestionContest, drawn_by_hand, toy_draft
+from evote.notices import collect_notices
 from evote.protocol import Checkpoint, Entry, Kind, MerkleLog, NoteSigner
 from support.no_io import without_io
+from support.unverified_setup import setup_unverified
 
 EXAMPLE = Path(__file__).parents[3] / "examples" / "core.py"
 LISTS = Contest.of_lists("Council", {"A": ["First"], "B": ["Second"]}, seats=1)
@@ -91,11 +93,11 @@ def test_no_io_test_guard_fails_even_if_code_catches_the_blocked_io_error(attemp
 
 
 @pytest.mark.smoke
-def test_importing_encrypt_ballot_loads_at_most_60_modules_and_no_storage() -> None:
+def test_importing_encrypt_ballot_loads_at_most_75_modules_and_no_storage() -> None:
     script = "import sys; from evote.ballot import encrypt_ballot; print(*sys.modules)"
     run = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)
     loaded = [name for name in run.stdout.split() if name.split(".")[0] == "evote"]
-    assert len(loaded) <= 60
+    assert len(loaded) <= 75
     assert not [name for name in loaded if name.startswith(("evote.storage", "evote.board", "evote.verify"))]
 
 
@@ -175,6 +177,16 @@ def test_adding_ballots_to_tally_rejects_duplicates_and_more_ballots_than_voters
     assert raised(errors.TallyMismatch, tally.add_ballots, election, stuffed).check == "ACT-4"
 
 
+def test_receipt_is_signed_only_for_a_valid_ballot_and_does_not_verify_it_twice(monkeypatch) -> None:
+    election, signer = sealed().election, sealed().service_keys.reference
+    first, second = (ballot.verify_ballot(election, data) for data in ballots()[:2])
+    for invalid in (first.replace(proof=second.proof), first.model_copy(update={"proof": second.proof})):
+        assert raised(errors.InvalidBallot, ballot.sign_receipt, election, signer, invalid).check == "SEL-3"
+    receipt = ballot.sign_receipt(election, signer, Ballot.from_bytes(ballots()[0]))
+    monkeypatch.delattr("evote.protocol.ballot_verification.verify_ballot_proof")
+    assert ballot.sign_receipt(election, signer, first) == receipt
+
+
 def test_receipt_identifies_its_ballot_and_must_be_signed_with_reference_key() -> None:
     election, signers = sealed().election, sealed().service_keys
     accepted = ballot.verify_ballot(election, ballots()[3])
@@ -205,8 +217,9 @@ def test_key_share_refuses_to_decrypt_under_another_key_record_naming_same_trust
         fresh = keys.deal_keys(DRAFT).record
         other = fresh.replace(groups=(fresh.groups[0].replace(trustees=election.keys.trustees),))
     foreign = replace(election, keys=other, seal=election.seal.replace(keys=other.digest()))
-    sums = tally.add_ballots(foreign, [encrypt("x", "council", "a", replace(sealed(), election=foreign))])
-    assert raised(errors.StateError, decrypt, sums, "chair").check == "KEY-8"
+    with setup_unverified():  # the share must protect itself
+        sums = tally.add_ballots(foreign, [encrypt("x", "council", "a", replace(sealed(), election=foreign))])
+        assert raised(errors.StateError, decrypt, sums, "chair").check == "KEY-8"
     given = [keys.contribute_to_drill(other, held) for held in dealt().shares.values()]
     assert raised(errors.StateError, keys.make_drill_shares, other, share, given).check == "KEY-8"
 
@@ -248,19 +261,16 @@ def test_encrypted_sums_are_immutable_and_decryption_rejects_plain_dict() -> Non
         sums.sums = {}
 
 
-def test_decrypting_real_election_without_current_time_raises_parameter_error() -> None:
-    election = sealed().election
-    manifest = election.manifest.replace(mode="REAL")
-    real = replace(election, manifest=manifest, seal=election.seal.replace(manifest=manifest.digest()))
-    assert raised(errors.ParameterError, decrypt, tally.add_ballots(real, []), "chair").check == "SHR-5"
-
-
 def test_tally_gives_no_result_for_contest_with_too_few_ballots() -> None:
     draft = Draft.make(**{name: getattr(DRAFT, name) for name in ("title", "origin", "parameters", "timetable", "policy")}, contests=[LISTS])  # fmt: skip
     strict = keys.seal_draft(draft, dealt(), [f"voter-{number}" for number in range(12)])
     cast = [encrypt("voter-0", "council", "a", strict)]
     sums = tally.add_ballots(strict.election, cast)
-    result = tally.open_sums(sums, decrypt(sums, "chair", "clerk"))
+    usage = tally.MemoryUsageLog()
+    with collect_notices() as noticed:
+        result = tally.open_sums(sums, decrypt(sums, "chair", "clerk", usage=usage))
+    assert len(noticed.sentences) == 1
+    assert all(decrypt(counted()[0], "chair", usage=usage))  # the log is still free
     assert (dict(sums.sums), result.votes, result.counts[0].withheld) == ({}, {}, True)
     verify.verify_tally(strict.election, cast, result)
 
@@ -377,12 +387,26 @@ def test_consistency_check_with_checkpoints_in_reverse_order_raises_parameter_er
     raised(errors.ParameterError, verify.verify_consistency, new, old, log.prove_consistency(old, new))
 
 
-def test_core_tutorial_code_prints_its_documented_output(capsys) -> None:
+@pytest.mark.e2e
+def test_real_example_refuses_early_and_small_counts_without_io_in_at_most_50_lines(capsys) -> None:
+    example = EXAMPLE.with_name("core_real.py")
+    assert len(example.read_text(encoding="utf-8").splitlines()) <= 50
+    with without_io():
+        election = runpy.run_path(str(example))["election"]
+    assert (election.manifest.mode, election.key.n.bit_length()) == ("REAL", 3072)
+    early, small, votes = capsys.readouterr().out.splitlines()
+    assert early.startswith("Refused, before the closing")
+    assert small.startswith("Refused, one ballot")
+    assert votes == "{'meeting.budget': {'yes': 7, 'no': 5}}"
+
+
+@pytest.mark.parametrize("blocks", [1, pytest.param(None, marks=pytest.mark.e2e)], ids=["toy", "whole"])
+def test_core_tutorial_code_prints_its_documented_output(capsys, blocks) -> None:
     page = (EXAMPLE.parents[1] / "docs" / "tutorial" / "core.md").read_text(encoding="utf-8")
     steps, names = re.findall(r"(?s)```python\n(.*?)```\n\n```text\n(.*?)```", page), {}
     assert len(steps) == page.count("```python")
     assert len(steps[0][0].splitlines()) <= 10
-    for program, shown in steps:
+    for program, shown in steps[:blocks]:
         with without_io():
             exec(program, names)
         assert capsys.readouterr().out == shown

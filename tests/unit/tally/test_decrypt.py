@@ -8,10 +8,13 @@ from dataclasses import replace
 import pytest
 
 from evote.errors import StateError
+from evote.manifest import Manifest
+from evote.notices import collect_notices
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.protocol.sum_verification import find_invalid_shares, is_marked
 from evote.record.amendments import Amendment, HoursChange
 from evote.record.sealed_election_data import PublicElection
+from evote.tally import MemoryUsageLog
 from evote.tally.decrypt import decrypt_sums
 from evote.verify import VerifiedClosing, verify_closing
 from support.simulator import CLOSES, LAWFUL, World, signed_by, small_world
@@ -51,6 +54,7 @@ def test_decryption_share_is_deterministic_and_proof_is_randomized(world, closin
 
 
 @pytest.mark.parametrize(("now", "refused"), [(CLOSES - 1, True), (CLOSES, False), (CLOSES + 1, False)])
+@pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_trustee_cannot_decrypt_real_election_before_closing_time(
     world, closing, tmp_path, now, refused
 ) -> None:
@@ -65,6 +69,7 @@ def test_trustee_cannot_decrypt_real_election_before_closing_time(
 
 
 @pytest.mark.parametrize(("now", "refused"), [(CLOSES, True), (CLOSES + 599, True), (CLOSES + 600, False)])
+@pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_trustee_cannot_decrypt_before_extended_closing_time(world, closing, tmp_path, now, refused) -> None:
     real = as_real(closing)
     act = Amendment.make(
@@ -123,3 +128,19 @@ UNMARKED = {
 def test_only_the_unchanged_result_of_verify_closing_is_marked(closing, derive) -> None:
     assert is_marked(closing)
     assert not is_marked(derive(closing))
+
+
+def test_unmarked_closing_gets_a_notice_and_is_refused_above_version_3(
+    world, closing, monkeypatch, tmp_path
+) -> None:
+    share, unmarked = world.shares["roux"], replace(closing)
+    for given, warnings in ((closing, 0), (unmarked, 1)):
+        with collect_notices() as noticed:
+            assert decrypt_sums(given, share, MemoryUsageLog())
+        assert len(noticed.sentences) == warnings
+    monkeypatch.setattr(Manifest, "allows_skipped_checks", False)
+    assert decrypt_sums(closing, share, MemoryUsageLog())
+    with pytest.raises(StateError) as caught:
+        decrypt_sums(unmarked, share, FileShareUsageLog((tmp_path / "m",)))
+    assert caught.value.check == "SHR-5"
+    assert not (tmp_path / "m").exists()

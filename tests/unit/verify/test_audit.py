@@ -143,6 +143,7 @@ def real() -> World:
 
 
 @pytest.mark.parametrize("seconds", [0, 1])
+@pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_early_opening_or_closing_of_real_election_is_rejected(seconds) -> None:
     """The acts alone: with toy keys the manifest of a real election is refused before."""
     world = real()

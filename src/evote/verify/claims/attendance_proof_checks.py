@@ -15,7 +15,7 @@ from typing import Final
 from evote.board.record_folder import RecordFolder
 from evote.crypto.merkle import leaf_hash, verify_inclusion
 from evote.errors import BoardInconsistency, ParameterError, VerificationError
-from evote.manifest import Manifest, UnitCommitment, verify_manifest
+from evote.manifest import Manifest, UnitCommitment
 from evote.manifest.roll_commitment import total_weight
 from evote.phrases import Phrase
 from evote.record import Closing, paths
@@ -30,8 +30,7 @@ from evote.record.attendance import (
 )
 from evote.record.issuer_note import current_key
 from evote.record.log_entry import Entry, Kind
-from evote.record.sealed_election_data import PublicElection
-from evote.record.setup_verification import verify_seal
+from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.translatable_count_phrases import voters_in_words
 from evote.verify.signed_acts import verify_closing_form
 
@@ -51,17 +50,15 @@ def read_closing(folder: RecordFolder, election: PublicElection) -> Closing:
         election: Its seal, manifest and keys; the caller compares the election id.
 
     Raises:
-        ParameterError: The manifest breaks a rule (MAN).
-        VerificationError: The closing is missing (REC-2), malformed or from another election (ACT-1, ACT-3), or does
-            not match the closing checkpoint (ACT-5, REC-3).
+        VerificationError: The election is invalid; or the closing is missing (REC-2), malformed, from another
+            election (ACT-1, ACT-3), or does not match the closing checkpoint (ACT-5, REC-3).
         InvalidSignature: Not signed by the register's or the log's key (ACT-3, BRD-6).
         EncodingError: A file is not canonical (ENC, BRD).
         StorageError: The log cannot be read.
 
     Spec: ACT-3, ACT-5, REC-3
     """
-    verify_seal(election)
-    verify_manifest(election.manifest)
+    verify_usable(election)
     act = folder.read(paths.CLOSE, Closing)
     verify_closing_form(election, act)
     saved, log = folder.closing_checkpoint(election), folder.log(election)

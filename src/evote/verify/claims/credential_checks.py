@@ -15,7 +15,7 @@ from evote.phrases import Phrase, printable
 from evote.record import Closing
 from evote.record.attendance import AttendanceLine, is_mark_signed, units_by_section
 from evote.record.issuer_note import IssuerNote
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.verify.claims.attendance_proof_checks import verify_attendance_list, verify_roll
 from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress
@@ -81,6 +81,7 @@ def verify_credentials(
 
     Spec: ELG-5, ELG-11
     """
+    verify_usable(election)
     verify_type("keys", keys, VoterKeys)
     lines, notes, manifest = tuple(lines), tuple(notes), election.manifest
     for name, items, kind in (("lines", lines, AttendanceLine), ("notes", notes, IssuerNote)):

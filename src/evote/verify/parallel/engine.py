@@ -21,7 +21,7 @@ from evote.crypto.big_integer_arithmetic import mpz
 from evote.errors import REFUSALS, EvoteError, VerificationError
 from evote.manifest import Manifest
 from evote.phrases import Phrase
-from evote.protocol.ballot_verification import BallotAuditor, BallotFinding
+from evote.protocol.ballot_verification import BallotFinding, RecordBallotAuditor
 from evote.protocol.encrypted_unit_totals import Tallies, UnitTally
 from evote.record import Seal, paths
 from evote.record.keys import KeyRecord
@@ -114,7 +114,7 @@ def verify_part(part: LogPart, election: PublicElection | None = None) -> PartRe
     """
     try:
         election = election or read_election(part.source, part.election)
-        auditor = BallotAuditor(election)
+        auditor = RecordBallotAuditor(election)
     except REFUSALS as failure:  # this worker sees a different record
         return PartResult(error=_as_plain_error(failure, paths.SEAL))
     error: tuple[str, str, Phrase] | tuple[()] = ()
