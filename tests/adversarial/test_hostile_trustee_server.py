@@ -474,6 +474,7 @@ def test_second_box_stops_the_count_before_the_code_is_asked_for(
     try:
         if command == "tally copy":
             terminal.answer("(0 = back)", "alice.share")
+        terminal.answer("just press Enter. >", "")  # no receipts
         terminal.answer("Bruno Petit sent, or type 'none':", "none")
         terminal.answer("Chloé Durand sent, or type 'none':", other_fingerprint)
         terminal.see("Another trustee was shown a different ballot box.")

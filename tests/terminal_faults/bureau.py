@@ -198,7 +198,9 @@ class Sitting:
                 self.window.see(half)
                 self.window.send("\r")
             asked = self.window.question(self.answers)[0]
-            assert asked == (OBSERVATION if self.asked == RECEIPTS else self.asked)  # only its ">" is shown again
+            assert asked == (
+                OBSERVATION if self.asked == RECEIPTS else self.asked
+            )  # only its ">" is shown again
         return False
 
     def _fumble(self) -> None:

@@ -67,8 +67,9 @@ if TYPE_CHECKING:
     from evote.office.setup.works_council import WorksCouncil
     from evote.office.status_and_next_step import Agenda, Wait
     from evote.office.trustee.pending import Duty
+    from evote.office.trustee.preparation import prepare_duty
     from evote.office.trustee.proposal import Proposal
-    from evote.office.trustee.task import Task, prepare_duty
+    from evote.office.trustee.task import Task
     from evote.office.trustee_usb_file_exchange import Collected, Exported
 
 

@@ -8,10 +8,11 @@ Spec: RMT-9 to RMT-11, RMT-20
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
-from typing import Final
+from typing import Final, TypeVar
 
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, ActsFolder, act_name
 from evote.board.manifest_draft_file import read_draft
@@ -26,7 +27,8 @@ from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import DECRYPT
-from evote.office.trustee.task import Task, prepare_duty
+from evote.office.trustee.preparation import prepare_duty
+from evote.office.trustee.task import Task
 from evote.phrases import Phrase, printable
 from evote.record.key_verification import verify_key_record
 from evote.record.keys import KeyRecord
@@ -57,6 +59,7 @@ from evote.wizard.share_operations import SharePrompt, destroy_share, open_with_
 from evote.wizard.signing import HELP_SHARES
 from evote.wizard.ui import GoBack, current_ui
 
+Result = TypeVar("Result")
 _WAITING_STAGES: Final = ("key", "drill", "seal", "opening", "closing", "decryption", "minutes")
 """The stages that end within a meeting. After any other, the trustee comes back later."""
 _KEEP_TEXT: Final = Phrase(
@@ -160,17 +163,25 @@ class RemoteTrusteeSession:
             tell("The server warns: {alert}", alert=alert)
 
     def _prepare(self, name: str) -> Task | None:
-        """Verify a duty in the copy; return None if that fails because the server has moved on meanwhile (ANS-1)."""
+        """Verify a duty in the copy, with this trustee's share file; return None as `_verified` does."""
         copy = self.files.copy
-        try:
-            keys = (
-                ElectionFolder(copy).election().keys
-                if name == DECRYPT
-                else ActsFolder(copy).election_of(name).keys
-            )
-            share_file = self._share_path(keys)  # before the trustee reads anything
+        read = (
+            ElectionFolder(copy).election if name == DECRYPT else partial(ActsFolder(copy).election_of, name)
+        )
+        if (election := self._verified(read)) is None:
+            return None
+        share_file = self._share_path(election.keys)  # before the trustee reads anything
+
+        def prepare() -> Task:
             with progress_bar("Verifying the record") as progress:
                 return prepare_duty(copy, name, share_file, workers=self.workers, progress=progress)
+
+        return self._verified(prepare)
+
+    def _verified(self, read: Callable[[], Result]) -> Result | None:
+        """Verify something in the copy; return None if that fails because the server has moved on meanwhile (ANS-1)."""
+        try:
+            return read()
         except REFUSALS:
             current_ui().pause(POLL_SECONDS)
             if self.election.state().revision == self.state.revision:

@@ -16,7 +16,7 @@ from evote.manifest import Draft
 from evote.office.organiser_api import Office
 from evote.office.setup.pre_sealing_checklist import CheckItem
 from evote.office.status_and_next_step import Agenda
-from evote.office.trustee.task import make_task
+from evote.office.trustee.preparation import make_task
 from evote.phrases import Phrase
 from evote.record.sealed_election_data import PublicElection
 from evote.wizard.prompts import (

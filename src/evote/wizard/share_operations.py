@@ -15,7 +15,8 @@ from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import DECRYPT
-from evote.office.trustee.task import Task, prepare_duty
+from evote.office.trustee.preparation import prepare_duty
+from evote.office.trustee.task import Task
 from evote.phrases import Phrase, printable
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.files import is_folder

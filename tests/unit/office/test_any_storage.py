@@ -25,7 +25,7 @@ from evote import (
     verify_record,
 )
 from evote.manifest import Contest, Question, QuestionContest, Timetable, toy_draft
-from evote.office import ElectionStage
+from evote.office import ElectionStage, prepare_duty
 from evote.office import organiser_api as office_module
 from evote.office.archive import purge
 from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_roll
@@ -227,8 +227,10 @@ class SignedElection:
         office = self.office = Office.open(self.office.folder, workers=2, clock=self.clock)
         root = office.start_count().root
         office.export(self.usb_drive)
-        for trustee in self.trustees[:2]:
-            assert trustee.decrypt(root, workers=2)
+        first, second = self.trustees[:2]
+        assert first.decrypt(root, workers=2)
+        task = prepare_duty(second.folder, "decrypt", second.file, workers=2, clock=self.clock)
+        assert second.perform(task.with_fingerprints(root))
         office.collect(self.usb_drive)
         with pytest.raises(StateError) as caught:
             office.count()

@@ -28,7 +28,8 @@ from evote.office.remote.snapshot import RemoteDuty, Snapshot
 from evote.office.remote.stored_shares import erase_shares, stored_keys
 from evote.office.remote.stored_state import set_state, state_lock
 from evote.office.remote.used_keys import UsedKeys
-from evote.office.trustee.task import meet_need, prepare_duty
+from evote.office.trustee.preparation import prepare_duty
+from evote.office.trustee.task import meet_need
 from evote.record import Amendment, Opening, paths
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree

@@ -28,6 +28,7 @@ from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.trustee.duties import DutyFacts, verify_ready
 from evote.office.trustee.pending import Duty, pending_duties
+from evote.office.trustee.preparation import gather_facts, make_task
 from evote.office.trustee.proposal import (
     Proposal,
     is_verified,
@@ -35,7 +36,7 @@ from evote.office.trustee.proposal import (
     verify_is_election,
 )
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.office.trustee.task import Task, facts_of, gather_facts, make_task, with_supplied
+from evote.office.trustee.task import Task, facts_of, with_supplied
 from evote.protocol.ballot_box_fingerprint import verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing, is_marked
 from evote.record import paths

@@ -12,13 +12,9 @@ from functools import partial
 from typing import Final, Literal
 
 from evote.board.acts_awaiting_signatures import OPEN
-from evote.board.record_folder import ElectionFolder
-from evote.clock import Clock, system_clock
 from evote.documents.signed_act_text import describe_election_id
 from evote.errors import CouldNotCheck, ParameterError, StateError, VerificationError, verify_type
 from evote.languages import Language, translate
-from evote.office.ceremony.share_files import read_share_file
-from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.credentials import check_issuer_files, export_list
 from evote.office.trustee.decisions import add_decisions
 from evote.office.trustee.duties import (
@@ -30,15 +26,11 @@ from evote.office.trustee.duties import (
     run_checks,
     verify_ready,
 )
-from evote.office.trustee.memory import TrusteeMemory
-from evote.office.trustee.pending import Duty
-from evote.office.trustee.proposal import Proposal, lines_as_text, read_verified_closing
-from evote.office.trustee.receipts import ClosedBox, ReceiptVerdict, describe_receipts
-from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.office.trustee.proposal import Proposal, lines_as_text
+from evote.office.trustee.receipts import ReceiptVerdict, describe_receipts
 from evote.phrases import Phrase
 from evote.protocol.ballot_box_fingerprint import parse_fingerprint, verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing
-from evote.record import Closing
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.verify import CredentialReport
@@ -113,7 +105,7 @@ class Task:
         missing = [receipt.reference for receipt in checked if receipt.verdict == "missing"]
         self._facts.memory.add_missing(missing)
         task = replace(self, receipts=(*self.receipts, *(receipt.verdict for receipt in checked)))
-        return _updated(task, [*describe_receipts(checked), *([MISSING_BALLOT] if missing else [])])
+        return updated(task, [*describe_receipts(checked), *([MISSING_BALLOT] if missing else [])])
 
     def with_fingerprints(self, received: str | bytes | Iterable[str | bytes]) -> Task:
         """Compare the box with the first fingerprint that each other trustee has sent; [] states that none has come.
@@ -149,7 +141,7 @@ class Task:
         The comparison then starts again. Never use this to accept a second, "corrected" fingerprint.
         """
         self._facts.memory.set_difference(found=False)
-        return _updated(self, (), replace(self._facts, met=self._facts.met - {"fingerprints"}))
+        return updated(self, (), replace(self._facts, met=self._facts.met - {"fingerprints"}))
 
     def with_issuer_files(
         self,
@@ -238,103 +230,7 @@ class Task:
         add_decisions(
             self._out, facts.election, [translate(language or facts.election.manifest.languages[0], remark)]
         )
-        return _updated(self, [Phrase("Kept for the minutes: {remark}", remark=remark)], facts)
-
-
-def prepare_duty(
-    folder: LocationLike,
-    duty: Duty | str,
-    share_file: LocationLike | None,
-    *,
-    out: LocationLike | None = None,
-    workers: int | None = 1,
-    progress: Progress = no_progress,
-    clock: Clock = system_clock,
-) -> Task:
-    """Verify the record and make every check before a trustee signs an act or decrypts; this needs no activation code.
-
-    Args:
-        folder: The election folder, or a copy from `Office.export` or `RemoteElection.sync`; untrusted.
-        duty: From `Trustee.duties`; or `decrypt`, or an act's name: `seal`, `open`, `amend-1`, `close`, `minutes`.
-        share_file: The trustee's. None on a machine that several use: `Trustee.perform` then makes its checks.
-        out: Where to keep a decision of the bureau, if the copy is read-only.
-
-    Raises:
-        StateError: The duty is not due, or a check refuses; `check` names the rule.
-        VerificationError: The act or the record is invalid.
-
-    Spec: RMT-9 to RMT-11, RMT-22
-    """
-    verify_type("duty", duty, Duty, str)
-    name, folder = duty if isinstance(duty, str) else duty.act or duty.step, as_location(folder)
-    if name in ("drill", "destroy"):
-        raise ParameterError("This duty needs no task; call Trustee.{step}.", step=name, check="ACT-8")
-    file = None if share_file is None else as_location(share_file)
-    trustee = (
-        read_share_file(file).header.trustee if file else ""
-    )  # a mistyped name must not wait for the rest
-    subject = (
-        read_verified_closing(folder, workers, progress)
-        if name == DECRYPT
-        else Proposal.read(folder, name, workers=workers, progress=progress, clock=clock)
-    )
-    return make_task(
-        folder, subject, file, trustee, clock=clock, out=None if out is None else as_location(out)
-    )
-
-
-def make_task(
-    folder: Location,
-    subject: Proposal | VerifiedClosing | PublicElection,
-    share_file: Location | None = None,
-    trustee: str = "",
-    *,
-    clock: Clock = system_clock,
-    out: Location | None = None,
-) -> Task:
-    """Make the checks for what has just been verified. An election stands for its opening, before that is proposed."""
-    facts = gather_facts(folder, subject, share_file, trustee, clock)
-    run_checks(facts)  # a box that is refused must not be remembered
-    if facts.name == DECRYPT:
-        facts.memory.forget_missing(facts.remembered_receipts("found"))
-    if facts.closing and (facts.place == "server" or (facts.place == "exported" and facts.name == DECRYPT)):
-        # Not for a closing that a bureau in one room proposes: it may withdraw that, and let the vote go on.
-        facts.memory.show(facts.fingerprint)
-    proposal = subject if isinstance(subject, Proposal) else None
-    closing = subject if isinstance(subject, VerifiedClosing) else None
-    lines = list(proposal.lines if proposal else ())
-    # Once more, since another process may have shown another box meanwhile.
-    lines += (finding for finding in run_checks(facts) if isinstance(finding, Phrase))
-    return _updated(Task(facts, folder, out or folder, (), proposal, closing), lines)
-
-
-def gather_facts(
-    folder: Location,
-    subject: Proposal | VerifiedClosing | PublicElection,
-    share_file: Location | None,
-    trustee: str,
-    clock: Clock,
-) -> DutyFacts:
-    """Return what the checks read, before any person's input."""
-    name, closing, root = OPEN, None, b""
-    if isinstance(subject, VerifiedClosing):
-        name, closing, root = DECRYPT, subject.closing, subject.root
-    elif isinstance(subject, Proposal):
-        name, closing = subject.name, subject.act if isinstance(subject.act, Closing) else None
-    election = subject if isinstance(subject, PublicElection) else subject.election
-    place: Literal["office", "exported", "server"] = "exported"
-    if is_copy_from_server(
-        folder
-    ):  # first, so that no folder that a server has filled passes for the office's
-        place = "server"
-    elif ElectionFolder(folder).is_office:
-        place = "office"
-    box = ClosedBox(folder, election, closing.ballots) if closing else None
-    usage = (
-        FileShareUsageLog.of_share_file(share_file, trustee, election.keys.digest()) if share_file else None
-    )
-    memory = TrusteeMemory(election, share_file)
-    return DutyFacts(name, election, place, clock, memory, closing, box, root, trustee, usage)
+        return updated(self, [Phrase("Kept for the minutes: {remark}", remark=remark)], facts)
 
 
 def facts_of(task: Task) -> DutyFacts:
@@ -351,7 +247,7 @@ def meet_need(task: Task, need: Need, lines: Iterable[Phrase] = ()) -> Task:
     """Count a need as met. Outside this module, only the exceptions of docs/spec/duties.md may call it."""
     facts = facts_of(task)
     refusal = facts.memory.refusal if need == "voting-codes" else facts.known_refusal
-    return _updated(task, lines, replace(facts, met=facts.met | {need}, known_refusal=refusal))
+    return updated(task, lines, replace(facts, met=facts.met | {need}, known_refusal=refusal))
 
 
 def with_supplied(facts: DutyFacts, task: Task) -> DutyFacts:
@@ -366,7 +262,7 @@ def with_supplied(facts: DutyFacts, task: Task) -> DutyFacts:
 
 def following(task: Task, earlier: Task) -> Task:
     """Spare the trustee the questions that they have just answered for an earlier task."""
-    return _updated(task, (), with_supplied(facts_of(task), earlier))
+    return updated(task, (), with_supplied(facts_of(task), earlier))
 
 
 def may_decide_on_codes(task: Task) -> bool:
@@ -393,7 +289,8 @@ def _unverified_codes(facts: DutyFacts) -> Phrase:
     return Phrase("On at least one machine, the voting codes were not checked before the count.")
 
 
-def _updated(task: Task, added: Iterable[Phrase | bytes], facts: DutyFacts | None = None) -> Task:
+def updated(task: Task, added: Iterable[Phrase | bytes], facts: DutyFacts | None = None) -> Task:
+    """Return a task with more lines, and a warning if the memory could not be written."""
     facts, lines = facts or facts_of(task), (*task.lines, *added)
     if not facts.memory.is_saved and not any(line is _NOT_REMEMBERED for line in lines):
         lines = (*lines, _NOT_REMEMBERED)

@@ -17,9 +17,10 @@ from evote.office import Proposal
 from evote.office.remote_client import local_copy
 from evote.office.trustee import duties
 from evote.office.trustee.memory import TrusteeMemory
+from evote.office.trustee.preparation import make_task
 from evote.office.trustee.proposal import read_verified_closing
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.office.trustee.task import make_task, verify_settled
+from evote.office.trustee.task import verify_settled
 from evote.storage import MemoryStorage, StoragePath
 from evote.verify.report import no_progress
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`prepare_duty` and `Trustee.perform` in Python, what they remember, and the released `sign` and `decrypt`."""
+"""`prepare_duty` and `Trustee.perform`, their receipts (CKP-2) and memory, and the released `sign` and `decrypt`."""
 
 from __future__ import annotations
 

@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`prepare_duty`: from a folder and a duty to a verified `Task`.
+
+Spec: RMT-9 to RMT-11, RMT-22
+"""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from evote.board.acts_awaiting_signatures import OPEN
+from evote.board.record_folder import ElectionFolder
+from evote.clock import Clock, system_clock
+from evote.errors import ParameterError, verify_type
+from evote.office.ceremony.share_files import read_share_file
+from evote.office.remote_client.local_copy import is_copy_from_server
+from evote.office.trustee.duties import (
+    DECRYPT,
+    DutyFacts,
+    run_checks,
+)
+from evote.office.trustee.memory import TrusteeMemory
+from evote.office.trustee.pending import Duty
+from evote.office.trustee.proposal import Proposal, read_verified_closing
+from evote.office.trustee.receipts import ClosedBox
+from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.office.trustee.task import Task, updated
+from evote.phrases import Phrase
+from evote.protocol.sum_verification import VerifiedClosing
+from evote.record import Closing
+from evote.record.sealed_election_data import PublicElection
+from evote.storage.file_location_type import Location, LocationLike, as_location
+from evote.verify.log_audit import Progress
+from evote.verify.report import no_progress
+
+
+def prepare_duty(
+    folder: LocationLike,
+    duty: Duty | str,
+    share_file: LocationLike | None,
+    *,
+    out: LocationLike | None = None,
+    workers: int | None = 1,
+    progress: Progress = no_progress,
+    clock: Clock = system_clock,
+) -> Task:
+    """Verify the record and make every check before a trustee signs an act or decrypts; this needs no activation code.
+
+    Args:
+        folder: The election folder, or a copy from `Office.export` or `RemoteElection.sync`; untrusted.
+        duty: From `Trustee.duties`; or `decrypt`, or an act's name: `seal`, `open`, `amend-1`, `close`, `minutes`.
+        share_file: The trustee's. None on a machine that several use: `Trustee.perform` then makes its checks.
+        out: Where to keep a decision of the bureau, if the copy is read-only.
+
+    Raises:
+        StateError: The duty is not due, or a check refuses; `check` names the rule.
+        VerificationError: The act or the record is invalid.
+
+    Spec: RMT-9 to RMT-11, RMT-22
+    """
+    verify_type("duty", duty, Duty, str)
+    name, folder = duty if isinstance(duty, str) else duty.act or duty.step, as_location(folder)
+    if name in ("drill", "destroy"):
+        raise ParameterError("This duty needs no task; call Trustee.{step}.", step=name, check="ACT-8")
+    file = None if share_file is None else as_location(share_file)
+    trustee = (
+        read_share_file(file).header.trustee if file else ""
+    )  # a mistyped name must not wait for the rest
+    subject = (
+        read_verified_closing(folder, workers, progress)
+        if name == DECRYPT
+        else Proposal.read(folder, name, workers=workers, progress=progress, clock=clock)
+    )
+    return make_task(
+        folder, subject, file, trustee, clock=clock, out=None if out is None else as_location(out)
+    )
+
+
+def make_task(
+    folder: Location,
+    subject: Proposal | VerifiedClosing | PublicElection,
+    share_file: Location | None = None,
+    trustee: str = "",
+    *,
+    clock: Clock = system_clock,
+    out: Location | None = None,
+) -> Task:
+    """Make the checks for what has just been verified. An election stands for its opening, before that is proposed."""
+    facts = gather_facts(folder, subject, share_file, trustee, clock)
+    run_checks(facts)  # a box that is refused must not be remembered
+    if facts.name == DECRYPT:
+        facts.memory.forget_missing(facts.remembered_receipts("found"))
+    if facts.closing and (facts.place == "server" or (facts.place == "exported" and facts.name == DECRYPT)):
+        # Not for a closing that a bureau in one room proposes: it may withdraw that, and let the vote go on.
+        facts.memory.show(facts.fingerprint)
+    proposal = subject if isinstance(subject, Proposal) else None
+    closing = subject if isinstance(subject, VerifiedClosing) else None
+    lines = list(proposal.lines if proposal else ())
+    # Once more, since another process may have shown another box meanwhile.
+    lines += (finding for finding in run_checks(facts) if isinstance(finding, Phrase))
+    return updated(Task(facts, folder, out or folder, (), proposal, closing), lines)
+
+
+def gather_facts(
+    folder: Location,
+    subject: Proposal | VerifiedClosing | PublicElection,
+    share_file: Location | None,
+    trustee: str,
+    clock: Clock,
+) -> DutyFacts:
+    """Return what the checks read, before any person's input."""
+    name, closing, root = OPEN, None, b""
+    if isinstance(subject, VerifiedClosing):
+        name, closing, root = DECRYPT, subject.closing, subject.root
+    elif isinstance(subject, Proposal):
+        name, closing = subject.name, subject.act if isinstance(subject.act, Closing) else None
+    election = subject if isinstance(subject, PublicElection) else subject.election
+    place: Literal["office", "exported", "server"] = "exported"
+    if is_copy_from_server(
+        folder
+    ):  # first, so that no folder that a server has filled passes for the office's
+        place = "server"
+    elif ElectionFolder(folder).is_office:
+        place = "office"
+    box = ClosedBox(folder, election, closing.ballots) if closing else None
+    usage = (
+        FileShareUsageLog.of_share_file(share_file, trustee, election.keys.digest()) if share_file else None
+    )
+    memory = TrusteeMemory(election, share_file)
+    return DutyFacts(name, election, place, clock, memory, closing, box, root, trustee, usage)
