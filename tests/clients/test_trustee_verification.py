@@ -302,7 +302,7 @@ def test_second_box_and_other_history_are_refused(voting: World, tmp_path: Path)
         "Unchecked log-behind",
         "right",
     ]
-    assert found[1]["result"]["box"]["fingerprint"] != found[4]["result"]["box"]["fingerprint"]
+    assert found[1]["result"]["closing"]["fingerprint"] != found[4]["result"]["closing"]["fingerprint"]
 
 
 @pytest.mark.e2e
