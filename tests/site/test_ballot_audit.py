@@ -106,7 +106,7 @@ def test_copied_ballot_is_replaced_but_sent_only_once_confirmed_again(
     anna.confirm()
     assert commitments_sent(anna, served) == [first, second]
 
-    anna.reads("Give its tracking code to the election committee")  # the server may have kept that ballot
+    anna.reads("A ballot of yours was refused as a copy")  # the server may have kept that ballot
     refused = anna.text("#refused code").removeprefix("(BAL-4) ")
     with anna.page.expect_download() as download:
         anna.click("Save my receipt")

@@ -122,6 +122,9 @@ def test_only_already_connected_voter_can_vote_after_closing_time(
     ahead.visit("/proof/")
     ahead.write("Tracking code or ballot reference", reference)
     ahead.follow("#check button:enabled")
+    ahead.reads("Your ballot was found")
+    ahead.page.context.route("**/v1/reference", lambda route: route.fulfill(json={"presence": "pending"}))
+    ahead.follow("#check button:enabled")  # the service does not say whether it holds the ballot
     ahead.reads("This device’s clock is fast.")
     assert ahead.page.locator("#verdict .missing").count() == 0
 

@@ -80,7 +80,8 @@ function keepTrue(said, { counted, withheld }, { contest, closingSigner, waiting
 function kindOf(verdict) {
   const { presence, overdue, confirmed, waiting } = verdict;
   if (presence === "pending" && waiting === "absent") return "absent";
-  if (overdue) return doubtOf(verdict);
+  const doubt = overdue && doubtOf(verdict);
+  if (doubt === "overdue" || (doubt && waiting !== "found")) return doubt; // a fast clock does not hide a ballot that was found
   if (presence === "found" || waiting === "found") return confirmed ? "found" : "listed";
   return presence;
 }
