@@ -55,7 +55,7 @@ def test_first_election_tutorial_runs_as_printed(tmp_path) -> None:
     assert "The key opens with every required quorum." in said
     assert said.count("Your ballot is in the box.") == 2
     assert "The ballot was accepted and is not due to be published yet." in said
-    assert "The ballot was found in the server's list. Not yet confirmed by the trustees." in said
+    assert "The ballot was found in the closed box. This is a test, and its closing is unsigned." in said
     assert "ballots 3, attendance marks 3" in said
     assert "Still needed: 2 more of the bureau" in said
     assert "A quorum is reached." in said
