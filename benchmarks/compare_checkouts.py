@@ -10,6 +10,7 @@ The exit status is 1 if the median ratio of five pairs exceeds 1.05.
 from __future__ import annotations
 
 import argparse
+import inspect
 import os
 import statistics
 import subprocess
@@ -21,7 +22,6 @@ from contextlib import ExitStack
 from pathlib import Path
 from secrets import token_urlsafe
 
-import evote
 from evote import BallotBox, Choice, Office, Trustee, encrypt_ballot, verify_record
 from evote.ballot import base_table
 from evote.manifest import Contest, toy_draft
@@ -71,7 +71,7 @@ def measurements(folder: Path, parameters: str, casts: int) -> Iterator[float]:
 
 def serve(checkout: Path, parameters: str, casts: int) -> None:
     """Answer each line of the standard input with the next measurement."""
-    if not Path(evote.__file__).is_relative_to(checkout):
+    if not Path(inspect.getfile(Office)).is_relative_to(checkout):
         sys.exit(f"{checkout} is no checkout of evote.")
     with tempfile.TemporaryDirectory() as folder:
         os.environ["EVOTE_STATE_HOME"] = f"{folder}/state"

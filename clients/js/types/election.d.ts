@@ -33,9 +33,9 @@ export function applyAmendment(now: InForce, { change, time }: import("./kinds.j
 /** A verified election. */
 export class Election {
     /**
-     * Read the files of an election. `Client` also verifies the key's certificate with `verifyModulus`.
+     * Read the files of an election, and verify its seal, its key policy and its key's certificate.
      *
-     * Spec: ACT-1, ACT-7, ACT-8, KEY-7, KEY-8
+     * Spec: ACT-1, ACT-7, ACT-8, KEY-7, KEY-8, MOD
      *
      * @param {object} files As published in the record; untrusted.
      * @param {Uint8Array} files.seal
@@ -43,7 +43,7 @@ export class Election {
      * @param {Uint8Array} files.keys
      * @param {Uint8Array[]} [files.amendments] In order.
      * @param {Uint8Array} [expected] The election id that the bureau announced.
-     * @param {boolean} [proposed] For trustees: the seal is not signed yet.
+     * @param {boolean} [proposed] For trustees: the seal is not signed yet, so a real election takes no ballot.
      * @throws {import("./errors.js").Refused}
      */
     static read({ seal: sealed, manifest: written, keys: dealt, amendments }: {
@@ -66,6 +66,8 @@ export class Election {
     key: PublicKey;
     noteKeys: import("./notes.js").NoteKey[];
     inForce: InForce;
+    /** A real election that was read without its signatures takes no ballot. */
+    isProposed: boolean;
     get logKey(): import("./notes.js").NoteKey;
     /**
      * Check all amendments, and put them into force. If one is wrong, or one that was in force is gone, nothing changes.

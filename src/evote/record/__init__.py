@@ -51,7 +51,7 @@ if TYPE_CHECKING:
         QuestionMinutes,
         Ratio,
     )
-    from evote.record.signatures import SignedAct, TrusteeSignature
+    from evote.record.signatures import ActSignature, SignedAct, TrusteeSignature
     from evote.record.signed_acts import (
         BallotsHead,
         Closing,
@@ -80,10 +80,10 @@ if TYPE_CHECKING:
 
 
 __all__ = [
-    "ATTENDANCE_NOTE_HEADER", "MAX_VOTER_ID_LENGTH", "Absence", "Amendment", "AnyMinutes", "AnyOutcome", "Archive",
-    "ArchivedFile", "AttendanceLine", "AttendanceNote", "AttendanceProof", "BallotsHead", "Cause", "CircleRecord",
-    "Claim", "Closing", "ContestMinutes", "ContestTurnout", "DecryptionShare", "Drill", "DrillContribution",
-    "DrillShares", "EffectiveTerms", "HoursChange", "IncidentEntry", "KeyGroup", "KeyHolder",
+    "ATTENDANCE_NOTE_HEADER", "MAX_VOTER_ID_LENGTH", "Absence", "ActSignature", "Amendment", "AnyMinutes",
+    "AnyOutcome", "Archive", "ArchivedFile", "AttendanceLine", "AttendanceNote", "AttendanceProof", "BallotsHead",
+    "Cause", "CircleRecord", "Claim", "Closing", "ContestMinutes", "ContestTurnout", "DecryptionShare", "Drill",
+    "DrillContribution", "DrillShares", "EffectiveTerms", "HoursChange", "IncidentEntry", "KeyGroup", "KeyHolder",
     "KeyShareFile", "KeyShareHeader", "ListOutcome", "ListShare", "Machine", "Minutes", "MinutesAct", "Opening",
     "QuestionMinutes", "QuestionOutcome", "QuestionsRecord", "Ratio", "ReferenceKey", "ReferenceKeyChange", "Result",
     "ResumeChange", "Seal", "SeatStep", "SeatsRecord", "SignedAct", "SoftwareChange", "Sum", "SuspendChange",
