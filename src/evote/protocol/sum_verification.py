@@ -79,7 +79,7 @@ def _contents_digest(closing: VerifiedClosing) -> bytes:
     items = [election.id, u64(point.size), point.root, u32(point.amendments), *(act.digest() for act in acts)]
     for name, total in closing.sums.items():
         items += (name.encode(), total.digest())
-    return framed_digest("evote/verified-closing", items)  # never leaves the process
+    return framed_digest("evote/v1/verified-closing", items)
 
 
 def mark_verified(closing: VerifiedClosing) -> VerifiedClosing:
