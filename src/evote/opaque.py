@@ -19,6 +19,7 @@ from evote.manifest.sample_election_figures import Cohort
 from evote.manifest.trustee_threshold_policy import KeyPlan
 from evote.office.lots.in_progress_drawing_files import Announcement, AttemptStatus, Commitment, Revelation
 from evote.office.remote.used_keys import UsedKeys
+from evote.office.trustee.duties import DutyFacts
 from evote.proofs.ballot_validity import SelectionProof, SelectionStatement
 from evote.proofs.decryption import Position
 from evote.protocol.encrypted_unit_totals import UnitTally
@@ -29,8 +30,8 @@ from evote.verify.parallel.cache import Certificate, PartJournal, VerifiedPart, 
 
 __all__ = [
     "AccessStructure", "Announcement", "AttemptStatus", "BallotPlan", "BallotProof", "BoxContext", "Bundle",
-    "Certificate", "CertificateRecord", "Cohort", "Commitment", "DrawingSecret", "EncryptionKey", "KeyPlan",
-    "KeyShareSecret", "LogPrefix", "ModulusCertificate", "PartJournal", "Position", "ProvenShare", "PublicKey",
-    "Revelation", "SealedSecret", "SelectionProof", "SelectionStatement", "SigningKey", "UnitTally", "UsedKeys",
-    "VerifiedPart", "VerifiedRoot", "WitnessKey",
+    "Certificate", "CertificateRecord", "Cohort", "Commitment", "DrawingSecret", "DutyFacts", "EncryptionKey",
+    "KeyPlan", "KeyShareSecret", "LogPrefix", "ModulusCertificate", "PartJournal", "Position", "ProvenShare",
+    "PublicKey", "Revelation", "SealedSecret", "SelectionProof", "SelectionStatement", "SigningKey", "UnitTally",
+    "UsedKeys", "VerifiedPart", "VerifiedRoot", "WitnessKey",
 ]  # fmt: skip

@@ -97,10 +97,7 @@ def test_decrypt_command_has_three_answers_and_minutes_keep_decisions(at) -> Non
     assert not has_acted(hosted)
     evote(*decrypt, *share(hosted), "--letters", "letters", "--decision", DECISION)
     evote(*decrypt, *share(hosted, "bruno"), "--decision", "Once is enough.")
-    evote("tally", "finish", hosted.folder, "--remarks", "No complaint.", "--workers", 1, status=1)
-    for trustee in ("alice", "bruno"):
-        evote("sign", hosted.folder, *share(hosted, trustee))
-    evote("tally", "finish", hosted.folder, "--workers", 1)
+    evote("tally", "finish", hosted.folder, "--remarks", "No complaint.", "--workers", 1)
     evote("minutes", hosted.folder, "--out", "minutes")
     printed = unescape("".join(page.read_text() for page in Path("minutes").rglob("*.html")))
     for text in (REMARK, "Once is enough.", "No complaint.", ISSUER.text, "does not prove that"):

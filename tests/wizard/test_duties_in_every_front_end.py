@@ -113,6 +113,16 @@ def test_missing_ballot_is_remembered_until_the_minutes_have_the_decision(at, fr
     assert remarks.endswith(f"missing from the box: 1. The bureau's decision: {DECISION}")
 
 
+def test_trustee_who_found_a_ballot_missing_is_reminded_before_signing_the_minutes(at) -> None:
+    hosted = at("closed").run_until("minutes", players=("bruno", "chloe"))
+    memory = TrusteeMemory(hosted.office.election, None)
+    memory.add_missing([Path("missing.txt").read_text()])
+    memory.set_refusal("ELG-11")
+    assert (
+        act_through("command", hosted, "minutes", Inputs(letters="")).count("The remarks should say so") == 2
+    )
+
+
 def test_sign_command_shows_the_fingerprint_and_remembers_it(at) -> None:
     said = act_through("command", hosted := at("closing"), "close", Inputs())
     assert TrusteeMemory(hosted.office.election, None).shown in said.split()
@@ -125,7 +135,7 @@ def test_exported_copy_has_the_closing_root_compared_aloud(at) -> None:
     assert has_acted(hosted)
 
 
-def test_server_held_key_makes_every_check_and_waives_only_the_voting_codes(monkeypatch) -> None:
+def test_server_held_key_makes_every_check_and_waives_only_what_it_declares(monkeypatch) -> None:
     made = set()
 
     def recording(check):
@@ -138,6 +148,6 @@ def test_server_held_key_makes_every_check_and_waives_only_the_voting_codes(monk
     cast_signed(hosted.run_until("voting"), issuer, "1", "2")
     hosted.at(hosted.office.election.timetable.grace_ends)
     assert hosted.stage == "ended"
-    assert server_key.WAIVED_NEEDS == ("voting-codes",)
+    assert server_key.WAIVED_NEEDS == ("fingerprints", "voting-codes")
     names = ("seal", "open", "close", "decrypt", "minutes")
     assert made >= {(name, check, frozenset(server_key.WAIVED_NEEDS)) for name in names for check in checks}

@@ -192,15 +192,16 @@ class ActsFolder(Generic[Location_co]):
     def needs_signatures(self, name: str, mode: str, *, requested: bool) -> bool:
         """Tell whether an act takes effect only once a lawful quorum has signed it.
 
-        It does in mode REAL, in a hosted election, if the caller has `requested` it, and once the bureau has been
-        asked: by the proposal or, since every amendment is proposed first, by an amendment's first signature.
+        It does in mode REAL, if the caller has `requested` it, and once the bureau has been asked. A proposal asks it.
+        But every amendment is proposed first, so there it takes a first signature, or a server that shows it to the
+        trustees.
 
         Spec: ACT-8
         """
-        if mode == "REAL" or requested or self._election_folder.is_hosted:
+        if mode == "REAL" or requested:
             return True
         if amendment_number(name):
-            return self.is_signed(name, self.record.election().keys)
+            return self._election_folder.is_hosted or self.is_signed(name, self.record.election().keys)
         return self.has(name)
 
     def propose(self, name: str, act: SignedAct, documents: Mapping[str, Document] | None = None) -> None:

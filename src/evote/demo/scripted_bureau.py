@@ -13,6 +13,7 @@ from evote.office.ceremony.dealer_key_generation import RandomCodes
 from evote.office.count.pipeline import Outcome
 from evote.office.organiser_api import Office
 from evote.office.trustee.api import Trustee
+from evote.office.trustee.preparation import make_task
 from evote.record.keys import KeyRecord
 from evote.storage.files import write_durably
 from evote.verify.log_audit import Progress
@@ -59,9 +60,13 @@ def hold_tally(folder: Path, progress: Progress = no_progress, workers: int | No
     """
     office = Office.open(folder, workers=workers)
     closing = office.start_count(progress=progress)
-    codes, keys = _read_codes(folder), closing.election.keys
+    codes, keys, task = _read_codes(folder), closing.election.keys, make_task(folder, closing)
     for trustee in QUORUM if set(QUORUM) <= set(codes) and not keys.still_needed(QUORUM) else codes:
-        _open_share(folder, keys, trustee, codes[trustee]).decrypt(closing)
+        holder = _open_share(folder, keys, trustee, codes[trustee])
+        if task.needs:  # nobody is here to bring the issuer's files, and a notice says so
+            holder.decrypt(closing)
+        else:
+            holder.perform(task)
     return office.count()
 
 

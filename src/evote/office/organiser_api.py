@@ -145,8 +145,7 @@ class Office(Generic[LocationT_co]):
     Attributes:
         folder: The election's location: a `Path` if it is on a disk, else a `StoragePath`.
         actor: Who acts; published in the log of operations.
-        signed: Whether the bureau signs its acts in mode TEST too. In mode REAL, and in an election that an
-            `Exchange` runs, it always does.
+        signed: Whether the bureau signs its acts in mode TEST too. In mode REAL it always does.
         workers: How many cores verify a record; None for all. Outside a disk it is always one. The key
             ceremony and decryption use all.
         clock: Returns the time in POSIX seconds; it dates every act and operation.

@@ -55,6 +55,7 @@ def random_draws(asked: QuestionContest, bits: int, room: int) -> list[str]:
 
 
 def _ballots() -> VectorFile:
+    SOURCE.begin("question-ballots")  # or its draws would depend on how many the library has made before
     file = VectorFile(
         "question-ballots",
         "The ballot of weight 1 in the unit `one` for these answers, under the key of the named election, with its id. "

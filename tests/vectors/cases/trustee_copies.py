@@ -45,6 +45,7 @@ from vectors.cases.seeded_random import SOURCE
 VOTERS: Final = ("ada", "bea", "cyd", "dan", "eve", "fay")
 SIGNERS: Final = ("lefevre", "garnier")
 """They sign every act. A test has a third trustee, `moreau`."""
+OTHER_ISSUER: Final = NoteSigner(f"{ORIGIN}/issuer", key_of("other issuer"))
 ISSUER: Final = NoteSigner(f"{ORIGIN}/issuer", key_of("issuer"))
 _CONTEST: Final = "committee"
 _MEMBERS: Final = (
@@ -153,11 +154,11 @@ class Copies:
         """Return a reference under the sealed key for a ballot that is not in the box."""
         return self._reference(_leaf_of(label.encode()))
 
-    def issuer_files(self, *, closed: bool) -> dict[str, str]:
+    def issuer_files(self, *, closed: bool, issuer: NoteSigner = ISSUER) -> dict[str, str]:
         """Return the issuer's files and the server's list. Bea has voted with a second letter."""
         return {
-            "keys": keys_csv(ISSUER, self._roll),
-            "notes": notes_csv(note(ISSUER, ORIGIN, "bea", 2, "bea 2")),
+            "keys": keys_csv(issuer, self._roll),
+            "notes": notes_csv(note(issuer, ORIGIN, "bea", 2, "bea 2")),
             "attendance": list_csv(self._marked_roll() if closed else self._roll),
         }
 

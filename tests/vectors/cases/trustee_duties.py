@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from vectors.cases.elections import CLOSES, OPENS
 from vectors.cases.file import VectorFile
-from vectors.cases.trustee_copies import Copies
+from vectors.cases.trustee_copies import OTHER_ISSUER, Copies
 from vectors.library_outputs import text_of
 
 NOTHING: Final = {"shown": None, "difference": False, "missing": [], "refused": ""}
@@ -240,11 +240,13 @@ def _voting_codes(cases: Cases) -> None:
         files = codes.issuer_files(closed=stage == "closed")
         right = {"issuer_files": files}
         wrong = {"issuer_files": files | {short: "".join(files[short].splitlines(keepends=True)[:-1])}}
+        foreign = {"issuer_files": codes.issuer_files(closed=stage == "closed", issuer=OTHER_ISSUER)}
         first, needed = [COMPARED] * (stage == "closed"), ["voting-codes"]
         for name, inputs, before, needs, after in (
             ("before the check", [], "", needed, ""),
             ("after the check has passed", [right], "", [], ""),
             ("after the check has failed", [wrong], "", needed, rule),
+            ("with another issuer's files", [foreign], "", needed, ""),
             ("when a check fails after a decision", [GO_ON, wrong], "", needed, rule),
             ("when a check passes after a refusal", [right], rule, [], ""),
             ("after an earlier refusal", [], rule, needed, rule),

@@ -63,7 +63,7 @@ async function supply(duty, { receipts, fingerprints, pasted_by_mistake: isMista
   if (receipts) return (await duty.checkReceipts(receipts)).map((some) => some.map(({ verdict }) => verdict));
   if (fingerprints) await duty.compareFingerprints(fingerprints.map((text) => ({ name: "Anne", text })), true);
   else if (isMistake) await duty.retractDifference();
-  else if (files) await (await duty.checkCodes({ issuerFiles: [files.keys, files.notes].map(utf8), readList: async () => utf8(files.attendance) }))?.accept();
+  else if (files) await (await duty.checkCodes({ issuerFiles: [files.keys, files.notes].map(utf8), readList: async () => utf8(files.attendance) }).catch(({ code }) => assert.equal(code, "other-issuer")))?.accept();
   else await duty.decide(need, async () => {});
   return [];
 }

@@ -17,7 +17,7 @@ import { number, t } from "./words.js";
 
 const VOTERS_SHOWN = 50;
 /** An outdated or mistaken file gives these too, so they are not shown as a verdict on the server. */
-const DEPENDS_ON_FILES = ["other-issuer", "key-missing", "note-missing"];
+const DEPENDS_ON_FILES = ["key-missing", "note-missing"];
 
 /**
  * Resolve once the check has passed and the trustee has pressed to go on, or has stated that the bureau goes on without it.
@@ -41,7 +41,7 @@ export async function checkCredentials(visit, signal, share, duty, receipts) {
   const check = async () => {
     const files = await form.readFiles();
     busy(t("Checking the list…", "Vérification de la liste…"));
-    const passed = await duty.checkCodes({ readList: () => visit.api.until(signal).attendance(), ...files }).finally(() => report());
+    const passed = await duty.checkCodes({ readList: () => visit.api.until(signal).attendance(), ...files }).catch(asMistake).finally(() => report());
     if (passed) return passed;
     describe();
     form.outcome.focus();
@@ -112,6 +112,11 @@ function makeForm(isClosed) {
       return { issuerFiles: await Promise.all(chosen.map(readFile)), roll: own && (await readFile(own)) };
     },
   };
+}
+
+/** Another issuer's files are no verdict, so the form stays. @param {unknown} error @returns {never} */
+function asMistake(error) {
+  throw error instanceof Wrong && error.code === "other-issuer" ? new Mistake(explain(error).text) : error;
 }
 
 /** @param {File} file */

@@ -235,7 +235,8 @@ export class Duty {
       return { report, accept: () => this.review(async () => (this.answers.codes = passed)) };
     } catch (error) {
       context.signal?.throwIfAborted();
-      if (!(error instanceof Wrong)) throw error;
+      // Another issuer's files are most likely the trustee's mistake, which must not reach the minutes as a failed check.
+      if (!(error instanceof Wrong) || error.code === "other-issuer") throw error;
       await remember({ check: error.check, code: error.code, subject: error.subject, voters: error.voters });
       return undefined;
     }

@@ -31,8 +31,8 @@ from evote.record.keys import KeyRecord
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_folder, read_bounded, read_document, remove_tree, write_durably
 
-WAIVED_NEEDS: Final[tuple[Need, ...]] = ("voting-codes",)
-"""Nobody is present to bring the issuer's files, and the server would only be checking itself."""
+WAIVED_NEEDS: Final[tuple[Need, ...]] = ("fingerprints", "voting-codes")
+"""There is no other trustee, nobody brings the issuer's files, and the server would only be checking itself."""
 _MAX_CODE_BYTES: Final = 1024
 
 

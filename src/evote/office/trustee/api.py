@@ -26,7 +26,7 @@ from evote.office.ceremony.share_check_and_destruction import (
 from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.remarks_for_minutes import Remarks
-from evote.office.trustee.duties import DutyFacts, verify_ready
+from evote.office.trustee.duties import DutyFacts, remember_box, verify_ready
 from evote.office.trustee.pending import Duty, pending_duties
 from evote.office.trustee.preparation import gather_facts, make_task
 from evote.office.trustee.proposal import (
@@ -165,12 +165,12 @@ class Trustee(Generic[LocationT_co]):
         verify_type("task", task, Task)
         if task.proposal:
             proposal = self._verified_act(task.proposal)
-            verify_ready(with_supplied(self._facts(proposal), task))
+            self._verify_ready(task, proposal)
             return [self._sign(proposal)]
         if task.closing is None:
             raise ParameterError("This task has nothing to sign or to decrypt.", check="ACT-8")
         closing = self._verified_closing(task.closing)
-        verify_ready(with_supplied(self._facts(closing), task))
+        self._verify_ready(task, closing)
         return self._decrypt(closing, common=common_machine)
 
     def sign(self, proposal: Proposal) -> LocationT_co:
@@ -186,6 +186,15 @@ class Trustee(Generic[LocationT_co]):
 
     def _facts(self, subject: Proposal | VerifiedClosing) -> DutyFacts:
         return gather_facts(self.folder, subject, self.file, self.person.id, self.clock)
+
+    def _verify_ready(self, task: Task, subject: Proposal | VerifiedClosing) -> None:
+        """Make the checks with what the task's tool remembers, and with what is remembered for this share."""
+        prepared, facts = facts_of(task), with_supplied(self._facts(subject), task)
+        if prepared.place == "office" and ElectionFolder(self.folder).is_office and facts.place != "server":
+            facts = replace(facts, place="office")
+        verify_ready(replace(facts, memory=prepared.memory))
+        verify_ready(facts)
+        remember_box(facts)
 
     def _verified_act(self, proposal: Proposal) -> Proposal:
         """Check that an act is still pending, and verify it if the caller has built or changed the proposal."""

@@ -13,14 +13,14 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Final, Literal
 
-from evote.board.acts_awaiting_signatures import CLOSE, OPEN, SEAL
+from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL
 from evote.clock import Clock
 from evote.documents.signed_act_text import describe_small_counts
-from evote.errors import StateError
+from evote.errors import CouldNotCheck, StateError
 from evote.notices import notice
 from evote.office.remote.used_keys import KEY_ALREADY_USED
 from evote.office.trustee.memory import TrusteeMemory
-from evote.office.trustee.receipts import ClosedBox, ReceiptVerdict
+from evote.office.trustee.receipts import ClosedBox
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.phrases import Phrase, utc
 from evote.protocol.ballot_box_fingerprint import box_fingerprint
@@ -71,11 +71,14 @@ class DutyFacts:
         """The ballot box's fingerprint, or "" if the duty concerns no box."""
         return box_fingerprint(self.election.id, self.closing.ballots) if self.closing else ""
 
-    def remembered_receipts(self, verdict: ReceiptVerdict) -> frozenset[str]:
-        """Return the references that were missing earlier, and have this verdict now: a later closing may have them."""
+    def missing_receipts(self) -> frozenset[str]:
+        """Return the remembered references that this box is not shown to have.
+
+        One that no longer verifies still counts: the server may have hidden the amendment that named its key.
+        """
         box = self.box
         return frozenset(
-            text for text in self.memory.missing if box and box.check(text)[0].verdict == verdict
+            text for text in self.memory.missing if not box or box.check(text)[0].verdict != "found"
         )
 
 
@@ -135,8 +138,14 @@ def _no_other_box_was_shown(facts: DutyFacts) -> None:
 
 def _no_ballot_is_missing(facts: DutyFacts) -> Findings:
     """5. A server that replaces all ballots but one learns that vote from the result."""
-    if facts.name == DECRYPT and facts.remembered_receipts("missing") - facts.accepted:
+    if facts.name == DECRYPT and facts.missing_receipts() - facts.accepted:
         yield OpenNeed("missing-ballots", "CKP-3", MISSING_BALLOT)
+    elif facts.name == MINUTES and (missing := facts.missing_receipts()):  # the others may have decrypted
+        yield Phrase(
+            "Receipts whose ballot was found missing on this machine: {number}. The remarks should say so before you "
+            "sign.",
+            number=len(missing),
+        )
 
 
 def _trustees_have_one_box(facts: DutyFacts) -> Findings:
@@ -157,6 +166,11 @@ def _trustees_have_one_box(facts: DutyFacts) -> Findings:
 
 def _voting_codes_are_checked(facts: DutyFacts) -> Findings:
     """7. Unless somebody checks them with the issuer's files, they do not keep the server from voting."""
+    if facts.name == MINUTES and facts.memory.refusal:
+        yield Phrase(
+            "The check of the voting codes failed on this machine ({rule}). The remarks should say so before you sign.",
+            rule=facts.memory.refusal,
+        )
     if facts.name not in (OPEN, DECRYPT) or not facts.election.manifest.issuer:
         return
     if "voting-codes" not in facts.met or facts.memory.refusal not in ("", facts.known_refusal):
@@ -189,6 +203,17 @@ def run_checks(facts: DutyFacts) -> list[OpenNeed | Phrase]:
     return [finding for check in CHECKS for finding in check(facts) or ()]
 
 
+def remember_box(facts: DutyFacts) -> None:
+    """Remember a box that has passed the checks, and forget the references that it turns out to have.
+
+    A closing that a bureau in one room has only proposed is not remembered: it may be withdrawn, and the vote go on.
+    """
+    if facts.name == DECRYPT or (facts.closing and facts.place == "server"):
+        facts.memory.show(facts.fingerprint)
+    if facts.name == DECRYPT:  # only now, or showing another box would erase a finding
+        facts.memory.forget_missing(set(facts.memory.missing) - facts.missing_receipts())
+
+
 def verify_ready(facts: DutyFacts, *, released_method: str = "") -> None:
     """Raise `StateError` unless every check passes and nothing is needed.
 
@@ -204,8 +229,10 @@ def verify_ready(facts: DutyFacts, *, released_method: str = "") -> None:
                 if isinstance(finding, OpenNeed):
                     need = finding.need
                     raise StateError(finding.sentence, check=finding.check)
-        except StateError as error:
-            if not (is_lenient and _was_skipped_by_releases(facts, check, need)):
+                if released_method:  # its caller has no task from which to show a warning
+                    notice("{reason}", reason=finding)
+        except (StateError, CouldNotCheck) as error:
+            if not (is_lenient and _was_skipped_by_releases(facts, check, need, error)):
                 raise
             notice(
                 "{method} went on where Trustee.perform would stop ({rule}): {reason}",
@@ -215,7 +242,9 @@ def verify_ready(facts: DutyFacts, *, released_method: str = "") -> None:
             )
 
 
-def _was_skipped_by_releases(facts: DutyFacts, check: Check, need: str) -> bool:
+def _was_skipped_by_releases(facts: DutyFacts, check: Check, need: str, error: Exception) -> bool:
+    if isinstance(error, CouldNotCheck):  # signing read no memory
+        return facts.name != DECRYPT
     if check is _closing_time_has_passed:
         return facts.name == CLOSE or facts.election.manifest.mode == "TEST"
     return check is _key_is_unused or need in ("fingerprints", "voting-codes")

@@ -24,7 +24,7 @@ _MAX_BYTES: Final = 64 << 20
 _FORMS: Final = {
     "": "[0-9a-f]{64}",
     ".differs": "",
-    ".missing": r"[\w\n-]+",
+    ".missing": r"[\w-]{159}(?:\n[\w-]{159})*",
     ".refused": r"[0-9a-f]{64} [A-Z]{3}-\d+",
 }
 _unsaved: Final[dict[str, str | None]] = {}
@@ -104,8 +104,16 @@ class TrusteeMemory:
         path = self._folder / f"{self._name}{suffix}"
         if str(path) in _unsaved:
             return _unsaved[str(path)]
-        if not exists(path):
-            return None
+        try:
+            if not exists(path):
+                return None
+        except OSError as error:
+            raise CouldNotCheck(
+                "What this machine remembers of earlier counts cannot be read from {place}. Correct the permissions, "
+                "or name your state folder in EVOTE_STATE_HOME.",
+                place=self._folder,
+                check="RMT-11",
+            ) from error
         with suppress(EvoteError, OSError):  # then `CouldNotCheck`
             if re.fullmatch(_FORMS[suffix].encode(), data := read_bounded(path, _MAX_BYTES)):
                 return data.decode()

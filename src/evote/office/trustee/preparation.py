@@ -17,6 +17,7 @@ from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.duties import (
     DECRYPT,
     DutyFacts,
+    remember_box,
     run_checks,
 )
 from evote.office.trustee.memory import TrusteeMemory
@@ -49,7 +50,8 @@ def prepare_duty(
     Args:
         folder: The election folder, or a copy from `Office.export` or `RemoteElection.sync`; untrusted.
         duty: From `Trustee.duties`; or `decrypt`, or an act's name: `seal`, `open`, `amend-1`, `close`, `minutes`.
-        share_file: The trustee's. None on a machine that several use: `Trustee.perform` then makes its checks.
+        share_file: The trustee's. None on a machine that several use, such as the office's: `Trustee.perform` then
+            makes the checks that concern the share.
         out: Where to keep a decision of the bureau, if the copy is read-only.
 
     Raises:
@@ -88,11 +90,7 @@ def make_task(
     """Make the checks for what has just been verified. An election stands for its opening, before that is proposed."""
     facts = gather_facts(folder, subject, share_file, trustee, clock)
     run_checks(facts)  # a box that is refused must not be remembered
-    if facts.name == DECRYPT:
-        facts.memory.forget_missing(facts.remembered_receipts("found"))
-    if facts.closing and (facts.place == "server" or (facts.place == "exported" and facts.name == DECRYPT)):
-        # Not for a closing that a bureau in one room proposes: it may withdraw that, and let the vote go on.
-        facts.memory.show(facts.fingerprint)
+    remember_box(facts)
     proposal = subject if isinstance(subject, Proposal) else None
     closing = subject if isinstance(subject, VerifiedClosing) else None
     lines = list(proposal.lines if proposal else ())
@@ -120,8 +118,10 @@ def gather_facts(
         folder
     ):  # first, so that no folder that a server has filled passes for the office's
         place = "server"
-    elif ElectionFolder(folder).is_office:
-        place = "office"
+    elif ElectionFolder(folder).is_office and (share_file is None or election.manifest.mode == "TEST"):
+        place = (
+            "office"  # anybody can add `private/` to a copy, so a real election also needs the caller's word
+        )
     box = ClosedBox(folder, election, closing.ballots) if closing else None
     usage = (
         FileShareUsageLog.of_share_file(share_file, trustee, election.keys.digest()) if share_file else None

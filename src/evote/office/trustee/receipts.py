@@ -74,13 +74,14 @@ class ClosedBox:
         return frozenset(leaf for leaf, kind in leaves if kind == Kind.BALLOT)
 
     def check(self, text: str) -> list[CheckedReceipt]:
-        """Return the verdict on each receipt in an untrusted text, or one `invalid` if it has none."""
+        """Return the verdict on each receipt in an untrusted text, or one `invalid` if it has only other words."""
         verify_type("receipts", text, str)
         if len(text) > MAX_RECEIPTS_BYTES:
             raise ParameterError(
                 "Give at most {most} MiB of receipts at a time.", most=MAX_RECEIPTS_BYTES >> 20, check="CKP-2"
             )
-        return [self._verdict(found) for found in list(find_references(text, self._is_signed)) or [None]]
+        found = list(find_references(text, self._is_signed))
+        return [self._verdict(reference) for reference in found or [None]] if text.strip() else []
 
     def _verdict(self, reference: Reference | None) -> CheckedReceipt:
         if reference is None:

@@ -12,6 +12,7 @@ from functools import partial
 from typing import Final, Literal
 
 from evote.board.acts_awaiting_signatures import OPEN
+from evote.board.record_folder import ElectionFolder
 from evote.documents.signed_act_text import describe_election_id
 from evote.errors import CouldNotCheck, ParameterError, StateError, VerificationError, verify_type
 from evote.languages import Language, translate
@@ -101,7 +102,8 @@ class Task:
         if (box := self._facts.box) is None:
             raise ParameterError("This task concerns no ballot box.", check="CKP-2")
         texts = [receipts] if isinstance(receipts, str) else receipts
-        checked = [receipt for text in texts for receipt in box.check(text)]
+        if not (checked := [receipt for text in texts for receipt in box.check(text)]):
+            return self
         missing = [receipt.reference for receipt in checked if receipt.verdict == "missing"]
         self._facts.memory.add_missing(missing)
         task = replace(self, receipts=(*self.receipts, *(receipt.verdict for receipt in checked)))
@@ -110,7 +112,7 @@ class Task:
     def with_fingerprints(self, received: str | bytes | Iterable[str | bytes]) -> Task:
         """Compare the box with the first fingerprint that each other trustee has sent; [] states that none has come.
 
-        To decrypt, the closing root that the bureau has read aloud will also do.
+        To decrypt an exported copy, the closing root that the bureau has read aloud will also do.
 
         Raises:
             ParameterError: One is no fingerprint.
@@ -124,7 +126,7 @@ class Task:
             verify_type("received", given, str, bytes)
             try:
                 digits = parse_fingerprint(given.hex() if isinstance(given, bytes) else given)
-                if digits != facts.root.hex():
+                if facts.place == "server" or digits != facts.root.hex():
                     verify_same_box(facts.fingerprint, digits)
             except ParameterError as error:  # raised below, so that it hides no difference
                 mistakes.append(error)
@@ -184,7 +186,7 @@ class Task:
         facts = self._facts
         if file is not None:
             return as_location(file)
-        if facts.place != "office":
+        if facts.place == "server" or not ElectionFolder(self._folder).is_office:
             raise CouldNotCheck("A copy of the election lacks the bureau's list; give it too.", check="ATT-7")
         actor = facts.election.keys.trustee(facts.trustee)[1].name if facts.trustee else "office"
         return export_list(self._folder, actor, facts.clock, facts.election.manifest.languages[0])
@@ -219,7 +221,7 @@ class Task:
                 check="MIN-2",
             )
         if about == ["missing-ballots"]:
-            missing = facts.remembered_receipts("missing")
+            missing = facts.missing_receipts()
             found = Phrase(
                 "Ballots that the server accepted are missing from the box: {number}.", number=len(missing)
             )
@@ -255,9 +257,7 @@ def with_supplied(facts: DutyFacts, task: Task) -> DutyFacts:
     given = facts_of(task)
     if (given.election.id, given.fingerprint) != (facts.election.id, facts.fingerprint):
         return facts
-    return replace(
-        facts, memory=given.memory, met=given.met, accepted=given.accepted, known_refusal=given.known_refusal
-    )
+    return replace(facts, met=given.met, accepted=given.accepted, known_refusal=given.known_refusal)
 
 
 def following(task: Task, earlier: Task) -> Task:

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from evote import StateError, VerificationError
+from evote import CouldNotCheck, StateError, VerificationError
 from evote.encoding import decode_base64url
 from evote.office import Proposal
 from evote.office.remote_client import local_copy
@@ -61,7 +61,7 @@ def supply(task, given: dict):
             return task.with_fingerprints(given["fingerprints"])
         return task
     files = {f"{name}.csv": text.encode() for name, text in given["issuer_files"].items()}
-    with suppress(VerificationError):
+    with suppress(VerificationError, CouldNotCheck):
         return task.with_issuer_files(StoragePath(MemoryStorage(files)), lambda: files["attendance.csv"])
     return task
 
@@ -111,6 +111,19 @@ def outcome(given: dict) -> dict | str:
 def test_duty_gives_what_the_vector_says(name: str) -> None:
     given, expected = CASES[name]
     assert outcome(given) == expected
+
+
+def test_real_election_takes_a_folder_for_the_offices_only_on_the_callers_word() -> None:
+    now = next(case["given"]["now"] for case in ACCEPTED.values() if case["given"]["record"] == "real/close")
+    _, proposal = verified("real/close", "close", now)
+    folder = StoragePath(MemoryStorage({"private/anything": b""}))
+    assert make_task(folder, proposal, clock=lambda: now).needs == ()
+    assert make_task(folder, proposal, folder / "share", "garnier", clock=lambda: now).needs == (
+        "fingerprints",
+    )
+    with pytest.raises(StateError) as early:
+        make_task(folder, proposal, clock=lambda: proposal.election.timetable.closes - 1)
+    assert early.value.check == "RMT-10"
 
 
 @pytest.mark.parametrize("number", range(1, len(duties.CHECKS) + 1))

@@ -8,12 +8,14 @@ from pathlib import Path
 
 import pytest
 
-from evote import CouldNotCheck, Manifest, ParameterError, StateError, Trustee, VerificationError
+from evote import CouldNotCheck, Manifest, ParameterError, Reference, StateError, Trustee, VerificationError
 from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.notices import collect_notices
 from evote.office import Proposal, RemoteElection, Task, prepare_duty
+from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.receipts import MAX_RECEIPTS_BYTES
 from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.storage import MemoryStorage, StoragePath
 from support.hosted import CODE, HostedElection
 from support.remote_in_process import answering_with
 from support.trustee_front_ends import DECISION, DUTY_AT, at, link
@@ -50,7 +52,7 @@ def test_share_is_used_only_once_nothing_is_needed(at) -> None:
     assert task.needs == ("fingerprints", "voting-codes")
     assert task.fingerprint in task.summary("fr")
     assert refusal(trustee.perform, task) == "RMT-11"
-    assert refusal(trustee.perform, task.with_fingerprints(task.closing.root)) == "ELG-11"
+    assert refusal(trustee.perform, task.with_fingerprints(task.fingerprint)) == "ELG-11"
     assert trustee.duties()
     assert all(map(Path.is_file, trustee.perform(settled(task))))
     assert not trustee.duties()
@@ -73,11 +75,28 @@ def test_finding_in_another_window_stops_a_task_that_was_ready(at, finding: str)
     assert refusal(trustee.perform, ready) == refusal(trustee.decrypt, ready.closing) == rule
 
 
+def test_memory_beside_a_share_counts_for_a_task_that_was_prepared_without_it(at) -> None:
+    file = StoragePath(MemoryStorage({"share": alice(at("closed")).file.read_bytes()})) / "share"
+    decryption(trustee := Trustee.open("copy", file, CODE)).with_receipts(Path("missing.txt").read_text())
+    assert refusal(trustee.perform, settled(prepare_duty("copy", "decrypt", None))) == "CKP-3"
+
+
+def test_remembered_receipt_stops_the_count_even_if_it_no_longer_verifies(at) -> None:
+    task, reference = decryption(alice(at("closed"))), Reference.parse(Path("missing.txt").read_text())
+    TrusteeMemory(task.election, None).add_missing([str(replace(reference, key_id=bytes(4)))])
+    assert task.needs[0] == "missing-ballots"
+
+
+def test_closing_root_is_no_fingerprint_on_a_copy_from_a_server(at) -> None:
+    task = decryption(alice(at("closed")))
+    assert refusal(task.with_fingerprints, task.closing.root) == "RMT-11"
+
+
 def test_found_receipt_is_stored_nowhere(at, tmp_path: Path) -> None:
     task, reference = decryption(alice(at("closed"))), Path("found.txt").read_text().split()[-1]
     before = {path: path.stat().st_mtime_ns for path in tmp_path.rglob("*")}
     task = task.with_receipts(f"{reference[:90]}\n{reference[:70]}\r\n> {reference[70:]}")
-    assert task.receipts == ("found",)
+    assert task.receipts == task.with_receipts(" \n").receipts == ("found",)
     assert before == {path: path.stat().st_mtime_ns for path in tmp_path.rglob("*")}
 
 
@@ -159,7 +178,10 @@ def test_released_methods_give_notice_of_each_skipped_check_until_version_4(
         assert refusal(method, subject) == rules[0]
     with collect_notices() as noticed:
         assert method(subject)
-    assert [notice.values["rule"] for notice in noticed.sentences.values()] == rules
+    assert [
+        notice.values["rule"] for notice in noticed.sentences.values() if "rule" in notice.values
+    ] == rules
+    assert ("only one ballot" in "".join(noticed.sentences)) == (stage == "closed")
 
 
 def test_released_decrypt_remembers_a_difference_only_in_version_4(at, monkeypatch) -> None:
