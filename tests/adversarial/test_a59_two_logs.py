@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from evote.board import Kind
 from evote.board.ballot_lookup import check_reference_in, find_code_in
 from evote.cli import main
-from evote.errors import BoardInconsistency, InvalidSignature
+from evote.errors import BoardInconsistency, CouldNotCheck, InvalidSignature
 from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.ballot_reference import Dispute, Receipt, make_receipt
@@ -64,22 +64,24 @@ def test_other_log_is_never_confirmed_and_is_wrong_beside_the_closing(
 ) -> None:
     shown, closed = logs
     receipt, closing = receipt_for(shown, shown.ballots[-1]), closed.record.bytes_of(paths.CLOSE)
+    ballot = Ballot.from_bytes(shown.ballots[-1])
+    dispute = Dispute.make(
+        election=shown.election.id, reference=str(receipt.reference), ballot=ballot, checkpoints=()
+    )
     if logs_the_closing:
         shown.append(Kind.CLOSE, closing)
+        with pytest.raises(CouldNotCheck, match="tell the bureau"):
+            settle_dispute(shown.record, shown.election, dispute, CLOSES)
     for text in (str(receipt.reference), receipt.code):  # while the server withholds close.json
         status, said = told(shown, text)
-        assert status == 0
-        assert UNCONFIRMED in said
+        assert status == (3 if logs_the_closing else 0)
+        assert ("could NOT be checked" if logs_the_closing else UNCONFIRMED) in said
     shown.write(paths.CLOSE, closing)
     for text in (str(receipt.reference), receipt.code):
         status, said = told(shown, text)
         assert status == 1
         assert "do not match the closing" in said
         assert "was found" not in said
-    ballot = Ballot.from_bytes(shown.ballots[-1])
-    dispute = Dispute.make(
-        election=shown.election.id, reference=str(receipt.reference), ballot=ballot, checkpoints=()
-    )
     with refused(BoardInconsistency, "ACT-10"):
         settle_dispute(shown.record, shown.election, dispute, CLOSES)
 

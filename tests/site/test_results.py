@@ -155,6 +155,14 @@ def test_saved_page_catches_a_log_that_is_not_the_one_closed(
     shutil.copytree(site.election, other / "election")
     receipt = cast(site.election, "1002", "csn")
     cast(other / "election", "1002", "csn")
+    with BallotBox.open(site.election) as box:
+        box.publish(forced=True)
+    record = site.election / "record"
+    files = [record / "checkpoint", *(path for path in (record / "tile").rglob("*") if path.is_file())]
+    early = b",".join(  # the log as it was before the closing
+        b'"record/%b":"%b"' % (path.relative_to(record).as_posix().encode(), b64encode(path.read_bytes()))
+        for path in files
+    )
     count(site.folder)
     close(other)
     closing = site.election / "record" / "close.json"
@@ -164,13 +172,22 @@ def test_saved_page_catches_a_log_that_is_not_the_one_closed(
     withheld = honest.replace(b'"record/close.json"', b'"nothing"')
     for data, verdict, untold in (
         (honest, "In the closed box of a test", "Not yet confirmed"),
-        (withheld, "Not yet confirmed by the trustees", "Counted"),
+        (withheld, "Your ballot could not be confirmed", "was found"),
+        (
+            honest.replace(carried, b64encode(b'{"type":"evote/close","version":1}')),
+            "This ballot box failed a security check",
+            "was found",
+        ),
         (swapped, "This ballot box failed a security check", "was found"),
     ):
         for typed in (str(receipt.reference), receipt.code):
             page = opened(browser, tmp_path / "saved.html", data)
             assert_verdict(page, typed, verdict)
             assert untold not in page.locator("#verdict").inner_text()
+    page = opened(
+        browser, tmp_path / "saved.html", re.sub(rb'"record/checkpoint": ?"[^"]*"', early, withheld)
+    )
+    assert_verdict(page, str(receipt.reference), "Your ballot could not be confirmed")
 
 
 @pytest.mark.e2e

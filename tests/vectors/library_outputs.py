@@ -468,7 +468,9 @@ def confirmations(given: Given) -> Gives:
     if "closing" in given:
         files["close.json"] = canonical_json(given["closing"])
     verdict = check_reference_in(RecordFolder(files), election_of(given), given["reference"], now=0)
-    return {name: getattr(verdict, name) for name in ("presence", "confirmed", "closing_signer")}
+    return {
+        name: getattr(verdict, name) for name in ("presence", "confirmed", "closing_signer", "closing_unread")
+    }
 
 
 def codes(given: Given) -> Gives:

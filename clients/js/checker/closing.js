@@ -2,7 +2,7 @@
 // The check after the closing (CHK-8). The whole log is read, so its host does not learn which ballots are looked for.
 
 import { hex, readHex } from "../src/bytes.js";
-import { confirmationOf, readClosedBox } from "../src/closed-box.js";
+import { confirmationOf, isWrongClosing, readClosedBox } from "../src/closed-box.js";
 import { Refused, ServiceError } from "../src/errors.js";
 import { readWholeLog } from "../src/log.js";
 import { shortCode } from "../src/reference.js";
@@ -14,7 +14,7 @@ import { Service } from "../src/service.js";
 /**
  * @typedef {{ answer: "right" | "wrong", cast: number, missing: number, opened: number, published: number, unreceipted: string[] } & Confirmation
  *   | { answer: "wrong", closing: string }
- *   | { answer: "unchecked", reason: "unreachable" | "damaged" | "not-closed" }} Finding
+ *   | { answer: "unchecked", reason: "unreachable" | "damaged" | "not-closed" | "no-closing" }} Finding
  *   `missing`: cast, but not in the log. `published`: opened, but in the log. `closing`: the rule that the closing breaks.
  *   `unreceipted`: the tracking codes of ballots in the log whose commitment alone was scanned. Either the voter did not scan
  *   the receipt, or the service refused the ballot as a copy and kept it.
@@ -39,12 +39,12 @@ export async function checkLog(election, ballots, address, request) {
       box = await readClosedBox(election, log, service.ofLog);
       confirmation = confirmationOf(box, Math.max(-1, ...cast.map((leaf) => places.get(leaf) ?? -1)));
     } catch (error) {
-      if (error instanceof Refused) return { answer: "wrong", closing: error.check };
+      if (error instanceof Refused && isWrongClosing(error)) return { answer: "wrong", closing: error.check };
       throw error;
     }
     const closed = log.closed || box.size !== undefined;
-    if (!closed && !published) return { answer: "unchecked", reason: "not-closed" };
     const missing = closed ? cast.filter((leaf) => !places.has(leaf)).length : 0;
+    if (!missing && !published && (box.unread || !closed)) return { answer: "unchecked", reason: box.unread ? "no-closing" : "not-closed" };
     const unreceipted = await Promise.all(scanned.filter((leaf) => places.has(leaf)).map((leaf) => shortCode(election.id, readHex(leaf))));
     return { answer: missing || published ? "wrong" : "right", cast: cast.length, missing, opened: opened.length, published, unreceipted, ...confirmation };
   } catch (error) {

@@ -45,6 +45,7 @@ const DOUBTS = {
   "unknown-key": t("The receipt names your ballot, but is not signed with the expected key. Either the bureau has replaced that key, or the receipt is forged. Keep it.", "L'accusé de réception désigne votre bulletin, mais n'est pas signé avec la clé attendue. Soit le bureau de vote a remplacé cette clé, soit l'accusé est faux. Conservez-le."),
   unreachable: t("The public log could not be read. Check your connection, or come back once the bureau has published it.", "Le journal public n'a pas pu être lu. Vérifiez votre connexion, ou revenez lorsque le bureau de vote l'aura publié."),
   damaged: t("This copy of the public log is damaged or belongs to another election.", "Cette copie du journal public est endommagée ou relève d'une autre élection."),
+  "no-closing": t("The closing could not be obtained, so this log may not be the one that was closed. Try again, and tell the bureau if this stays.", "La clôture n'a pas pu être obtenue : ce journal n'est peut-être pas celui qui a été clos. Réessayez, et prévenez le bureau de vote si ce message demeure."),
   "not-closed": t("The public log does not show the closing yet. Come back later.", "Le journal public ne mentionne pas encore la clôture. Revenez plus tard."),
 };
 
@@ -194,7 +195,7 @@ export function viewOf(screen, context) {
 export function viewOfLog(finding, { phone, restart }) {
   const back = button(BACK, restart);
   if (finding.answer === "unchecked")
-    return { title: UNCHECKED, tone: "wait", body: [notice("wait", DOUBTS[finding.reason]), finding.reason === "damaged" && help(phone), back] };
+    return { title: UNCHECKED, tone: "wait", body: [notice("wait", DOUBTS[finding.reason]), ["damaged", "no-closing"].includes(finding.reason) && help(phone), back] };
   if ("closing" in finding) return { title: WRONG, tone: "bad", body: [notice("bad", OTHER_LOG), help(phone), cite(finding.closing), back] };
   const unreceipted = finding.unreceipted.length > 0 && p(t("Also in the log, though you did not scan its receipt: {codes}. If the computer said that this ballot was refused as a copy, give its tracking code to the bureau.", "Figure aussi au journal, sans que vous ayez scanné son accusé de réception : {codes}. Si l'ordinateur a indiqué que ce bulletin était refusé comme copie, communiquez son code de vérification au bureau de vote.", { codes: finding.unreceipted.join(", ") }));
   if (finding.answer === "right")

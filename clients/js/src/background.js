@@ -77,6 +77,8 @@ export class BackgroundClient {
   check = (given, options) => this.#call("check", [given], options);
   /** Return the published ballots that have a short code. @type {Client["find"]} */
   find = (typed, options) => this.#call("find", [typed], options);
+  /** Return those of some short codes that are in the log. @type {Client["findInLog"]} */
+  findInLog = (typed, options) => this.#call("findInLog", [typed], options);
   /** Return the dispute file for a missing ballot. @type {Client["dispute"]} */
   dispute = (ballot, reference, options) => this.#call("dispute", [ballot, reference], options);
 
@@ -188,9 +190,9 @@ export class BackgroundClient {
 const unsupported = () => new DeviceError("Unsupported", "This browser cannot run the voting program.");
 
 /** Restore the class that an error lost on its way from the worker. @param {any} error */
-function revived({ name, message, check, kind, status, passing }) {
+function revived({ name, message, check, subject, kind, status, passing }) {
   if (passing) return new CouldNotCheck(status, kind, check, message);
-  if (name === "Refused") return new Refused(check, message);
+  if (name === "Refused") return new Refused(check, message, subject);
   if (name === "ServiceError") return new ServiceError(status, kind, check, message);
   if (name === "DeviceError") return new DeviceError(kind, message);
   return name === "TypeError" ? new TypeError(message) : Object.assign(new Error(message), { name });

@@ -40,6 +40,8 @@ const MOVED = "The service changed the voter, counting unit or weight of this vo
  * @property {boolean} confirmed This device found the ballot in the box that the closing fixes. Otherwise only the server
  *   vouches for the log.
  * @property {import("./closed-box.js").ClosingSigner} closingSigner Who signed the closing, or is to sign it.
+ * @property {boolean} closingUnread Found, but whether it is in the closed box could not be checked: the request for the
+ *   closing failed, or the log is closed and the closing is absent. Warn the voter.
  * @property {"found" | "absent" | "unknown"} waiting Whether the service says that it holds a ballot that is not published yet.
  * @property {"device" | "service"} by Who read the log.
  * @property {string} contest
@@ -410,8 +412,8 @@ export class Client {
    * @param {string | Prepared} given A reference, or a sent ballot without one (whose absence proves nothing).
    * @param {CallOptions} [options]
    * @returns {Promise<Verdict>}
-   * @throws {Refused} REF-1 to REF-3: this election did not issue it. BRD: the log is damaged. ACT-3, ACT-8, ACT-10:
-   *   the closing is invalid, or closes another log (CKP-1).
+   * @throws {Refused} REF-1 to REF-3: this election did not issue it. BRD: the log is damaged. With the `subject`
+   *   `close.json`: the closing is invalid, or closes another log (CKP-1).
    */
   async check(given, { signal } = {}) {
     return this.#log.check(this.#service.until(signal), given);
@@ -420,7 +422,7 @@ export class Client {
   /**
    * Return the published ballots that have a short code. A code is only a label, never evidence.
    *
-   * Each has `confirmed` and `closingSigner`, as a `Verdict` does. None is confirmed before `open`.
+   * Each has `confirmed`, `closingSigner` and `closingUnread`, as a `Verdict` does. None is confirmed before `open`.
    *
    * @param {string} typed
    * @param {CallOptions} [options]
@@ -436,6 +438,18 @@ export class Client {
     const own = this.#election && ballots.length ? await this.#log.confirm(service, code, ballots) : [];
     // What the service says about the closing is only its word.
     return { ...found, ballots: ballots.map((ballot, i) => ({ ...ballot, ...(own[i] ?? { confirmed: false }) })) };
+  }
+
+  /**
+   * Return those of some short codes that are in the log. The whole log is read, so the service can deny none of them.
+   *
+   * @param {string[]} typed
+   * @param {CallOptions} [options]
+   * @returns {Promise<string[] | undefined>} Undefined while the log is not public.
+   * @throws {Refused} REF-5: one is mistyped. BRD: the log is damaged.
+   */
+  async findInLog(typed, { signal } = {}) {
+    return this.#log.findInLog(this.#service.until(signal), typed.map(readCode));
   }
 
   /**

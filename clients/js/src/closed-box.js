@@ -5,19 +5,22 @@
 import { base64url } from "./bytes.js";
 import { readDocument } from "./documents.js";
 import { verifyBureau } from "./election.js";
-import { require } from "./errors.js";
+import { Refused, ServiceError, require } from "./errors.js";
 import { CLOSING } from "./kinds.js";
+import { absent } from "./service.js";
 
 /** @typedef {import("./election.js").Election} Election */
 /** @typedef {"trustees" | "server" | "nobody"} ClosingSigner The server if it holds the key; nobody if a test's closing is unsigned. */
-/** @typedef {{ confirmed: boolean, closingSigner: ClosingSigner }} Confirmation */
+/** @typedef {{ confirmed: boolean, closingSigner: ClosingSigner, closingUnread: boolean }} Confirmation */
 /**
  * @typedef {object} ClosedBox
  * @property {ClosingSigner} signer Who signed the closing, or is to sign it.
  * @property {number} [size] How many of the log's entries the closing covers; undefined while nothing is confirmed.
+ * @property {boolean} [unread] The request for `close.json` failed, or the file is absent though the log is closed.
  */
 
-const OTHER_LOG = "The ballots in the log do not match the closing.";
+const FILE = "close.json";
+const otherLog = () => new Refused("ACT-10", "The ballots in the log do not match the closing.", FILE);
 
 /** Return who is to sign an election's closing. @param {Election} election @returns {ClosingSigner} */
 export function expectedSigner({ manifest }) {
@@ -32,27 +35,36 @@ export function expectedSigner({ manifest }) {
  * @param {import("./log.js").VerifiedLog} log
  * @param {import("./log.js").ReadFile} read
  * @returns {Promise<ClosedBox>}
- * @throws {import("./errors.js").Refused} ENC, ACT-3, ACT-8: it is not this election's closing. ACT-10: it closes another log.
+ * @throws {Refused} ENC, ACT-3, ACT-8: it is not this election's closing. ACT-10: it closes another log.
  */
 export async function readClosedBox(election, log, read) {
   const signer = expectedSigner(election);
-  let file;
+  let closing;
   try {
-    file = await read("close.json");
-  } catch {
-    // Not written yet, withheld or lost on the way: none of these proves anything.
+    closing = await readClosing(election, read);
+  } catch (error) {
+    if (error instanceof ServiceError) return { signer, unread: true };
+    throw error instanceof Refused ? new Refused(error.check, error.message, FILE) : error;
   }
-  if (!file) return { signer };
+  // An honest service writes the file before the entry, and the log was read first.
+  if (!closing) return { signer, unread: await log.endsClosed() };
+  const { size, root } = closing.ballots;
+  if (size > log.size) {
+    if (await log.hasClosing()) throw otherLog();
+    return { signer }; // the log was read before its last ballots were published
+  }
+  if (base64url(await log.rootAt(size)) !== root) throw otherLog();
+  return { signer: closing.signatures.length ? signer : "nobody", size };
+}
+
+/** Return the verified closing, unless it is absent or not public yet. @param {Election} election @param {import("./log.js").ReadFile} read */
+async function readClosing(election, read) {
+  const file = await read(FILE).catch(absent);
+  if (!file) return undefined;
   const closing = readDocument(file, CLOSING);
   require(closing.election === base64url(election.id), "ACT-3", "The closing belongs to another election.");
   await verifyBureau(election.keys, closing);
-  const { size, root } = closing.ballots;
-  if (size > log.size) {
-    require(!(await log.hasClosing()), "ACT-10", OTHER_LOG);
-    return { signer }; // the log was read before its last ballots were published
-  }
-  require(base64url(await log.rootAt(size)) === root, "ACT-10", OTHER_LOG);
-  return { signer: closing.signatures.length ? signer : "nobody", size };
+  return closing;
 }
 
 /**
@@ -61,15 +73,15 @@ export async function readClosedBox(election, log, read) {
  * @param {ClosedBox} box
  * @param {number} index
  * @returns {Confirmation}
- * @throws {import("./errors.js").Refused} ACT-10: it was added afterwards.
+ * @throws {Refused} ACT-10: it was added afterwards.
  */
-export function confirmationOf({ signer, size }, index) {
-  require(size === undefined || index < size, "ACT-10", OTHER_LOG);
-  return { confirmed: size !== undefined, closingSigner: signer };
+export function confirmationOf({ signer, size, unread = false }, index) {
+  if (size !== undefined && index >= size) throw otherLog();
+  return { confirmed: size !== undefined, closingSigner: signer, closingUnread: unread };
 }
 
 /** Return what holds for a ballot that is not found, or only on the service's word. @param {Election} election @returns {Confirmation} */
-export const unconfirmed = (election) => ({ confirmed: false, closingSigner: expectedSigner(election) });
+export const unconfirmed = (election) => ({ confirmed: false, closingSigner: expectedSigner(election), closingUnread: false });
 
-/** Return whether an error says that the closing and the log do not belong together. @param {{ check?: string }} error */
-export const isWrongClosing = ({ check = "" }) => ["ACT-3", "ACT-8", "ACT-10"].includes(check);
+/** Return whether an error says that the closing is invalid, or closes another log. @param {unknown} error */
+export const isWrongClosing = (error) => error instanceof Refused && error.subject === FILE;

@@ -5,11 +5,13 @@ export class Refused extends Error {
   /**
    * @param {string} check Identifier of the rule in the specification, such as `SEL-4`.
    * @param {string} message One sentence, in English.
+   * @param {string} [subject] The file of the record that is at fault, where that matters.
    */
-  constructor(check, message) {
+  constructor(check, message, subject = "") {
     super(message);
     this.name = "Refused";
     this.check = check;
+    this.subject = subject;
   }
 }
 

@@ -6,7 +6,7 @@ import { throwIfAborted } from "./cancel.js";
 import { unconfirmed } from "./closed-box.js";
 import { canonicalBytes } from "./documents.js";
 import { CouldNotCheck, Refused, ServiceError } from "./errors.js";
-import { claimedLeaf, findBallot, proveBallot, verifyAmendments } from "./log.js";
+import { claimedLeaf, findBallot, proveBallot, readWholeLog, verifyAmendments } from "./log.js";
 import { readCheckpoint } from "./notes.js";
 import { readReference, shortCode } from "./reference.js";
 import { ATTEMPTS, absent, patiently, pause } from "./service.js";
@@ -90,11 +90,11 @@ export class LogReader {
       const waiting = mayBeWaiting(presence) ? waitingIn(told) : "unknown";
       return { ...known, ...sectionIn(told), presence, overdue: late && presence === "pending", by: "service", index: -1, ...unconfirmed(election), waiting };
     }
-    const { index, closed, dated, confirmed, closingSigner } = await this.#locate(service, note, leafHash, async () => (await ask()).index);
+    const { index, closed, dated, confirmed, closingSigner, closingUnread } = await this.#locate(service, note, leafHash, async () => (await ask()).index);
     const missing = index < 0 && named && (closed || (late && dated && (await dated()) > publishBy));
     const presence = index >= 0 ? "found" : !named || named.withdrawn === "stolen" ? "unknown" : missing ? "missing" : "pending";
     const told = mayBeWaiting(presence) && !closed ? await ask().catch(unanswered) : {};
-    return { ...known, ...sectionIn(told), presence, overdue: late && presence === "pending", by: "device", index, confirmed, closingSigner, waiting: waitingIn(told) };
+    return { ...known, ...sectionIn(told), presence, overdue: late && presence === "pending", by: "device", index, confirmed, closingSigner, closingUnread, waiting: waitingIn(told) };
   }
 
   /**
@@ -109,7 +109,6 @@ export class LogReader {
     const [election, seen] = [this.#election(), this.#seen?.head];
     this.#shown = note;
     const found = (await proveBallot(election, leaf, note, service.ofLog, seen, place)) ?? (await findBallot(election, leaf, note, service.ofLog, seen));
-    throwIfAborted(service.signal); // an unread closing is no error, even if the call was cancelled
     this.#seen = { head: found.head, note };
     return found;
   }
@@ -133,10 +132,26 @@ export class LogReader {
         if (!note || !head || !Number.isInteger(index) || index < 0 || index >= head.size) continue;
         const leaf = await claimedLeaf(head, index, service.ofLog);
         if ((await shortCode(election.id, leaf)) !== code) continue;
-        const { confirmed, closingSigner } = await this.#locate(service, note, leaf, async () => index);
-        confirmations[match] = { confirmed, closingSigner };
+        const { confirmed, closingSigner, closingUnread } = await this.#locate(service, note, leaf, async () => index);
+        confirmations[match] = { confirmed, closingSigner, closingUnread };
       }
       return confirmations;
+    };
+    return patiently(attempt, isBeingWritten, service.signal);
+  }
+
+  /** See `Client.findInLog`. @param {Service} service @param {string[]} codes In their printed form. */
+  findInLog(service, codes) {
+    const election = this.#election();
+    const attempt = async () => {
+      const note = await this.#head(service);
+      if (!note) return undefined;
+      this.#shown = note;
+      const { head, leaves } = await readWholeLog(election, note, service.ofLog, this.#seen?.head);
+      this.#seen = { head, note };
+      const logged = new Set();
+      for (const leaf of leaves) logged.add(await shortCode(election.id, leaf));
+      return codes.filter((code) => logged.has(code));
     };
     return patiently(attempt, isBeingWritten, service.signal);
   }

@@ -27,12 +27,14 @@ const NEWEST_BUNDLES = 32;
  * @property {() => Promise<number>} [dated] If it is absent, reads the latest time that the log has signed.
  * @property {boolean} confirmed It is in the box that the closing fixes (CKP-1).
  * @property {import("./closed-box.js").ClosingSigner} closingSigner
+ * @property {boolean} closingUnread
  */
 /**
  * @typedef {object} VerifiedLog What a closing is compared with.
  * @property {number} size
  * @property {(size: number) => Promise<Uint8Array>} rootAt
  * @property {() => Promise<boolean>} hasClosing
+ * @property {() => Promise<boolean>} endsClosed Cheap, and unverified: enough for a warning, never for a verdict.
  */
 
 /**
@@ -170,11 +172,21 @@ export async function readWholeLog(election, note, read, seen) {
   let known;
   const lines = () => (known ??= readLines());
   const hasClosing = async () => (await lines()).some(isClosing);
-  return { head, leaves, lines, hasClosing, size: head.size, rootAt: (size) => rootOf(leaves.slice(0, size)) };
+  return { head, leaves, lines, hasClosing, endsClosed: () => endsClosed(head.size, read), size: head.size, rootAt: (size) => rootOf(leaves.slice(0, size)) };
 }
 
 /** @param {string} line */
 const isClosing = (line) => line.startsWith("evote/close/");
+
+/** Return whether a `close` entry follows the last ballot; only the newest bundles are read. @param {number} size @param {ReadFile} read */
+async function endsClosed(size, read) {
+  for (let end = size; end > 0; end = (Math.ceil(end / TILE_WIDTH) - 1) * TILE_WIDTH) {
+    const lines = (await entriesOf(end, read, 1)).map(readText).reverse();
+    const last = lines.find((line) => isClosing(line) || line.startsWith("evote/ballot/"));
+    if (last) return isClosing(last);
+  }
+  return false;
+}
 
 /**
  * Return the hash that the log's tiles hold at a place, unverified: it only says what to look for.
@@ -223,7 +235,7 @@ export async function proveBallot(election, leaf, note, read, seen, ask) {
     const continued = !seen || equal(await rootAt(seen.size, tile), seen.root);
     if (!continued || !equal(there, leaf)) return undefined;
     // Only the entries show whether the log has a closing. Assuming one leaves a log that ends early to `findBallot`.
-    const log = { size: head.size, rootAt: (/** @type {number} */ size) => rootAt(size, tile), hasClosing: async () => true };
+    const log = { size: head.size, rootAt: (/** @type {number} */ size) => rootAt(size, tile), hasClosing: async () => true, endsClosed: () => endsClosed(head.size, read) };
     return { index, head, closed: false, ...confirmationOf(await readClosedBox(election, log, read), index) };
   } catch (error) {
     if (error instanceof Refused || error instanceof ServiceError) return undefined;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What to tell a voter, in English and French. An error's own `message` is meant for developers.
 
+import { isWrongClosing } from "./closed-box.js";
 import { DeviceError, Refused, ServiceError } from "./errors.js";
 
 /** @type {Record<string, [english: string, french: string]>} */
@@ -108,6 +109,10 @@ const VERDICTS = {
   listed: ["Your ballot was found in the server’s list.", "Votre bulletin de vote a été trouvé dans la liste du serveur."],
   awaitsTrustees: ["Not yet confirmed by the trustees.", "Les détenteurs de la clé ne l’ont pas encore confirmée."],
   awaitsClosing: ["Not yet confirmed by the closing.", "La clôture ne l’a pas encore confirmée."],
+  closingUnread: [
+    "Whether it is in the closed ballot box could not be checked. Try again. If this message stays, keep your reference and contact the election officials.",
+    "Sa présence dans l’urne close n’a pas pu être vérifiée. Réessayez. Si ce message demeure, conservez votre référence et contactez le bureau de vote.",
+  ],
   trustees: [
     "Your ballot is in the ballot box that the trustees closed.",
     "Votre bulletin est dans l’urne close par les détenteurs de la clé.",
@@ -161,6 +166,7 @@ export function explainError(error, step, language = "en") {
   const inDoubt = (/** @type {string} */ cause) => (step === "cast" ? `${cause} ${text("unconfirmed")}` : cause);
   if (error instanceof DeviceError) return error.kind === "Closed" ? "" : inDoubt(text(error.kind));
   if (error instanceof Refused) {
+    if (isWrongClosing(error)) return text("ACT-10");
     if (Object.keys(ERRORS).includes(error.check)) return text(error.check);
     const names = { open: "altered", cast: "unverified", check: error.check.startsWith("REF-") ? "mistyped" : "damaged" };
     return `${text(names[step] ?? "other")} (${error.check})`;
@@ -186,8 +192,9 @@ export function explainVerdict(verdict, language = "en") {
 }
 
 /** @param {import("./client.js").Verdict} verdict */
-function sentencesOf({ presence, overdue, by, confirmed, closingSigner, waiting }) {
+function sentencesOf({ presence, overdue, by, confirmed, closingSigner, closingUnread, waiting }) {
   if (confirmed) return [closingSigner];
+  if (closingUnread) return ["listed", "closingUnread"];
   if (waiting === "absent" && presence === "pending") return ["absent"];
   if (!overdue && (presence === "found" || waiting === "found")) return ["listed", closingSigner === "server" ? "awaitsClosing" : "awaitsTrustees"];
   return [overdue ? "overdue" : presence, ...(by === "service" && presence !== "unread" ? ["service"] : [])];

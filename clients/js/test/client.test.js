@@ -8,10 +8,10 @@ import { beforeEach, mock, test } from "node:test";
 import { encryptBallot } from "../src/ballot.js";
 import { base64url, hex, utf8, writeNumber } from "../src/bytes.js";
 import { Client } from "../src/client.js";
-import { expectedSigner } from "../src/closed-box.js";
+import { expectedSigner, isWrongClosing } from "../src/closed-box.js";
 import { canonicalBytes } from "../src/documents.js";
 import { Election } from "../src/election.js";
-import { DeviceError, ServiceError } from "../src/errors.js";
+import { DeviceError, Refused, ServiceError } from "../src/errors.js";
 import { leafHash } from "../src/hashes.js";
 import { proveBallot } from "../src/log.js";
 import { explainError } from "../src/messages.js";
@@ -45,7 +45,7 @@ test("an honest service: vote, check, dispute file", async () => {
   const verdict = await client.check(receipt.reference);
   assert.deepEqual(verdict, {
     presence: "found", overdue: false, by: "device", index: 1, contest: "council", publishBy: receipt.publishBy,
-    confirmed: false, closingSigner: "trustees", waiting: "unknown",
+    confirmed: false, closingSigner: "trustees", closingUnread: false, waiting: "unknown",
   }); // prettier-ignore
   const dispute = JSON.parse(new TextDecoder().decode(await client.dispute(ballot, receipt.reference)));
   assert.equal(dispute.checkpoints.length, 1);
@@ -290,7 +290,7 @@ test("neither a cast nor a check reads a long log whole", LONG, async () => {
   const client = await visit(service);
   const { reference } = await client.vote("council", "together");
   assert.equal(tiles(), 32);
-  for (const [named, read] of [[33_000, 2], [7, 3 + 129]]) {
+  for (const [named, read] of [[33_000, 2 + 1], [7, 3 + 129 + 1]]) {
     service.instead("reference", () => ({ presence: "missing", index: named }));
     const { presence, by, index } = await client.check(reference);
     assert.deepEqual([presence, by, index, tiles()], ["found", "device", 33_000, read]);
@@ -307,6 +307,10 @@ test("CKP-1: a long log is compared with the closing from a few tiles", LONG, as
   const { reference } = await client.vote("council", "together");
   service.instead("reference", () => ({ index: 33_000 }));
   await service.close();
+  const { closing } = service;
+  delete service.closing;
+  assert.equal((await client.check(reference)).closingUnread, true);
+  service.closing = closing;
   crowd(service, 33_300); // the count's entries, which move the end of the log to another tile
   service.asked = [];
   assert.equal((await client.check(reference)).confirmed, true);
@@ -328,14 +332,41 @@ test("CKP-1: only this device confirms a ballot, by reference or by tracking cod
   assert.equal((await new Client(API, service.fetch).find(code)).ballots[0].confirmed, false); // no election is pinned
   for (claim.index of [0, -1, 3, "1"]) assert.deepEqual(await confirmed(), [true, false]);
   claim.index = 1;
-  service.closing = refusal(500, "ServiceFailed");
-  assert.equal((await client.check(reference)).confirmed, false);
+  for (service.closing of [undefined, refusal(500, "ServiceFailed")])
+    for (const { confirmed, closingUnread } of [await client.check(reference), (await client.find(code)).ballots[0]])
+      assert.deepEqual([confirmed, closingUnread], [false, true]);
+  service.closing = canonicalBytes({ type: "evote/close", version: 1 });
+  await assert.rejects(client.check(reference), isWrongClosing);
+  assert.equal(isWrongClosing(new Refused("ACT-8", "Of an amendment.")), false);
 
   const other = Object.assign(new Service(), service, { entries: service.entries.slice(0, 1) });
   crowd(other, 2);
   await other.close();
   service.closing = other.closing;
   for (const look of [() => client.check(reference), () => client.find(code)]) await assert.rejects(look, { name: "Refused", check: "ACT-10" });
+});
+
+test("CKP-1: while the log is open, an absent closing is no warning, but a failed request is", async () => {
+  const service = await Service.open();
+  const client = await visit(service);
+  const { reference } = await client.vote("council", "together");
+  for (const status of [401, 404, 500]) {
+    service.instead("record/close.json", () => refusal(status, "Any"));
+    assert.equal((await client.check(reference)).closingUnread, status === 500);
+  }
+});
+
+test("a tracking code that the service denies is found in the whole log", async () => {
+  const service = await Service.open();
+  const client = await visit(service);
+  const [{ code }, unsent] = [await client.vote("council", "together"), await client.prepare("committee", "red")];
+  service.instead(`code/${code}`, () => ({ ballots: [] }));
+  assert.deepEqual((await client.find(code)).ballots, []);
+  assert.deepEqual(await client.findInLog([unsent.code, code]), [code]);
+  service.instead("record/checkpoint", () => refusal(401, "NotSignedIn"));
+  assert.equal(await (await visit(service)).findInLog([code]), undefined);
+  service.instead("record/checkpoint", () => refusal(500, "ServiceFailed"));
+  await assert.rejects(client.findInLog([code]), ServiceError);
 });
 
 test("a ballot that awaits publication is found on the service's word, and never confirmed", async () => {

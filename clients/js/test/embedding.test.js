@@ -127,7 +127,7 @@ test("every call that uses the network can be cancelled, and the client lives on
   const ballot = await client.prepare("council", "blank");
   const calls = {
     open: [hex(service.id)], place: ["council"], prepare: ["council", "blank", undefined], vote: ["council", "blank"],
-    cast: [ballot], receipt: [ballot], check: [ballot], find: [CODE], dispute: [ballot, ""],
+    cast: [ballot], receipt: [ballot], check: [ballot], find: [CODE], findInLog: [[CODE]], dispute: [ballot, ""],
   }; // prettier-ignore
   const late = new AbortController();
   await assert.rejects(client.vote("council", "blank", { signal: late.signal, progress: () => late.abort() }), { name: "AbortError" });
@@ -155,7 +155,7 @@ test("each kind of error and verdict has its own text in both languages", () => 
   ];
   const verdicts = ["found", "pending", "missing", "unknown", "unread"].map((presence) => ({ presence }));
   verdicts.push({ presence: "pending", overdue: true }, { presence: "pending", by: "service" }, { presence: "pending", waiting: "absent" });
-  verdicts.push({ presence: "pending", waiting: "found", closingSigner: "server" });
+  verdicts.push({ presence: "pending", waiting: "found", closingSigner: "server" }, { presence: "found", closingUnread: true });
   for (const closingSigner of ["trustees", "server", "nobody"]) verdicts.push({ presence: "found", confirmed: true, closingSigner });
   const texts = ["en", "fr-CA"].flatMap((language) => [
     ...cases.map((one) => explainError(...one, language)),

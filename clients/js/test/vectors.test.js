@@ -82,8 +82,8 @@ const ANSWERS = {
     for (const [name, data] of Object.entries(given.log)) files[`record/${name}`] = readBase64url(data);
     const service = new Service("", async (path) => new Response(files[path.slice(1)], { status: files[path.slice(1)] ? 200 : 404 }));
     const election = await electionOf(given);
-    const { presence, confirmed, closingSigner } = await new LogReader(() => election).check(service, given.reference);
-    return { presence, confirmed, closing_signer: closingSigner };
+    const { presence, confirmed, closingSigner, closingUnread } = await new LogReader(() => election).check(service, given.reference);
+    return { presence, confirmed, closing_signer: closingSigner, closing_unread: closingUnread };
   },
   framing: async ({ domain, items }) => ({
     digest: base64url(await framedDigest(domain, items.map(readBase64url))),

@@ -39,6 +39,8 @@ export class BackgroundClient {
     check: Client["check"];
     /** Return the published ballots that have a short code. @type {Client["find"]} */
     find: Client["find"];
+    /** Return those of some short codes that are in the log. @type {Client["findInLog"]} */
+    findInLog: Client["findInLog"];
     /** Return the dispute file for a missing ballot. @type {Client["dispute"]} */
     dispute: Client["dispute"];
     /** Stop the workers. Pending and later calls reject with a `DeviceError` of kind `Closed`. */

@@ -17,6 +17,8 @@ export { ServiceError };
  * @property {boolean} confirmed This device found the ballot in the box that the closing fixes. Otherwise only the server
  *   vouches for the log.
  * @property {import("./closed-box.js").ClosingSigner} closingSigner Who signed the closing, or is to sign it.
+ * @property {boolean} closingUnread Found, but whether it is in the closed box could not be checked: the request for the
+ *   closing failed, or the log is closed and the closing is absent. Warn the voter.
  * @property {"found" | "absent" | "unknown"} waiting Whether the service says that it holds a ballot that is not published yet.
  * @property {"device" | "service"} by Who read the log.
  * @property {string} contest
@@ -195,14 +197,14 @@ export class Client {
      * @param {string | Prepared} given A reference, or a sent ballot without one (whose absence proves nothing).
      * @param {CallOptions} [options]
      * @returns {Promise<Verdict>}
-     * @throws {Refused} REF-1 to REF-3: this election did not issue it. BRD: the log is damaged. ACT-3, ACT-8, ACT-10:
-     *   the closing is invalid, or closes another log (CKP-1).
+     * @throws {Refused} REF-1 to REF-3: this election did not issue it. BRD: the log is damaged. With the `subject`
+     *   `close.json`: the closing is invalid, or closes another log (CKP-1).
      */
     check(given: string | Prepared, { signal }?: CallOptions): Promise<Verdict>;
     /**
      * Return the published ballots that have a short code. A code is only a label, never evidence.
      *
-     * Each has `confirmed` and `closingSigner`, as a `Verdict` does. None is confirmed before `open`.
+     * Each has `confirmed`, `closingSigner` and `closingUnread`, as a `Verdict` does. None is confirmed before `open`.
      *
      * @param {string} typed
      * @param {CallOptions} [options]
@@ -210,6 +212,15 @@ export class Client {
      * @throws {Refused} REF-5: it is mistyped. Or as for `check`.
      */
     find(typed: string, { signal }?: CallOptions): Promise<Record<string, any>>;
+    /**
+     * Return those of some short codes that are in the log. The whole log is read, so the service can deny none of them.
+     *
+     * @param {string[]} typed
+     * @param {CallOptions} [options]
+     * @returns {Promise<string[] | undefined>} Undefined while the log is not public.
+     * @throws {Refused} REF-5: one is mistyped. BRD: the log is damaged.
+     */
+    findInLog(typed: string[], { signal }?: CallOptions): Promise<string[] | undefined>;
     /**
      * Return the file that a voter submits if their ballot is missing. It holds no secret.
      *
@@ -257,6 +268,11 @@ export type Verdict = {
      * Who signed the closing, or is to sign it.
      */
     closingSigner: import("./closed-box.js").ClosingSigner;
+    /**
+     * Found, but whether it is in the closed box could not be checked: the request for the
+     * closing failed, or the log is closed and the closing is absent. Warn the voter.
+     */
+    closingUnread: boolean;
     /**
      * Whether the service says that it holds a ballot that is not published yet.
      */

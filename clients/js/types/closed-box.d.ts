@@ -7,7 +7,7 @@ export function expectedSigner({ manifest }: Election): ClosingSigner;
  * @param {import("./log.js").VerifiedLog} log
  * @param {import("./log.js").ReadFile} read
  * @returns {Promise<ClosedBox>}
- * @throws {import("./errors.js").Refused} ENC, ACT-3, ACT-8: it is not this election's closing. ACT-10: it closes another log.
+ * @throws {Refused} ENC, ACT-3, ACT-8: it is not this election's closing. ACT-10: it closes another log.
  */
 export function readClosedBox(election: Election, log: import("./log.js").VerifiedLog, read: import("./log.js").ReadFile): Promise<ClosedBox>;
 /**
@@ -16,13 +16,11 @@ export function readClosedBox(election: Election, log: import("./log.js").Verifi
  * @param {ClosedBox} box
  * @param {number} index
  * @returns {Confirmation}
- * @throws {import("./errors.js").Refused} ACT-10: it was added afterwards.
+ * @throws {Refused} ACT-10: it was added afterwards.
  */
-export function confirmationOf({ signer, size }: ClosedBox, index: number): Confirmation;
+export function confirmationOf({ signer, size, unread }: ClosedBox, index: number): Confirmation;
 export function unconfirmed(election: Election): Confirmation;
-export function isWrongClosing({ check }: {
-    check?: string;
-}): boolean;
+export function isWrongClosing(error: unknown): boolean;
 export type Election = import("./election.js").Election;
 /**
  * The server if it holds the key; nobody if a test's closing is unsigned.
@@ -31,6 +29,7 @@ export type ClosingSigner = "trustees" | "server" | "nobody";
 export type Confirmation = {
     confirmed: boolean;
     closingSigner: ClosingSigner;
+    closingUnread: boolean;
 };
 export type ClosedBox = {
     /**
@@ -41,4 +40,8 @@ export type ClosedBox = {
      * How many of the log's entries the closing covers; undefined while nothing is confirmed.
      */
     size?: number | undefined;
+    /**
+     * The request for `close.json` failed, or the file is absent though the log is closed.
+     */
+    unread?: boolean | undefined;
 };

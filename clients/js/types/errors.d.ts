@@ -21,9 +21,11 @@ export class Refused extends Error {
     /**
      * @param {string} check Identifier of the rule in the specification, such as `SEL-4`.
      * @param {string} message One sentence, in English.
+     * @param {string} [subject] The file of the record that is at fault, where that matters.
      */
-    constructor(check: string, message: string);
+    constructor(check: string, message: string, subject?: string);
     check: string;
+    subject: string;
 }
 /** HTTP statuses that are worth a retry; 0 means no response. */
 export const PASSING: number[];

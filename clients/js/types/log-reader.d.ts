@@ -20,6 +20,8 @@ export class LogReader {
      * @param {Record<string, any>[]} ballots Untrusted.
      */
     confirm(service: Service, code: string, ballots: Record<string, any>[]): Promise<import("./closed-box.js").Confirmation[]>;
+    /** See `Client.findInLog`. @param {Service} service @param {string[]} codes In their printed form. */
+    findInLog(service: Service, codes: string[]): Promise<string[] | undefined>;
     /** See `Client.dispute`. @param {Service} service @param {Prepared} ballot @param {string} reference */
     dispute(service: Service, ballot: Prepared, reference: string): Promise<Uint8Array<ArrayBuffer>>;
     #private;

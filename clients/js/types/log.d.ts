@@ -9,12 +9,14 @@
  * @property {() => Promise<number>} [dated] If it is absent, reads the latest time that the log has signed.
  * @property {boolean} confirmed It is in the box that the closing fixes (CKP-1).
  * @property {import("./closed-box.js").ClosingSigner} closingSigner
+ * @property {boolean} closingUnread
  */
 /**
  * @typedef {object} VerifiedLog What a closing is compared with.
  * @property {number} size
  * @property {(size: number) => Promise<Uint8Array>} rootAt
  * @property {() => Promise<boolean>} hasClosing
+ * @property {() => Promise<boolean>} endsClosed Cheap, and unverified: enough for a warning, never for a verdict.
  */
 /**
  * Check the proof that an entry is in a log.
@@ -146,6 +148,7 @@ export type Found = {
      */
     confirmed: boolean;
     closingSigner: import("./closed-box.js").ClosingSigner;
+    closingUnread: boolean;
 };
 /**
  * What a closing is compared with.
@@ -154,4 +157,8 @@ export type VerifiedLog = {
     size: number;
     rootAt: (size: number) => Promise<Uint8Array>;
     hasClosing: () => Promise<boolean>;
+    /**
+     * Cheap, and unverified: enough for a warning, never for a verdict.
+     */
+    endsClosed: () => Promise<boolean>;
 };

@@ -76,10 +76,14 @@ function keepTrue(said, { counted, withheld }, { contest, closingSigner, waiting
     for (const one of said.querySelectorAll(`[data-${name}]:not([data-${name}="${state}"])`)) one.remove();
 }
 
+/** Return whether a confirmation is lacking that should be there: a count comes after a closing. */
+const lacksClosing = ({ counted }, { confirmed, closingUnread }) => closingUnread || (counted && !confirmed);
+
 /** Return the name of the text for a verdict on a reference. */
-function kindOf(verdict) {
+function kindOf(one, verdict) {
   const { presence, overdue, confirmed, waiting } = verdict;
   if (presence === "pending" && waiting === "absent") return "absent";
+  if ((presence === "found" || presence === "pending" || waiting === "found") && lacksClosing(one, verdict)) return "unconfirmed";
   const doubt = overdue && doubtOf(verdict);
   if (doubt === "overdue" || (doubt && waiting !== "found")) return doubt; // a fast clock does not hide a ballot that was found
   if (presence === "found" || waiting === "found") return confirmed ? "found" : "listed";
@@ -88,14 +92,25 @@ function kindOf(verdict) {
 
 /** Return a warning for each ballot that a saved receipt names as refused, and that is in the log all the same. */
 async function keptCopies(one, receipt) {
-  const warnings = [];
-  for (const [, code] of receipt.matchAll(REFUSED)) {
-    const found = await one.client.find(code).catch(() => undefined); // the verdict on the voter's own ballot stands
-    if (!found?.ballots.length) continue;
-    warnings.push(text("kept"));
-    find("code", warnings.at(-1)).textContent = code;
+  const codes = Array.from(receipt.matchAll(REFUSED), ([, code]) => code);
+  if (!codes.length) return [];
+  const warning = (kind) => (code) => {
+    const said = text(kind);
+    find("code", said).textContent = code;
+    return said;
+  };
+  try {
+    return ((await one.client.findInLog(codes)) ?? (await admitted(one, codes))).map(warning("kept"));
+  } catch {
+    return codes.map(warning("kept-unchecked")); // the verdict on the voter's own ballot stands
   }
-  return warnings;
+}
+
+/** Return the codes that the service itself finds, which is all there is to go by until the log is public. */
+async function admitted({ client, counted }, codes) {
+  if (counted) throw new Error("The log should be public.");
+  const found = await Promise.all(codes.map((code) => client.find(code)));
+  return codes.filter((_, i) => found[i].ballots.length);
 }
 
 /** Return what can be said of a reference or a code. */
@@ -107,11 +122,11 @@ async function check(typed) {
     await manifestOf(one);
     try {
       const found = await one.client.check(typed);
-      const kind = kindOf(found);
+      const kind = kindOf(one, found);
       const said = about(kind, ...(await keptCopies(one, typed)), await factsOf(one, found));
       keepTrue(said, one, found);
       find("time", said)?.append(written(new Date(found.publishBy * 1000)));
-      if (found.by === "service" && !["unread", "listed", "absent"].includes(kind)) said.append(text("service"));
+      if (found.by === "service" && !["unread", "listed", "absent", "unconfirmed"].includes(kind)) said.append(text("service"));
       return said;
     } catch (error) {
       if (!(error instanceof Refused && error.check.startsWith("REF"))) throw error;
@@ -133,7 +148,8 @@ async function checkCode(typed) {
     await manifestOf(one);
     const { ballots } = await one.client.find(typed);
     if (!ballots.length) continue;
-    const kind = ballots.every(({ confirmed }) => confirmed) ? "label" : "listed-label";
+    const listed = ballots.some((ballot) => lacksClosing(one, ballot)) ? "unconfirmed" : "listed-label";
+    const kind = ballots.every(({ confirmed }) => confirmed) ? "label" : listed;
     const said = about(kind, ...(await Promise.all(ballots.map((ballot) => factsOf(one, ballot)))));
     keepTrue(said, one, { closingSigner: ballots[0].closingSigner });
     return said;
@@ -141,7 +157,7 @@ async function checkCode(typed) {
   return text(clients.some(({ files }) => files && !files["record/checkpoint"]) ? "early" : "nothing");
 }
 
-const kindOfFailure = (error) => (error.kind === "Unsupported" ? "unsupported" : error instanceof Refused && isWrongClosing(error) ? "wrong" : "failed");
+const kindOfFailure = (error) => (error.kind === "Unsupported" ? "unsupported" : isWrongClosing(error) ? "wrong" : "failed");
 const failure = (error) => about(kindOfFailure(error), ...(error.check ? [note(error.check)] : []));
 
 let questions = 0;

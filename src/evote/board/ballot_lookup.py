@@ -17,7 +17,7 @@ from functools import partial
 from typing import BinaryIO, ClassVar, Final, Literal
 
 from evote.board.ballot_bundle_reader import bundle_error
-from evote.board.closed_box import ClosingSigner, describe_found, expected_signer, read_closed_box
+from evote.board.closed_box import ClosedBox, ClosingSigner, describe_found, expected_signer, read_closed_box
 from evote.board.log_reader import LogReader
 from evote.board.record_folder import RecordFolder
 from evote.board.verified_log_cache import LogCache, indices_of
@@ -71,8 +71,8 @@ _STOLEN: Final = Phrase(
 class ReferenceVerdict:
     """Two separate verdicts on a ballot reference: whether its signature is valid, and whether its ballot is published.
 
-    It is true only if the signature is valid and the ballot is found, or is pending and not overdue. That does not
-    depend on `confirmed` or `waiting`.
+    It is true only if the signature is valid and the ballot is found, or is pending and neither overdue nor absent
+    from the box. That does not depend on `confirmed` or `closing_unread`: read those too.
 
     Attributes:
         signature: Whether this election's reference key signed the reference.
@@ -91,6 +91,8 @@ class ReferenceVerdict:
             for a test's unsigned closing.
         waiting: Whether the server has the ballot among those that await publication: "found", "absent" or "unknown".
             Only `BallotBox.check_reference` looks there.
+        closing_unread: Found in a log that is closed, but the record lacks `close.json`. Whether it is in the closed
+            box could not be checked, and the voter must be warned.
 
     Spec: REF-4, REF-7, CKP-1
     """
@@ -113,9 +115,11 @@ class ReferenceVerdict:
     confirmed: bool = False
     closing_signer: ClosingSigner = "trustees"
     waiting: Waiting = "unknown"
+    closing_unread: bool = False
 
     def __bool__(self) -> bool:
-        return self.signature and self.presence in ("found", "pending") and not self.overdue
+        is_doubtful = self.overdue or self.waiting == "absent"
+        return self.signature and self.presence in ("found", "pending") and not is_doubtful
 
     @property
     def signature_phrase(self) -> Phrase:
@@ -140,7 +144,7 @@ class ReferenceVerdict:
     def presence_phrase(self) -> Phrase:
         """The verdict on whether the ballot is in the log, as a translatable text."""
         if self.presence == "found" or (self.waiting == "found" and not self.overdue):
-            return describe_found(self.closing_signer, confirmed=self.confirmed)
+            return describe_found(self.closing_signer, confirmed=self.confirmed, unread=self.closing_unread)
         if self.signature and self.presence == "unknown":
             return _STOLEN
         if self.waiting == "absent":
@@ -183,6 +187,7 @@ class FoundBallot:
         section: Names of the sections that the unit counts.
         confirmed: Whether it is in the box that the closing fixes (CKP-1).
         closing_signer: As in `ReferenceVerdict`.
+        closing_unread: As in `ReferenceVerdict`.
     """
 
     index: int
@@ -192,6 +197,7 @@ class FoundBallot:
     section: str
     confirmed: bool = False
     closing_signer: ClosingSigner = "trustees"
+    closing_unread: bool = False
 
 
 def check_reference_in(
@@ -229,11 +235,10 @@ def check_reference_in(
     index = _index_of(log, reference.leaf_hash, known)
     presence: Presence = "found"
     section, is_due = "", now > reference.publish_by
-    confirmed, signer = False, expected_signer(election)
+    box = ClosedBox(expected_signer(election))
     if index >= 0:
         section = _ballot_at(log, election, index, reference.leaf_hash).section
         box = read_closed_box(folder, election, log, known)
-        confirmed, signer = box.confirms(index), box.signer
     else:  # verify the log before reporting a missing ballot; nothing is pending after the closing
         acts = _verify_log_and_amendments(log, election, known)
         closed = any(entry.kind == Kind.CLOSE for entry in acts)
@@ -254,8 +259,9 @@ def check_reference_in(
         index=index,
         withdrawn=bool(found.key.withdrawn),
         overdue=presence == "pending" and is_due,
-        confirmed=confirmed,
-        closing_signer=signer,
+        confirmed=box.confirms(index),
+        closing_signer=box.signer,
+        closing_unread=box.unread,
     )
 
 
@@ -325,7 +331,10 @@ def find_code_in(
         return ()
     box = read_closed_box(folder, election, log, known)
     return tuple(
-        replace(ballot, confirmed=box.confirms(ballot.index), closing_signer=box.signer) for ballot in found
+        replace(
+            ballot, confirmed=box.confirms(ballot.index), closing_signer=box.signer, closing_unread=box.unread
+        )
+        for ballot in found
     )
 
 

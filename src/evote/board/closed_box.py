@@ -8,19 +8,21 @@ Spec: CKP-1
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from typing import Literal
 
 from evote.board.log_reader import LogReader
 from evote.board.record_folder import RecordFolder
 from evote.board.verified_log_cache import LogCache
-from evote.errors import BoardInconsistency, VerificationError
+from evote.errors import BoardInconsistency, EncodingError, VerificationError, concerning
 from evote.phrases import Phrase
 from evote.record import paths
 from evote.record.log_entry import Kind
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import verify_signed_act
-from evote.record.signed_acts import Closing
+from evote.record.signed_acts import BallotsHead, Closing
 
 ClosingSigner = Literal["trustees", "server", "nobody"]
 """Who signs an election's closing: the server if it holds the key, and nobody if a test's closing is unsigned."""
@@ -33,10 +35,12 @@ class ClosedBox:
     Attributes:
         signer: Who signed the closing, or is to sign it.
         size: How many of the log's entries the closing covers; None while nothing is confirmed.
+        unread: The log has a `close` entry, but there is no `close.json` to compare it with.
     """
 
     signer: ClosingSigner
     size: int | None = None
+    unread: bool = False
 
     def confirms(self, index: int) -> bool:
         """Tell whether the ballot at a log index is in the closed box; raise if it was added afterwards (ACT-10)."""
@@ -60,23 +64,37 @@ def read_closed_box(
         VerificationError: It is from another election (ACT-3), or no lawful quorum signed it (ACT-8).
         BoardInconsistency: It closes another log (ACT-10).
     """
-    signer = expected_signer(election)
-    closing = folder.read_if_present(paths.CLOSE, Closing)
-    if closing is None:
+    signer, known = expected_signer(election), known or LogCache()
+    if not folder.has(paths.CLOSE):
+        # Single entries of a damaged log are still provable, and stay unconfirmed.
+        with suppress(EncodingError, BoardInconsistency):
+            return ClosedBox(signer, unread=_has_closing(log, known))
         return ClosedBox(signer)
+    data = folder.bytes_of(paths.CLOSE, Closing.max_bytes)
+    head, is_signed = known.closing(election.id, data, partial(_verified_closing, election))
+    if head.size > log.checkpoint.size:
+        if _has_closing(log, known):
+            raise _other_log()
+        return ClosedBox(signer)  # the log was read before its last ballots were published
+    if log.root_at(head.size) != head.root:
+        raise _other_log()
+    return ClosedBox(signer if is_signed else "nobody", head.size)
+
+
+def _has_closing(log: LogReader, known: LogCache) -> bool:
+    return any(entry.kind == Kind.CLOSE for entry in known.acts(log))
+
+
+def _verified_closing(election: PublicElection, data: bytes) -> tuple[BallotsHead, bool]:
+    """Verify a closing; return the ballots that it fixes, and whether it is signed."""
+    with concerning(paths.CLOSE, EncodingError):
+        closing = Closing.from_bytes(data)
     if closing.election != election.id:
         raise VerificationError(
             "The closing belongs to another election.", check="ACT-3", subject=paths.CLOSE
         )
     verify_signed_act(election.keys, closing, election.manifest.mode)
-    size = closing.ballots.size
-    if size > log.checkpoint.size:
-        if any(entry.kind == Kind.CLOSE for entry in (known or LogCache()).acts(log)):
-            raise _other_log()
-        return ClosedBox(signer)  # the log was read before its last ballots were published
-    if log.root_at(size) != closing.ballots.root:
-        raise _other_log()
-    return ClosedBox(signer if closing.signatures else "nobody", size)
+    return closing.ballots, bool(closing.signatures)
 
 
 def _other_log() -> BoardInconsistency:
@@ -85,8 +103,13 @@ def _other_log() -> BoardInconsistency:
     )
 
 
-def describe_found(signer: ClosingSigner, *, confirmed: bool) -> Phrase:
+def describe_found(signer: ClosingSigner, *, confirmed: bool, unread: bool = False) -> Phrase:
     """Say where a ballot was found, and on whose word."""
+    if unread:
+        return Phrase(
+            "The ballot is in the server's list, but whether it is in the closed box could NOT be checked: the vote "
+            "is closed, and this record lacks close.json. Get a complete copy. If there is none, tell the bureau."
+        )
     if not confirmed and signer == "server":
         return Phrase("The ballot was found in the server's list. Not yet confirmed by the closing.")
     if not confirmed:

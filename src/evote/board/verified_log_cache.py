@@ -6,6 +6,7 @@ Spec: REF-4, REF-5
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Callable, Iterator
 from threading import Lock
 from typing import Final
@@ -14,12 +15,13 @@ from evote.board.log_reader import LogPrefix, LogReader
 from evote.crypto.merkle import HASH_BYTES
 from evote.errors import BoardInconsistency
 from evote.record.log_entry import Entry, Kind
+from evote.record.signed_acts import BallotsHead
 
 _REPLACED_LOG_CHECKS: Final = ("BRD-3", "BRD-15")
 
 
 class LogCache:
-    """A thread-safe cache of a log's leaf hashes and non-ballot entries.
+    """A thread-safe cache of a log's leaf hashes and non-ballot entries, and of its closing.
 
     It takes 32 bytes per entry, and 7 more after a search by code. On a damaged log, methods raise as
     `LogReader.entries`.
@@ -27,6 +29,7 @@ class LogCache:
 
     def __init__(self) -> None:
         self._lock = Lock()
+        self._closing: tuple[bytes, tuple[BallotsHead, bool]] | None = None
         self._clear()
 
     def _clear(self) -> None:
@@ -58,6 +61,16 @@ class LogCache:
         with self._lock:
             self._catch_up(log)
             return list(self._acts)
+
+    def closing(
+        self, election: bytes, data: bytes, verify: Callable[[bytes], tuple[BallotsHead, bool]]
+    ) -> tuple[BallotsHead, bool]:
+        """Return what `verify` makes of an election's `close.json`; it is called again only if the bytes change."""
+        key = election + hashlib.sha256(data).digest()
+        with self._lock:
+            if self._closing is None or self._closing[0] != key:
+                self._closing = key, verify(data)
+            return self._closing[1]
 
     def _catch_up(self, log: LogReader) -> None:
         """Verify and cache the log's new entries, or all of them if the log was replaced."""

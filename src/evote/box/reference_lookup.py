@@ -29,13 +29,12 @@ def check_reference(context: BoxContext, text: str, known: LogCache) -> Referenc
         waiting = context.ballots.waiting(Reference.parse(text).leaf_hash)
     except (StateError, StorageError):  # the verdict on the log stands
         return verdict
-    if waiting:
-        section = section_names(context.election, Ballot.from_bytes(waiting[0]))
+    if isinstance(waiting, bytes):
+        section = section_names(context.election, Ballot.from_bytes(waiting))
         return replace(verdict, waiting="found", section=section)
     # A publication may have run meanwhile. It logs a ballot before it removes the sealed copy.
     verdict = context.record.while_still(look_in_log)
-    is_absent = waiting is not None and _may_be_waiting(verdict)
-    return replace(verdict, waiting="absent") if is_absent else verdict
+    return replace(verdict, waiting=waiting) if _may_be_waiting(verdict) else verdict
 
 
 def _may_be_waiting(verdict: ReferenceVerdict) -> bool:

@@ -122,7 +122,10 @@ def _look_up_code(folder: RecordFolder, election: PublicElection, text: str) -> 
     lines = [Phrase("Ballots with this code in the published log: {number}.", number=len(matches))]
     lines += [_describe_ballot(election, match) for match in matches]
     if matches:  # one closing decides for all of them
-        lines.append(describe_found(matches[0].closing_signer, confirmed=matches[0].confirmed))
+        first = matches[0]
+        lines.append(
+            describe_found(first.closing_signer, confirmed=first.confirmed, unread=first.closing_unread)
+        )
     else:
         lines.append(Phrase("It is not published yet, or was mistyped; the full reference tells which."))
     answer: dict[str, object] = {
@@ -131,6 +134,8 @@ def _look_up_code(folder: RecordFolder, election: PublicElection, text: str) -> 
         "entries": [match.index for match in matches],
         "ballots": [asdict(match) for match in matches],
     }
+    if any(match.closing_unread for match in matches):
+        return {**answer, "unchecked": str(lines[-1]), "verified": None}, lines, Unchecked.exit_code
     return answer, lines, int(not matches)
 
 
@@ -175,7 +180,7 @@ def _check_reference(folder: RecordFolder, election: PublicElection, text: str) 
         Phrase("Code: {value}", value=verdict.code),
     )
     lines += [detail for detail in known if detail.values["value"]]
-    if verdict.overdue:
+    if verdict.overdue or verdict.closing_unread:
         answer = {**verdict.to_dict(), "unchecked": verdict.presence_sentence, "verified": None}
         return answer, lines, Unchecked.exit_code
     return verdict.to_dict(), lines, 0 if verdict else 1

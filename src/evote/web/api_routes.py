@@ -40,6 +40,9 @@ CodeText = Annotated[str, Path(max_length=40, examples=["DJJK-XMZX-XEQE"])]
 file_router = APIRouter(tags=["files"])
 RecordName = Annotated[str, Path(max_length=200, examples=["checkpoint", "tile/0/000"])]
 _Result = TypeVar("_Result")
+_CLAIMED: Final = (
+    "The service says that the ballot is in the closed box. Only a check on your own device confirms that."
+)
 _SEALED_FILES: Final = frozenset({paths.SEAL, *paths.SET_UP_FILES, paths.CIRCLE, paths.README})
 _CACHE_FOREVER: Final = "public, max-age=31536000, immutable"
 _REVALIDATE: Final = "public, no-cache"
@@ -176,7 +179,7 @@ async def check_reference(service: CurrentService, body: Body) -> schemas.Refere
     return schemas.ReferenceAnswer.make(
         **asdict(verdict),
         signature_sentence=verdict.signature_sentence,
-        presence_sentence=verdict.presence_sentence,
+        presence_sentence=_CLAIMED if verdict.confirmed else verdict.presence_sentence,
     )
 
 

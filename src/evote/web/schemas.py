@@ -152,7 +152,10 @@ class ReferenceQuestion(Part):
 
 
 class ReferenceAnswer(Part):
-    """Separate verdicts on the signature and the ballot's presence. Unknown values are empty or -1."""
+    """Separate verdicts on the signature and the ballot's presence. Unknown values are empty or -1.
+
+    All of it, `confirmed` included, is the service's claim. Only a check on the voter's device confirms a ballot.
+    """
 
     model_config = _with_example(
         signature=True,
@@ -170,6 +173,7 @@ class ReferenceAnswer(Part):
         overdue=False,
         confirmed=False,
         closing_signer="trustees",
+        closing_unread=False,
         waiting="unknown",
     )
 
@@ -188,11 +192,12 @@ class ReferenceAnswer(Part):
     overdue: bool
     confirmed: bool
     closing_signer: ClosingSigner
+    closing_unread: bool
     waiting: Waiting
 
 
 class FoundAnswer(Part):
-    """A published ballot with the requested code."""
+    """A published ballot with the requested code. `confirmed` is only the service's claim."""
 
     contest: str
     unit: str
@@ -201,6 +206,7 @@ class FoundAnswer(Part):
     index: LogIndex
     confirmed: bool
     closing_signer: ClosingSigner
+    closing_unread: bool
 
 
 class CodeAnswer(Part):
@@ -217,6 +223,7 @@ class CodeAnswer(Part):
                 "index": -1,
                 "confirmed": False,
                 "closing_signer": "trustees",
+                "closing_unread": False,
             }
         ],
     )

@@ -18,10 +18,11 @@ from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.box.stores.ballot_sealing_key import SlotKey
 from evote.box.stores.encrypted_ballot_store import SealedBallots
-from evote.errors import StorageError
+from evote.errors import StorageError, VerificationError
 from evote.manifest import KeyPolicy
 from evote.record import paths
 from evote.record.ballot_reference import Receipt
+from evote.record.signed_acts import Closing
 from support.honest_server import encrypt, enter, open_office
 from support.simulator import CLOSES, OPENS, in_memory
 
@@ -64,6 +65,20 @@ def test_ballot_removed_from_the_box_is_absent(box: BallotBox) -> None:
     verdict = box.check_reference(receipt.reference)
     assert (verdict.presence, verdict.waiting) == ("pending", "absent")
     assert "NOT in the box" in verdict.presence_sentence
+    assert not verdict
+
+
+def test_closing_is_verified_once_until_it_changes(box: BallotBox, monkeypatch: pytest.MonkeyPatch) -> None:
+    receipt, record, verified = cast(box), box._context.record, list[object]()
+    box._context.clock.now = CLOSES
+    box.close_vote()
+    monkeypatch.setattr("evote.board.closed_box.verify_signed_act", lambda *given: verified.append(given))
+    assert box.check_reference(receipt.reference).confirmed
+    assert box.find(receipt.code)[0].confirmed
+    assert len(verified) == 1
+    record.write(paths.CLOSE, record.read(paths.CLOSE, Closing).replace(election=bytes(32)))
+    with pytest.raises(VerificationError, match="another election"):
+        box.check_reference(receipt.reference)
 
 
 def test_ballot_published_during_the_check_is_found(box: BallotBox, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -130,6 +145,7 @@ def test_no_moment_of_an_honest_closing_alarms_a_voter(
         read = RecordFolder(files | {name: later[name] for name in later.keys() & {paths.CLOSE}})
         for receipt in receipts:
             verdict = check_reference_in(read, box.public, str(receipt.reference), OPENS + 60)
+            assert not verdict.closing_unread
             seen.add((verdict.presence, verdict.confirmed))
     assert seen == {("pending", False), ("found", False), ("found", True)}
     assert box.check_reference(receipts[1].reference).presence_sentence.endswith("its closing is unsigned.")

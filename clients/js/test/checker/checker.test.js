@@ -148,7 +148,7 @@ async function afterClosing(ballots, change = () => {}, b = "opened") {
   };
   return checkLog(await Election.read(service.files), { [A.leaf]: "cast", [B.leaf]: b, ["0".repeat(64)]: "scanned" }, `${API}/record/`, request);
 }
-const RIGHT = { answer: "right", cast: 1, missing: 0, opened: 1, published: 0, unreceipted: [], confirmed: true, closingSigner: "nobody" };
+const RIGHT = { answer: "right", cast: 1, missing: 0, opened: 1, published: 0, unreceipted: [], confirmed: true, closingSigner: "nobody", closingUnread: false };
 
 test("CHK-8 accepts an honest log, also a longer one with later amendments", async () => {
   assert.deepEqual(await afterClosing([A]), RIGHT);
@@ -168,7 +168,8 @@ test("CHK-8 refuses a missing ballot, and an opened ballot in the log", async ()
 
 test("CHK-8 compares the log with the closing (CKP-1)", async () => {
   const withheld = (host) => delete host.closing;
-  assert.deepEqual(await afterClosing([A], withheld), { ...RIGHT, confirmed: false, closingSigner: "trustees" });
+  assert.deepEqual(await afterClosing([A], withheld), { answer: "unchecked", reason: "no-closing" });
+  assert.equal((await afterClosing([], withheld)).answer, "wrong");
   for (const other of [(host) => host.entries.reverse(), (host) => host.close(1)])
     assert.deepEqual(await afterClosing([A], other), { answer: "wrong", closing: "ACT-10" });
 });

@@ -15,7 +15,7 @@ from collections.abc import Set as AbstractSet
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from itertools import islice
-from typing import Final
+from typing import Final, Literal
 
 from evote.box.stores.ballot_sealing_key import SlotKey, SlotKeyFiles, altered_ballot
 from evote.box.stores.interfaces import (
@@ -82,8 +82,8 @@ class SealedBallots:
         square, body = key.open(found[0])
         return PublishedBallot(digest, square, found[0].slot, body)
 
-    def waiting(self, leaf: bytes) -> list[bytes] | None:
-        """Return the bytes of the unpublished ballot with this leaf hash, in a list of one or none; None if unknown.
+    def waiting(self, leaf: bytes) -> bytes | Literal["absent", "unknown"]:
+        """Return the bytes of the unpublished ballot with this leaf hash, or why there are none.
 
         It takes no lock, so that voters' checks neither wait for a closing nor delay one.
 
@@ -91,11 +91,11 @@ class SealedBallots:
         """
         key = self.keys.find()
         if key is None or (name := key.name_of_leaf(leaf)) is None:
-            return None
-        found = self.store.sealed([name])
-        if not found and self.store.state().slot_key != key.mark:  # a publication has renamed the ballots
-            return None
-        return [key.open(ballot)[1] for ballot in found]
+            return "unknown"
+        if found := self.store.sealed([name]):
+            return key.open(found[0])[1]
+        is_renamed = self.store.state().slot_key != key.mark  # by a publication
+        return "unknown" if is_renamed else "absent"
 
     # Under the exclusive lock
 

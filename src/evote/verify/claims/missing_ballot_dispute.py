@@ -61,7 +61,7 @@ def settle_dispute(
 
     Raises:
         VerificationError: The complaint is from another election (REF-9).
-        CouldNotCheck: This copy may be too old to decide (REF-9).
+        CouldNotCheck: This copy may be too old to decide, or lacks the closing that its log names (REF-9).
         EvoteError: The record is damaged.
 
     Spec: REF-9
@@ -80,7 +80,7 @@ def settle_dispute(
         if not _log_extends(folder, election, note):
             reasons.append(Phrase("The log's key has signed a history other than this record's."))
             return Settlement("altered", tuple(reasons), verdict)
-    if verdict.overdue:
+    if verdict.overdue or verdict.closing_unread:
         raise CouldNotCheck(verdict.presence_phrase, check="REF-9")
     reasons.append(verdict.presence_phrase)
     findings: dict[str, Ruling] = {"found": "unfounded", "pending": "early", "missing": "altered"}
