@@ -77,6 +77,11 @@ def test_reference_lookup_returns_log_index_when_record_is_public(site_of) -> No
     assert place > 0
     assert answer["index"] == place
     assert site.device().get(f"/code/{receipt.code}").json()["ballots"][0]["index"] == place
+    site.clock.now = site.box.public.manifest.timetable.closes
+    site.box.close_vote()
+    answer = site.device().post("/reference", {"reference": str(receipt.reference)}).json()
+    assert answer["confirmed"]
+    assert answer["presence_sentence"].startswith("The service says that")
 
 
 def test_only_immutable_record_files_get_long_lived_cache_headers(site_of) -> None:
