@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import nullcontext
 from dataclasses import dataclass, field
+from email.message import EmailMessage
 from pathlib import Path
 
 import pytest
@@ -16,11 +17,23 @@ from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.office import Proposal, RemoteDuty
 from evote.office.remote import server_key
 from evote.office.trustee import duties
+from evote.office.trustee.decisions import add_decisions
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.share_usage import FileShareUsageLog
 from support.hosted import HostedElection, hosted_draft
 from support.hosted_credentials import cast_signed, use_voting_codes
-from support.trustee_front_ends import DECISION, DUTY_AT, FRONT_ENDS, Inputs, act_through, at, has_acted, sit
+from support.trustee_front_ends import (
+    DECISION,
+    DUTY_AT,
+    FRONT_ENDS,
+    Inputs,
+    act_through,
+    at,
+    evote,
+    has_acted,
+    share,
+    sit,
+)
 
 __all__ = ["at"]
 OTHER_BOX = "b" * 64
@@ -118,8 +131,42 @@ def test_trustee_who_found_a_ballot_missing_is_reminded_before_signing_the_minut
     memory = TrusteeMemory(hosted.office.election, None)
     memory.add_missing([Path("missing.txt").read_text()])
     memory.set_refusal("ELG-11")
-    assert (
-        act_through("command", hosted, "minutes", Inputs(letters="")).count("The remarks should say so") == 2
+    assert act_through("command", hosted, "minutes", Inputs(letters="")).count("that the remarks say so") == 2
+
+
+def test_decrypt_command_reads_saved_emails_and_refuses_a_file_without_text(at) -> None:
+    hosted, mail = at("closed"), EmailMessage()
+    mail.set_content(f"Référence : {Path('missing.txt').read_text()}", cte="base64")
+    for data, words in (
+        (b"%PDF-1.7", "is a PDF"),
+        (b" \n", "holds no receipt"),
+        (mail.as_bytes(), "is missing"),
+    ):
+        Path("saved").write_bytes(data)
+        assert words in evote(
+            "tally",
+            "decrypt",
+            hosted.folder,
+            *share(hosted),
+            "--letters",
+            "letters",
+            "--receipts",
+            "saved",
+            status=None,
+        )
+    assert not has_acted(hosted)
+
+
+def test_check_command_says_that_it_reads_only_the_last_of_several_receipts(at) -> None:
+    both = Path("missing.txt").read_text() + Path("found.txt").read_text()
+    assert "Only the last" in evote("check", "--record", at("closed").folder / "record", both)
+
+
+def test_decision_that_comes_after_the_minutes_is_reported(at) -> None:
+    (hosted := at("closed")).office.export("copy")
+    add_decisions(Path("copy"), hosted.office.election, [DECISION])
+    assert "too late for the minutes" in evote(
+        "collect", hosted.run_until("ended").folder, "copy", status=None
     )
 
 

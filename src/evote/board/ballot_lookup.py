@@ -47,8 +47,8 @@ Waiting = Literal["found", "absent", "unknown"]
 _PRESENCE: Final = {
     "pending": Phrase("The ballot was accepted and is not due to be published yet."),
     "missing": Phrase(
-        "The ballot is NOT in the published log though it is overdue. Keep this reference and get the "
-        "latest record. If it is still missing, report it: the reference is evidence."
+        "The ballot is NOT in the published log though it is overdue, or the box is closed. Keep this reference and "
+        "get the latest record. If it is still missing, report it: the reference is evidence."
     ),
     "unknown": Phrase("Nothing can be said about a ballot without a valid signature."),
 }

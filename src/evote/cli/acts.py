@@ -74,7 +74,7 @@ def sign(
         Remarks(directory).verify_no_draft()
         if name == DECRYPT:  # a duty, but no act
             folder.read_any(name)
-        task = _show(directory, name, share_file, workers, out)
+        task = _show(directory, name, share_file, workers)
         if name == OPEN:
             task = credentials.settle(task, directory)
         if "fingerprints" in task.needs:  # this command runs unattended; decrypting asks for them
@@ -86,9 +86,9 @@ def sign(
         _sign(unlocked, task, name)
 
 
-def _show(directory: Path, name: str, share_file: Path, workers: int | None, out: Path | None) -> Task:
+def _show(directory: Path, name: str, share_file: Path, workers: int | None) -> Task:
     """Verify and show a pending act; on a copy from a server, without the digests that are read aloud in a room."""
-    task = verify_duty(directory, name, share_file, workers, out=out)
+    task = verify_duty(directory, name, share_file, workers)
     lines = describe_task(task) if is_trustees_own_copy(directory) else task.lines
     show_lines([Phrase("The following was verified against this copy of the record."), *lines])
     return task

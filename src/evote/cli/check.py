@@ -6,7 +6,6 @@ from __future__ import annotations
 import re
 import sys
 import time
-from contextlib import suppress
 from dataclasses import asdict
 from functools import partial
 from pathlib import Path
@@ -16,15 +15,16 @@ import click
 from evote.board.ballot_lookup import FoundBallot, check_reference_in, find_code_in
 from evote.board.closed_box import describe_found
 from evote.board.record_folder import RecordFolder
+from evote.cli.receipt_files import receipt_text
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_json
 from evote.cli.terminal.i18n import Misuse, Unchecked, translated
-from evote.encoding.text_decoding import decode_text
 from evote.errors import ParameterError
+from evote.notices import notice
 from evote.phrases import Phrase
 from evote.record import paths
 from evote.record.ballot import Ballot
-from evote.record.ballot_reference import Dispute, Reference, parse_code
+from evote.record.ballot_reference import Dispute, Reference, count_references, parse_code
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import read_document, write_durably
@@ -84,6 +84,11 @@ def check(
     if dispute_file is not None:
         raise SystemExit(judge_dispute(folder, election, dispute_file, as_json=as_json))
     text = text or _ask_reference()
+    if (number := count_references(text)) > 1:
+        notice(
+            "Only the last of these {number} references is checked. Give the others one at a time.",
+            number=number,
+        )
     if out is not None:
         write_dispute(folder, election, text, ballot_file, out, as_json=as_json)
     look = _check_reference if _LOOKS_LIKE_REFERENCE.search(text) else _look_up_code
@@ -103,9 +108,7 @@ def _ask_reference() -> str:
     data = sys.stdin.buffer.read(_MAX_RECEIPT_BYTES + 1)
     if not data.strip() or len(data) > _MAX_RECEIPT_BYTES:
         raise click.UsageError(translated("Give a reference, a code, or --dispute FILE."))
-    with suppress(UnicodeDecodeError):
-        return decode_text(data).strip()
-    return data.decode(errors="replace").strip()
+    return receipt_text(data)
 
 
 _CheckResult = tuple[dict[str, object], list[Phrase], int]

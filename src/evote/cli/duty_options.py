@@ -14,12 +14,12 @@ from pathlib import Path
 import click
 
 from evote.board.record_folder import ElectionFolder
+from evote.cli.receipt_files import receipt_text
 from evote.cli.remote.trustee_link import connecting
 from evote.cli.terminal import options
 from evote.cli.terminal.i18n import Refusal, language_in_use
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.clock import system_clock
-from evote.encoding.text_decoding import decode_text_file
 from evote.errors import VerificationError
 from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.credentials import export_list
@@ -127,7 +127,9 @@ class BoxOptions:
         elif asks:
             task = check_receipts(task)
         else:
-            tell("To check receipts first, yours and any you were given, add: --receipts FILE")
+            tell(
+                "No receipt is checked. To check yours, and any you were given, stop here and add: --receipts FILE"
+            )
         if "missing-ballots" in task.needs:
             if not self.accept_missing:
                 tell(
@@ -151,6 +153,12 @@ class BoxOptions:
         return compare_fingerprints(task) if "fingerprints" in task.needs else task
 
 
+def _read_receipts(path: Path) -> str:
+    if not (text := receipt_text(read_bounded(path, MAX_RECEIPTS_BYTES))):
+        raise Refusal("{file} holds no receipt.", file=printable(path))
+    return text
+
+
 def box_options(command: Callable[..., None]) -> Callable[..., None]:
     """Add the three options to a command, which gets them as its parameter `box`."""
 
@@ -167,10 +175,7 @@ def box_options(command: Callable[..., None]) -> Callable[..., None]:
         received = tuple(
             parse_fingerprint(text) for text in fingerprints if text.lower() not in NONE_RECEIVED
         )
-        receipts = tuple(
-            decode_text_file(read_bounded(path, MAX_RECEIPTS_BYTES), printable(path), "CKP-2")
-            for path in receipt_files
-        )
+        receipts = tuple(map(_read_receipts, receipt_files))
         command(
             box=BoxOptions(receipts, accept_missing.strip(), received if fingerprints else None), **others
         )

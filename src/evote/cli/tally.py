@@ -149,7 +149,7 @@ def decrypt(
     machine_in_use(directory, mode, common=common)  # fail before the slow verification
     credentials.verify_usable(folder.election())
     is_remote = is_copy_from_server(directory)
-    task = verify_duty(directory, DECRYPT, share_file, workers, out=out)
+    task = verify_duty(directory, DECRYPT, share_file, workers)
     closing, keys = cast("VerifiedClosing", task.closing), task.election.keys
     if not is_remote:
         _say_closing(closing)

@@ -26,6 +26,7 @@ from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
 from evote.notices import notice
 from evote.office.ceremony.dealer_key_generation import dealing_lock, read_circle, save_deal, superseded_keys
 from evote.office.ceremony.share_handover import read_share_files
+from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWS
 from evote.office.trustee.decisions import add_decisions, decisions_file, has_decisions, read_decisions
 from evote.office.trustee_file_checks import DEALT_KEYS, InboxValidator
@@ -118,7 +119,7 @@ def collect_posts(
 
 
 def _collect_decisions(directory: Location, folder: Location, collected: Collected) -> None:
-    """Import the bureau's decisions on the voting codes that trustees stated on their own machines (ELG-11)."""
+    """Import the bureau's decisions that trustees stated on their own machines (ELG-11, CKP-3)."""
     if not has_decisions(folder) or not ElectionFolder(directory).is_sealed:
         return
     election = ElectionFolder(directory).election()
@@ -126,6 +127,12 @@ def _collect_decisions(directory: Location, folder: Location, collected: Collect
     try:
         if add_decisions(directory, election, read_decisions(folder, election)):
             collected.brought.append(("", name))
+            if Remarks(directory).are_final():
+                notice(
+                    "A decision in {name} comes too late for the minutes. Write it on the printed minutes, and sign "
+                    "it by hand.",
+                    name=name,
+                )
     except REFUSALS as error:
         collected.refused.append((name, error))
 

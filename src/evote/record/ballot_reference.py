@@ -94,31 +94,49 @@ def _extract_reference(text: str) -> str:
 
     Spec: REF-1
     """
-    found = _REFERENCE.findall("".join(filter(_SYMBOLS.__contains__, text)))
+    found = _REFERENCE.findall(_symbols_of(text))
     return found[-1] if found else re.split("[:#]", "".join(text.split()))[-1]
 
 
-def find_references(text: str, is_signed: Callable[[Reference], bool]) -> Iterator[Reference | None]:
+def find_references(
+    text: str, election: bytes, is_signed: Callable[[Reference], bool]
+) -> Iterator[Reference | None]:
     """Yield every signed reference in untrusted text, and None for each stretch that only looks like one.
 
-    Matches may overlap, since a reference that is cut short runs on into the next, which it must not hide.
+    A stretch counts if it has a reference's form, or begins as this election's do. Stretches may overlap, since a
+    reference that is cut short runs on into the next, which it must not hide.
 
     Spec: REF-1, CKP-2
     """
-    symbols = "".join(filter(_SYMBOLS.__contains__, text))
-    start = unsigned_end = 0
-    while found := _REFERENCE.search(symbols, start):
-        if 0 < unsigned_end <= found.start():
+    symbols, marker = _symbols_of(text), encode_base64url(election[1:7])  # characters 8 to 15 of a reference
+    candidates = re.compile(f"{_REFERENCE.pattern}|.{{8}}{re.escape(marker)}", re.ASCII)
+    start, covered, is_pending = 0, 0, False
+    while found := candidates.search(symbols, start):
+        at, start = found.start(), found.start() + 1
+        if is_pending and at >= covered:
             yield None
-            unsigned_end = 0
-        with suppress(EncodingError):  # the last character has stray bits
+            is_pending = False
+        with suppress(EncodingError):
             if is_signed(reference := Reference.parse(found[0])):
                 yield reference
-                start, unsigned_end = found.end(), 0
+                start, is_pending = found.end(), False
                 continue
-        start, unsigned_end = found.start() + 1, unsigned_end or found.end()
-    if unsigned_end:
+        if symbols.startswith(marker, at + 8):
+            yield None
+            covered, is_pending = at + _CHARACTERS, False
+        elif at >= covered:  # reported later, unless it turns out to be a label and the beginning of the next
+            covered, is_pending = at + _CHARACTERS, True
+    if is_pending:
         yield None
+
+
+def count_references(text: str) -> int:
+    """Return how many different texts of a reference's form an untrusted text holds."""
+    return len(set(_REFERENCE.findall(_symbols_of(text))))
+
+
+def _symbols_of(text: str) -> str:
+    return "".join(filter(_SYMBOLS.__contains__, text))
 
 
 def is_incomplete(text: str) -> bool:

@@ -34,18 +34,11 @@ from evote.wizard.prompts import (
 from evote.wizard.ui import GoBack, current_ui
 
 
-def verify_duty(
-    directory: Path,
-    name: str,
-    share_file: Path | None,
-    workers: int | None = None,
-    *,
-    out: Path | None = None,
-) -> Task:
+def verify_duty(directory: Path, name: str, share_file: Path | None, workers: int | None = None) -> Task:
     """Prepare the signing of an act, or the decryption, with a progress bar."""
     title = Phrase("Verifying the record") if name == DECRYPT else Phrase("Verifying the acts to sign")
     with progress_bar(title) as progress:
-        return prepare_duty(directory, name, share_file, out=out, workers=workers, progress=progress)
+        return prepare_duty(directory, name, share_file, workers=workers, progress=progress)
 
 
 def read_out_act(directory: Path, name: str, workers: int | None) -> Task:

@@ -160,7 +160,11 @@ def _receipts(cases: Cases) -> None:
         "a receipt without its ballot": ([lost], [["missing"]]),
         "the same receipt in two texts": ([lost, lost], [["missing"], ["missing"]]),
         "labels, an address and quoted lines": ([letter], [["found", "found", "missing"]]),
-        "a cut-off reference before a whole one": ([f"{found[:100]}\n{lost}"], [["missing"]]),
+        "a cut-off reference before a whole one": ([f"{found[:100]}\n{lost}"], [["invalid", "missing"]]),
+        "cut-off references after a whole one": (
+            [f"{found}\n{lost[:90]}\n{lost[:20]}"],
+            [["found", "invalid", "invalid"]],
+        ),
         "a forged reference before a whole one": ([f"{forged}\n{lost}"], [["invalid", "missing"]]),
     }
     for name, (given, verdicts) in texts.items():

@@ -194,7 +194,7 @@ class RemoteElection:
             local.note_sent(_KEYS)
 
     def _send_decisions(self, copy: Location, done: Synced) -> None:
-        """Add the bureau's decisions on the voting codes to this participant's remarks, if they lack any (ELG-11)."""
+        """Add the bureau's decisions to this participant's remarks, if they lack any (ELG-11, CKP-3)."""
         state = done.state
         if state.stage not in _REMARK_STAGES or state.remarks_closed or not has_decisions(copy):
             return

@@ -26,6 +26,7 @@ from evote.office.ceremony.share_check_and_destruction import (
 from evote.office.ceremony.share_files import begin_destruction, finish_destruction, read_share_file
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.trustee.decisions import add_decisions
 from evote.office.trustee.duties import DutyFacts, remember_box, verify_ready
 from evote.office.trustee.pending import Duty, pending_duties
 from evote.office.trustee.preparation import gather_facts, make_task
@@ -188,13 +189,15 @@ class Trustee(Generic[LocationT_co]):
         return gather_facts(self.folder, subject, self.file, self.person.id, self.clock)
 
     def _verify_ready(self, task: Task, subject: Proposal | VerifiedClosing) -> None:
-        """Make the checks with what the task's tool remembers, and with what is remembered for this share."""
+        """Make the checks with what the task's tool remembers, and with what is for this share; keep its decisions."""
         prepared, facts = facts_of(task), with_supplied(self._facts(subject), task)
         if prepared.place == "office" and ElectionFolder(self.folder).is_office and facts.place != "server":
             facts = replace(facts, place="office")
         verify_ready(replace(facts, memory=prepared.memory))
         verify_ready(facts)
         remember_box(facts)
+        if facts.decisions:  # first, so that no share is used without them
+            add_decisions(self.out or self.folder, facts.election, facts.decisions)
 
     def _verified_act(self, proposal: Proposal) -> Proposal:
         """Check that an act is still pending, and verify it if the caller has built or changed the proposal."""

@@ -50,6 +50,7 @@ class DutyFacts:
         met: The needs that a person has met, or that the tool is excused from.
         accepted: The missing references whose risk the bureau has accepted.
         known_refusal: The rule that the voting codes had broken when their need was met, if any.
+        decisions: The bureau's, as the minutes are to give them.
     """
 
     name: str
@@ -65,6 +66,7 @@ class DutyFacts:
     met: frozenset[Need] = frozenset()
     accepted: frozenset[str] = frozenset()
     known_refusal: str = ""
+    decisions: tuple[str, ...] = ()
 
     @property
     def fingerprint(self) -> str:
@@ -142,8 +144,8 @@ def _no_ballot_is_missing(facts: DutyFacts) -> Findings:
         yield OpenNeed("missing-ballots", "CKP-3", MISSING_BALLOT)
     elif facts.name == MINUTES and (missing := facts.missing_receipts()):  # the others may have decrypted
         yield Phrase(
-            "Receipts whose ballot was found missing on this machine: {number}. The remarks should say so before you "
-            "sign.",
+            "Receipts whose ballot was found missing on this machine: {number}. Make sure that the remarks "
+            "say so.",
             number=len(missing),
         )
 
@@ -168,7 +170,7 @@ def _voting_codes_are_checked(facts: DutyFacts) -> Findings:
     """7. Unless somebody checks them with the issuer's files, they do not keep the server from voting."""
     if facts.name == MINUTES and facts.memory.refusal:
         yield Phrase(
-            "The check of the voting codes failed on this machine ({rule}). The remarks should say so before you sign.",
+            "The check of the voting codes failed on this machine ({rule}). Make sure that the remarks say so.",
             rule=facts.memory.refusal,
         )
     if facts.name not in (OPEN, DECRYPT) or not facts.election.manifest.issuer:

@@ -40,7 +40,6 @@ def prepare_duty(
     duty: Duty | str,
     share_file: LocationLike | None,
     *,
-    out: LocationLike | None = None,
     workers: int | None = 1,
     progress: Progress = no_progress,
     clock: Clock = system_clock,
@@ -52,7 +51,6 @@ def prepare_duty(
         duty: From `Trustee.duties`; or `decrypt`, or an act's name: `seal`, `open`, `amend-1`, `close`, `minutes`.
         share_file: The trustee's. None on a machine that several use, such as the office's: `Trustee.perform` then
             makes the checks that concern the share.
-        out: Where to keep a decision of the bureau, if the copy is read-only.
 
     Raises:
         StateError: The duty is not due, or a check refuses; `check` names the rule.
@@ -73,9 +71,7 @@ def prepare_duty(
         if name == DECRYPT
         else Proposal.read(folder, name, workers=workers, progress=progress, clock=clock)
     )
-    return make_task(
-        folder, subject, file, trustee, clock=clock, out=None if out is None else as_location(out)
-    )
+    return make_task(folder, subject, file, trustee, clock=clock)
 
 
 def make_task(
@@ -85,7 +81,6 @@ def make_task(
     trustee: str = "",
     *,
     clock: Clock = system_clock,
-    out: Location | None = None,
 ) -> Task:
     """Make the checks for what has just been verified. An election stands for its opening, before that is proposed."""
     facts = gather_facts(folder, subject, share_file, trustee, clock)
@@ -96,7 +91,7 @@ def make_task(
     lines = list(proposal.lines if proposal else ())
     # Once more, since another process may have shown another box meanwhile.
     lines += (finding for finding in run_checks(facts) if isinstance(finding, Phrase))
-    return updated(Task(facts, folder, out or folder, (), proposal, closing), lines)
+    return updated(Task(facts, folder, (), proposal, closing), lines)
 
 
 def gather_facts(

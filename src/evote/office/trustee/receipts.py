@@ -15,7 +15,7 @@ from typing import Final, Literal
 
 from evote.board.record_folder import ElectionFolder
 from evote.crypto.merkle import leaf_hash, root_of
-from evote.errors import CouldNotCheck, ParameterError, VerificationError, verify_type
+from evote.errors import CouldNotCheck, ParameterError, VerificationError
 from evote.phrases import Phrase
 from evote.record.ballot_reference import Reference, find_references, short_code, verify_reference
 from evote.record.log_entry import Kind
@@ -75,12 +75,11 @@ class ClosedBox:
 
     def check(self, text: str) -> list[CheckedReceipt]:
         """Return the verdict on each receipt in an untrusted text, or one `invalid` if it has only other words."""
-        verify_type("receipts", text, str)
         if len(text) > MAX_RECEIPTS_BYTES:
             raise ParameterError(
                 "Give at most {most} MiB of receipts at a time.", most=MAX_RECEIPTS_BYTES >> 20, check="CKP-2"
             )
-        found = list(find_references(text, self._is_signed))
+        found = list(find_references(text, self.election.id, self._is_signed))
         return [self._verdict(reference) for reference in found or [None]] if text.strip() else []
 
     def _verdict(self, reference: Reference | None) -> CheckedReceipt:

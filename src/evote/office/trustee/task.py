@@ -16,6 +16,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.documents.signed_act_text import describe_election_id
 from evote.errors import CouldNotCheck, ParameterError, StateError, VerificationError, verify_type
 from evote.languages import Language, translate
+from evote.office.count.remarks_for_minutes import publishable_remarks
 from evote.office.trustee.credentials import check_issuer_files, export_list
 from evote.office.trustee.decisions import add_decisions
 from evote.office.trustee.duties import (
@@ -32,6 +33,7 @@ from evote.office.trustee.receipts import ReceiptVerdict, describe_receipts
 from evote.phrases import Phrase
 from evote.protocol.ballot_box_fingerprint import parse_fingerprint, verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing
+from evote.record.ballot_reference import Receipt, Reference
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.verify import CredentialReport
@@ -62,7 +64,6 @@ class Task:
 
     _facts: DutyFacts = field(repr=False)
     _folder: Location = field(repr=False)
-    _out: Location = field(repr=False)
     lines: tuple[Phrase | bytes, ...] = field(repr=False)
     proposal: Proposal | None = None
     closing: VerifiedClosing | None = field(default=None, repr=False)
@@ -90,18 +91,34 @@ class Task:
 
     def summary(self, language: Language = "en") -> str:
         """Return the election, `lines` and what is still needed as a text, in English or French."""
-        heading = () if self.proposal else describe_election_id(self.election)
+        heading = [] if self.proposal else list(describe_election_id(self.election))
+        if self.closing:
+            ballots = sum(marks.voters for marks in self.closing.closing.marks)
+            heading += (
+                Phrase(
+                    "To decrypt: the totals of the closed box. Ballots: {number}. Closing root:",
+                    number=ballots,
+                ),
+                self.closing.root,
+            )
         needed = (need.sentence for need in _open_needs(self._facts))
         return lines_as_text([*heading, *self.lines, *needed], language)
 
-    def with_receipts(self, receipts: str | Iterable[str]) -> Task:
+    def with_receipts(
+        self, receipts: str | Receipt | Reference | Iterable[str | Receipt | Reference]
+    ) -> Task:
         """Look for the ballots of voters' receipts in this box. Each untrusted text may hold several.
 
         A receipt that is found is neither sent nor stored. A missing one is remembered, and stops decryption (CKP-3).
         """
         if (box := self._facts.box) is None:
             raise ParameterError("This task concerns no ballot box.", check="CKP-2")
-        texts = [receipts] if isinstance(receipts, str) else receipts
+        given = (
+            receipts
+            if isinstance(receipts, Iterable) and not isinstance(receipts, str | bytes)
+            else [receipts]
+        )
+        texts = map(_receipt_text, given)
         if not (checked := [receipt for text in texts for receipt in box.check(text)]):
             return self
         missing = [receipt.reference for receipt in checked if receipt.verdict == "missing"]
@@ -200,7 +217,8 @@ class Task:
     ) -> Task:
         """State that the bureau goes on despite missing ballots, or without a passed check of the voting codes.
 
-        The statement is kept for the minutes at once; `Office.collect` and `RemoteElection.sync` pass it on.
+        `Trustee.perform` keeps the statement for the minutes, and `Office.collect` or `RemoteElection.sync` passes it
+        on. A task without a share file is the whole bureau's, and keeps it at once.
 
         Args:
             text: The decision and its reason. It is published, so it must name no voter.
@@ -229,10 +247,11 @@ class Task:
         else:
             found, facts = _unverified_codes(facts), facts_of(meet_need(self, "voting-codes"))
         remark = Phrase("{found} The bureau's decision: {text}", found=found, text=" ".join(text.split()))
-        add_decisions(
-            self._out, facts.election, [translate(language or facts.election.manifest.languages[0], remark)]
-        )
-        return updated(self, [Phrase("Kept for the minutes: {remark}", remark=remark)], facts)
+        line = publishable_remarks(translate(language or facts.election.manifest.languages[0], remark))
+        if not facts.trustee:  # the shares may be used elsewhere
+            add_decisions(self._folder, facts.election, [line])
+        facts = replace(facts, decisions=(*facts.decisions, line))
+        return updated(self, [Phrase("For the minutes: {remark}", remark=remark)], facts)
 
 
 def facts_of(task: Task) -> DutyFacts:
@@ -257,7 +276,8 @@ def with_supplied(facts: DutyFacts, task: Task) -> DutyFacts:
     given = facts_of(task)
     if (given.election.id, given.fingerprint) != (facts.election.id, facts.fingerprint):
         return facts
-    return replace(facts, met=given.met, accepted=given.accepted, known_refusal=given.known_refusal)
+    supplied = {name: getattr(given, name) for name in ("met", "accepted", "known_refusal", "decisions")}
+    return replace(facts, **supplied)
 
 
 def following(task: Task, earlier: Task) -> Task:
@@ -295,6 +315,11 @@ def updated(task: Task, added: Iterable[Phrase | bytes], facts: DutyFacts | None
     if not facts.memory.is_saved and not any(line is _NOT_REMEMBERED for line in lines):
         lines = (*lines, _NOT_REMEMBERED)
     return replace(task, _facts=facts, lines=lines)
+
+
+def _receipt_text(receipt: object) -> str:
+    verify_type("receipts", receipt, str, Receipt, Reference)
+    return str(receipt.reference if isinstance(receipt, Receipt) else receipt)
 
 
 def _open_needs(facts: DutyFacts) -> list[OpenNeed]:

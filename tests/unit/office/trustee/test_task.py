@@ -8,10 +8,20 @@ from pathlib import Path
 
 import pytest
 
-from evote import CouldNotCheck, Manifest, ParameterError, Reference, StateError, Trustee, VerificationError
+from evote import (
+    CouldNotCheck,
+    Manifest,
+    ParameterError,
+    Receipt,
+    Reference,
+    StateError,
+    Trustee,
+    VerificationError,
+)
 from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.notices import collect_notices
 from evote.office import Proposal, RemoteElection, Task, prepare_duty
+from evote.office.trustee.decisions import read_decisions
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.receipts import MAX_RECEIPTS_BYTES
 from evote.office.trustee.share_usage import FileShareUsageLog
@@ -81,6 +91,21 @@ def test_memory_beside_a_share_counts_for_a_task_that_was_prepared_without_it(at
     assert refusal(trustee.perform, settled(prepare_duty("copy", "decrypt", None))) == "CKP-3"
 
 
+def test_only_the_decision_with_which_the_share_is_used_is_kept(at) -> None:
+    task = decryption(trustee := alice(at("closed"))).with_fingerprints([])
+    task.with_decision("With a typo.")
+    trustee.perform(task.with_decision(DECISION, language="en"))
+    assert [line.rpartition(": ")[2] for line in read_decisions(trustee.folder, task.election)] == [DECISION]
+
+
+def test_receipts_may_be_given_as_objects(at) -> None:
+    task, reference = decryption(alice(at("closed"))), Reference.parse(Path("found.txt").read_text())
+    assert task.with_receipts(reference).with_receipts([Receipt(reference, "")]).receipts == (
+        "found",
+        "found",
+    )
+
+
 def test_remembered_receipt_stops_the_count_even_if_it_no_longer_verifies(at) -> None:
     task, reference = decryption(alice(at("closed"))), Reference.parse(Path("missing.txt").read_text())
     TrusteeMemory(task.election, None).add_missing([str(replace(reference, key_id=bytes(4)))])
@@ -96,7 +121,7 @@ def test_found_receipt_is_stored_nowhere(at, tmp_path: Path) -> None:
     task, reference = decryption(alice(at("closed"))), Path("found.txt").read_text().split()[-1]
     before = {path: path.stat().st_mtime_ns for path in tmp_path.rglob("*")}
     task = task.with_receipts(f"{reference[:90]}\n{reference[:70]}\r\n> {reference[70:]}")
-    assert task.receipts == task.with_receipts(" \n").receipts == ("found",)
+    assert task.receipts == task.with_receipts(" \n").receipts == ("invalid", "found")
     assert before == {path: path.stat().st_mtime_ns for path in tmp_path.rglob("*")}
 
 
@@ -125,6 +150,7 @@ def test_callers_mistakes_are_no_verdict(at) -> None:
         (task.with_fingerprints, OTHER_BOX[:16]),
         (task.with_receipts, "A" * (MAX_RECEIPTS_BYTES + 1)),
         (task.with_receipts, [None]),
+        (task.with_receipts, Path("found.txt")),
         (trustee.perform, task.closing),
         (lambda name: prepare_duty("copy", name, None), "destroy"),
     ):
