@@ -168,8 +168,10 @@ test("a decision that does not reach the remarks meets no need", async () => {
 test("a found receipt is not stored, a cut-off one hides no other, and too long a text gets no verdict", async () => {
   const browser = await browserOf(DECRYPT);
   const duty = await prepare(DECRYPT, browser);
-  for (const receipts of await duty.checkReceipts([1, 2, 65, 66, 157, 158].map((length) => LOST.slice(0, length) + FOUND)))
-    assert.deepEqual(receipts, [{ verdict: "found", reference: FOUND }]);
+  for (const length of [1, 2, 16, 65, 66, 157, 158]) {
+    const [receipts] = await duty.checkReceipts([LOST.slice(0, length) + FOUND]);
+    assert.deepEqual(receipts, [...(length < 16 ? [] : [{ verdict: "invalid", reference: "" }]), { verdict: "found", reference: FOUND }]);
+  }
   assert.ok(!JSON.stringify([...browser.context.memory.values]).includes(FOUND.slice(20, 60)));
   await assert.rejects(duty.checkReceipts([LOST, " ".repeat(MAX_RECEIPT_CHARACTERS)]), { name: "Unchecked", code: "receipts-size" });
 });

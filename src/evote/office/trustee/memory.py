@@ -39,9 +39,12 @@ class TrusteeMemory:
     """
 
     def __init__(self, election: PublicElection, share_file: Location | None) -> None:
-        self._election, self._name = election.id.hex(), election.keys.digest().hex()
-        home = state_folder() if share_file is None or isinstance(share_file, Path) else share_file.parent
-        self._folder = home / "boxes"
+        self._election, key = election.id.hex(), election.keys.digest().hex()
+        self._folder: Location
+        if share_file is None or isinstance(share_file, Path):
+            self._folder, self._name = state_folder() / "boxes", key
+        else:
+            self._folder, self._name = share_file.parent, f"{share_file.name}.{key[:16]}.box"
 
     @property
     def is_saved(self) -> bool:

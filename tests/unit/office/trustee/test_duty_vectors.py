@@ -80,7 +80,7 @@ def outcome(given: dict) -> dict | str:
     memory.set_refusal(remembered["refused"])
     verdicts = []
     try:
-        task = make_task(folder, subject, share, given["trustee"], clock=lambda: given["now"], out=home)
+        task = make_task(folder, subject, share, given["trustee"], clock=lambda: given["now"])
         for step in given["inputs"]:
             for text in step.get("receipts", ()):
                 known, task = len(task.receipts), task.with_receipts(text)
