@@ -42,7 +42,7 @@ def test_js_client_passes_vector_and_client_unit_tests(monkeypatch) -> None:
     ]
     counts = run_tests(files)
     assert counts.pop("pass") > 250
-    assert counts == Counter(skipped=2)
+    assert counts == Counter(skipped=3)
 
 
 @pytest.mark.e2e

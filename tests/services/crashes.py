@@ -148,7 +148,8 @@ class Election:
         verify_kept(self.folder, self.references.values(), until=until)
         self._verify_signatures()
         current = self.folder / "private" / "slot.key"
-        past = self._slot_keys - {current.read_bytes() if current.exists() else b"", bytes(32)}
+        written = {key for key in self._slot_keys if any(key)}  # an erased file holds zeros
+        past = written - {current.read_bytes() if current.exists() else b""}
         for path in (self.folder / "private").rglob("*"):
             if path.is_file() and any(key in path.read_bytes() for key in past):
                 raise AssertionError(f"{path} holds a slot key of the past")

@@ -9,7 +9,9 @@ import pytest
 from click.testing import CliRunner
 
 from evote import KeyPolicy, Office, StateError
+from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.cli import main
+from evote.storage import MemoryStorage, StoragePath
 from support.hosted import TRUSTEES
 from support.hosted_real import real_election
 
@@ -30,6 +32,12 @@ def test_office_may_close_a_hosted_test_election_without_signatures_but_not_amen
     assert office.close_vote().signers == ()
 
 
+@pytest.mark.parametrize("name", ["seal", "open", "amend-1", "close", "minutes"])
+def test_real_election_needs_signatures_without_a_server_too(name: str) -> None:
+    assert ActsFolder(StoragePath(MemoryStorage())).needs_signatures(name, "REAL", requested=False)
+
+
+@pytest.mark.parametrize("mode", ["TEST", pytest.param("REAL", marks=pytest.mark.e2e)])
 def test_amend_command_applies_hosted_amendment_only_with_quorum(
     mode, hosted_at, tmp_path, monkeypatch
 ) -> None:
