@@ -99,7 +99,7 @@ def do(at: Laptop, order: str) -> Laptop:
 
 
 @pytest.mark.parametrize("parts", ["last", pytest.param("all", marks=pytest.mark.exhaustive)])
-@pytest.mark.parametrize("state", ["new", "saved"])
+@pytest.mark.parametrize("state", ["new", pytest.param("saved", marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize("kind", EXAMPLES)
 def test_every_ballot_form_button_leads_to_a_savable_draft(
     at: Laptop, kind: str, state: str, parts: str

@@ -189,7 +189,7 @@ class Trustee(Generic[LocationT_co]):
         return gather_facts(self.folder, subject, self.file, self.person.id, self.clock)
 
     def _verify_ready(self, task: Task, subject: Proposal | VerifiedClosing) -> None:
-        """Make the checks with what the task's tool remembers, and with what is for this share; keep its decisions."""
+        """Make the checks with what the task's tool remembers, and with this share's memory; keep its decisions."""
         prepared, facts = facts_of(task), with_supplied(self._facts(subject), task)
         if prepared.place == "office" and ElectionFolder(self.folder).is_office and facts.place != "server":
             facts = replace(facts, place="office")

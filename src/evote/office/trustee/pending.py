@@ -20,7 +20,7 @@ class Duty:
     """A step that a trustee has yet to take, as `Trustee.duties` lists it.
 
     Attributes:
-        step: The method of `Trustee` to call.
+        step: For `sign` and `decrypt`, pass the duty to `prepare_duty`; otherwise, the method of `Trustee` to call.
         text: A description for people.
         act: The name of the act to sign, if any.
     """
@@ -40,9 +40,8 @@ def pending_duties(
         out: Where the trustee posts, if the folder is read-only.
         redo: List a decryption that is already posted, too: until the count has verified it, it may be wrong.
     """
-    facts = ElectionFacts(
-        directory, 0, keys=keys, out=out
-    )  # only a server's reminder to `check` needs the time
+    # Only a server's reminder to `check` needs the time.
+    facts = ElectionFacts(directory, 0, keys=keys, out=out)
     due = list(trustee_duties(facts, trustee))
     if redo and takes_decryptions(facts) and trustee in facts.decrypted:
         due.append(("decrypt", ""))

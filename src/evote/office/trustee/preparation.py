@@ -14,12 +14,7 @@ from evote.clock import Clock, system_clock
 from evote.errors import ParameterError, verify_type
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.remote_client.local_copy import is_copy_from_server
-from evote.office.trustee.duties import (
-    DECRYPT,
-    DutyFacts,
-    remember_box,
-    run_checks,
-)
+from evote.office.trustee.duties import DECRYPT, DutyFacts, remember_box, run_checks
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.pending import Duty
 from evote.office.trustee.proposal import Proposal, read_verified_closing
@@ -63,9 +58,7 @@ def prepare_duty(
     if name in ("drill", "destroy"):
         raise ParameterError("This duty needs no task; call Trustee.{step}.", step=name, check="ACT-8")
     file = None if share_file is None else as_location(share_file)
-    trustee = (
-        read_share_file(file).header.trustee if file else ""
-    )  # a mistyped name must not wait for the rest
+    trustee = read_share_file(file).header.trustee if file else ""  # before the slow verification
     subject = (
         read_verified_closing(folder, workers, progress)
         if name == DECRYPT
