@@ -197,7 +197,7 @@ def vote_in_french_by_keyboard_and_lose_the_receipt(portal: Portal, axe: Path) -
         page.reload()
         portal.expect_counted(page)
         reads("Vous avez voté", "Tab", "Enter")
-        reads("Votre bulletin est dans l\u2019urne.")
+        reads("a été trouvé dans la liste du serveur")
         assert (page.url, page.evaluate("sessionStorage.length")) == (f"{portal.url}/r", 0)
 
 

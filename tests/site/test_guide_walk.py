@@ -29,7 +29,7 @@ pytestmark = pytest.mark.e2e
 
 SIGNED, FOUND = "The signature is valid: the ballot is unaltered.", "The ballot was found in the box."
 LISTED = "Your ballot was found"
-LABELLED = "A ballot with this tracking code"
+LABELLED = "A ballot with this tracking code is in the ballot box"
 
 
 @dataclass(frozen=True)
@@ -403,7 +403,7 @@ def have_a_code_looked_up(walk: Walk, helper: Person, receipt: Receipt) -> None:
     enter_the_office(helper, "helper")
     helper.write("Tracking code", receipt.code)
     helper.click("Search")
-    helper.heading(LABELLED)
+    helper.heading("A ballot with this tracking code was found")
     expect(helper.page.locator(".verdict")).to_contain_text("Sud")
     walk.look(helper)
 
