@@ -116,7 +116,7 @@ def test_three_voters_complete_voter_guide_and_record_verifies(
     lina.visit()
     lina.reads("The votes have been counted.")
     lina.visit("/proof/")
-    site_tour.check(lina, codes[0], "A ballot with this tracking code")
+    site_tour.check(lina, codes[0], "A ballot with this tracking code is in the ballot box")
     expect(lina.page.locator("#verdict")).to_contain_text("CSPM, collège 1")
     for reference in references:
         check(lina, reference, "The ballot was found in the box.", "In the closed box of a test")

@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from unittest.mock import MagicMock, patch
 
@@ -201,12 +202,16 @@ def sit(
     def confirm(question) -> bool:
         return "Did you paste" not in str(question) and (accepts or "findings" not in str(question))
 
-    ui.choose.side_effect, ui.confirm.side_effect = choose, confirm
+    def ask(question) -> str:
+        if "receipts" in str(question):
+            return receipts.pop() if receipts else ""
+        return DECISION if "decision" in str(question) else inputs.fingerprint or "none"
+
+    ui.choose.side_effect, ui.confirm.side_effect, ui.ask.side_effect = choose, confirm, ask
     ui.pause.side_effect = [None, QuitSession]  # the first is to see whether a refusal lasts
-    ui.ask.side_effect = lambda question: (
-        DECISION if "decision" in str(question) else inputs.fingerprint or "none"
-    )
-    ui.ask_receipts.side_effect = lambda _: receipts.pop() if receipts else ""
+    ui.ask_receipts.side_effect = partial(
+        WizardUI.ask_receipts, ui
+    )  # as in an interface that does not override it
     ui.ask_path.side_effect = lambda question, _: Path(next(paths) if "issuer" in str(question) else ".")
     ui.ask_hidden.return_value, ui.ask_share_file.return_value = CODE, hosted.share_file("alice")
     ui.ask_remarks.side_effect = QuitSession
