@@ -147,7 +147,7 @@ def test_bureau_signs_amendment_counts_and_ends_log_without_secrets_of_server(
 
 
 @pytest.mark.e2e
-def test_station_decrypts_nothing_after_another_trustees_fingerprint_differs(
+def test_station_signs_no_closing_after_another_trustees_fingerprint_differs(
     scheduled, tmp_path: Path
 ) -> None:
     with connected(closed(scheduled), tmp_path / "laptop") as (at, _):
@@ -162,7 +162,7 @@ def test_station_decrypts_nothing_after_another_trustees_fingerprint_differs(
             in at.press("Paste the fingerprint").reply(".button", text=64 * "0").alert
         )
         assert at.press("Continue").path.endswith(PAGE)
-    assert (scheduled.stage, scheduled.exchange.status().decrypted) == ("decryption", ())
+    assert (scheduled.stage, scheduled.exchange.status().signers) == ("closing", ())
 
 
 def test_link_is_neither_shown_nor_stored_in_clear_and_can_be_replaced(tmp_path: Path) -> None:
@@ -197,8 +197,10 @@ def test_trustees_own_link_does_only_their_duties_with_stored_share(tmp_path: Pa
     with connected(hosted, tmp_path / "laptop") as (at, _), patch.object(WizardThread, "rest", meanwhile):
         assert "works for Alice Martin" in join(at, hosted, "alice").text
         assert "Signing the closing" in at.press(DUE).text
-        assert "that Bruno Petit sent" in at.text
         assert "The result may show how these people voted" in at.text
+        assert "Check receipts" in at.text
+        assert "Not a whole receipt" in at.reply(".button", text="DJJK-XMZX-XEQE").text
+        assert "that Bruno Petit sent" in at.reply(".button", text="").text
         at.reply(".button", text="none").reply(".button", text="none").press("Yes")
         assert "Signing the minutes" in at.reply(".button", secret=CODE).text
         at.press("Write or replace my remarks").reply(".button", text=OBSERVATION).press("Yes")
