@@ -269,11 +269,20 @@ class ElectionFacts:
     @property
     def has_sums(self) -> bool:
         """Whether the sums are published. A server notes when it has written the last, as trustees poll meanwhile."""
-        return (self.state.sums_published or not self.is_hosted) and bool(self.sums)
+        return self._has_nothing_to_decrypt or (
+            (self.state.sums_published or not self.is_hosted) and bool(self.sums)
+        )
+
+    @property
+    def _has_nothing_to_decrypt(self) -> bool:
+        """Whether a server has added up the ballots, and found too few for any sum (SUM-2)."""
+        return self.is_hosted and self.state.sums_published and not self.record.names_in("sums")
 
     @cached_property
     def decrypted(self) -> list[str]:
         """The ids of the trustees who have decrypted, for display; the count itself verifies their proofs."""
+        if self._has_nothing_to_decrypt:
+            return list(self.trustees)
         folder = self._out or self.directory
         return [trustee for trustee in self.trustees if has_posted_shares(folder, trustee, self.sums)]
 
