@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import sys
 
-from evote._moved_module_aliases import MovedModules
+from evote._internal.moved_module_aliases import MovedModules
 
 sys.meta_path.append(MovedModules())
 
@@ -120,7 +120,7 @@ def __getattr__(name: str) -> Any:
     The `if TYPE_CHECKING:` imports of this module say where each name comes from.
     """
     # Imported here, because the top level runs before the command line handles Ctrl-C.
-    from evote.lazy_imports import lazy_exports
+    from evote._internal.lazy_imports import lazy_exports
 
     if name == "__version__":
         from evote.software import release

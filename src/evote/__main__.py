@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import sys
 
-from evote.ctrl_c_handling import interrupts
+from evote._internal.ctrl_c_handling import interrupts
 
 
 def main() -> None:

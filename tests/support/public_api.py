@@ -11,7 +11,11 @@ import evote
 
 PUBLIC_MODULES = (
     "evote",
-    *(module.name for module in iter_modules(evote.__path__, "evote.") if module.ispkg),
+    *(
+        module.name
+        for module in iter_modules(evote.__path__, "evote.")
+        if module.ispkg and "._" not in module.name
+    ),
     *("evote.box.stores", "evote.keys.dkg", "evote.params", "evote.record.paths"),
     *("evote.errors", "evote.languages", "evote.notices", "evote.phrases", "evote.software"),
 )

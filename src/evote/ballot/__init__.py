@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from evote._internal.lazy_imports import lazy_exports
 from evote.ballot.choice import Choice
 from evote.ballot.encrypt import EncryptedBallot, encrypt_ballot
 from evote.crypto.fixed_base_exponentiation import base_table
-from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.ballot.checker import AuditedBallot, BallotChecker

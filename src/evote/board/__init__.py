@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from evote._internal.lazy_imports import lazy_exports
 from evote.board.log_reader import LogItem, LogReader, read_checkpoint
-from evote.lazy_imports import lazy_exports
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_entry import Entry, Kind
 from evote.record.log_entry import LogPhase as Phase

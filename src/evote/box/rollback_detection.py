@@ -15,6 +15,7 @@ from contextlib import suppress
 from threading import Thread
 from typing import Final, LiteralString, Protocol, runtime_checkable
 
+from evote._internal.translatable_count_phrases import ballots_in_words
 from evote.box.election_phase import log_phase
 from evote.box.integrity_problem_types import Alert, AlertKind
 from evote.box.stores.interfaces import BoxStore, RegisterStore
@@ -23,7 +24,6 @@ from evote.phrases import Phrase
 from evote.record.log_entry import LogPhase
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, hold_lock, open_plain, overwrite, storing
-from evote.translatable_count_phrases import ballots_in_words
 
 _FILE: Final = "ballots.most"
 _DIGITS: Final = 20

@@ -12,6 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
+from evote._internal.clock import Clock, system_clock
 from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict, find_code_in
 from evote.board.verified_log_cache import LogCache
 from evote.board.witness.client import CosignResult
@@ -34,7 +35,6 @@ from evote.box.store_consistency import verify_at_start
 from evote.box.stores.database_locations import StoreLocations
 from evote.box.stores.encrypted_ballot_store import short_gil_interval
 from evote.box.stores.interfaces import BoxStore, RegisterStore
-from evote.clock import Clock, system_clock
 from evote.errors import EvoteError, StateError, verify_type
 from evote.record.attendance import AttendanceProof
 from evote.record.ballot import Slot

@@ -15,6 +15,7 @@ from functools import cached_property, partial
 from pathlib import Path
 from typing import Self, cast
 
+from evote._internal.clock import Clock, system_clock
 from evote.board import ElectionFolder, LogWriter
 from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.board.file_repair import repair_acts
@@ -33,7 +34,6 @@ from evote.box.stores.ballot_sealing_key import SlotKeyFiles, mark_spare
 from evote.box.stores.database_locations import StoreLocations, private_folder
 from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.box.stores.interfaces import Entitlement, InFlight, RegisterStore
-from evote.clock import Clock, system_clock
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import (
     REFUSALS,

@@ -14,6 +14,7 @@ from collections.abc import Set as AbstractSet
 from contextlib import ExitStack
 from dataclasses import dataclass
 
+from evote._internal.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.board import Kind, LogWriter
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.unsealed_key_record_reader import is_dealt_anew
@@ -32,7 +33,6 @@ from evote.record.sealed_election_data import PublicElection
 from evote.software import software
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file
-from evote.translatable_count_phrases import ballots_in_words, marks_in_words
 
 
 class BallotScan:

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from typing import cast
 
+from evote._internal.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN
 from evote.board.operations_journal import SERVICE, election_detail
@@ -37,7 +38,6 @@ from evote.record.attendance import UnitTrees
 from evote.record.log_entry import LogPhase
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, Opening, UnitMarks, turnout_span
-from evote.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.verify.signed_acts import verify_opening_act
 
 

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import click
 
+from evote._internal.translatable_count_phrases import voters_in_words
 from evote.board.record_folder import ElectionFolder
 from evote.box.attendance_and_turnout import export_attendance, prove_attendance, verify_roll_file
 from evote.box.shared_box_resources import BoxContext
@@ -26,7 +27,6 @@ from evote.record.attendance import ATTENDANCE_NOTE_HEADER, AttendanceLine, Atte
 from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
 from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.storage.files import read_bounded, write_durably
-from evote.translatable_count_phrases import voters_in_words
 from evote.verify.claims.attendance_proof_checks import (
     read_closing,
     verify_attendance,

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import click
 
+from evote._internal.translatable_count_phrases import entries_in_words
 from evote.board.checkpoint_monitor import record_fetcher, sealed_log_key, watch_log
 from evote.board.record_folder import ElectionFolder
 from evote.board.witness.quorum import count_cosignatures, import_cosignatures
@@ -19,7 +20,6 @@ from evote.errors import StateError
 from evote.phrases import Joined
 from evote.record import paths
 from evote.storage.files import read_bounded
-from evote.translatable_count_phrases import entries_in_words
 
 
 class MonitorFailure(Refusal):

@@ -13,13 +13,13 @@ from pathlib import Path
 
 import click
 
+from evote._internal.clock import system_clock
 from evote.board.record_folder import ElectionFolder
 from evote.cli.receipt_files import receipt_text
 from evote.cli.remote.trustee_link import connecting
 from evote.cli.terminal import options
 from evote.cli.terminal.i18n import Refusal, language_in_use
 from evote.cli.terminal.raw_keyboard_input import is_interactive
-from evote.clock import system_clock
 from evote.errors import VerificationError
 from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.credentials import export_list

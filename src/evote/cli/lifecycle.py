@@ -11,6 +11,7 @@ from pathlib import Path
 
 import click
 
+from evote._internal.translatable_count_phrases import ballots_in_words
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN, SEAL, ActsFolder
 from evote.board.manifest_draft_file import odd_hours, read_draft
 from evote.board.record_folder import ElectionFolder
@@ -38,7 +39,6 @@ from evote.office.setup.pre_sealing_checklist import (
 from evote.office.setup.second_round import create_second_round
 from evote.phrases import Phrase
 from evote.storage.files import write_durably
-from evote.translatable_count_phrases import ballots_in_words
 from evote.wizard.prompts import confirm, show_lines
 from evote.wizard.sealing import show_check_list
 

@@ -8,6 +8,7 @@ from typing import Any, Final
 
 import click
 
+from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import is_key_dealt
@@ -25,7 +26,6 @@ from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_details import default_rules
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, read_roll
 from evote.storage.files import read_bounded, write_durably
-from evote.translatable_count_phrases import ballots_in_words, voters_in_words
 
 _MAX_EXCLUDED_SHOWN: Final = 20
 

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Final, TypeVar
 
-from evote.cpu_count import free_cores
+from evote._internal.cpu_count import free_cores
 from evote.crypto.big_integer_arithmetic import release_gil
 
 Item = TypeVar("Item")

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Final
 
+from evote._internal.translatable_count_phrases import ballots_in_words
 from evote.board.record_folder import RecordFolder
 from evote.documents.bureau_members_text import describe_members
 from evote.documents.credential_text import describe_credentials
@@ -53,7 +54,6 @@ from evote.record.signatures import SignedAct
 from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from evote.record.tally import SeatsRecord
 from evote.software import software
-from evote.translatable_count_phrases import ballots_in_words
 from evote.verify.dkg_statement_check import describe_circle
 from evote.verify.lot_drawing_summary import describe_drawings
 

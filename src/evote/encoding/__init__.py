@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from pydantic import Field
 
+from evote._internal.lazy_imports import lazy_exports
 from evote.encoding.base64url import decode_base64url, encode_base64url
 from evote.encoding.canonical_document_base import Document, Part, canonical_json
 from evote.encoding.fields import (
@@ -24,7 +25,6 @@ from evote.encoding.fields import (
     Text,
     Time,
 )
-from evote.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.encoding.allowed_characters import is_visible

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import TypeVar
 
-from evote.cpu_count import free_cores
+from evote._internal.cpu_count import free_cores
 
 Job = TypeVar("Job")
 Progress = Callable[[str, int, int], None]

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from evote._internal.lazy_imports import lazy_exports
 from evote.keys.dealer import Deal, deal_keys
 from evote.keys.draft_sealing import (
     SealedElection,
@@ -19,7 +20,6 @@ from evote.keys.draft_sealing import (
 )
 from evote.keys.share_encryption import decrypt_share, encrypt_share
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
-from evote.lazy_imports import lazy_exports
 from evote.record.key_share import KeyShare
 
 if TYPE_CHECKING:

@@ -5,10 +5,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from evote.lazy_imports import lazy_exports
+from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.clock import Clock
+    from evote._internal.clock import Clock
     from evote.languages import Language
     from evote.office.count.pipeline import Outcome
     from evote.office.count.remarks_for_minutes import publishable_remarks, tidy_remarks

@@ -9,6 +9,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Final
 
+from evote._internal.clock import Clock
 from evote.board.handed_over_marker import HANDED_OVER_FILE
 from evote.board.log_writer_state import writer_lock
 from evote.board.manifest_draft_file import read_draft
@@ -19,7 +20,6 @@ from evote.box.service_keys import SECRETS_KEY, create_service_keys, secrets_key
 from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import BallotScan, verify_stores
 from evote.box.stores.database_locations import private_folder
-from evote.clock import Clock
 from evote.errors import BoardInconsistency, StateError
 from evote.record import paths
 from evote.record.checkpoint import Checkpoint

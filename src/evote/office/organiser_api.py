@@ -11,6 +11,7 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any, Generic, NamedTuple, Self, TypedDict, Unpack, cast, overload
 
+from evote._internal.clock import Clock, system_clock
 from evote.board.file_repair import repair_acts
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft, write_draft
 from evote.board.record_folder import ElectionFolder
@@ -20,7 +21,6 @@ from evote.box.proxies import Proxy, read_proxies, revoke_proxy, verify_proxies
 from evote.box.service_keys import secrets_key_path
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import private_folder
-from evote.clock import Clock, system_clock
 from evote.credentials.files import VoterKeys
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
 from evote.crypto.signed_notes import NoteSigner

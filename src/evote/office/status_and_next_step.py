@@ -11,6 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Final, Literal, get_args
 
+from evote._internal.clock import Clock, system_clock
 from evote.board.acts_awaiting_signatures import (
     CLOSE,
     MINUTES,
@@ -23,7 +24,6 @@ from evote.board.acts_awaiting_signatures import (
 from evote.board.record_folder import fallback_count_folder
 from evote.box.election_phase import Phase
 from evote.box.store_consistency import verify_unchanged_since_sealing
-from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, StateError
 from evote.manifest.candidate_checks import awaiting_candidates
 from evote.manifest.lot_drawing_model import DrawingSubject

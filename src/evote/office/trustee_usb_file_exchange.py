@@ -13,6 +13,7 @@ from contextlib import nullcontext
 from dataclasses import dataclass, field
 from typing import Final
 
+from evote._internal.clock import Clock, system_clock
 from evote.board.file_repair import damaged_file_error
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.operations_journal import SERVICE
@@ -20,7 +21,6 @@ from evote.board.record_folder import MAX_FILE_BYTES, ElectionFolder, max_file_b
 from evote.board.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, inbox_folder
 from evote.board.unsealed_key_record_reader import CEREMONY_FILES, CIRCLE_FILES, ceremony_folder
 from evote.box import locks
-from evote.clock import Clock, system_clock
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
 from evote.notices import notice

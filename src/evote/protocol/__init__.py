@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from evote.lazy_imports import lazy_exports
+from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.crypto.signed_notes import NoteKey, NoteSigner

@@ -9,7 +9,7 @@ from contextlib import suppress
 from datetime import UTC, date, datetime, timedelta
 from typing import Final
 
-from evote.clock import Clock, system_clock
+from evote._internal.clock import Clock, system_clock
 from evote.encoding.text_decoding import plain_words
 from evote.tables.cell_text_cleaning import whole_number
 

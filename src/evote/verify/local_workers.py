@@ -22,7 +22,7 @@ from multiprocessing.process import BaseProcess
 from pathlib import Path
 from typing import Any, Final, ParamSpec, TypeVar
 
-from evote.cpu_count import free_cores
+from evote._internal.cpu_count import free_cores
 from evote.crypto.thread_pool import thread_limit
 from evote.storage.file_location_type import Location
 from evote.verify.options_and_state import VerifyOptions

@@ -11,6 +11,7 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import LiteralString
 
+from evote._internal.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.board.record_folder import RecordFolder
 from evote.board.witness.quorum import count_cosignatures, verify_cosigned
 from evote.crypto.signed_notes import NoteKey
@@ -26,7 +27,6 @@ from evote.record.log_tiles import CHECKPOINT
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import SignedAct, verify_signed_act
 from evote.record.signed_acts import BallotsHead, Closing, ContestTurnout, Opening, RegisterAct, turnout_span
-from evote.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.verify.report import Report, Step
 
 

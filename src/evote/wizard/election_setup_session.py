@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 
+from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
 from evote.board.manifest_draft_file import DRAFT_FILE, odd_hours
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.documents.bureau_members_text import describe_member, describe_quorum
@@ -34,7 +35,6 @@ from evote.office.trustee.api import Trustee
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum_text import names_at
-from evote.translatable_count_phrases import ballots_in_words, voters_in_words
 from evote.wizard.dealer_key_generation_steps import (
     current_keys,
     deal_guided,

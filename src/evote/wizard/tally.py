@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from functools import partial
 
+from evote._internal.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.board.record_folder import RecordFolder
 from evote.board.witness.quorum import count_cosignatures
 from evote.documents.bureau_members_text import describe_member
@@ -27,7 +28,6 @@ from evote.record import paths
 from evote.record.keys import TrusteeRecord
 from evote.record.quorum_text import advances_quorum, describe_need, describe_replacements
 from evote.record.sealed_election_data import PublicElection
-from evote.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.verify import VerifiedClosing
 from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, check_receipts
 from evote.wizard.prompts import (

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from evote._internal.translatable_count_phrases import entries_in_words
 from evote.board.record_folder import RecordFolder
 from evote.crypto.cosignatures import add_cosignatures, read_cosignatures, select_cosignatures
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, split_note
@@ -21,7 +22,6 @@ from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import CHECKPOINT
 from evote.storage.file_location_type import Location
 from evote.storage.files import checkpoint_lock, write_durably
-from evote.translatable_count_phrases import entries_in_words
 
 
 @dataclass(frozen=True, slots=True)

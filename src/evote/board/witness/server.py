@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Annotated, Any, ClassVar, Final, Literal, Self
 
-from evote.clock import Clock, system_clock
+from evote._internal.clock import Clock, system_clock
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner
 from evote.crypto.merkle import EMPTY_ROOT, HASH_BYTES, verify_consistency
 from evote.crypto.signed_notes import (

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from evote._internal.lazy_imports import lazy_exports
 from evote.box.stores.database_locations import STORES_FILE, StoreLocations
 from evote.box.stores.interfaces import (
     Attendance,
@@ -23,7 +24,6 @@ from evote.box.stores.interfaces import (
     SealedBallot,
     SealedHead,
 )
-from evote.lazy_imports import lazy_exports
 from evote.record.roll import RegisteredVoter, Roll
 
 if TYPE_CHECKING:

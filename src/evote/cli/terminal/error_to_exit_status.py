@@ -17,8 +17,8 @@ from typing import Final
 
 import click
 
+from evote._internal.ctrl_c_handling import interrupts
 from evote.cli.terminal.i18n import Refusal, Unchecked, escape_controls, translated
-from evote.ctrl_c_handling import interrupts
 from evote.errors import REFUSALS, EvoteError, NoRecord, TooEarly, VerificationError, storage_error
 from evote.notices import Notices, collect_notices
 from evote.phrases import Phrase, printable

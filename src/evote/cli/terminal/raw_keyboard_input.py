@@ -28,7 +28,7 @@ from typing import Any, Final
 import click
 from rich.cells import cell_len
 
-from evote.ctrl_c_handling import interrupts
+from evote._internal.ctrl_c_handling import interrupts
 
 Echo = Callable[[str], str]
 """Maps typed text to displayed text."""

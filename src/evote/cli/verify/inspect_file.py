@@ -11,6 +11,7 @@ from typing import Final
 
 import click
 
+from evote._internal.translatable_count_phrases import entries_in_words
 from evote.board.record_folder import MAX_FILE_BYTES
 from evote.cli.terminal.console import console, format_digest, format_time, say
 from evote.cli.terminal.i18n import escape_controls, translated
@@ -30,7 +31,6 @@ from evote.record.log_tiles import (
     unpack_entries,
 )
 from evote.storage.files import read_bounded
-from evote.translatable_count_phrases import entries_in_words
 
 _KINDS: Final = {
     "evote/seal": Phrase("The seal: what was fixed before the vote. Its SHA-256 is the election id (ACT-1)."),

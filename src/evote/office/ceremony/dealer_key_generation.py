@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import Final
 
+from evote._internal.clock import Clock, system_clock
 from evote.board.operations_journal import SERVICE, Journal
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import INBOX
@@ -22,7 +23,6 @@ from evote.board.unsealed_key_record_reader import (
     is_key_dealt,
     read_keys,
 )
-from evote.clock import Clock, system_clock
 from evote.crypto.password_encryption import STANDARD_COST, TOY_COST
 from evote.errors import ParameterError, StateError, VerificationError
 from evote.keys.activation_codes import random_code, verify_new_code

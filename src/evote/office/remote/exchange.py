@@ -13,7 +13,7 @@ from hmac import compare_digest
 from pathlib import Path
 from typing import ClassVar
 
-from evote.clock import Clock, system_clock
+from evote._internal.clock import Clock, system_clock
 from evote.errors import ParameterError, StateError
 from evote.languages import display_zone, zone_by_name
 from evote.office.organiser_api import Office

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from itertools import count
 
-from evote.clock import Clock, system_clock
+from evote._internal.clock import Clock, system_clock
 from evote.encoding.text_decoding import name_key
 from evote.manifest import Option, Question
 from evote.notices import notice

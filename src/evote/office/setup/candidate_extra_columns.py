@@ -11,7 +11,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Final
 
-from evote.clock import Clock
+from evote._internal.clock import Clock
 from evote.documents.works_council_details import council_contests
 from evote.errors import ParameterError
 from evote.manifest import Draft

@@ -14,7 +14,7 @@ from functools import cache
 from hashlib import sha256
 from typing import Final
 
-from evote.clock import Clock, system_clock
+from evote._internal.clock import Clock, system_clock
 from evote.encoding.text_decoding import plain_words
 from evote.notices import notice
 from evote.office.setup.candidate_cells import parse_rank, parse_reserved_seats, parse_seats, parse_unions

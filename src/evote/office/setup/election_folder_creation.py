@@ -10,6 +10,7 @@ import secrets
 from collections.abc import Mapping
 from typing import Final
 
+from evote._internal.clock import Clock, system_clock
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft, verify_not_frozen, write_draft
 from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import ElectionFolder
@@ -18,7 +19,6 @@ from evote.box.election_phase import Phase, log_phase, phase_of
 from evote.box.service_keys import create_service_keys
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import StoreLocations, has_stores_file, warn_if_remote
-from evote.clock import Clock, system_clock
 from evote.credentials.files import VoterKeys
 from evote.errors import StateError
 from evote.manifest import DEFAULT_PARAMETERS, Draft, RollCommitment, verify_election

@@ -11,8 +11,8 @@ from dataclasses import dataclass, field, replace
 from itertools import chain, count
 from typing import Final
 
+from evote._internal.clock import Clock, system_clock
 from evote.board.manifest_draft_file import read_draft, write_draft
-from evote.clock import Clock, system_clock
 from evote.documents.missing_font_check import missing_fonts, printed_texts
 from evote.documents.question_text import seats_in_words
 from evote.documents.works_council_details import council_contests

@@ -11,12 +11,13 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from itertools import chain
 
+from evote._internal.clock import Clock, system_clock
+from evote._internal.translatable_count_phrases import ballots_in_words
 from evote.board.manifest_draft_file import odd_hours, read_draft
 from evote.board.unsealed_key_record_reader import DRILL_FILE, KEYS_FILE
 from evote.box import locks
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import StoreLocations
-from evote.clock import Clock, system_clock
 from evote.errors import REFUSALS, EvoteError, ParameterError, StateError
 from evote.languages import hour_in_words
 from evote.manifest import Draft, SeatsRule, complete_draft, reserved_seat_warnings, roll_digest, verify_drawn
@@ -53,7 +54,6 @@ from evote.record.keys import Drill, KeyRecord
 from evote.record.roll import RegisteredVoter
 from evote.software import software
 from evote.storage.file_location_type import Location
-from evote.translatable_count_phrases import ballots_in_words
 from evote.verify.dkg_statement_check import describe_circle
 
 FEW_RANKING_VOTERS = 20

@@ -8,13 +8,13 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
+from evote._internal.translatable_count_phrases import voters_in_words
 from evote.languages import Language, translate
 from evote.manifest import Election
 from evote.office.setup.eligibility_rules import EligibilityRules
 from evote.phrases import Phrase
 from evote.record.roll import Roll
 from evote.tables import write_table
-from evote.translatable_count_phrases import voters_in_words
 
 _MAX_REASONS_SHOWN: Final = 30
 

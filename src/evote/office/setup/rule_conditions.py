@@ -11,7 +11,7 @@ from decimal import Decimal
 from functools import partial
 from typing import Final, Literal, NamedTuple, Self
 
-from evote.clock import system_clock
+from evote._internal.clock import system_clock
 from evote.encoding.text_decoding import plain_words
 from evote.tables import BadLine, parse_birth_date
 

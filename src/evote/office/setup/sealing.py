@@ -12,6 +12,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final, Literal, cast
 
+from evote._internal.clock import Clock, system_clock
 from evote.board import Entry, Kind, LogWriter, write_durably
 from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.board.log_writer_state import LOG_KEY, STATE_FILE
@@ -23,7 +24,6 @@ from evote.box.roll_proofs import cache_missing_trees
 from evote.box.service_keys import KEY_FILES, SECRETS_KEY, create_service_keys
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import StoreLocations
-from evote.clock import Clock, system_clock
 from evote.encoding import Digest, Document, Text
 from evote.errors import StateError, StorageError, storage_error
 from evote.manifest import Manifest

@@ -8,12 +8,12 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Generic, cast, overload
 
+from evote._internal.clock import Clock, system_clock
 from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import CHECKED, DESTROYED, inbox_folder, post, share_name
 from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
-from evote.clock import Clock, system_clock
 from evote.errors import ParameterError, StateError, verify_type
 from evote.keys.share_encryption import open_key_share
 from evote.office.ceremony.dealer_key_generation import read_verified_keys

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from evote._internal.clock import Clock
 from evote.box.attendance_and_turnout import export_attendance
 from evote.box.shared_box_resources import BoxContext
-from evote.clock import Clock
 from evote.credentials import MAX_FILE_BYTES, IssuerNote, VoterKeys, read_notes
 from evote.errors import CouldNotCheck, EvoteError, VerificationError
 from evote.languages import Language, translate

@@ -13,8 +13,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Final, Literal
 
+from evote._internal.clock import Clock
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL
-from evote.clock import Clock
 from evote.documents.signed_act_text import describe_small_counts
 from evote.errors import CouldNotCheck, StateError
 from evote.notices import notice

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from typing import Literal
 
+from evote._internal.clock import Clock, system_clock
 from evote.board.acts_awaiting_signatures import OPEN
 from evote.board.record_folder import ElectionFolder
-from evote.clock import Clock, system_clock
 from evote.errors import ParameterError, verify_type
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.remote_client.local_copy import is_copy_from_server

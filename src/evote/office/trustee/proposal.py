@@ -10,11 +10,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Final, Self
 
+from evote._internal.clock import Clock, system_clock
 from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.unsealed_key_record_reader import is_key_dealt
-from evote.clock import Clock, system_clock
 from evote.documents.signed_act_text import describe_act
 from evote.errors import StateError, VerificationError
 from evote.languages import Language, translate

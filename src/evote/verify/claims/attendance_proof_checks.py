@@ -12,6 +12,7 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Final
 
+from evote._internal.translatable_count_phrases import voters_in_words
 from evote.board.record_folder import RecordFolder
 from evote.crypto.merkle import leaf_hash, verify_inclusion
 from evote.errors import BoardInconsistency, ParameterError, VerificationError
@@ -31,7 +32,6 @@ from evote.record.attendance import (
 from evote.record.issuer_note import current_key
 from evote.record.log_entry import Entry, Kind
 from evote.record.sealed_election_data import PublicElection, verify_usable
-from evote.translatable_count_phrases import voters_in_words
 from evote.verify.signed_acts import verify_closing_form
 
 _REFUSALS: Final = {
