@@ -10,14 +10,14 @@ from typing import Any, ClassVar, Final
 
 from docutils import nodes
 from equations import to_mathml
-from navigation import CONTENTS, FRENCH
+from navigation import FRENCH, ROOT, contents
 from rules import find_definitions, link_rules
 from sphinx import addnodes
 from sphinx.application import Sphinx
 from sphinx.transforms import SphinxTransform
 from sphinx.util.docutils import SphinxDirective
 
-ROOT: Final = Path(__file__).parents[2]
+_CONTENTS: Final = contents()
 _FILE: Final = """<!DOCTYPE html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>{name}</title>
 <link rel="stylesheet" href="{home}_static/pygments.css"><link rel="stylesheet" href="{home}_static/site.css">
@@ -29,11 +29,9 @@ _linked: Final[set[Path]] = set()
 
 def add_contents(_app: Sphinx, page: str, source: list[str]) -> None:
     """List the pages below a page at its end."""
-    for caption, below in CONTENTS.get(page, {}).items():
-        options = [":hidden:", ":glob:", *([f":caption: {caption}"] if caption else [])]
-        source[0] += "\n".join(
-            ["\n\n```{toctree}", *options, "", *(f"/{name}" for name in below.split()), "```\n"]
-        )
+    for caption, below in _CONTENTS.get(page, {}).items():
+        options = [":hidden:", *([f":caption: {caption}"] if caption else [])]
+        source[0] += "\n".join(["\n\n```{toctree}", *options, "", *(f"/{name}" for name in below), "```\n"])
 
 
 class Equation(SphinxDirective):

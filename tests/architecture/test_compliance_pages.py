@@ -39,24 +39,10 @@ def links(page: Path) -> list[tuple[str, Path, str]]:
     ]
 
 
-def anchors(page: Path) -> set[str]:
-    """Return the anchors that GitHub gives to the headings of a page."""
-    headings = re.findall(r"^#+ (.+)$", page.read_text(encoding="utf-8"), re.MULTILINE)
-    return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
-
-
 def functions(path: Path) -> set[str]:
     """Return the names of the functions of a test file."""
     tree = ast.parse(path.read_text(encoding="utf-8"))
     return {node.name for node in tree.body if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)}
-
-
-@every_page
-def test_compliance_page_links_resolve(page: Path) -> None:
-    assert links(page)
-    for text, target, anchor in links(page):
-        assert target.is_file(), (text, target)
-        assert not anchor or anchor in anchors(target), (text, anchor)
 
 
 @every_page

@@ -7,7 +7,6 @@ import re
 import runpy
 import subprocess
 import sys
-from fnmatch import filter as matching
 from functools import cache
 from html.parser import HTMLParser
 from pathlib import Path
@@ -21,7 +20,7 @@ ROOT = Path(__file__).parents[2]
 sys.path.insert(0, str(ROOT / "scripts" / "site"))
 
 from equations import to_mathml  # noqa: E402
-from navigation import CONTENTS  # noqa: E402
+from navigation import contents  # noqa: E402
 
 
 class Page(HTMLParser):
@@ -77,7 +76,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
         text=True,
         check=False,
     )
-    assert run.returncode == 0, f"{run.stderr}\nA new page belongs into scripts/site/navigation.py."
+    assert run.returncode == 0, f"{run.stderr}\nA new page needs a link in docs/README.md."
     assert not run.stderr
     return folder / "site"
 
@@ -96,7 +95,7 @@ def test_markdown_links_and_anchors_resolve() -> None:
         }
 
     dead = []
-    for page in (*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("tests/**/README.md")):
+    for page in {*pages().values(), *ROOT.glob("tests/**/README.md")}:
         for path, anchor in re.findall(r"\]\(([^):#\s]*)(?:#([^)\s]*))?\)", prose(page)):
             target = (page.parent / path).resolve() if path else page
             if not target.exists() or (anchor and unquote(anchor) not in anchors(target)):
@@ -113,10 +112,18 @@ def pages() -> dict[str, Path]:
     return {page.relative_to(ROOT).with_suffix("").as_posix(): page for page in found}
 
 
-def test_navigation_lists_every_page_and_no_other() -> None:
-    entries = [name for lists in CONTENTS.values() for names in lists.values() for name in names.split()]
-    listed = {page for entry in entries for page in matching(pages(), entry) or [entry]}
-    assert listed | {"README"} == set(pages()), "Update scripts/site/navigation.py."
+def test_indexes_put_every_page_into_the_navigation_once() -> None:
+    listed = [page for lists in contents().values() for below in lists.values() for page in below]
+    assert sorted(["README", *listed]) == sorted(pages()), (
+        "Link it from docs/README.md or its folder's index."
+    )
+
+
+def test_navigation_opens_with_the_five_paths() -> None:
+    top = contents()["README"]
+    assert list(top)[:6] == ["Start", "Organiser", "Trustee", "Operator", "Integrator", "Researcher"]
+    assert top["Trustee"] == ["docs/how-to/trustee-page", "docs/how-to/lost-shares"]
+    assert "docs/fr/page-du-detenteur" in top["En français"]
 
 
 def test_every_equation_of_the_manual_converts_to_mathml() -> None:
@@ -126,7 +133,7 @@ def test_every_equation_of_the_manual_converts_to_mathml() -> None:
     assert all(to_mathml(equation).startswith("<math") for equation in equations)
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_documentation_site_builds_with_all_pages_and_no_dead_links(site: Path) -> None:
     assert faults(site) == []
 

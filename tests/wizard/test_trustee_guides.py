@@ -68,12 +68,6 @@ def test_english_and_french_guides_have_same_commands(english: str, french: str)
     assert untranslated(DOCS / "how-to" / f"{english}.md") == untranslated(DOCS / "fr" / f"{french}.md")
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
-def test_every_link_in_trustee_guides_resolves(page: Path) -> None:
-    for target in re.findall(r"\]\(([^)#]+)(?:#[^)]*)?\)", page.read_text(encoding="utf-8")):
-        assert (page.parent / target).resolve().is_file(), target
-
-
 class Table:
     """The people of the guide, their media and envelopes."""
 
