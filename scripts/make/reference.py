@@ -8,6 +8,8 @@ import inspect
 import re
 import shutil
 import textwrap
+import tomllib
+from collections import Counter
 from collections.abc import Iterator
 from functools import cache
 from importlib import import_module
@@ -19,44 +21,43 @@ import click
 from click.testing import CliRunner
 
 import evote
-from evote import opaque
+from evote import frontend, opaque
 from evote.cli import main
 
 FOLDER = Path(__file__).parents[2] / "docs" / "reference"
+TIERS = tomllib.loads(Path(__file__).with_name("tiers.toml").read_text(encoding="utf-8"))
+FRONT_END = [module.name for module in iter_modules(frontend.__path__, "evote.frontend.")]
 MODULES = (
+    *FRONT_END,
     *("evote.box.stores", "evote.keys.dkg", "evote.params", "evote.record.paths", "evote.opaque"),
     *("evote.errors", "evote.languages", "evote.notices", "evote.phrases", "evote.software"),
 )
 """The public modules that are not top-level packages."""
 LONGEST_VALUE = 300
-FIRST = (
-    "Office",
-    "Trustee",
-    "BallotBox",
-    "encrypt_ballot",
-    "Choice",
-    "verify_record",
-    "audit_record",
-    "Draft",
-)
 INTRODUCTION = """# Python reference
 
-Start with [an election in Python](../tutorial/python.md). Names that are not listed here may change in any release;
-`evote.__version__` tells which one is installed.
-Ids such as BOX-7 are rules of the [specification](../spec/README.md); an error carries its rule in `check`.
+Most programs need only the {count} names of the [front door](#the-front-door);
+the [tutorials](../tutorial/core.md) use no others.
+Then come the names [for a front end](#for-a-front-end), and [the rest](#for-researchers-and-adapters).
+Names that are not listed here may change in any release; `evote.__version__` tells which one is installed.
+
+## The front door
+
+[`evote.keys`](python/evote.keys.md), [`evote.ballot`](python/evote.ballot.md), [`evote.tally`](python/evote.tally.md)
+and [`evote.verify`](python/evote.verify.md) each open with a short example, which `help()` shows too."""
+CONVENTIONS = """### Conventions
 
 Published objects, such as a `Draft` or a `Contest`, are frozen: build one with `make(field=…)` and derive another with
 `replace(field=…)`. Whole documents also have `to_bytes()`, `from_bytes()` and `digest()`.
 A report or verdict is [true only on success](../spec/answers.md#ans-2-how-answers-are-reported).
+Ids such as BOX-7 are rules of the [specification](../spec/README.md); an error carries its rule in `check`."""
+FOR_A_FRONT_END = """## For a front end
 
-| to build | use |
-|---|---|
-| a tally on values alone, without files | `evote.keys`, `evote.ballot`, `evote.tally`, `evote.verify` |
-| a tool for organisers | `Office`, with `evote.manifest` for drafts and `evote.tables` for spreadsheets |
-| the bureau's ceremony and count | `evote.wizard`, or `Office` and `Trustee` directly |
-| letters with voting codes | `evote.issuer`, never on the server |
-| a voting service | `BallotBox`, or `evote.web` over HTTP |
-| pages of results and minutes | `RecordFolder`, `evote.documents`, and `evote.languages` to translate |"""
+`evote.frontend` has what a site or a desk for organisers needs besides. Import these names from there."""
+FOR_THE_REST = """## For researchers and adapters
+
+The cryptography, the type of every published file, what the front door takes and returns, and the interfaces for
+another database or storage. `evote.issuer` makes letters with voting codes, never on the server."""
 
 
 def commands(command: click.Command = main, *path: str) -> Iterator[str]:
@@ -75,36 +76,94 @@ def commands(command: click.Command = main, *path: str) -> Iterator[str]:
 def modules() -> dict[str, list[str]]:
     """Return the public modules, each with the names that are documented on its page."""
     packages = [module.name for module in iter_modules(evote.__path__, "evote.") if module.ispkg]
-    found = {"evote": list(dict.fromkeys([*FIRST, *evote.__all__]))}
+    found = {"evote": list(evote.__all__)}
     for module in sorted([*packages, *MODULES]):
         if names := getattr(import_module(module), "__all__", ()):
             found[module] = list(names)
     return found
 
 
+def _pairs(listed: dict[str, str]) -> list[tuple[str, str]]:
+    return [(module, name) for module, names in listed.items() for name in names.split()]
+
+
+def _identity(module: str, name: str) -> tuple[str, int]:
+    """Return what is the same for one name in every module that exports it; two modules each have an `Alert`."""
+    return name, id(getattr(import_module(module), name))
+
+
+def front_door() -> list[tuple[str, str]]:
+    """Return the module and name of everything in the front door."""
+    return [pair for listed in TIERS["front-door"].values() for pair in _pairs(listed)]
+
+
+def front_end() -> list[tuple[str, str]]:
+    """Return the module and name of everything in `evote.frontend`."""
+    return [(module, name) for module in FRONT_END for name in import_module(module).__all__]
+
+
+def verify_tiers() -> None:
+    """Raise unless the tiers hold every public name exactly once, and nothing else."""
+    public = [(module, name) for module, names in modules().items() for name in names]
+    listed = [*front_door(), *front_end(), *_pairs(TIERS["rest"])]
+    if private := set(listed) - set(public):
+        raise ValueError(f"tiers.toml lists names that are not public: {sorted(private)}")
+    tiers = Counter(_identity(*pair) for pair in listed)
+    if faults := {".".join(pair): tiers[_identity(*pair)] for pair in public if tiers[_identity(*pair)] != 1}:
+        raise ValueError(f"each public name needs one tier in scripts/make/tiers.toml; these have: {faults}")
+
+
 def index() -> Iterator[str]:
-    """Yield what each public module is for, with links to its names."""
-    yield INTRODUCTION
-    for module, names in modules().items():
-        yield f"## {module}"
-        summary = _paragraphs(import_module(module).__doc__)[0]
-        links = (f"[{name}](python/{_page_of(module, name)}.md#{name.lower()})" for name in names)
-        yield f"[`{module}`](python/{module}.md): {summary}"
-        yield textwrap.fill(", ".join(links), 120, break_long_words=False, break_on_hyphens=False)
+    """Yield the three tiers: the front door by task, and the others by module."""
+    verify_tiers()
+    yield INTRODUCTION.format(count=len(front_door()))
+    for task, listed in TIERS["front-door"].items():
+        yield f"### {task}"
+        rows = (f"| {_link(*pair)} | `{pair[0]}` | {_summary(*pair)} |" for pair in _pairs(listed))
+        yield "\n".join(["| name | import from | what it is for |", "|---|---|---|", *rows])
+    yield CONVENTIONS
+    yield FOR_A_FRONT_END
+    for module in FRONT_END:
+        yield from _listing(module, import_module(module).__all__)
+    yield FOR_THE_REST
+    for module in (module for module in modules() if module not in FRONT_END):
+        yield from _listing(module, TIERS["rest"].get(module, "").split())
+
+
+def _listing(module: str, names: list[str]) -> Iterator[str]:
+    yield f"[**`{module}`**](python/{module}.md): {_paragraphs(import_module(module).__doc__)[0]}"
+    if names:
+        links = ", ".join(_link(module, name) for name in names)
+        yield textwrap.fill(links, 120, break_long_words=False, break_on_hyphens=False)
+
+
+def _link(module: str, name: str, folder: str = "python/") -> str:
+    return f"[{name}]({folder}{_page_of(module, name)}.md#{name.lower()})"
+
+
+def _summary(module: str, name: str) -> str:
+    """Return the first line of a name's docstring, which follows its definition."""
+    _, docstring, *_ = _described(module, name)
+    return docstring.partition("\n")[0]
 
 
 def _page_of(module: str, name: str) -> str:
-    """Return the module on whose page a name is described: `evote`, if that exports the same object."""
-    is_shared = name in evote.__all__ and getattr(evote, name) is getattr(import_module(module), name)
-    return "evote" if is_shared else module
+    """Return the module on whose page a name is described: `evote`, else one of `evote.frontend`, else its own."""
+    for page in ("evote", *FRONT_END):
+        if name in import_module(page).__all__ and _identity(page, name) == _identity(module, name):
+            return page
+    return module
 
 
 def module_page(module: str, names: list[str]) -> Iterator[str]:
     """Yield a module's docstring and each of its public names."""
     yield f"# {module}"
-    yield from _paragraphs(import_module(module).__doc__)
+    for paragraph in _paragraphs(import_module(module).__doc__):
+        yield f"```pycon\n{paragraph}\n```" if paragraph.startswith(">>>") else paragraph
     if elsewhere := [name for name in names if _page_of(module, name) != module]:
-        yield "Also exports " + ", ".join(f"[{name}](evote.md#{name.lower()})" for name in elsewhere) + "."
+        yield "Also exports " + ", ".join(_link(module, name, "") for name in elsewhere) + "."
+    if elsewhere == names:
+        return
     if module == "evote.opaque":
         yield "## Types"
         for name in names:
@@ -258,7 +317,8 @@ def stale_pages() -> list[str]:
 
 
 if __name__ == "__main__":
+    made = pages()
     shutil.rmtree(FOLDER / "python", ignore_errors=True)
     (FOLDER / "python").mkdir()
-    for file, content in pages().items():
+    for file, content in made.items():
         (FOLDER / file).write_text(content, encoding="utf-8")

@@ -20,8 +20,9 @@ from django.urls import reverse
 from django.utils.crypto import salted_hmac
 from django.utils.timezone import get_current_timezone_name
 
-from evote.box import Phase, is_past_grace
+from evote.box import Phase
 from evote.errors import NotEligible, NotOpen
+from evote.frontend.wizards import is_past_grace
 from evote.manifest import AnyContest
 from voting_site import site_settings
 from voting_site.accounts.voter_usernames import full_name_of, voter_id

@@ -1,13 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The site, the examples and the benchmarks use only the library's public names."""
+"""The site, the examples and the benchmarks use only the library's public names, each of its own tier."""
 
 from __future__ import annotations
 
 import ast
+import doctest
+import pydoc
 import re
+import runpy
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
+from pkgutil import resolve_name
+from textwrap import dedent
+from types import ModuleType
 
 import pytest
 
@@ -97,3 +103,69 @@ def test_public_api_check_accepts_use_of_public_names() -> None:
 def test_lazy_package_raises_attribute_error_for_unknown_name() -> None:
     with pytest.raises(AttributeError, match=r"'evote\.wizard' has no attribute 'CeremonySession'"):
         _ = import_module("evote.wizard").CeremonySession
+
+
+@pytest.fixture(scope="module")
+def reference() -> dict:
+    return runpy.run_path(str(ROOT / "scripts" / "make" / "reference.py"))
+
+
+def exports_used(source: str) -> Iterator[tuple[str, str, object]]:
+    """Yield the module, name and value of each export that a program uses, other than modules."""
+    for dotted in library_names(source):
+        module = "evote"
+        for name in dotted.split(".")[1:]:
+            if not isinstance(value := resolve_name(f"{module}.{name}"), ModuleType):
+                yield module, name, value
+                break
+            module = value.__name__
+
+
+def outside_front_door(source: str, reference: dict) -> set[str]:
+    door = {name: resolve_name(f"{module}:{name}") for module, name in reference["front_door"]()}
+    used = {name for _, name, value in exports_used(source) if door.get(name) is not value}
+    return private_names(source) | used - {"__version__"}
+
+
+def test_tutorials_readme_and_examples_use_only_the_front_door(reference: dict) -> None:
+    sources = {path: path.read_text(encoding="utf-8") for path in (ROOT / "examples").rglob("*.py")}
+    for page in (ROOT / "README.md", *(ROOT / "docs" / "tutorial").glob("*.md")):
+        blocks = re.findall(r"(?s)```python\n(.*?)```", page.read_text(encoding="utf-8"))
+        sources[page] = "\n".join(map(dedent, blocks))
+    found = {path.name: outside_front_door(source, reference) for path, source in sources.items()}
+    assert {name: names for name, names in found.items() if names} == {}
+
+
+def test_front_door_check_flags_other_public_names(reference: dict) -> None:
+    source = (
+        "from evote import Office, keys\nfrom evote.office import Agenda\nkeys.deal_keys, keys.random_code"
+    )
+    assert outside_front_door(source, reference) == {"Agenda", "random_code"}
+
+
+@pytest.mark.parametrize(
+    ("names", "fault"),
+    [
+        ("Batch Issuer", "'evote.issuer.LetterText': 0"),
+        ("Batch Issuer LetterText Issuer", "'evote.issuer.Issuer': 2"),
+        ("Batch Issuer LetterText printing", "not public"),
+    ],
+)
+def test_reference_generator_fails_unless_each_name_has_one_tier(
+    reference: dict, monkeypatch: pytest.MonkeyPatch, names: str, fault: str
+) -> None:
+    monkeypatch.setitem(reference["TIERS"]["rest"], "evote.issuer", names)
+    with pytest.raises(ValueError, match=fault):
+        reference["pages"]()
+
+
+@pytest.mark.parametrize("package", ["keys", "ballot", "tally", "verify", "protocol"])
+def test_example_in_package_help_runs(package: str) -> None:
+    text = import_module(f"evote.{package}").__doc__
+    result = doctest.DocTestRunner().run(doctest.DocTestParser().get_doctest(text, {}, package, None, 0))
+    assert result.attempted
+    assert not result.failed
+
+
+def test_help_shows_names_that_load_on_first_use() -> None:
+    assert "sign_receipt(election" in pydoc.plaintext.document(import_module("evote.ballot"))

@@ -13,6 +13,7 @@ from django.utils.translation import ngettext
 
 from evote import Office
 from evote.documents import missing_fonts
+from evote.frontend.drafts import small_publication_warnings
 from evote.manifest import (
     PLACEHOLDER_OPTION_ID,
     AnswerRule,
@@ -33,7 +34,6 @@ from evote.office import (
     WorksCouncil,
     reelection_errors,
     reelection_warnings,
-    small_publication_warnings,
     small_ranking_warnings,
 )
 from voting_site.desk import issuer_files, voter_import, voter_upload

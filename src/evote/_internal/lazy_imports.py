@@ -15,10 +15,13 @@ def lazy_exports(package: str) -> Callable[[str], Any]:
     """Return a module `__getattr__` that performs each of a package's `if TYPE_CHECKING:` imports on first use.
 
     Type checkers and the interpreter thus read the same statements, and cannot disagree on where a name comes from.
+    `dir()` and `help()` show these names too.
     """
+    names = vars(sys.modules[package])
+    names.setdefault("__dir__", lambda: sorted({*names, *names["__all__"]}))
 
     def load(name: str) -> Any:
-        if name not in sys.modules[package].__all__:
+        if name not in names["__all__"]:
             raise AttributeError(f"module {package!r} has no attribute {name!r}")
         module, original = _imports_of(package)[name]
         return (

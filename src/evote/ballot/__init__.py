@@ -1,6 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """One ballot: encrypting a choice, auditing and verifying it, and signing and checking its reference. No I/O.
 
+>>> from evote import Choice, ballot, keys
+>>> from evote.manifest import Contest, toy_draft
+>>> draft = toy_draft(Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Bob"]}, seats=1))
+>>> sealed = keys.seal_draft(draft, keys.deal_keys(draft), voters=["v1"])
+>>> cast = ballot.encrypt_ballot(sealed.election, sealed.slot("v1", "council"), Choice.list("blue"))  # the voter
+>>> ballot.verify_ballot(sealed.election, cast.to_bytes()).contest  # the service, which cannot read the choice
+'council'
+
 Spec: BAL, CHK, REF
 """
 

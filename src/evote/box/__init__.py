@@ -7,7 +7,7 @@ Spec: BOX
 from __future__ import annotations
 
 from evote.box.attendance_and_turnout import VoterStatus
-from evote.box.election_phase import Phase, is_past_grace, voters_finishing
+from evote.box.election_phase import Phase
 from evote.box.integrity_problem_types import Alert, AlertKind, IntegrityReport, log_alert
 from evote.box.proof_verification_pool import ProofProcesses
 from evote.box.proxies import Proxy
@@ -15,16 +15,6 @@ from evote.box.service import BallotBox
 from evote.box.stores.throttled_problem_logging import log_for_operator
 
 __all__ = [
-    "Alert",
-    "AlertKind",
-    "BallotBox",
-    "IntegrityReport",
-    "Phase",
-    "ProofProcesses",
-    "Proxy",
-    "VoterStatus",
-    "is_past_grace",
-    "log_alert",
-    "log_for_operator",
-    "voters_finishing",
+    "Alert", "AlertKind", "BallotBox", "IntegrityReport", "Phase", "ProofProcesses", "Proxy", "VoterStatus",
+    "log_alert", "log_for_operator",
 ]  # fmt: skip

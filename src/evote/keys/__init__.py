@@ -1,6 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The election key: dealing it to trustees, their shares at rest, the drill, and sealing an election. No I/O.
 
+With a toy key, which protects nothing:
+
+>>> from evote import keys
+>>> from evote.manifest import Contest, toy_draft
+>>> draft = toy_draft(Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Bob"]}, seats=1))
+>>> deal = keys.deal_keys(draft)  # one share for each trustee; any two decrypt
+>>> sorted(deal.shares)
+['chair', 'clerk', 'observer']
+>>> election = keys.seal_draft(draft, deal, voters=["v1", "v2"]).election  # public; ballots are made for it
+
+A real election starts from `real_draft`, and is sealed by `propose_seal`, `sign_seal` and `finish_seal`.
+
 Spec: KEY, DRL
 """
 

@@ -49,7 +49,6 @@ if TYPE_CHECKING:
         FEW_RANKING_VOTERS,
         CheckItem,
         CheckList,
-        small_publication_warnings,
         small_ranking_warnings,
     )
     from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
@@ -84,6 +83,6 @@ __all__ = [
     "TableCandidate", "TableContest", "TableList", "Task", "Wait", "WorksCouncil", "follows_first_round",
     "id_from_cell", "import_roll", "in_drawn_order", "is_total_row", "option_kind", "parse_reserved_seats",
     "prepare_duty", "publishable_remarks", "read_candidates", "read_roll", "reelection_errors", "reelection_warnings",
-    "seal_election", "seat_kind", "small_publication_warnings", "small_ranking_warnings", "tidy_remarks",
+    "seal_election", "seat_kind", "small_ranking_warnings", "tidy_remarks",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

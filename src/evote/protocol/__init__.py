@@ -1,5 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The checks of keys, ballots and tallies that provers and verifiers share, and the Merkle log. No I/O."""
+"""The checks of keys, ballots and tallies that provers and verifiers share, and the Merkle log. No I/O.
+
+A checkpoint commits to all entries so far. Short proofs show that an entry is in the log, and that none was removed:
+
+>>> from evote.protocol import Entry, Kind, MerkleLog, verify_consistency, verify_inclusion
+>>> log, entry = MerkleLog("vote.example.org/2027"), Entry.of(Kind.BALLOT, b"first")
+>>> index, earlier = log.append(entry), log.checkpoint()
+>>> _, latest = log.append(Entry.of(Kind.BALLOT, b"second")), log.checkpoint()
+>>> verify_inclusion(latest, index, entry, log.prove_inclusion(index, latest))
+>>> verify_consistency(earlier, latest, log.prove_consistency(earlier, latest))
+
+The service publishes `latest.sign(service_keys.log)`, and `Checkpoint.from_note` checks that signature.
+"""
 
 from __future__ import annotations
 

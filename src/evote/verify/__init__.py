@@ -1,6 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Verification of an election record. It needs no secret and calls no prover.
 
+`verify_record(folder)` checks a whole published record. `verify_tally` checks a count against its ballots:
+
+>>> from evote import Choice, encrypt_ballot, keys, tally, verify
+>>> from evote.manifest import Contest, toy_draft
+>>> draft = toy_draft(Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Bob"]}, seats=1))
+>>> deal = keys.deal_keys(draft)
+>>> sealed = keys.seal_draft(draft, deal, voters=["v1"])
+>>> box = [encrypt_ballot(sealed.election, sealed.slot("v1", "council"), Choice.list("blue")).to_bytes()]
+>>> sums, usage = tally.add_ballots(sealed.election, box), tally.MemoryUsageLog()
+>>> result = tally.open_sums(sums, [tally.decrypt_sums(sums, share, usage) for share in deal.shares.values()])
+>>> verify.verify_tally(sealed.election, box, result)  # raises `VerificationError` if the count is false
+
 Spec: the catalogue of checks in checks.md
 """
 

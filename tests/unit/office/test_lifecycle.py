@@ -8,9 +8,9 @@ import pytest
 from evote import Office, StateError, Trustee
 from evote.board import ElectionFolder
 from evote.board.witness.quorum import import_cosignatures
-from evote.box import is_past_grace, voters_finishing
 from evote.crypto.cosignatures import WitnessSigner
 from evote.crypto.signed_notes import split_note
+from evote.frontend.wizards import is_past_grace, voters_finishing
 from evote.manifest import Timetable, Witness
 from evote.office import ElectionStage, Proposal
 from evote.office.lifecycle import PROJECTIONS

@@ -16,7 +16,8 @@ from typing import Final
 
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, amendment_name
 from evote.board.manifest_draft_file import is_frozen, set_frozen
-from evote.box import BallotBox, Phase, voters_finishing
+from evote.box import BallotBox, Phase
+from evote.box.election_phase import voters_finishing
 from evote.errors import StateError
 from evote.manifest.trustee_threshold_policy import SERVER
 from evote.office.amendments import is_too_late

@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Editing a draft: limits and defaults for a form, and the errors and warnings to show beside it."""
+
+from typing import TYPE_CHECKING
+
+from evote._internal.lazy_imports import lazy_exports
+
+if TYPE_CHECKING:
+    from evote.manifest import (
+        MAX_GRADES, MAX_GROUP_SIZE, MAX_UNION_PARTS, PLACEHOLDER_OPTION_ID, QUESTION_TEMPLATES, SECOND_ROUND_SUFFIX,
+        abstention_options, candidate_errors, candidates_in_both, check_capacity, daily_publication_times,
+        describe_overlong_list, is_invented, is_proportional, is_second_round, is_titled_substitutes, max_options,
+        motion_answers, namesake_warnings, overlong_lists, reserved_seat_warnings, small_list_election,
+        spelling_variants, with_reserved_seats, without_candidates,
+    )  # fmt: skip
+    from evote.office import (
+        FEW_RANKING_VOTERS, MAX_PROFESSION_BYTES, WorksCouncil, follows_first_round, in_drawn_order,
+        reelection_errors, reelection_warnings, small_ranking_warnings,
+    )  # fmt: skip
+    from evote.office.setup.pre_sealing_checklist import small_publication_warnings
+
+__all__ = [
+    "FEW_RANKING_VOTERS", "MAX_GRADES", "MAX_GROUP_SIZE", "MAX_PROFESSION_BYTES", "MAX_UNION_PARTS",
+    "PLACEHOLDER_OPTION_ID", "QUESTION_TEMPLATES", "SECOND_ROUND_SUFFIX", "WorksCouncil", "abstention_options",
+    "candidate_errors", "candidates_in_both", "check_capacity", "daily_publication_times", "describe_overlong_list",
+    "follows_first_round", "in_drawn_order", "is_invented", "is_proportional", "is_second_round",
+    "is_titled_substitutes", "max_options", "motion_answers", "namesake_warnings", "overlong_lists",
+    "reelection_errors", "reelection_warnings", "reserved_seat_warnings", "small_list_election",
+    "small_publication_warnings", "small_ranking_warnings", "spelling_variants", "with_reserved_seats",
+    "without_candidates",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)

@@ -1,0 +1,28 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A front end's own files: durable writes, locks, encryption at rest, and where the library keeps things."""
+
+from typing import TYPE_CHECKING
+
+from evote._internal.lazy_imports import lazy_exports
+
+if TYPE_CHECKING:
+    from evote.board import DRAFT_FILE, ElectionFolder
+    from evote.box.stores import STORES_FILE
+    from evote.crypto import (
+        STANDARD_COST, TOY_COST, PasswordBox, PasswordCost, decrypt_with_key, decrypt_with_password,
+        encrypt_with_key, encrypt_with_password,
+    )  # fmt: skip
+    from evote.software import client_folder
+    from evote.storage import (
+        exists, file_names, hold_lock, is_file, is_folder, make_folder, move, open_plain, paths_in, read_bounded,
+        remove_file, remove_tree, require_posix, try_lock, write_durably,
+    )  # fmt: skip
+    from evote.verify import state_folder
+
+__all__ = [
+    "DRAFT_FILE", "STANDARD_COST", "STORES_FILE", "TOY_COST", "ElectionFolder", "PasswordBox", "PasswordCost",
+    "client_folder", "decrypt_with_key", "decrypt_with_password", "encrypt_with_key", "encrypt_with_password",
+    "exists", "file_names", "hold_lock", "is_file", "is_folder", "make_folder", "move", "open_plain", "paths_in",
+    "read_bounded", "remove_file", "remove_tree", "require_posix", "state_folder", "try_lock", "write_durably",
+]  # fmt: skip
+__getattr__ = lazy_exports(__name__)
