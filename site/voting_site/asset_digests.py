@@ -46,7 +46,7 @@ def site_digest() -> bytes:
     lines = (
         f"{hashlib.sha256((PACKAGE / name).read_bytes()).hexdigest()}  {name}\n"
         for name in sorted(names)
-        if "__pycache__" not in name
+        if "__pycache__" not in name and not name.endswith(".po")  # a wheel has only the compiled catalogue
     )
     return hashlib.sha256("".join(lines).encode()).digest()
 

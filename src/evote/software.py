@@ -62,13 +62,13 @@ def _files(folder: Path, prefix: str = "") -> dict[str, Path]:
 
 
 def _sources() -> Iterator[bytes]:
-    """Yield the name and then the SHA-256 of each source file, sorted by name, skipping bytecode and documentation."""
+    """Yield the name and then the SHA-256 of each source file, sorted by name, skipping what never runs."""
     files = _files(_PACKAGE) | _files(client_folder(), "client/")
     for name in sorted(files):
         if (
             not name.startswith(_SPECIFICATION_PAGES)
             and "__pycache__" not in name
-            and not name.endswith((".pyc", ".pyo"))
+            and not name.endswith((".pyc", ".pyo", ".po"))  # a wheel has only the compiled catalogue
         ):
             yield name.encode()
             yield hashlib.sha256(read_bounded(files[name], _MAX_SOURCE_BYTES)).digest()

@@ -8,6 +8,9 @@ import re
 import shutil
 import subprocess
 import sys
+import tomllib
+import zipfile
+from importlib import import_module
 from importlib.metadata import files, metadata
 from pathlib import Path
 
@@ -70,6 +73,31 @@ def test_wheel_builds_reproducibly_and_runs_standalone(tmp_path: Path) -> None:
     assert (package / "web/trustee.html").read_bytes() == (ROOT / "src/evote/web/trustee.html").read_bytes()
     pages = {page.name: page.read_bytes() for page in (ROOT / "docs" / "spec").glob("*.md")}
     assert {page.name: page.read_bytes() for page in (package / "specification").iterdir()} == pages
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize(
+    ("project", "module", "digest"),
+    [(".", "evote.software", "software_digest"), ("site", "voting_site.asset_digests", "site_digest")],
+)
+def test_wheel_omits_catalogue_sources_and_has_the_digest_of_the_clone(
+    tmp_path: Path, project: str, module: str, digest: str
+) -> None:
+    hatchling = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", tmp_path]
+    subprocess.run(hatchling, cwd=ROOT / project, check=True)
+    with zipfile.ZipFile(next(tmp_path.glob("*.whl"))) as wheel:
+        assert {Path(name).suffix for name in wheel.namelist() if "/locale/" in name} == {".mo"}
+        wheel.extractall(tmp_path / "installed")
+    program = f"import {module} as module; print(module.__file__); print(module.{digest}().hex())"
+    printed = subprocess.check_output([sys.executable, "-c", program], cwd=tmp_path / "installed", text=True)
+    file, installed = printed.splitlines()
+    assert Path(file).is_relative_to(tmp_path)
+    assert installed == getattr(import_module(module), digest)().hex()
+
+
+def test_classifiers_name_every_supported_python() -> None:
+    classifiers = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["classifiers"]
+    assert re.findall(r"Python :: 3\.(\d+)", " ".join(classifiers)) == ["11", "12", "13", "14"]
 
 
 @pytest.mark.smoke

@@ -104,7 +104,14 @@ def test_software_digest_changes_only_with_source_files(
     assert software_digest() == installed
     monkeypatch.setattr("evote.software._PACKAGE", tmp_path)
     digests = []
-    for name in ("client/a.js", "b.py", "client/a.js", "__pycache__/b.pyc", "specification/box.md"):
+    for name in (
+        "client/a.js",
+        "b.py",
+        "client/a.js",
+        "__pycache__/b.pyc",
+        "specification/box.md",
+        "fr/a.po",
+    ):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text(f"version {len(digests)}")
         digests.append(software_digest())
