@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import shlex
 import sys
+import time
 from dataclasses import replace
 from pathlib import Path
 
@@ -13,6 +14,7 @@ from click.testing import CliRunner, Result
 
 from evote.cli import demo, main
 from evote.demo.synthetic_voters import VotingPlan
+from evote.manifest import QUESTION_TEMPLATES, Draft, Drawing, Question
 from evote.manifest.templates import demonstration_draft
 from evote.verify import audit
 
@@ -164,3 +166,49 @@ def test_demo_with_one_voter_uses_singular_forms(monkeypatch, without_typst) -> 
     assert "A roll of 1 elector\n" in said
     assert "1 voter casts " in said
     assert "1 elector, 1 voter, " in said
+
+
+def tied_answer(question: Question, voter: int) -> str:
+    """Return the answer of voter 0 or 1; together they tie the first two options."""
+    own, other = question.ids[voter], question.ids[1 - voter]
+    if question.scale:
+        return f"{own}:#1,{other}:#2"
+    return f"{own},{other}" if question.preferential else own
+
+
+def tied_plan(draft: Draft, *_: object) -> VotingPlan:
+    def ballot(questions: tuple[Question, ...], voter: int) -> str:
+        if len(questions) == 1:
+            return tied_answer(questions[0], voter)
+        return " ".join(f"{question.id}={tied_answer(question, voter)}" for question in questions)
+
+    return VotingPlan(
+        {str(voter): {each.id: ballot(each.questions, voter) for each in draft.contests} for voter in (0, 1)}
+    )
+
+
+@pytest.mark.usefixtures("without_typst")
+@pytest.mark.parametrize(
+    "template",
+    [pytest.param(name, marks=() if name == "ranking" else pytest.mark.e2e) for name in QUESTION_TEMPLATES],
+)
+def test_demo_settles_a_tie_in_every_template(monkeypatch, template) -> None:
+    monkeypatch.setattr(demo, "plan_answers", tied_plan)
+    result = run_demo("--template", template)
+    assert (result.exit_code, result.stderr) == (0, "")
+    assert "VERIFIED" in last_screen(result)
+    drawings = [Drawing.from_bytes(file.read_bytes()) for file in Path("my vote/record").glob("lots/*")]
+    assert len(drawings) == (template in ("ranking", "judgment"))  # the others go by age, or elect nobody
+
+
+@pytest.mark.e2e
+def test_scripted_bureau_draws_lots_for_full_members_and_then_for_their_substitutes(monkeypatch) -> None:
+    draft = QUESTION_TEMPLATES["works-council"](int(time.time()) - 60)
+    for name, question in draft.questions.items():
+        rule = question.result.replace(seats=3, tie_rule=["most-votes", "lot"])
+        options = [option.replace(candidates=option.candidates[:3]) for option in question.options]
+        draft = draft.with_question(name, question.replace(result=rule, options=options))
+    monkeypatch.setattr(demo, "works_council", lambda *_, **__: draft)
+    monkeypatch.setattr(demo, "plan_answers", tied_plan)
+    assert "VERIFIED" in last_screen(run_demo("--template", "works-council"))
+    assert len(list(Path("my vote/record").glob("lots/*"))) == 2

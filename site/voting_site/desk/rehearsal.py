@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy as _
 from evote import Office
 from evote.box import Phase
 from evote.demo import VotingPlan, cast_all, hold_ceremony, hold_tally, invent_candidates, plan_answers
-from evote.errors import ParameterError, StateError
+from evote.errors import ParameterError
 from evote.manifest import SECOND_ROUND_SUFFIX, AnyContest, Draft, Timetable, check_capacity, is_second_round
 from evote.storage import make_folder, remove_tree
 from evote.verify import Engine, Progress
@@ -164,12 +164,5 @@ def close_and_count(rehearsal: DeskElection, progress: Progress, workers: int | 
     office = replace(rehearsal.office, workers=workers)
     if office.agenda().step in ("vote", "close_vote"):
         office.close_vote()
-    while office.agenda().phase != Phase.TALLIED:
-        for tie in office.open_ties():
-            order = random.sample(tie.subject.items, len(tie.subject.items))
-            tie.draw_by_hand(order, ["evote"], str(_("Drawn by the program, in a rehearsal.")))
-        try:
-            hold_tally(office.folder, progress, workers)
-        except StateError as error:
-            if error.check != "SEA-6":
-                raise
+    if office.agenda().phase != Phase.TALLIED:
+        hold_tally(office.folder, progress, workers)

@@ -4,16 +4,20 @@
 from __future__ import annotations
 
 from pathlib import Path
+from secrets import SystemRandom
 from typing import Final, Protocol
 
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.demo.synthetic_voters import FIRST_VOTER, VotingPlan
+from evote.errors import StateError
+from evote.languages import translate
 from evote.manifest import AnyContest, Draft, Question
 from evote.office.ceremony.dealer_key_generation import RandomCodes
 from evote.office.count.pipeline import Outcome
 from evote.office.organiser_api import Office
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.preparation import make_task
+from evote.phrases import Phrase
 from evote.record.keys import KeyRecord
 from evote.storage.files import write_durably
 from evote.verify.log_audit import Progress
@@ -56,7 +60,8 @@ def _open_share(folder: Path, keys: KeyRecord, trustee: str, code: str) -> Trust
 def hold_tally(folder: Path, progress: Progress = no_progress, workers: int | None = None) -> Outcome:
     """Decrypt and count a closed demonstration election whose key was made by `hold_ceremony`.
 
-    The trustees listed in `QUORUM` decrypt if they form a quorum; otherwise all trustees do.
+    The trustees listed in `QUORUM` decrypt if they form a quorum; otherwise all trustees do. If a tie needs lots, the
+    program draws them.
     """
     office = Office.open(folder, workers=workers)
     closing = office.start_count(progress=progress)
@@ -67,7 +72,17 @@ def hold_tally(folder: Path, progress: Progress = no_progress, workers: int | No
             holder.decrypt(closing)
         else:
             holder.perform(task)
-    return office.count()
+    remark = translate(office.election.manifest.languages[0], Phrase("Drawn by the program, in a rehearsal."))
+    while True:  # a tie among substitutes shows only once their full members are elected
+        try:
+            return office.count()
+        except StateError as error:
+            if error.check != "SEA-6":
+                raise
+        for tie in office.open_ties():
+            tie.draw_by_hand(
+                SystemRandom().sample(tie.subject.items, len(tie.subject.items)), ["evote"], remark
+            )
 
 
 class RandomSource(Protocol):
