@@ -26,7 +26,7 @@ from multiprocessing import get_context
 from pathlib import Path
 
 from benchmarks.cast_latency import Waiting, growth_table, measure_filled, waiting_table
-from benchmarks.report import PAGE, format_number, markdown_table, measurements
+from benchmarks.report import PAGE, format_number, markdown_table, write_page
 from benchmarks.synthetic import BallotFactory
 
 from evote import Ballot, RecordFolder
@@ -220,7 +220,7 @@ def main() -> None:
     if not arguments.quick:
         found |= full_tables(arguments.ballots, arguments.rate / 2)
     if "casting" in found and "waiting" in found:
-        PAGE.write_text(measurements(PAGE.read_text(encoding="utf-8"), found), encoding="utf-8")
+        PAGE.write_text(write_page(PAGE.read_text(encoding="utf-8"), found), encoding="utf-8")
     sys.stdout.write("\n\n".join(found.values()) + "\n")
 
 

@@ -4,9 +4,9 @@
 from __future__ import annotations
 
 import pytest
-from benchmarks.report import PAGE, measurements, write_page
+from benchmarks.report import PAGE, write_page
 
-NAMES = ("machine", "ballots", "model", "options", "tally", "memory")
+NAMES = ("machine", "ballots", "model", "options", "tally", "memory", "casting", "waiting", "growth")
 
 
 def test_measurements_page_has_marker_for_every_table() -> None:
@@ -15,10 +15,9 @@ def test_measurements_page_has_marker_for_every_table() -> None:
     assert write_page(page, dict.fromkeys(NAMES, r"| \1 |")) == page
 
 
-def test_measurements_page_is_entirely_generated() -> None:
-    page = PAGE.read_text(encoding="utf-8")
-    assert measurements(page + "A remark.", {}) == page
-    assert measurements(page, {"casting": "new"}) == write_page(page, {"casting": "new"})
+def test_rewriting_a_table_keeps_the_text_around_it() -> None:
+    page = "Before.\n<!-- measured: casting -->\n{}\n<!-- end -->\nAfter."
+    assert write_page(page.format("old"), {"casting": "new"}) == page.format("new")
 
 
 def test_report_exits_if_page_lacks_table_marker() -> None:

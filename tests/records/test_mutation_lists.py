@@ -35,11 +35,12 @@ def test_surviving_mutants_name_existing_functions(mutants) -> None:
         assert f"{found.__module__}.{found.__qualname__}" == f"evote.{function}"  # not merely imported there
 
 
-def test_mutation_results_page_lists_exactly_the_accepted_survivors(mutants) -> None:
-    rows = mutants.PAGE.read_text(encoding="utf-8").partition("| Survivor | Reason |\n|---|---|\n")[2]
-    assert set(rows.splitlines()) == {
-        f"| {name} | {reason} |" for name, reason in mutants.explained().items()
-    }
+def test_mutation_script_rewrites_only_its_table_of_the_measurements(mutants) -> None:
+    old = mutants.PAGE.read_text(encoding="utf-8")
+    new = mutants.with_counts(old, {mutants.Mutant("check", "seats.example"): "test_example"})
+    assert "| All | 1 | 1 | 0 |\n<!-- end -->" in new
+    assert new.partition("| Package |")[0] == old.partition("| Package |")[0]
+    assert new.rpartition("<!-- end -->")[2] == old.rpartition("<!-- end -->")[2]
 
 
 def test_each_hand_written_mutation_matches_exactly_one_place_in_source() -> None:

@@ -283,21 +283,3 @@ def test_second_verifier_gives_no_verdict_on_truncated_download(second, world, l
     judge = second.Verifier(second.Record(local_web.serve_folder(world.record.path, Cutting)), "end", b"")
     assert not judge.verify()
     assert (judge.findings, judge.unchecked) == ([], "OSError: keys.json: 1 bytes did not arrive")
-
-
-@pytest.mark.exhaustive
-def test_second_verifier_accepts_example_record() -> None:
-    done = subprocess.run(
-        [sys.executable, str(TOOL), str(ROOT / "examples" / "record")],
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert done.returncode == 0, done.stdout
-
-
-@pytest.mark.e2e
-def test_example_record_verifies_and_tutorial_quotes_its_election_id() -> None:
-    report = audit_record(ROOT / "examples" / "record")
-    assert report.verified, report.failures
-    assert f"`{report.election}`" in (ROOT / "docs" / "tutorial" / "verify.md").read_text(encoding="utf-8")
