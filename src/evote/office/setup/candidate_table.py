@@ -111,6 +111,7 @@ LIST_COLUMNS: Final = (
 _ONE_UNION: Final = re.compile("(?!.* (et|and|-) )[^;:,%/+&]+")
 _PROPOSAL_HEADING: Final = "proposals?|propositions?"
 _OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
+_Row = tuple[int, dict[str, str]]  # its line, and its cells by column
 
 
 @dataclass(frozen=True, slots=True)
@@ -190,19 +191,32 @@ def read_candidates(
         rows = list(_rows(reader, targets, faults))
     finally:
         reader.choices = choices
-    found, colleges, find = (
-        defaultdict[CandidateTarget, TableContest](TableContest),
-        defaultdict(set),
-        cache(finder.find),
-    )
+    found = _read_contests(rows, finder, _proposal_targets(reader, targets) if rows else set(), faults, clock)
+    if not found and not faults.found:
+        raise faults.error(Phrase("it names no candidate"))
+    for target, contest in found.items():
+        _sort(contest, has_lists=bool(target.kind))
+    # A college has as many substitutes as full members, unless the table says otherwise.
+    seats = {target.college: each.seats for target, each in found.items() if each.seats and target.kind}
+    for target in finder.targets[len(targets) :]:
+        found[target].seats = found[target].seats or seats.get(target.college, 0)
+    return {target: found[target] for target in finder.targets if target in found}
+
+
+def _proposal_targets(reader: TableReader, targets: Sequence[CandidateTarget]) -> set[CandidateTarget]:
+    """Return the targets whose options are proposals and not people, by the draft or by the column's heading."""
+    says_so = re.fullmatch(_PROPOSAL_HEADING, " ".join(plain_words(reader.header.heading_of("candidate"))))
+    return {target for target in targets if target.options == PROPOSALS or (target.options and says_so)}
+
+
+def _read_contests(
+    rows: list[_Row], finder: TargetFinder, of_proposals: set[CandidateTarget], faults: Faults, clock: Clock
+) -> defaultdict[CandidateTarget, TableContest]:
+    """Enter each row under its target, and collect the bad lines in `faults`."""
+    found = defaultdict[CandidateTarget, TableContest](TableContest)
+    colleges, find = defaultdict(set), cache(finder.find)
     for _, row in rows:
         colleges[id_from_cell(row["contest"])].add(name_words(row["college"]))
-    says_proposals = rows and re.fullmatch(
-        _PROPOSAL_HEADING, " ".join(plain_words(reader.header.heading_of("candidate")))
-    )
-    of_proposals = {
-        target for target in targets if target.options == PROPOSALS or (target.options and says_proposals)
-    }
     for line, row in rows:
         try:
             if not of_proposals:  # a total is refused as such, before its contest is looked for
@@ -218,22 +232,10 @@ def read_candidates(
             _add_candidate(found[target].lists, line, row, has_lists=bool(target.kind))
         except BadLine as fault:
             faults.add(line, fault)
-    if not found and not faults.found:
-        raise faults.error(Phrase("it names no candidate"))
-    for target, contest in found.items():
-        _sort(contest, has_lists=bool(target.kind))
-    # A college has as many substitutes as full members, unless the table says otherwise.
-    seats = {
-        target.college: contest.seats for target, contest in found.items() if contest.seats and target.kind
-    }
-    for target in finder.targets[len(targets) :]:
-        found[target].seats = found[target].seats or seats.get(target.college, 0)
-    return {target: found[target] for target in finder.targets if target in found}
+    return found
 
 
-def _rows(
-    reader: TableReader, targets: Sequence[CandidateTarget], faults: Faults
-) -> Iterator[tuple[int, dict[str, str]]]:
+def _rows(reader: TableReader, targets: Sequence[CandidateTarget], faults: Faults) -> Iterator[_Row]:
     """Return the rows. Whether `contest` and `list` are required depends on the election and on the other columns."""
 
     def columns(*, contest: bool, lists: bool) -> list[Column]:

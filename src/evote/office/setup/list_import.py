@@ -45,20 +45,18 @@ from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together
 from evote.office.setup.candidate_extra_columns import columns_to_ignore
 from evote.office.setup.candidate_list_editing import in_drawn_order, verify_lists_editable
 from evote.office.setup.candidate_table import TableContest, TableList, read_candidates
+from evote.office.setup.candidate_targets import CandidateTarget
 from evote.office.setup.contests_from_table import set_seats, targets_of, with_contests
 from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
 from evote.office.setup.list_balance import ListBalance
 from evote.office.setup.works_council import WorksCouncil
 from evote.phrases import Joined, Phrase
 from evote.storage.file_location_type import Location, LocationLike, as_location
-from evote.tables import (
-    BadLine,
-    Faults,
-    TableReader,
-)
+from evote.tables import BadLine, Faults, TableReader
 
 _MAX_NAMESAKES_SHOWN: Final = 10
 Removing = Callable[[Phrase], bool]
+_Entered = Mapping[str, TableContest]
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,34 +119,13 @@ def import_lists(
     faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
     second_round = follows_first_round(directory, draft)
     add = second_round if add is None else add
-    reader = data if isinstance(data, TableReader) else TableReader(data)
-    ignored = {"seats", "reserved"} if second_round else set()  # these follow from the first round
-    if not (seats or reserved):
-        ignored |= columns_to_ignore(reader, draft, second_round=second_round, clock=clock)
-    table = read_candidates(
-        reader, targets_of(draft), faults, may_add=not second_round, ignored=ignored, clock=clock
-    )
-    ages = AgeColumn(
-        {person.line: person.age for each in table.values() for person in each.candidates}, faults, clock
-    )
-    faults.refuse_if_any()
+    table, ages = _read_table(data, draft, faults, clock, second_round, has_seats=bool(seats or reserved))
     try:
         set_seats(table, seats or {}, reserved or {})
         changed, entered = with_contests(draft, table)
     except BadLine as fault:
         raise faults.error(fault.phrase) from None
-    contests, kept = {}, {}
-    for name, lists in ((name, contest.lists) for name, contest in entered.items() if contest.lists):
-        question = changed.questions[name]
-        staying = [
-            option
-            for option in question.options
-            if add and not is_stand_in(option, second_round=second_round)
-        ]
-        contests[name], untouched = _merge_lists(name, question, staying, lists, ages, faults)
-        if untouched:
-            kept[name] = untouched
-        faults.refuse_if_any()
+    contests, kept = _merge_questions(changed, entered, ages, faults, second_round, add=add)
     for name, question in contests.items():
         changed = changed.with_question(name, question)
     verify_election(changed)
@@ -158,23 +135,43 @@ def import_lists(
     doubts = [*reelection_warnings(directory, changed), *missing_fonts(printed_texts(changed))]
     removed = _save_draft(directory, draft, changed, contests, removing)
     _save_sexes(directory, changed, entered)
-    doubts += [
-        *_contest_changes(draft, changed),
-        *_left_waiting(changed, contests),
-        *reserved_seat_warnings(contests),
-    ]
-    for doubt in doubts:
+    doubts += [*_contest_changes(draft, changed), *_left_waiting(changed, contests)]
+    for doubt in (*doubts, *reserved_seat_warnings(contests)):
         notice("{doubt}.", doubt=doubt)
-    undrawn = tuple(
-        name for name, question in contests.items() if question.needs_drawing and not question.drawing
-    )
-    return ImportedLists(
-        {name: question.options for name, question in contests.items()},
-        undrawn,
-        removed,
-        kept,
-        tuple(WorksCouncil(directory).balance(changed)),
-    )
+    options = {name: question.options for name, question in contests.items()}
+    undrawn = (name for name, question in contests.items() if question.needs_drawing and not question.drawing)
+    balance = WorksCouncil(directory).balance(changed)
+    return ImportedLists(options, tuple(undrawn), removed, kept, tuple(balance))
+
+
+def _read_table(
+    data: bytes | TableReader, draft: Draft, faults: Faults, clock: Clock, second_round: bool, has_seats: bool
+) -> tuple[dict[CandidateTarget, TableContest], AgeColumn]:
+    """Read the candidates and their ages, or refuse the bad lines. `has_seats` says that the caller gives seats."""
+    reader = data if isinstance(data, TableReader) else TableReader(data)
+    ignored = {"seats", "reserved"} if second_round else set()  # these follow from the first round
+    if not has_seats:
+        ignored |= columns_to_ignore(reader, draft, second_round=second_round, clock=clock)
+    targets = targets_of(draft)
+    table = read_candidates(reader, targets, faults, may_add=not second_round, ignored=ignored, clock=clock)
+    cells = {person.line: person.age for contest in table.values() for person in contest.candidates}
+    ages = AgeColumn(cells, faults, clock)
+    faults.refuse_if_any()
+    return table, ages
+
+
+def _merge_questions(
+    draft: Draft, entered: _Entered, ages: AgeColumn, faults: Faults, second_round: bool, add: bool
+) -> tuple[dict[str, Question], dict[str, tuple[str, ...]]]:
+    """Return, by name, the questions that the table gives lists, and the lists that stay although it omits them."""
+    merged, kept = {}, {}
+    for name, lists in ((name, contest.lists) for name, contest in entered.items() if contest.lists):
+        question = draft.questions[name]
+        existing = question.options if add else ()
+        staying = [option for option in existing if not is_stand_in(option, second_round=second_round)]
+        merged[name], kept[name] = _merge_lists(name, question, staying, lists, ages, faults)
+        faults.refuse_if_any()
+    return merged, {name: untouched for name, untouched in kept.items() if untouched}
 
 
 def _merge_lists(
@@ -310,7 +307,7 @@ def _append_candidates(option: Option, more: Option, entered: TableList) -> Opti
     return option.replace(candidates=[*option.candidates, *more.candidates], **given)
 
 
-def _save_sexes(directory: Location, draft: Draft, entered: Mapping[str, TableContest]) -> None:
+def _save_sexes(directory: Location, draft: Draft, entered: _Entered) -> None:
     """Keep the sex of a works council's candidates, privately. No other election needs it."""
     sexes = {
         (name.partition(".")[0], person.name): person.sex
