@@ -17,7 +17,7 @@ from pathlib import Path
 from evote import Office, verify_record
 from evote.demo.scripted_bureau import hold_ceremony, hold_tally, plan_voters
 from evote.demo.synthetic_voters import cast_all
-from evote.manifest.templates import demonstration_draft
+from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.verify.local_workers import local_engine
 
 RECORD = Path(__file__).parents[2] / "examples" / "record"

@@ -15,7 +15,7 @@ from click.testing import CliRunner, Result
 from evote.cli import demo, main
 from evote.demo.synthetic_voters import VotingPlan
 from evote.manifest import QUESTION_TEMPLATES, Draft, Drawing, Question
-from evote.manifest.templates import demonstration_draft
+from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.verify import audit
 
 SMALL = ("--parameters", "toy-512", "--workers", "1", "--seed", "1")

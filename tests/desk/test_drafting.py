@@ -10,7 +10,8 @@ import pytest
 import time_machine
 
 from desk import general_meeting
-from evote.manifest.templates import QUESTION_TEMPLATES, cspm_2024, small_list_election
+from evote.manifest.hospital_election_drafts import cspm_2024
+from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.params import DEFAULT_PARAMETERS
 from support.desk_client import NOW, Laptop, laptop
 from support.desk_data import HOLDERS

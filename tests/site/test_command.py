@@ -19,7 +19,7 @@ from unittest.mock import Mock
 import httpx
 import pytest
 
-from evote.manifest.templates import demonstration_draft
+from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.office.setup.election_folder_creation import create_election_folder
 from support.django_in_process import configured, site_application, start_django
 from support.form_client import Tab

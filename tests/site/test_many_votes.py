@@ -18,7 +18,7 @@ from django.db.migrations.executor import MigrationExecutor
 from evote import Office
 from evote.errors import ParameterError
 from evote.manifest import KeyPolicy
-from evote.manifest.templates import demonstration_draft
+from evote.manifest.hospital_election_drafts import demonstration_draft
 from support import site_stages
 from support.form_client import text_of
 from support.many_votes import ANNA, ManyVotes

@@ -42,7 +42,7 @@ from playwright.sync_api import (
 )
 
 from evote.manifest import Draft, Publication, Timetable
-from evote.manifest.templates import demonstration_draft
+from evote.manifest.hospital_election_drafts import demonstration_draft
 from support.django_in_process import start_django
 from support.ports import reserved_port
 from support.waiting import DEADLINE, wait_until

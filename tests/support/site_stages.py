@@ -22,7 +22,7 @@ from evote import Office
 from evote.box import BallotBox
 from evote.demo.scripted_bureau import hold_tally
 from evote.manifest import Section
-from evote.manifest.templates import demonstration_draft
+from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.office import seal_election
 from evote.office.setup.candidate_list_editing import attach_text
 from evote.record.ballot_reference import Receipt, Reference

@@ -10,7 +10,7 @@ from evote.ballot import Choice, EncryptedBallot, encrypt_ballot
 from evote.box import BallotBox
 from evote.box.shared_box_resources import BoxContext
 from evote.manifest import CountingPlan, Draft, Publication, Section, Timetable, Unit
-from evote.manifest.templates import demonstration_draft
+from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.storage import Location, read_files
 from support import simulator
 

@@ -14,7 +14,7 @@ import pytest
 from evote.ballot import Choice, encrypt_ballot
 from evote.board.record_folder import RecordFolder
 from evote.crypto.fixed_base_exponentiation import base_table
-from evote.manifest.templates import cspm_2024
+from evote.manifest.hospital_election_drafts import cspm_2024
 from evote.office.count.decryption_shares import post_decryption_shares
 from evote.office.count.pipeline import finish_tally, start_tally
 from evote.office.setup.sealing import seal_election

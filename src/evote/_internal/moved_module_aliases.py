@@ -25,7 +25,7 @@ HOMES = {  # each old module, and the modules that now hold its names
     "evote.documents.paper": "documents.pdf",
     "evote.documents.reading": "documents.record_reader",
     "evote.documents.wording": "documents.formatting",
-    "evote.manifest.template": "manifest.templates",
+    "evote.manifest.template": "manifest.templates manifest.hospital_election_drafts",
     "evote.record.acts": "record.signed_acts",
     "evote.record.attendance_note": "record.attendance",
     "evote.record.layout": "record.paths",

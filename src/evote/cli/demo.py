@@ -34,14 +34,9 @@ from evote.documents.works_council_results_text import describe_double_mandates,
 from evote.errors import StateError, TallyMismatch
 from evote.manifest import AnyContest, Draft, Manifest, Question
 from evote.manifest.ballot_encoding_plan import QuestionCount
+from evote.manifest.hospital_election_drafts import demonstration_draft, replay_2024
 from evote.manifest.sample_election_figures import COLLEGES, College
-from evote.manifest.templates import (
-    QUESTION_TEMPLATES,
-    demonstration_draft,
-    replay_2024,
-    sample_key_policy,
-    works_council,
-)
+from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, works_council
 from evote.office.count.pipeline import Outcome
 from evote.office.organiser_api import Office
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES

@@ -25,7 +25,8 @@ from evote.documents.signed_act_text import describe_act, describe_hours, descri
 from evote.errors import StateError
 from evote.manifest import JudgmentRule, RankingRule, max_options, roll_digest
 from evote.manifest.candidate_checks import awaiting_candidates, short_name
-from evote.manifest.templates import QUESTION_TEMPLATES, cspm_2024, small_list_election
+from evote.manifest.hospital_election_drafts import cspm_2024
+from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.manifest.voter_anonymity_check import ballots_to_cast, describe_turnout_risks
 from evote.office.organiser_api import Office
 from evote.office.setup.election_folder_creation import create_from_rehearsal

@@ -18,13 +18,9 @@ if TYPE_CHECKING:
     )
     from evote.demo.scripted_bureau import QUORUM, RandomSource, hold_ceremony, hold_tally, plan_answers
     from evote.demo.synthetic_voters import VotingPlan, cast_all, plan_2024
+    from evote.manifest.hospital_election_drafts import demonstration_draft, replay_2024
     from evote.manifest.sample_election_figures import Turnout, apportion, turnout_2024
-    from evote.manifest.templates import (
-        demonstration_draft,
-        invent_candidates,
-        replay_2024,
-        sample_key_policy,
-    )
+    from evote.manifest.templates import invent_candidates, sample_key_policy
 
 
 __all__ = [

@@ -30,7 +30,7 @@ from evote.errors import StateError
 from evote.keys.dealer import Deal, deal_from_primes
 from evote.manifest import Manifest, RollCommitment, Software, Unit, count_weights, verify_manifest
 from evote.manifest.contests import AnyContest
-from evote.manifest.templates import demonstration_draft
+from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.params import DEFAULT_PARAMETERS
 from evote.proofs.ballot_validity import (
     SelectionItem,

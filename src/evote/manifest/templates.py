@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ready-made drafts with fictitious candidates: list elections, such as the hospital doctors' of 2024, and questions.
+"""Ready-made drafts with fictitious candidates: list elections and questions.
 
 Before sealing, check the seats and the rules for majorities, ties and incomplete lists against the body's regulations.
 
@@ -8,7 +8,7 @@ Spec: MAN, QST
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable
 from typing import Final, NamedTuple, get_args
 
 from evote.encoding.text_decoding import plain_words
@@ -32,31 +32,6 @@ from evote.params import DEFAULT_PARAMETERS
 _DAY: Final = 86400
 _TOY_OPENS, _TOY_CLOSES = 1_704_067_200, 4_102_444_800  # 2024 to 2100, since the core reads no clock
 _HOUR: Final = 3600
-_LISTS_OF_2024: Final = (
-    ("aph-amuf-cfdt", "APH – Amuf – Syncass-CFDT"),
-    ("cmh-inph-snam", "CMH – INPH – SNAM-HP"),
-    ("jeunes-medecins", "Jeunes Médecins"),
-    ("snmh-fo", "SNMH-FO"),
-    ("ufmict-cgt", "UFMICT-CGT"),
-)
-_DISCIPLINES: Final = (
-    ("medecine", "Médecine"),
-    ("psychiatrie", "Psychiatrie"),
-    ("chirurgie", "Chirurgie et odontologie"),
-    ("radiologie", "Radiologie"),
-    ("biologie", "Biologie"),
-    ("anesthesie", "Anesthésie-réanimation"),
-    ("pharmacie", "Pharmacie"),
-)
-_CSPM_COLLEGES: Final = (
-    "Personnels enseignants et hospitaliers",
-    "Praticiens hospitaliers",
-    "Praticiens contractuels",
-)
-_CSN_COLLEGES: Final = (("hu", "Hospitalo-universitaires"), ("ph", "Praticiens hospitaliers"))
-_CSPM: Final = "Conseil supérieur des personnels médicaux (CSPM)"
-_CSN: Final = "Commission statutaire nationale (CSN)"
-_CD: Final = "Conseil de discipline (CD)"
 _FIRST_NAMES: Final = (
     "Alice", "Bruno", "Camille", "David", "Élise", "Farid", "Gaëlle", "Hugo", "Inès", "Jules", "Karim", "Léa",
     "Marc", "Nadia", "Olivier", "Pauline", "Quentin", "Rachel", "Sami", "Thérèse", "Ugo", "Valérie", "Yann",
@@ -68,7 +43,7 @@ _LAST_NAMES: Final = (
 )  # fmt: skip
 
 
-class _Outline(NamedTuple):
+class Outline(NamedTuple):
     """The identifying fields and number of seats from which an election template builds a list contest."""
 
     id: str
@@ -90,7 +65,7 @@ def invent_candidates(first_rank: int, count: int) -> tuple[Candidate, ...]:
     )
 
 
-def _lists(names: Iterable[tuple[str, str]], size: int) -> tuple[CandidateList, ...]:
+def invent_lists(names: Iterable[tuple[str, str]], size: int) -> tuple[CandidateList, ...]:
     """Build a candidate list of `size` fictitious candidates for each (id, name)."""
     return tuple(
         CandidateList.make(
@@ -109,7 +84,7 @@ def _equal_parts(name: str) -> tuple[Partner, ...]:
     return tuple(Partner.make(name=union, parts=1) for union in unions) if len(unions) > 1 else ()
 
 
-def _contest(outline: _Outline, lists: tuple[CandidateList, ...], *, accept_small: bool) -> Contest:
+def list_contest(outline: Outline, lists: tuple[CandidateList, ...], *, accept_small: bool) -> Contest:
     """Build a list contest with a single section, whose seats go by the highest average."""
     return Contest.make(
         **outline._asdict(),
@@ -196,72 +171,15 @@ def template_draft(
     )
 
 
-def _outlines_of_2024() -> Iterator[_Outline]:
-    """Yield outlines of the contests of the June 2024 election, for its three bodies (CSPM, CSN and CD).
-
-    The CSPM is elected by college, and the CSN by college and discipline.
-    """
-    for number, college in enumerate(_CSPM_COLLEGES, 1):
-        yield _Outline(f"cspm-{number}", f"CSPM, collège {number}", _CSPM, college, 5)
-    for college_id, college in _CSN_COLLEGES:
-        for discipline, name in _DISCIPLINES:
-            yield _Outline(f"csn-{college_id}-{discipline}", f"CSN, {name}", f"{_CSN} – {name}", college, 6)
-    for discipline, name in _DISCIPLINES:
-        yield _Outline(f"cd-{discipline}", f"CD, {name}", f"{_CD} – {name}", _CSN_COLLEGES[1][1], 6)
-
-
 def small_list_election(opens: int) -> Draft:
     """Return an eight-hour election of one contest and two lists, short enough to edit by hand.
 
     It accepts small counts, so that a trial with three voters has a result. `opens` is in POSIX seconds.
     """
-    outline = _Outline("comite", "Comité", "Comité", "Collège unique", 3)
-    lists = _lists((("liste-a", "Liste A"), ("liste-b", "Liste B")), outline.seats)
-    contest = _contest(outline, lists, accept_small=True)
+    outline = Outline("comite", "Comité", "Comité", "Collège unique", 3)
+    lists = invent_lists((("liste-a", "Liste A"), ("liste-b", "Liste B")), outline.seats)
+    contest = list_contest(outline, lists, accept_small=True)
     return _one_day_draft(opens, "Élection du comité", contest, title="Comité")
-
-
-def cspm_2024(opens: int) -> Draft:
-    """Return a draft election modelled on that of June 2024 to three bodies, the CSPM, the CSN and the CD.
-
-    It has three CSPM colleges of five seats, CSN contests by discipline and college, and the CD.
-
-    It runs from `opens` (POSIX seconds) until the eighth day, closing at 17:00 if it opens at 9:00.
-    """
-    return _draft_of_2024(DEFAULT_PARAMETERS, opens, 7 * 24 + 8, accept_small=False)
-
-
-def replay_2024(opens: int, parameters: str) -> Draft:
-    """Return a draft of the June 2024 election for replaying it as a test.
-
-    Unlike `cspm_2024`, it lasts a day and decrypts every count, however small.
-    """
-    return _draft_of_2024(parameters, opens, 24, accept_small=True)
-
-
-def _draft_of_2024(parameters: str, opens: int, hours: int, *, accept_small: bool) -> Draft:
-    """Return a draft election with all the contests of the June 2024 election, and the same five lists in each."""
-    lists = _lists(_LISTS_OF_2024, 6)
-    contests = tuple(_contest(outline, lists, accept_small=accept_small) for outline in _outlines_of_2024())
-    return template_draft("CSPM, CSN et CD", parameters, opens, hours, contests, sample_key_policy())
-
-
-def demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:
-    """Return a draft of a one-hour election with five list contests, for `evote demo`.
-
-    They are three CSPM colleges, one CSN contest and one CD contest.
-
-    Args:
-        opens: When the vote opens, POSIX seconds.
-        lists: Lists in the CSPM contests, 3 to 10; the others have 3 and 5.
-    """
-    names = [*_LISTS_OF_2024, *((f"liste-{place}", f"Liste {place}") for place in range(6, lists + 1))]
-    cspm_lists, college = _lists(names[:lists], 5), _CSN_COLLEGES[1][1]
-    plan = [(outline, cspm_lists) for outline in _outlines_of_2024() if outline.id.startswith("cspm")]
-    plan.append((_Outline("csn", "CSN, Médecine", _CSN, college, 6), _lists(names[:3], 6)))
-    plan.append((_Outline("cd", "CD, Médecine", _CD, college, 6), _lists(names[:5], 6)))
-    contests = tuple(_contest(outline, standing, accept_small=True) for outline, standing in plan)
-    return template_draft("Démonstration", parameters, opens, 1, contests, sample_key_policy())
 
 
 def toy_draft(*contests: AnyContest) -> Draft:

@@ -20,7 +20,8 @@ from evote.manifest import (
     verify_election,
     verify_manifest,
 )
-from evote.manifest.templates import cspm_2024, demonstration_draft, sample_key_policy
+from evote.manifest.hospital_election_drafts import cspm_2024, demonstration_draft
+from evote.manifest.templates import sample_key_policy
 from evote.manifest.trustee_threshold_policy import waived_rules
 from support.simulator import CLOSES, OPENS, ORIGIN, contest, draft, sealed_manifest
 

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from evote import Office
 from evote.errors import ParameterError
-from evote.manifest.templates import cspm_2024
+from evote.manifest.hospital_election_drafts import cspm_2024
 from evote.office import MAX_RULES_BYTES, EligibilityRules, is_total_row, read_roll
 from evote.office.setup.contest_names import find_college
 from evote.storage import MemoryStorage

@@ -11,7 +11,7 @@ from evote import Office, params
 from evote.crypto.password_encryption import TOY_COST, PasswordCost
 from evote.demo import scripted_bureau
 from evote.keys.activation_codes import random_code
-from evote.manifest.templates import demonstration_draft
+from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.office.ceremony.share_files import read_share_file
 
 STANDARD = replace(TOY_COST, passes=2)  # stands in for the standard cost, which takes a second

@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Drafts of the French hospital doctors' election of June 2024: a template, its replay, and the demonstration."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Final
+
+from evote.manifest.model import Draft
+from evote.manifest.templates import Outline, invent_lists, list_contest, sample_key_policy, template_draft
+from evote.params import DEFAULT_PARAMETERS
+
+_LISTS_OF_2024: Final = (
+    ("aph-amuf-cfdt", "APH – Amuf – Syncass-CFDT"),
+    ("cmh-inph-snam", "CMH – INPH – SNAM-HP"),
+    ("jeunes-medecins", "Jeunes Médecins"),
+    ("snmh-fo", "SNMH-FO"),
+    ("ufmict-cgt", "UFMICT-CGT"),
+)
+_DISCIPLINES: Final = (
+    ("medecine", "Médecine"),
+    ("psychiatrie", "Psychiatrie"),
+    ("chirurgie", "Chirurgie et odontologie"),
+    ("radiologie", "Radiologie"),
+    ("biologie", "Biologie"),
+    ("anesthesie", "Anesthésie-réanimation"),
+    ("pharmacie", "Pharmacie"),
+)
+_CSPM_COLLEGES: Final = (
+    "Personnels enseignants et hospitaliers",
+    "Praticiens hospitaliers",
+    "Praticiens contractuels",
+)
+_CSN_COLLEGES: Final = (("hu", "Hospitalo-universitaires"), ("ph", "Praticiens hospitaliers"))
+_CSPM: Final = "Conseil supérieur des personnels médicaux (CSPM)"
+_CSN: Final = "Commission statutaire nationale (CSN)"
+_CD: Final = "Conseil de discipline (CD)"
+
+
+def _outlines_of_2024() -> Iterator[Outline]:
+    """Yield outlines of the contests of the June 2024 election, for its three bodies (CSPM, CSN and CD).
+
+    The CSPM is elected by college, and the CSN by college and discipline.
+    """
+    for number, college in enumerate(_CSPM_COLLEGES, 1):
+        yield Outline(f"cspm-{number}", f"CSPM, collège {number}", _CSPM, college, 5)
+    for college_id, college in _CSN_COLLEGES:
+        for discipline, name in _DISCIPLINES:
+            yield Outline(f"csn-{college_id}-{discipline}", f"CSN, {name}", f"{_CSN} – {name}", college, 6)
+    for discipline, name in _DISCIPLINES:
+        yield Outline(f"cd-{discipline}", f"CD, {name}", f"{_CD} – {name}", _CSN_COLLEGES[1][1], 6)
+
+
+def cspm_2024(opens: int) -> Draft:
+    """Return a draft election modelled on that of June 2024 to three bodies, the CSPM, the CSN and the CD.
+
+    It has three CSPM colleges of five seats, CSN contests by discipline and college, and the CD.
+
+    It runs from `opens` (POSIX seconds) until the eighth day, closing at 17:00 if it opens at 9:00.
+    """
+    return _draft_of_2024(DEFAULT_PARAMETERS, opens, 7 * 24 + 8, accept_small=False)
+
+
+def replay_2024(opens: int, parameters: str) -> Draft:
+    """Return a draft of the June 2024 election for replaying it as a test.
+
+    Unlike `cspm_2024`, it lasts a day and decrypts every count, however small.
+    """
+    return _draft_of_2024(parameters, opens, 24, accept_small=True)
+
+
+def _draft_of_2024(parameters: str, opens: int, hours: int, *, accept_small: bool) -> Draft:
+    """Return a draft election with all the contests of the June 2024 election, and the same five lists in each."""
+    lists = invent_lists(_LISTS_OF_2024, 6)
+    contests = tuple(
+        list_contest(outline, lists, accept_small=accept_small) for outline in _outlines_of_2024()
+    )
+    return template_draft("CSPM, CSN et CD", parameters, opens, hours, contests, sample_key_policy())
+
+
+def demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:
+    """Return a draft of a one-hour election with five list contests, for `evote demo`.
+
+    They are three CSPM colleges, one CSN contest and one CD contest.
+
+    Args:
+        opens: When the vote opens, POSIX seconds.
+        lists: Lists in the CSPM contests, 3 to 10; the others have 3 and 5.
+    """
+    names = [*_LISTS_OF_2024, *((f"liste-{place}", f"Liste {place}") for place in range(6, lists + 1))]
+    cspm_lists, college = invent_lists(names[:lists], 5), _CSN_COLLEGES[1][1]
+    plan = [(outline, cspm_lists) for outline in _outlines_of_2024() if outline.id.startswith("cspm")]
+    plan.append((Outline("csn", "CSN, Médecine", _CSN, college, 6), invent_lists(names[:3], 6)))
+    plan.append((Outline("cd", "CD, Médecine", _CD, college, 6), invent_lists(names[:5], 6)))
+    contests = tuple(list_contest(outline, standing, accept_small=True) for outline, standing in plan)
+    return template_draft("Démonstration", parameters, opens, 1, contests, sample_key_policy())
