@@ -3,7 +3,7 @@
 
     python scripts/make/example_record.py        hold it anew, into examples/record
 
-Keys and nonces are fresh, so every run gives another record, with another election id: README.md names it.
+Keys and nonces are fresh, so every run gives another election id: docs/tutorial/verify.md names it.
 """
 
 from __future__ import annotations

@@ -11,24 +11,14 @@ from pathlib import Path
 
 import pytest
 
-from evote import Ballot
-from evote.proofs.ballot_validity import verify_selections
-
 ROOT = Path(__file__).parents[2]
 README = (ROOT / "README.md").read_text(encoding="utf-8")
 
 
-def test_readme_python_example_runs(
-    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_readme_python_example_prints_what_its_last_comment_says(capsys: pytest.CaptureFixture[str]) -> None:
     (program,) = re.findall(r"(?s)```python\n(.*?)```", README)
-    monkeypatch.chdir(ROOT)
-    exec(program, names := {})
-    lists, size = capsys.readouterr().out.splitlines()
-    assert lists == "['aph-amuf-cfdt', 'cmh-inph-snam', 'jeunes-medecins']"
-    assert re.fullmatch(r"\d{4} bytes, encrypted and proved", size)
-    election = names["election"]
-    assert verify_selections([election.selection_item(Ballot.from_bytes(names["ballot"].to_bytes()))]) is None
+    exec(program, {})
+    assert capsys.readouterr().out == program.rpartition("# ")[2] == "{'council': {'blue': 2, 'green': 1}}\n"
 
 
 def test_scripts_named_in_readme_are_executable() -> None:
