@@ -24,18 +24,18 @@ pages: Any = WSGIMiddleware(get_wsgi_application(), workers=16)  # type: ignore[
 
 import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from evote.web import advancing  # noqa: E402
-from voting_site.accounts.sessions import periodic_cleanup  # noqa: E402
 from voting_site.asset_digests import FOLDERS  # noqa: E402
-from voting_site.ballot_publication_tasks import publishing_all_votes  # noqa: E402
-from voting_site.desk.election_scheduler import advancing_elections  # noqa: E402
-from voting_site.desk.server_rehearsal import remove_old_rehearsals  # noqa: E402
-from voting_site.desk.trustee_app_router import TrusteeAppRouter  # noqa: E402
-from voting_site.election_mounts import election_mounts, web_api_of  # noqa: E402
-from voting_site.office.integrity_scheduler import scheduled_checks  # noqa: E402
-from voting_site.outbox.sender import sending_messages  # noqa: E402
+from voting_site.desk.hosted.rehearsal import remove_old_rehearsals  # noqa: E402
+from voting_site.desk.hosted.scheduler import advancing_elections  # noqa: E402
+from voting_site.desk.hosted.trustee_app_router import TrusteeAppRouter  # noqa: E402
+from voting_site.elections.ballot_publication_tasks import publishing_all_votes  # noqa: E402
+from voting_site.elections.integrity_scheduler import scheduled_checks  # noqa: E402
+from voting_site.elections.mounts import election_mounts, web_api_of  # noqa: E402
+from voting_site.elections.registry import ServedElection, proof_pool  # noqa: E402
 from voting_site.overload.waiting_room import WaitingRoom  # noqa: E402
 from voting_site.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
-from voting_site.served_election_registry import ServedElection, proof_pool  # noqa: E402
+from voting_site.sending.sender import sending_messages  # noqa: E402
+from voting_site.sign_in.sessions import periodic_cleanup  # noqa: E402
 from voting_site.static_files import serve_static_file  # noqa: E402
 from voting_site.votes import REHEARSAL_PREFIX, split_path  # noqa: E402
 

@@ -17,7 +17,7 @@ def as_written(title: str) -> str:
     """Wrap an untranslated title in `<span lang>` for screen readers if the election's language is not the page's."""
     if not title or not current_vote().folders:  # the desk shows ballots without an election
         return title
-    from voting_site.served_election_registry import (
+    from voting_site.elections.registry import (
         served_elections,  # needs the site's database, which a laptop lacks
     )
 

@@ -9,7 +9,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from voting_site.accounts.models import Account
-from voting_site.office.integrity_check_subprocess import UNCHECKED
+from voting_site.integrity_check_subprocess import UNCHECKED
 
 
 class HelpDeskAction(models.Model):

@@ -26,9 +26,9 @@ from evote.frontend.wizards import is_past_grace
 from evote.manifest import AnyContest
 from voting_site import site_settings
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
+from voting_site.elections.registry import ServedElection, served_elections
 from voting_site.middleware import TEXT_SIZES
 from voting_site.question_text import Subject, subject_of
-from voting_site.served_election_registry import ServedElection, served_elections
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
 from voting_site.suspended_contests import is_wholly_suspended, suspension_reasons
 from voting_site.time_formatting import from_timestamp, in_language, zone_words

@@ -10,10 +10,10 @@ from pathlib import Path
 from evote.errors import ParameterError
 from evote.languages import zone_by_name
 from voting_site import theme_colour_contrast
-from voting_site.accounts.openid_settings import openid_settings
 from voting_site.configuration import PAGE_SETTINGS_FILE, Configuration, SettingError
 from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting
 from voting_site.providers.settings import provider_settings
+from voting_site.sign_in.openid_settings import openid_settings
 
 HERE = Path(__file__).parent
 config = Configuration()
@@ -99,18 +99,18 @@ TEMPLATES = [
                 "voting_site.number_tags",
                 "voting_site.lang_and_elision_filters",
             ],
-            "libraries": {"desk": "voting_site.desk.rendering_and_error_handling"},
+            "libraries": {"desk": "voting_site.desk.rendering"},
             "context_processors": [
                 "django.template.context_processors.request",
                 "django.template.context_processors.i18n",
                 "django.contrib.auth.context_processors.auth",
                 "voting_site.page_context.base_context",
-                "voting_site.pages.ballot_status_after_sign_out.page_context",
+                "voting_site.sign_in.ballot_status_after_sign_out.page_context",
             ],
         },
     }
 ]
-FORM_RENDERER = "voting_site.accounts.forms.Renderer"
+FORM_RENDERER = "voting_site.sign_in.forms.Renderer"
 if config.text("SITE_POSTGRESQL"):  # a service of pg_service.conf
     from voting_site.postgresql_settings import database_settings
 
@@ -141,7 +141,7 @@ AUTH_PASSWORD_VALIDATORS = [  # of officers; voters have no password
     {"NAME": "django.contrib.auth.password_validation.MinimumLengthValidator", "OPTIONS": {"min_length": 12}},
     {"NAME": "django.contrib.auth.password_validation.CommonPasswordValidator"},
 ]
-SESSION_ENGINE = "voting_site.accounts.sessions"
+SESSION_ENGINE = "voting_site.sign_in.sessions"
 SESSION_COOKIE_AGE = config.number("SESSION_SECONDS", 600)  # idle timeout
 SESSION_SAVE_EVERY_REQUEST = True
 SESSION_EXPIRE_AT_BROWSER_CLOSE = True

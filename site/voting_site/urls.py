@@ -6,7 +6,6 @@ from __future__ import annotations
 from django.urls import include, path
 from django.views.decorators.http import require_GET
 
-from voting_site.mailings.views import compose, mailings
 from voting_site.office import (
     attendance_lookup,
     bureau_dashboard,
@@ -17,6 +16,7 @@ from voting_site.office import (
     voter_letters,
     voter_list,
 )
+from voting_site.office.mailing_views import compose, mailings
 from voting_site.outbox.reports import delivery_report
 from voting_site.pages import (
     attendance_proof_views,
@@ -34,7 +34,7 @@ from voting_site.pages import (
 urlpatterns = [
     path("", views.home, name="home"),
     path("e/", require_GET(vote_list.vote_list), name="votes"),
-    path("", include("voting_site.accounts.urls")),
+    path("", include("voting_site.sign_in.urls")),
     path("scrutins/", views.dashboard, name="dashboard"),
     path("scrutins/<slug:election>/<slug:contest>/", views.vote, name="vote"),
     path("scrutins/<slug:election>/<slug:contest>/proxy/<slug:proxy>/", views.vote, name="vote-by-proxy"),
@@ -75,7 +75,7 @@ urlpatterns = [
     path("office/sign-in/", officer_sign_in.sign_in, name="officer-sign-in"),
     path("office/set-up/<slug:token>/", site_settings_views.set_up, name="first-run"),
     path("office/settings/", site_settings_views.change_settings, name="site-settings"),
-    path("office/desk/", include("voting_site.desk.server_urls")),
+    path("office/desk/", include("voting_site.desk.hosted.urls")),
     path("bureau/", bureau_dashboard.bureau, name="bureau"),
     path("bureau/attendance/", attendance_lookup.attendance, name="looks"),
     path("bureau/messages/", mailings, name="mailings"),

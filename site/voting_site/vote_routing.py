@@ -18,9 +18,9 @@ from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
 from voting_site.accounts.voter_usernames import voter_id
+from voting_site.elections.registry import ELECTION_FAILURES, log_failure, served_elections
 from voting_site.overload.outages import report_outage
 from voting_site.pages.vote_list import vote_list
-from voting_site.served_election_registry import ELECTION_FAILURES, log_failure, served_elections
 from voting_site.votes import Vote, current_vote, find_vote, root_vote, split_path, using_vote
 
 Handler = Callable[[HttpRequest], HttpResponse]

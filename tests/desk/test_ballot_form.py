@@ -12,13 +12,13 @@ from evote.manifest import Draft
 from evote.manifest.templates import QUESTION_TEMPLATES, invent_candidates, small_list_election
 from evote.tables import TableReader
 from support.desk_client import NOW
-from voting_site.desk import ballot_form
-from voting_site.desk.ballot_form import BallotForm, OptionForm, QuestionForm
-from voting_site.desk.ballot_form_to_draft import with_ballots
-from voting_site.desk.candidates_table import fill_from_table
-from voting_site.desk.draft_pdf_attachments import save_pdf
 from voting_site.desk.election_templates import TEMPLATES
-from voting_site.desk.form_validation import FormError
+from voting_site.desk.prepare import ballot_form
+from voting_site.desk.prepare.ballot_form import BallotForm, OptionForm, QuestionForm
+from voting_site.desk.prepare.ballot_form_to_draft import with_ballots
+from voting_site.desk.prepare.candidates_table import fill_from_table
+from voting_site.desk.prepare.draft_pdf_attachments import save_pdf
+from voting_site.form_validation import FormError
 
 pytestmark = pytest.mark.usefixtures("english")
 

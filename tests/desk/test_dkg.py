@@ -25,7 +25,7 @@ def test_dkg_completes_over_desk_relay_with_desk_and_cli_trustees(
     at: Laptop, tmp_path: Path, monkeypatch
 ) -> None:
     """The bureau's pages are the relay, one holder uses the pages of their copy, and two use commands."""
-    from voting_site.desk import wizard_thread
+    from voting_site.desk.laptop import wizard_thread
 
     serving = dkg_steps.serve_relay  # its usual port may be taken
     monkeypatch.setattr(dkg_steps, "serve_relay", lambda relay, *_: serving(relay, "127.0.0.1", 0))

@@ -21,10 +21,11 @@ from evote.errors import WrongFile
 from evote.manifest.templates import small_list_election
 from evote.storage.files import try_lock
 from support.desk_client import NOW, Laptop
-from voting_site.desk import election_folders, encrypted_election_transfer, local_test_site, usb_drives
+from voting_site.desk import election_folders, encrypted_election_transfer
 from voting_site.desk.election_folders import DeskElection, DeskNotes
-from voting_site.desk.form_validation import FormError
-from voting_site.desk.usb_drives import mounted_drives
+from voting_site.desk.laptop import local_test_site, usb_drives
+from voting_site.desk.laptop.usb_drives import mounted_drives
+from voting_site.form_validation import FormError
 
 pytestmark = pytest.mark.usefixtures("english")
 DRAFT = small_list_election(NOW).replace(parameters="toy-512")

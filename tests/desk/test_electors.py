@@ -13,9 +13,9 @@ from support.desk_client import NOW, Laptop
 from support.desk_data import TITLES, electors_table
 from support.form_client import text_of
 from support.rolls import voter_ids
-from voting_site.desk import voter_import, voter_spreadsheet_parsing
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import LICENCES, STAFF, VOTERS
+from voting_site.desk.roll import voter_import, voter_spreadsheet_parsing
 
 
 def colleges(at: Laptop, name: str, *ballots: tuple[str, str]) -> Laptop:

@@ -27,7 +27,7 @@ def test_questions_about_an_export_are_accessible_and_reading_shows_progress(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     with browser_site(browser, tmp_path) as site:
-        from voting_site.desk import voter_upload
+        from voting_site.desk.roll import voter_upload
 
         page, seen, write = site.organiser.page, Event(), voter_upload.write_json
 

@@ -90,10 +90,10 @@ def test_review_page_shows_already_elected_candidate_error_without_duplicate_war
     at: Laptop, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(
-        "voting_site.desk.pre_sealing_review_page.reelection_errors", lambda *_: ["Ada is elected"]
+        "voting_site.desk.prepare.review_page.reelection_errors", lambda *_: ["Ada is elected"]
     )
     monkeypatch.setattr(
-        "voting_site.desk.pre_sealing_review_page.reelection_warnings",
+        "voting_site.desk.prepare.review_page.reelection_warnings",
         lambda *_: ["Ada is elected", "Bo is elected"],
     )
     at.open("again", small_list_election(NOW))

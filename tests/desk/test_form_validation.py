@@ -14,9 +14,10 @@ from evote.manifest.templates import small_list_election
 from evote.params import MAX_GROUP_SIZE
 from evote.tables import BadLine
 from support.desk_client import NOW
-from voting_site.desk import form_validation, key_policy_form, timetable_form
-from voting_site.desk.form_validation import FormError
-from voting_site.desk.key_policy_form import BureauForm
+from voting_site import form_validation
+from voting_site.desk.prepare import key_policy_form, timetable_form
+from voting_site.desk.prepare.key_policy_form import BureauForm
+from voting_site.form_validation import FormError
 
 pytestmark = pytest.mark.usefixtures("english")
 POLICY = small_list_election(NOW).policy

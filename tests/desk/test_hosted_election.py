@@ -414,7 +414,7 @@ def test_failing_step_is_shown_and_retried_while_other_elections_go_on(
     (broken := desk.folder / "broken" / "private" / "desk").mkdir(parents=True)
     (broken / "notes.json").write_text("{")
     (desk.folder / "broken" / "manifest.json").write_text("{")
-    with patch("voting_site.desk.hosted_election.sync_accounts", side_effect=RuntimeError("m1@example.org")):
+    with patch("voting_site.desk.hosted.election.sync_accounts", side_effect=RuntimeError("m1@example.org")):
         assert "(RuntimeError)" in site.look().alert
     assert (desk.office.agenda().done >= {"seal"}, invitations()) == (True, [])
     assert "m1@example.org" not in caplog.text + desk.alert
@@ -426,7 +426,7 @@ def test_failing_step_is_shown_and_retried_while_other_elections_go_on(
 @pytest.mark.resilience
 def test_submission_that_was_killed_before_the_meeting_is_finished_by_the_scheduler(site: Site) -> None:
     desk = prepare_meeting(site.desk, BUREAU)
-    with patch("voting_site.desk.hosted_election.HostedElection.open_key_meeting"):
+    with patch("voting_site.desk.hosted.election.HostedElection.open_key_meeting"):
         desk.press(SUBMIT)
     assert "Awaited: Anne, Paul, Claire" in next_step(site.look())
     assert len(mail.outbox) == 3
@@ -449,7 +449,8 @@ def test_election_left_offline_by_an_earlier_release_waits_for_the_organiser(sea
 
 
 def test_invitation_includes_generated_number_and_page_counts_postal_voters(sealed: Site) -> None:
-    from voting_site.desk import election_folders, voter_import
+    from voting_site.desk import election_folders
+    from voting_site.desk.roll import voter_import
 
     desk_election = election_folders.DeskElection(sealed.desk.office.folder)
     table = voter_import.imported_table(desk_election)
@@ -565,7 +566,7 @@ def test_damaged_vote_file_is_reported_and_vote_returns_to_its_address_with_acco
     assert "club.json is damaged; remove it" in sealed.look().alert
     assert all_votes() == []
     file.unlink()
-    with patch("voting_site.desk.hosted_election.sync_accounts", side_effect=OSError):
+    with patch("voting_site.desk.hosted.election.sync_accounts", side_effect=OSError):
         sealed.move_to(START + 60)
     sealed.move_to(START + 120)
     (vote,) = all_votes()
@@ -577,7 +578,7 @@ def test_second_worker_neither_repeats_nor_hides_a_step_that_has_just_failed(
     sealed: Site, caplog: pytest.LogCaptureFixture
 ) -> None:
     with patch(
-        "voting_site.desk.hosted_election.HostedElection.advance", side_effect=[OSError, False]
+        "voting_site.desk.hosted.election.HostedElection.advance", side_effect=[OSError, False]
     ) as step:
         sealed.tick()
         sealed.scheduler = type(sealed.scheduler)()
@@ -589,10 +590,10 @@ def test_second_worker_neither_repeats_nor_hides_a_step_that_has_just_failed(
 def test_mail_failure_is_no_longer_shown_once_the_election_has_finished(
     sealed: Site, caplog: pytest.LogCaptureFixture
 ) -> None:
-    with patch("voting_site.desk.hosted_election.HostedElection.send_mail", side_effect=OSError):
+    with patch("voting_site.desk.hosted.election.HostedElection.send_mail", side_effect=OSError):
         sealed.scheduler = type(sealed.scheduler)()
         assert "keeps trying" in sealed.look().alert
-    with patch("voting_site.desk.hosted_election.HostedElection.advance", return_value=True):
+    with patch("voting_site.desk.hosted.election.HostedElection.advance", return_value=True):
         assert not sealed.look().alert
     caplog.clear()
 
@@ -662,8 +663,8 @@ def test_alerts_failures_and_ties_are_each_emailed_once(
     from django.test import override_settings
 
     with override_settings(ALERTS_TO=["admin@example.org"]):
-        with patch("voting_site.desk.hosted_election.HostedElection.advance", side_effect=OSError("/srv")):
-            with patch("voting_site.desk.alert_mail.send_alert", return_value=False):
+        with patch("voting_site.desk.hosted.election.HostedElection.advance", side_effect=OSError("/srv")):
+            with patch("voting_site.desk.hosted.alert_mail.send_alert", return_value=False):
                 assert "may not have been emailed" in sealed.look().text
             sealed.move_to(START + 60)
             sealed.scheduler = type(sealed.scheduler)()
@@ -683,7 +684,7 @@ def test_alerts_failures_and_ties_are_each_emailed_once(
 
 def test_open_test_election_is_deleted_with_its_accounts_but_a_real_one_is_not(sealed: Site) -> None:
     from voting_site.accounts.models import Account
-    from voting_site.desk.election_stage_and_next_step import ElectionStatus
+    from voting_site.desk.status import ElectionStatus
 
     desk = sealed.return_at(OPENS)
     assert "Club" in public_page(desk, "/e/")

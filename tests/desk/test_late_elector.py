@@ -17,8 +17,8 @@ from evote.office import Exchange, WorksCouncil
 from support.desk_client import Desk
 from support.hosted_desk import BUREAU, HOURS, OPENS, Bureau, Site, hosting, mails_to
 from support.shared import built_once
-from voting_site.desk import voter_import, voter_upload
 from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.roll import voter_import, voter_upload
 
 ADD, WITHDRAW = "Add to the roll", "Withdraw this addition"
 ZOE = {"voter_id": "8", "name": "Noël", "first_name": "Zoé", "email": "zoe@example.org"}
@@ -143,10 +143,10 @@ def test_addition_is_refused_beside_a_change_made_elsewhere(site: Site, bureau: 
     [
         pytest.param("evote.office.Exchange.unfreeze", marks=pytest.mark.resilience),
         pytest.param("evote.Office.import_roll", marks=pytest.mark.resilience),
-        "voting_site.desk.late_roll_change.write_json",
+        "voting_site.desk.hosted.late_roll_change.write_json",
         pytest.param("evote.office.Exchange.submit", marks=pytest.mark.resilience),
         pytest.param(
-            "voting_site.desk.hosted_election.HostedElection.open_key_meeting", marks=pytest.mark.resilience
+            "voting_site.desk.hosted.election.HostedElection.open_key_meeting", marks=pytest.mark.resilience
         ),
     ],
 )

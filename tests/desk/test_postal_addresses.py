@@ -8,9 +8,9 @@ import pytest
 from evote.manifest.templates import small_list_election
 from evote.tables import POSTAL_COLUMNS, POSTAL_NAMES, TableReader, postal_address
 from support.desk_client import NOW, Laptop
-from voting_site.desk import voter_import
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.voter_spreadsheet_parsing import check_rows, read_table
+from voting_site.desk.roll import voter_import
+from voting_site.desk.roll.voter_spreadsheet_parsing import check_rows, read_table
 
 
 @pytest.mark.parametrize(

@@ -54,8 +54,8 @@ def test_motion_form_saves_any_majority_fraction_base_and_quorum(
 
 @pytest.mark.parametrize("typed", ["3/2", "1/0", "101%", "half", "1/2000"])
 def test_non_fraction_threshold_is_rejected(english, typed: str) -> None:
-    from voting_site.desk import form_validation as fields
-    from voting_site.desk import majority_quorum_fields
+    from voting_site import form_validation as fields
+    from voting_site.desk.prepare import majority_quorum_fields
 
     with pytest.raises(fields.FormError, match="Enter a fraction"):
         majority_quorum_fields.parse("1/2", typed, "place")

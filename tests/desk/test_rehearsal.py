@@ -38,7 +38,7 @@ def test_rehearsal_is_tallied_in_a_copy_and_deleted_with_draft(at: Laptop) -> No
 
 
 def test_rehearsal_key_generation_message_gives_no_duration(at: Laptop, monkeypatch) -> None:
-    from voting_site.desk.wizard_thread import WizardThread
+    from voting_site.desk.laptop.wizard_thread import WizardThread
 
     titles = []
 
@@ -58,7 +58,7 @@ def test_rehearsal_is_not_created_for_unedited_example_ballots(at: Laptop) -> No
 
 def test_desk_shows_messages_sent_by_test_site_and_stops_site_on_election_transfer(stage) -> None:
     with laptop(stage("open")) as at:
-        from voting_site.desk import local_test_site
+        from voting_site.desk.laptop import local_test_site
 
         at.go(general_meeting.PAGE).press("Start the voting site")
         (site,) = local_test_site._sites.values()
@@ -72,8 +72,10 @@ def test_desk_shows_messages_sent_by_test_site_and_stops_site_on_election_transf
 
 def test_local_test_site_prints_working_sign_in_code_to_stdout(stage, tmp_path, capsys) -> None:
     with laptop(stage("open")) as at:
-        from voting_site.accounts.account_import import sync_accounts
-        from voting_site.desk import election_folders, local_test_site, voter_import
+        from voting_site.desk import election_folders
+        from voting_site.desk.laptop import local_test_site
+        from voting_site.desk.roll import voter_import
+        from voting_site.office.account_import import sync_accounts
 
         dossier = election_folders.DeskElection(at.go(general_meeting.PAGE).office.folder)
         environment = local_test_site._environment(dossier, "localhost:4322", tmp_path)

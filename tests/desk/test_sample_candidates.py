@@ -11,7 +11,7 @@ from evote.manifest.templates import small_list_election, works_council
 from evote.office import WorksCouncil
 from support.desk_client import NOW, Laptop
 from support.spreadsheets import TABLES
-from voting_site.desk import candidates_upload
+from voting_site.desk.prepare import candidates_upload
 
 ODD = b"Scrutin;Groupe;Qui;Autre;Naissance\nTitulaires;Alpha;Roux;Blanc;31/05/1964\nTotal;1;1;1;\n"
 

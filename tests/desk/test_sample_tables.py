@@ -12,8 +12,8 @@ from evote.manifest.templates import small_list_election
 from evote.office import FIRST_VOTER_NUMBER
 from support.desk_client import NOW, Laptop
 from support.spreadsheets import TABLES, as_xlsx
-from voting_site.desk import voter_import
 from voting_site.desk.election_folders import DeskElection, write_json
+from voting_site.desk.roll import voter_import
 
 IDS, NAMES = ["0012", "0013", "0250"], ["Alix ROUX", "Bao PETIT", "Cam BLANC"]
 STAFF = (

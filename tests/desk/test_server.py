@@ -48,7 +48,7 @@ def test_server_draft_can_be_renamed_previewed_downloaded_and_deleted(tmp_path: 
 
 def test_upload_may_outlast_the_session_which_then_expires_as_usual(tmp_path: Path, monkeypatch) -> None:
     with server(tmp_path) as office, time_machine.travel(started := timezone.now(), tick=False) as clock:
-        from voting_site.accounts.sessions import SessionStore
+        from voting_site.sign_in.sessions import SessionStore
 
         def read_slowly(stream: LimitedStream, size: int = -1, read=LimitedStream.read) -> bytes:
             clock.shift(timedelta(minutes=4))

@@ -70,7 +70,7 @@ def test_organiser_signs_in_as_a_made_up_voter_counts_reads_the_minutes_and_leav
 
 
 def test_rehearsal_is_removed_after_a_week_or_with_its_draft(desk: Desk) -> None:
-    from voting_site.desk.server_rehearsal import LIFETIME_SECONDS, remove_old_rehearsals
+    from voting_site.desk.hosted.rehearsal import LIFETIME_SECONDS, remove_old_rehearsals
 
     with time_machine.travel(time.time(), tick=False) as clock:
         desk.press("Start a rehearsal")
@@ -85,7 +85,7 @@ def test_rehearsal_is_removed_after_a_week_or_with_its_draft(desk: Desk) -> None
 
 def test_rehearsal_that_fails_to_start_says_so_and_leaves_nothing(desk: Desk) -> None:
     with patch(
-        "voting_site.desk.server_rehearsal.sync_accounts", side_effect=StorageError("The disk is full.")
+        "voting_site.desk.hosted.rehearsal.sync_accounts", side_effect=StorageError("The disk is full.")
     ):
         assert "The disk is full." in desk.press("Start a rehearsal").text
     assert remains(desk) == (0, 0, [])

@@ -31,7 +31,7 @@ from support.remote_in_process import answering, asgi_server
 from support.scripted_terminal import ScriptedTerminal
 from support.shared import built_once
 from support.waiting import wait_until
-from voting_site.desk.wizard_thread import WizardThread
+from voting_site.desk.laptop.wizard_thread import WizardThread
 
 ADDRESS, DUE, JOIN = "https://vote.test/", "See what is due", "Join an election on a voting site"
 PAGE = "elections/council-election/"

@@ -13,9 +13,9 @@ from django.test import override_settings
 from evote.manifest.templates import small_list_election
 from evote.office import ElectionStage
 from support.desk_client import NOW
-from voting_site.desk import election_stage_and_next_step, wizard_views
+from voting_site.desk import status
 from voting_site.desk.election_folders import DeskNotes
-from voting_site.desk.laptop import next_step
+from voting_site.desk.laptop import next_step, wizard_views
 
 DRAFT = small_list_election(NOW)
 STAGES = {
@@ -61,12 +61,12 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
         )
         monkeypatch.setattr(next_step, "running_wizard", lambda _: "running" in words)
         monkeypatch.setattr(next_step, "is_published", lambda _: "published" in words)
-        monkeypatch.setattr(election_stage_and_next_step, "is_wholly_suspended", lambda _: False)
+        monkeypatch.setattr(status, "is_wholly_suspended", lambda _: False)
         with (
             override_settings(DESK=Path("desk"), DESK_IS_LOCAL="server" not in words),
             time_machine.travel(now, tick=False),
         ):
-            one = election_stage_and_next_step.ElectionStatus(dossier)
+            one = status.ElectionStatus(dossier)
             shown = SimpleNamespace(state=one.state, marks=[mark for mark, _ in one.stages])
             if "server" in words:
                 return shown

@@ -49,7 +49,7 @@ def test_transfer_file_is_accepted_only_intact_once_and_without_key_shares(stage
 
 def test_transfer_of_open_real_election_to_server_cannot_be_undone(stage, monkeypatch) -> None:
     with laptop(stage("open")) as at:
-        from voting_site.desk.election_stage_and_next_step import ElectionStatus
+        from voting_site.desk.status import ElectionStatus
 
         parcel, _ = at.go(general_meeting.PAGE).hand_over(HAND_OVER)
         assert b"example.org" not in parcel

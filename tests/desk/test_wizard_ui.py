@@ -15,8 +15,8 @@ from evote.wizard.runner import QuitSession
 from evote.wizard.ui import GoBack
 from support.desk_client import NOW, Laptop
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.wizard_thread import OutputLine, WizardThread
-from voting_site.desk.wizard_ui import WebWizardUI
+from voting_site.desk.laptop.wizard_thread import OutputLine, WizardThread
+from voting_site.desk.laptop.wizard_ui import WebWizardUI
 
 ASKED = Phrase("Asked")
 pytestmark = pytest.mark.usefixtures("english")

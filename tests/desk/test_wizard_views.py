@@ -18,7 +18,7 @@ from support.desk_data import ABSENT, FORGETFUL, HOLDERS, OBSERVATION, STICKS, t
 from support.desk_disk_checks import achieved, verify_nothing_in_clear
 from support.real_mode_drafts import renamed
 from support.waiting import DEADLINE
-from voting_site.desk.election_stage_and_next_step import ElectionStatus
+from voting_site.desk.status import ElectionStatus
 
 
 @pytest.fixture
@@ -245,7 +245,7 @@ def test_desk_on_trustee_machine_hides_organiser_pages_and_lets_trustee_sign(sta
 
 
 def test_wizard_shows_progress_and_crash_leaks_no_secret(at: Laptop, monkeypatch, caplog) -> None:
-    from voting_site.desk import wizard_thread, wizard_views
+    from voting_site.desk.laptop import wizard_thread, wizard_views
 
     begun, go_on = Event(), Event()
 

@@ -10,8 +10,8 @@ from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.office.setup.second_round import create_second_round
 from support.desk_client import NOW, Laptop, laptop
 from support.rolls import voter_ids
-from voting_site.desk import voter_import
 from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.roll import voter_import
 
 
 def addresses(at: Laptop) -> list[str]:

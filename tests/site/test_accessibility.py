@@ -18,8 +18,8 @@ from support.local_site import LocalSite
 from support.outbox import refusing, send_due
 from support.site_browser import LARGE, PHONE, SPILLING, Person
 from support.web_api import serve
-from voting_site.accounts.demo_openid_provider import Provider
 from voting_site.demo import VOTERS
+from voting_site.demo.openid_provider import Provider
 
 pytestmark = pytest.mark.e2e
 

@@ -21,7 +21,7 @@ LINE = {
 
 
 def read(**changed: str) -> dict[str, str]:
-    from voting_site.accounts.account_table import parse_account_row
+    from voting_site.office.account_table import parse_account_row
 
     return parse_account_row(LINE | changed)
 
@@ -73,7 +73,7 @@ def test_staff_number_allows_ten_characters_after_leading_zeros() -> None:
 
 
 def test_sign_in_code_form_rejects_tracking_code_with_specific_message() -> None:
-    from voting_site.accounts.forms import CodeForm
+    from voting_site.sign_in.forms import CodeForm
 
     assert "This is a tracking code" in CodeForm({"code": "ab12-3456-7890"}).errors["code"][0]
     assert "has 8 digits" in CodeForm({"code": "1234-5678-9012"}).errors["code"][0]

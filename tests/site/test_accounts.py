@@ -243,7 +243,7 @@ def test_clearsessions_leaves_no_trace_of_expired_sign_ins(site: LocalSite) -> N
 
 
 def test_site_clears_expired_sessions_automatically(site: LocalSite, monkeypatch: pytest.MonkeyPatch) -> None:
-    from voting_site.accounts import sessions
+    from voting_site.sign_in import sessions
 
     before, clear, cleared = rows(site), sessions._clear_expired, Event()
     monkeypatch.setattr(sessions, "_clear_expired", lambda: (clear(), cleared.set()))

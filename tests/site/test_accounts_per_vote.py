@@ -74,7 +74,7 @@ def test_session_code_and_page_token_of_one_vote_are_refused_by_another(
 
 
 def test_rate_limit_of_a_number_counts_within_its_vote(votes: ManyVotes, monkeypatch) -> None:
-    monkeypatch.setattr("voting_site.accounts.views.MAX_CODES", 1)
+    monkeypatch.setattr("voting_site.sign_in.views.MAX_CODES", 1)
     first, second = votes.add("a"), votes.add("b")
     codes = [votes.ask_for_code(Stranger(votes.site), vote) for vote in (first, first, second)]
     assert [len(code.replace(" ", "")) for code in codes] == [8, 16, 8]

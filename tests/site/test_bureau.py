@@ -38,8 +38,8 @@ from support.site_stages import (
     close,
 )
 from support.waiting import DEADLINE
+from voting_site import integrity_check_subprocess
 from voting_site.demo import VOTERS
-from voting_site.office import integrity_check_subprocess
 from voting_site.time_formatting import from_timestamp as time_at
 from voting_site.votes import Vote
 
@@ -190,7 +190,7 @@ def test_interrupted_integrity_check_is_reported_as_inconclusive(
     def interrupted(command: list[str], timeout: float, **_: object) -> None:
         raise subprocess.TimeoutExpired(command, timeout)
 
-    monkeypatch.setattr("voting_site.office.integrity_scheduler.subprocess.run", interrupted)
+    monkeypatch.setattr("voting_site.elections.integrity_scheduler.subprocess.run", interrupted)
     assert "could not be completed, which says nothing about the election" in checked(member)
     assert not member.page.select("main .notice.bad")
     assert site.mails_to(BUREAU)[0].subject.endswith("A check needs attention")
@@ -200,8 +200,8 @@ def test_integrity_check_runs_when_due_and_failed_alert_email_is_retried(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site(CHECK_MINUTES="10")
-    from voting_site.office import integrity_alert_emails, integrity_scheduler
-    from voting_site.served_election_registry import served_elections
+    from voting_site.elections import integrity_alert_emails, integrity_scheduler
+    from voting_site.elections.registry import served_elections
 
     def watched(seconds: int) -> tuple[int, int]:
         """Return how many checks and mails there have been, some seconds later."""
@@ -248,7 +248,7 @@ def test_two_workers_run_one_integrity_check_and_alert_survives_mail_outage(tmp_
 
 
 def test_integrity_check_schedule_avoids_publication_and_closing_times(site: LocalSite) -> None:
-    from voting_site.office.integrity_scheduler import first_free_start
+    from voting_site.elections.integrity_scheduler import first_free_start
 
     starts = [
         first_free_start(due, 200, (1000, 1200, 5000), 9000) for due in (700, 900, 1030, 4990, 8700, 8900)
@@ -259,8 +259,8 @@ def test_integrity_check_schedule_avoids_publication_and_closing_times(site: Loc
 def test_integrity_check_runs_once_and_emails_alert_without_site_database(
     site: LocalSite, caplog: pytest.LogCaptureFixture
 ) -> None:
-    from voting_site.office.integrity_scheduler import run_check, run_in_background
-    from voting_site.served_election_registry import served_elections
+    from voting_site.elections.integrity_scheduler import run_check, run_in_background
+    from voting_site.elections.registry import served_elections
 
     (site.election / "private" / "register.key").unlink()
     os.utime(site.election / "private" / "checking.lock", (0, NOW - 3660))
@@ -328,8 +328,8 @@ def test_bureau_page_counts_unsent_sign_in_codes_and_recent_officer_actions(
 
 
 def test_bureau_timeline_and_turnout_chart_end_at_closing(site: LocalSite) -> None:
+    from voting_site.elections.registry import served_elections
     from voting_site.office.turnout import by_hour
-    from voting_site.served_election_registry import served_elections
 
     def hours() -> list[int]:
         return [start.hour for start, _ in by_hour(served_elections()[0], "", "")["hours"]]
@@ -350,7 +350,7 @@ def test_next_integrity_check_follows_interval_and_is_skipped_near_closing(
     start_site: Callable[..., LocalSite],
 ) -> None:
     site = start_site(CHECK_MINUTES="10")
-    from voting_site.office import integrity_scheduler
+    from voting_site.elections import integrity_scheduler
 
     place = Mock(folder=site.election, vote=Vote())
     place.name, place.phase = site.place, integrity_scheduler.Phase.OPEN
@@ -373,8 +373,8 @@ def test_integrity_check_does_not_start_when_disabled_or_already_running(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site(CHECK_MINUTES="0")
-    from voting_site.office import integrity_scheduler
-    from voting_site.served_election_registry import served_elections
+    from voting_site.elections import integrity_scheduler
+    from voting_site.elections.registry import served_elections
 
     (place,) = served_elections()
     monkeypatch.setattr(integrity_scheduler, "time", Mock(wraps=time, sleep=Mock()))
@@ -391,8 +391,8 @@ def test_integrity_check_does_not_start_when_disabled_or_already_running(
 def test_identical_alerts_are_deduplicated_for_ten_minutes(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    from voting_site.elections import integrity_alert_emails
     from voting_site.models import IntegrityReport
-    from voting_site.office import integrity_alert_emails
 
     monkeypatch.setattr(integrity_alert_emails, "time", clock := Mock())
     site.clock.shift(59)
@@ -432,7 +432,7 @@ def test_attendance_lookup_works_in_grace_period_and_ignores_unknown_voter(site:
 @pytest.mark.usefixtures("site")
 def test_scheduler_leaves_ballot_box_alone_until_vote_has_opened(tmp_path: Path) -> None:
     """When an election goes online, several threads would open its box at once, and the last would log an error."""
-    from voting_site.office import integrity_scheduler  # it needs Django's settings
+    from voting_site.elections import integrity_scheduler  # it needs Django's settings
 
     served = Mock(vote=Vote(), record=RecordFolder(tmp_path))
     type(served).phase = phase = PropertyMock(side_effect=StorageError("{text}", text="Being opened."))

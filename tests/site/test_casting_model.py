@@ -195,7 +195,7 @@ def start(
         stage = site_stages.stage(tmp_path_factory, name)
         if planted == "sign-out says recorded":
             start_django()
-            from voting_site.pages import ballot_status_after_sign_out
+            from voting_site.sign_in import ballot_status_after_sign_out
 
             marks = ballot_status_after_sign_out._ballot_states
             monkeypatch.setattr(

@@ -30,7 +30,7 @@ def mocks(monkeypatch: pytest.MonkeyPatch) -> Iterator[SimpleNamespace]:
     """What stands in for the site's server, for the provider's, and for the socket that finds their ports free."""
     mocks = SimpleNamespace(site=Mock(), provider=Mock(), sockets=MagicMock())
     monkeypatch.setattr("uvicorn.run", mocks.site)
-    monkeypatch.setattr("voting_site.accounts.demo_openid_provider.serve_in_thread", mocks.provider)
+    monkeypatch.setattr("voting_site.demo.openid_provider.serve_in_thread", mocks.provider)
     monkeypatch.setattr(demo, "socket", mocks.sockets)
     with time_machine.travel(NOW, tick=False):
         yield mocks

@@ -19,7 +19,7 @@ def test_voter_sees_own_contests_of_every_election_served_by_site(
     start_site: Callable[..., LocalSite],
 ) -> None:
     anna = signed_in(start_site(beside=("questions",)), PEOPLE["anna"])
-    from voting_site.served_election_registry import served_elections
+    from voting_site.elections.registry import served_elections
 
     page = anna.http.get("/scrutins/").text
     for place, contests in zip(
@@ -44,7 +44,7 @@ def test_multi_election_results_page_shows_time_of_latest_tally(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site = start_site("counted", beside=("public-log",))
-    from voting_site.served_election_registry import served_elections
+    from voting_site.elections.registry import served_elections
 
     site.clock.shift(600)
     count(served_elections()[1].folder.parent)

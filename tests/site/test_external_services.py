@@ -12,9 +12,9 @@ from types import SimpleNamespace
 import pytest
 
 from support.waiting import DEADLINE
-from voting_site.accounts import provider_circuit_breaker
-from voting_site.accounts.provider_circuit_breaker import ExternalService
 from voting_site.postgresql_settings import database_settings
+from voting_site.sign_in import provider_circuit_breaker
+from voting_site.sign_in.provider_circuit_breaker import ExternalService
 
 
 @pytest.fixture

@@ -37,7 +37,7 @@ def listed(votes: ManyVotes, path: str = "/") -> dict[str, str]:
 
 
 def election_of(vote: Vote):
-    from voting_site.served_election_registry import served_elections
+    from voting_site.elections.registry import served_elections
 
     return served_elections(vote)[0]
 
@@ -158,8 +158,8 @@ def test_damaged_file_of_a_vote_never_raises_nor_gives_it_the_roots_accounts(vot
 
 
 def test_publication_tasks_follow_votes_and_finished_ones_keep_no_database_open(votes: ManyVotes) -> None:
-    from voting_site.ballot_publication_tasks import Publishers, publishing_all_votes
-    from voting_site.served_election_registry import close_unused_boxes
+    from voting_site.elections.ballot_publication_tasks import Publishers, publishing_all_votes
+    from voting_site.elections.registry import close_unused_boxes
 
     first, finished = votes.add("a"), votes.add("b", "published")
     second, broken = votes.add("c"), votes.add("d")
@@ -198,7 +198,7 @@ def test_publication_tasks_follow_votes_and_finished_ones_keep_no_database_open(
 
 def test_alert_goes_to_its_own_votes_recipients_and_bureau_page(votes: ManyVotes) -> None:
     from support.site_client import officer
-    from voting_site.office.integrity_alert_emails import raise_alert
+    from voting_site.elections.integrity_alert_emails import raise_alert
 
     first = votes.add("a", alerts_to=["a@example.org"])
     votes.add("b", alerts_to=["b@example.org"])

@@ -46,7 +46,7 @@ def site(tmp_path: Path) -> Iterator[VotingSite]:
         WORKERS="2",
         PROOFS_AT_ONCE="1",
         WITHOUT_TLS="1",
-        SEND_TEXT="voting_site.accounts.messaging.to_console",
+        SEND_TEXT="voting_site.outbox.messaging.to_console",
     )
     with configured(settings), said.open("wb") as log:
         environment = os.environ | {"DJANGO_SETTINGS_MODULE": "voting_site.settings"}
@@ -73,7 +73,7 @@ def add(site: VotingSite, name: str, **described: str) -> Vote:
 
 
 def device_of(site: VotingSite, vote: Vote, name: str) -> Device:
-    from voting_site.served_election_registry import served_elections
+    from voting_site.elections.registry import served_elections
 
     voter, browser, before = PEOPLE[name], Stranger(site), site.now()
     browser.visit(f"{vote.path}sign-in/").fill(identifier=voter["identifier"], number=voter["number"])

@@ -32,9 +32,9 @@ from support.site_stages import (
 )
 from support.waiting import DEADLINE
 from support.web_api import serve
-from voting_site.accounts import provider_circuit_breaker
-from voting_site.accounts.demo_openid_provider import Provider
 from voting_site.demo import VOTERS
+from voting_site.demo.openid_provider import Provider
+from voting_site.sign_in import provider_circuit_breaker
 
 ANNA, HUGO, PAUL = (PEOPLE[name] for name in ("anna", "hugo", "paul"))
 SILENT = "The service that confirms your identity is not answering."

@@ -50,7 +50,7 @@ def test_two_voters_sign_in_and_out_in_one_browser_and_an_outsider_does_not(
     ):
         site.manage("load_accounts", str(tmp_path / "accounts.csv"))
         with configured(site_environment(tmp_path, **settings)):
-            from voting_site.accounts.openid_check import openid_problems
+            from voting_site.sign_in.openid_check import openid_problems
 
             assert list(openid_problems()) == []
         for name, user in (("anna", "rtyler"), ("hugo", "dwho")):

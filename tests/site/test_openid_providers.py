@@ -165,7 +165,7 @@ def test_provider_errors_are_logged_without_their_free_text(
 
 def problems(folder: Path, **settings: str) -> list[str]:
     with configured(site_environment(folder, **SETTINGS | settings)):
-        from voting_site.accounts.openid_check import openid_problems
+        from voting_site.sign_in.openid_check import openid_problems
 
         return list(openid_problems())
 

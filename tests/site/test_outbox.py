@@ -24,8 +24,8 @@ start_django()
 
 from voting_site.outbox import channels, queue, status  # noqa: E402
 from voting_site.outbox.content import Content, Route  # noqa: E402
-from voting_site.outbox.dispatcher import Dispatcher  # noqa: E402
 from voting_site.outbox.models import Message, Priority  # noqa: E402
+from voting_site.sending.dispatcher import Dispatcher  # noqa: E402
 
 ANNA = PEOPLE["anna"]
 
@@ -233,7 +233,7 @@ def test_code_that_waited_works_for_fifteen_minutes_after_it_leaves(start_site, 
 
 
 def test_refused_code_does_not_count_against_the_rate_limit(start_site, monkeypatch) -> None:
-    monkeypatch.setattr("voting_site.accounts.views.MAX_CODES", 1)
+    monkeypatch.setattr("voting_site.sign_in.views.MAX_CODES", 1)
     anna = Stranger(start_site(SEND_TEXT="none"))
     with refusing(ANNA["email"]):
         anna.ask(ANNA["identifier"], ANNA["number"])

@@ -44,7 +44,11 @@ def read(tmp_path: Path) -> Read:
         ({"ALERTS_TO": "a@x.example, b@x.example,"}, {"ALERTS_TO": ["a@x.example", "b@x.example"]}),
         (
             {"SEND_TEXT": "voting_site.accounts.sending.to_console"},  # its path in earlier releases
-            {"SEND_TEXT": "voting_site.accounts.messaging.to_console"},
+            {"SEND_TEXT": "voting_site.outbox.messaging.to_console"},
+        ),
+        (
+            {"SEND_TEXT": "voting_site.accounts.messaging.to_console"},  # likewise in earlier releases
+            {"SEND_TEXT": "voting_site.outbox.messaging.to_console"},
         ),
         ({"ACCENT": " 00A"}, {"ACCENT": "#0000aa"}),
         ({"TIME_ZONE": "Indian/Reunion"}, {"TIME_ZONE": "Indian/Reunion"}),

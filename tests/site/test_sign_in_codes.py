@@ -176,7 +176,7 @@ def test_unsent_sign_in_code_is_reported_and_exempt_from_rate_limit(
     with monkeypatch.context() as failing:
         failing.setattr(django_in_process, "send_text", Mock(side_effect=ConnectionError(PAUL["phone"])))
         failing.setattr(EmailMessage, "send", Mock(side_effect=SMTPException(PAUL["email"])))
-        monkeypatch.setattr("voting_site.accounts.views.MAX_CODES", 1)
+        monkeypatch.setattr("voting_site.sign_in.views.MAX_CODES", 1)
         for _ in range(2):  # asking again queues no second one
             site.clock.shift(1)
             paul.ask(PAUL["identifier"], PAUL["number"], follow=False)
@@ -216,7 +216,7 @@ def test_flood_of_sign_in_code_requests_does_not_lock_voter_out(site: LocalSite)
 def test_rate_limited_voter_still_gets_one_longer_sign_in_code_every_ten_minutes(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("voting_site.accounts.views.MAX_CODES", 1)
+    monkeypatch.setattr("voting_site.sign_in.views.MAX_CODES", 1)
     anna = Stranger(site)
     for moment, sent in ((NOW, 1), (NOW, 2), (NOW + 599, 2), (NOW + 600, 3), (OPENS + 3600, 4)):
         site.clock.move_to(moment)

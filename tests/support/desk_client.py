@@ -167,7 +167,7 @@ def laptop(machine: Path) -> Iterator[Laptop]:
         (machine / folder).mkdir(parents=True, exist_ok=True)
     own = {"HOME": str(machine), "EVOTE_STATE_HOME": str(machine / "state"), "PARAMETERS": "toy-512"}
     with configured(start.environment(machine / "Elections", machine / "sticks", HOME) | own, LAPTOP):
-        from voting_site.desk import local_test_site, wizard_thread
+        from voting_site.desk.laptop import local_test_site, wizard_thread
 
         with (
             patch.object(engines, "_engines", _ENGINES),

@@ -164,19 +164,18 @@ def _waited_for(start: Callable[..., Thread], *given: object) -> Thread:
 def _own_state() -> Iterator[None]:
     """Start from what a new process would hold in memory, and close what the test leaves open."""
     from support.outbox import sending_on_demand
-    from voting_site import served_election_registry
-    from voting_site.accounts.provider_circuit_breaker import ExternalService
-    from voting_site.desk import local_test_site, wizard_thread
-    from voting_site.office import integrity_alert_emails
+    from voting_site.desk.laptop import local_test_site, wizard_thread
+    from voting_site.elections import integrity_alert_emails, registry
     from voting_site.pages import candidate_and_motion_downloads, offline_check_page
+    from voting_site.sign_in.provider_circuit_breaker import ExternalService
 
     caches = (
-        served_election_registry.proof_pool,
+        registry.proof_pool,
         offline_check_page.import_map,
         candidate_and_motion_downloads.lists_pdf,
     )
     with ExitStack() as stack:
-        stack.enter_context(patch.object(served_election_registry, "ProofProcesses", ThreadPoolExecutor))
+        stack.enter_context(patch.object(registry, "ProofProcesses", ThreadPoolExecutor))
         stack.enter_context(sending_on_demand(_senders.submit))
         stack.enter_context(
             patch.object(
@@ -186,7 +185,7 @@ def _own_state() -> Iterator[None]:
             )
         )
         if getattr(settings, "OPENID", ""):  # the module reads its settings when it is imported
-            from voting_site.accounts import openid
+            from voting_site.sign_in import openid
 
             fresh = runpy.run_path(openid.__file__)
             stack.enter_context(
@@ -202,10 +201,10 @@ def _own_state() -> Iterator[None]:
             yield
         finally:
             messages_sent()
-            for served in (*served_election_registry._loaded.values(), *served_election_registry._replaced):
+            for served in (*registry._loaded.values(), *registry._replaced):
                 served.close_if_idle(-math.inf)
-            served_election_registry._loaded.clear()
-            served_election_registry._replaced.clear()
+            registry._loaded.clear()
+            registry._replaced.clear()
             for one in caches:
                 one.cache_clear()
             translation.deactivate()

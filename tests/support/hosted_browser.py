@@ -77,7 +77,7 @@ def browser_site(
         time_machine.travel(START) as clock,
         server(folder) as desk,
         override_settings(**plain_http),
-        patch("voting_site.desk.election_scheduler.POLL_SECONDS", 0.5),
+        patch("voting_site.desk.hosted.scheduler.POLL_SECONDS", 0.5),
         serve(desk.application) as address,
         browser.new_context(**LARGE | {"locale": language}) as context,
     ):

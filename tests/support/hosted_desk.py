@@ -43,7 +43,7 @@ class Site:
     """A running site, with an organiser's tab as `desk`."""
 
     def __init__(self, desk: Desk, clock: time_machine.Traveller) -> None:
-        from voting_site.desk.election_scheduler import Scheduler
+        from voting_site.desk.hosted.scheduler import Scheduler
 
         self.desk, self._clock, self.scheduler = desk, clock, Scheduler()
 

@@ -45,7 +45,7 @@ from support.django_in_process import (
 )
 from support.ports import listening_socket
 from support.waiting import DEADLINE, wait_until
-from voting_site.office.integrity_check_subprocess import examine
+from voting_site.integrity_check_subprocess import examine
 
 SETTINGS = {
     "ORGANISER": "Hôpital Saint-Éloi",
@@ -125,7 +125,8 @@ def _examine_here(command: list[str], **_: object) -> subprocess.CompletedProces
 @contextmanager
 def _checks_in_process(election: Path) -> Iterator[None]:
     """Run integrity checks in a thread. Their lock file tells when the last one began, so it follows the stopped clock."""
-    from voting_site.office import bureau_dashboard, integrity_scheduler
+    from voting_site.elections import integrity_scheduler
+    from voting_site.office import bureau_dashboard
 
     def touch(file: Path) -> None:
         file.touch()

@@ -53,7 +53,7 @@ class ManyVotes:
 
     def device(self, browser: Stranger, vote: Vote) -> Device:
         """Return a client of a vote's web API with a browser's cookies."""
-        from voting_site.served_election_registry import served_elections
+        from voting_site.elections.registry import served_elections
 
         address = self.site.url + served_elections(vote)[0].api.removesuffix("/v1")
         return Device(address, cookies=browser.http.cookies, transport=AsgiTransport(self.site.application))

@@ -22,8 +22,8 @@ from starlette.responses import JSONResponse, Response
 from support.asgi import AsgiTransport
 from support.site_client import Stranger
 from support.site_commands import requests_answered_by
-from voting_site.accounts.demo_openid_provider import Provider
 from voting_site.demo import VOTERS
+from voting_site.demo.openid_provider import Provider
 
 ISSUER = "https://id.example.org"
 

@@ -21,7 +21,7 @@ _draining = Lock()
 
 
 def at_once(job: Callable) -> Future:
-    from voting_site.outbox.sender import run_job
+    from voting_site.sending.sender import run_job
 
     future = Future()
     future.set_result(run_job(job))
@@ -30,8 +30,8 @@ def at_once(job: Callable) -> Future:
 
 def drain() -> None:
     """Try everything that may be sent now, one message after another and without pacing."""
-    from voting_site.outbox.dispatcher import Dispatcher
     from voting_site.outbox.models import Message
+    from voting_site.sending.dispatcher import Dispatcher
 
     with _draining:
         dispatchers = [
@@ -61,10 +61,10 @@ def sending_on_demand(submit: Callable) -> Iterator[None]:
     from voting_site.mailings.scheduling import start_due_mailings
 
     with (
-        patch("voting_site.outbox.sender._lead", lambda _stopping: start_due_mailings()),
+        patch("voting_site.sending.sender._lead", lambda _stopping: start_due_mailings()),
         patch("voting_site.outbox.queue.wake_sender", lambda: submit(drain)),
         patch.multiple(
-            "voting_site.accounts.messaging", PAGE_WAIT_SECONDS=DEADLINE, ALERT_WAIT_SECONDS=DEADLINE
+            "voting_site.outbox.messaging", PAGE_WAIT_SECONDS=DEADLINE, ALERT_WAIT_SECONDS=DEADLINE
         ),
         patch("voting_site.providers.texts._function_deadline", _patient()),
     ):

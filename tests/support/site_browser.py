@@ -119,7 +119,7 @@ def command(folder: Path, *words: str, **changed: str) -> str:
         "HOST": "localhost",
         "SECRET": "for this command alone",
         "SITE_DATABASE": str(folder / "site.db"),
-        "SEND_TEXT": "voting_site.accounts.messaging.to_console",
+        "SEND_TEXT": "voting_site.outbox.messaging.to_console",
         "DJANGO_SETTINGS_MODULE": "voting_site.settings",
         **changed,
     }

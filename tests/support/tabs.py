@@ -108,7 +108,7 @@ class Tabs:
     """The tabs of one browser. Pages that the server writes are checked as they arrive, the others by `check`."""
 
     def __init__(self, process: subprocess.Popen[str], site: LocalSite, voter: dict[str, str]) -> None:
-        from voting_site.served_election_registry import served_elections
+        from voting_site.elections.registry import served_elections
 
         self.site, self.voter = site, voter
         self.box: BallotBox = served_elections()[0].box

@@ -17,7 +17,7 @@ from django.utils.crypto import salted_hmac
 from voting_site.accounts.models import RateLimitCounter
 
 MAX_CODES = 20
-"""Short sign-in codes per voter and hour; beyond that a long one is sent (see `sign_in_codes`)."""
+"""Short sign-in codes per voter and hour; beyond that a long one is sent (see `sign_in.codes`)."""
 MAX_NUMBER_ATTEMPTS = 10
 MAX_RECOVERIES = 3
 MAX_RECOVERIES_PER_ADDRESS = 200

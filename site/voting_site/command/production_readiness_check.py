@@ -16,10 +16,10 @@ from evote import Office, RecordFolder
 from evote.software import software
 from voting_site import site_settings
 from voting_site.accounts.models import voters_with_accounts
-from voting_site.accounts.openid_check import openid_problems
+from voting_site.elections.integrity_alert_emails import alert_recipients
+from voting_site.elections.registry import ELECTION_FAILURES
 from voting_site.mailings import reach
 from voting_site.management.vote_option import chosen_vote
-from voting_site.office.integrity_alert_emails import alert_recipients
 from voting_site.office.officer_sign_in import BUREAU, has_permission
 from voting_site.office.site_settings_forms import MAX_ORGANISER_LENGTH
 from voting_site.outbox import status as outbox
@@ -30,7 +30,7 @@ from voting_site.providers.mail import MailConnection
 from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.readiness import provider_problems
 from voting_site.providers.texts import TextConnection
-from voting_site.served_election_registry import ELECTION_FAILURES
+from voting_site.sign_in.openid_check import openid_problems
 from voting_site.votes import Vote, all_votes, current_vote, using_vote
 
 MAX_EMBLEM_BYTES = 15_000  # bytes; with more, a first visit weighs over 80 kB

@@ -248,7 +248,7 @@ def serve(folder: Path, template: str | None = None, *, credentials: bool = Fals
     call_command(
         "load_accounts", str(folder / "voters.csv"), stdout=io.StringIO(), stderr=io.StringIO()
     )  # the crowd has no accounts
-    from voting_site.accounts.demo_openid_provider import serve_in_thread
+    from voting_site.demo.openid_provider import serve_in_thread
 
     if os.environ["OPENID"]:
         serve_in_thread(PROVIDER_PORT, folder / "voters.csv")

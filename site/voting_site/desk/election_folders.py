@@ -25,7 +25,7 @@ from evote.office import Exchange, follows_first_round
 from evote.phrases import printable
 from evote.record import paths
 from evote.storage import is_file, is_folder, make_folder, paths_in, read_bounded, write_durably
-from voting_site.desk.usb_drives import mounted_drives
+from voting_site.desk.laptop.usb_drives import mounted_drives
 from voting_site.votes import all_votes, vote_of
 
 STEPS: Final = ("ballots", "hours", "electors", "bureau", "review")

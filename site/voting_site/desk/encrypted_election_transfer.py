@@ -43,7 +43,7 @@ from evote.errors import REFUSALS, EvoteError, StateError
 from evote.languages import describe_error
 from evote.storage import file_names, is_file, make_folder, move, open_plain, remove_tree, try_lock
 from voting_site.desk.election_folders import DeskElection, desk_file, free_folder, list_elections
-from voting_site.desk.form_validation import FormError, translated
+from voting_site.form_validation import FormError, translated
 from voting_site.votes import vote_of
 
 MAGIC: Final = b"evote-site/parcel/1\n"

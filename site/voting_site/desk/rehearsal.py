@@ -19,11 +19,11 @@ from evote.errors import ParameterError
 from evote.manifest import SECOND_ROUND_SUFFIX, AnyContest, Draft, Timetable, check_capacity, is_second_round
 from evote.storage import make_folder, remove_tree
 from evote.verify import Engine, Progress
-from voting_site.desk import voter_import, voter_spreadsheet_parsing
 from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.election_templates import new_origin, parameters_for_tests
 from voting_site.desk.encrypted_election_transfer import discard
-from voting_site.desk.wizard_thread import WizardThread
+from voting_site.desk.laptop.wizard_thread import WizardThread
+from voting_site.desk.roll import voter_import, voter_spreadsheet_parsing
 from voting_site.votes import Vote, all_votes
 
 MANUAL_VOTERS: Final = 3

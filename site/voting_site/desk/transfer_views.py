@@ -14,14 +14,14 @@ from django.views.decorators.http import require_GET, require_http_methods
 
 from voting_site.desk import encrypted_election_transfer
 from voting_site.desk.election_folders import slug
-from voting_site.desk.election_stage_and_next_step import ElectionStatus
-from voting_site.desk.form_validation import FormError
-from voting_site.desk.rendering_and_error_handling import (
+from voting_site.desk.rendering import (
     DISPLAYED_ERRORS,
     as_form_error,
     election_view,
     render_page,
 )
+from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import FormError
 
 
 @require_GET

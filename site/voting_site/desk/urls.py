@@ -5,16 +5,14 @@ from __future__ import annotations
 
 from typing import Any
 
-from voting_site.desk import (
+from voting_site.desk import rendering, transfer_views, views
+from voting_site.desk.prepare import (
     ballot_editor_page,
     council_page,
     draft_views,
     electors_page,
-    pre_sealing_review_page,
     proxies_page,
-    rendering_and_error_handling,
-    transfer_views,
-    views,
+    review_page,
     voting_codes_page,
 )
 
@@ -22,7 +20,7 @@ COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("", views.index, "index"),
     ("new/", draft_views.new, "new"),
     ("receive/", transfer_views.receive, "arrival"),
-    ("files/<str:name>", rendering_and_error_handling.static_asset, "own-file"),
+    ("files/<str:name>", rendering.static_asset, "own-file"),
     ("elections/<slug:name>/name/", draft_views.rename, "rename"),
     ("elections/<slug:name>/ballots/", ballot_editor_page.ballots_page, "ballots"),
     ("elections/<slug:name>/hours/", draft_views.hours_page, "hours"),
@@ -34,7 +32,7 @@ COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("elections/<slug:name>/record.zip", voting_codes_page.sealed_record, "sealed-record"),
     ("elections/<slug:name>/attendance/", proxies_page.attendance_list, "attendance-list"),
     ("elections/<slug:name>/bureau/", draft_views.bureau_page, "bureau"),
-    ("elections/<slug:name>/review/", pre_sealing_review_page.review_page, "review"),
+    ("elections/<slug:name>/review/", review_page.review_page, "review"),
     ("elections/<slug:name>/preview/", draft_views.preview, "preview"),
     ("elections/<slug:name>/preview/<str:file>", draft_views.statement, "statement"),
     ("elections/<slug:name>/model/<slug:table>.csv", draft_views.spreadsheet_template, "model"),

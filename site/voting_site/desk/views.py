@@ -15,13 +15,14 @@ from django.views.decorators.http import require_GET, require_http_methods
 from evote.board import DRAFT_FILE, ElectionFolder
 from evote.box import BallotBox
 from evote.storage import is_file, open_plain
-from voting_site.desk import encrypted_election_transfer, local_test_site, second_round
-from voting_site.desk.desk_stage import DeskStage
+from voting_site.desk import encrypted_election_transfer, second_round
 from voting_site.desk.election_folders import DeskElection, list_elections
-from voting_site.desk.election_stage_and_next_step import ElectionStatus
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.rendering_and_error_handling import election_view, render_page
-from voting_site.desk.wizard_thread import running_wizard
+from voting_site.desk.laptop import local_test_site
+from voting_site.desk.laptop.wizard_thread import running_wizard
+from voting_site.desk.rendering import election_view, render_page
+from voting_site.desk.stage import DeskStage
+from voting_site.desk.status import ElectionStatus
 from voting_site.pages.result_view_models import audience_context, contest_context
 from voting_site.result_publishing import is_published, results_folder
 from voting_site.security_headers import CSP_HEADER, PUBLISHED_POLICY
@@ -140,7 +141,7 @@ def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     if settings.DESK_IS_LOCAL:
         encrypted_election_transfer.discard(desk_election.folder)
     else:
-        from voting_site.desk.hosted_deletion import delete_from_server  # needs the site's database
+        from voting_site.desk.hosted.deletion import delete_from_server  # needs the site's database
 
         delete_from_server(desk_election)
     return redirect("desk:index")

@@ -11,10 +11,10 @@ from evote.box import Phase
 from evote.errors import NotEligible
 from voting_site.accounts.models import active_accounts
 from voting_site.accounts.voter_usernames import voter_id
+from voting_site.elections.registry import served_elections
 from voting_site.mailings import control, scheduling, wording
 from voting_site.outbox.content import Route
 from voting_site.outbox.models import NOT_WRITTEN, Mailing, Message, State
-from voting_site.served_election_registry import served_elections
 from voting_site.votes import using_vote, vote_with_key
 
 

@@ -15,14 +15,14 @@ from django.utils.translation import gettext as _
 
 from voting_site.accounts.models import Account, active_accounts, getting_texts
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.hosted_election import HostedElection
+from voting_site.desk.hosted.election import HostedElection
+from voting_site.elections.registry import ELECTION_FAILURES, log_failure, served_elections
 from voting_site.mailings import control
 from voting_site.mailings.reach import channel_of, provider_of
 from voting_site.outbox import queue
 from voting_site.outbox.content import Content
 from voting_site.outbox.models import Mailing, Message, Priority, State
 from voting_site.page_context import overall_status
-from voting_site.served_election_registry import ELECTION_FAILURES, log_failure, served_elections
 from voting_site.votes import current_vote, using_vote, vote_with_key
 
 BATCH_SIZE: Final = 500

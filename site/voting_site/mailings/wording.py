@@ -12,15 +12,15 @@ from django.contrib.auth.models import User
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
-from voting_site.accounts.messaging import by_mail, by_text
 from voting_site.accounts.models import Account
-from voting_site.accounts.sign_in_codes import letter_password
 from voting_site.accounts.voter_usernames import username_of, voter_id
+from voting_site.elections.registry import served_elections
 from voting_site.letters import Letter, letters_pdf
 from voting_site.outbox.content import Route
+from voting_site.outbox.messaging import by_mail, by_text
 from voting_site.outbox.models import Mailing
 from voting_site.page_context import overall_status
-from voting_site.served_election_registry import served_elections
+from voting_site.sign_in.codes import letter_password
 from voting_site.time_formatting import day_and_time, in_language, time_with_zone, zone_words
 from voting_site.votes import current_vote
 

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The election office: pages for the bureau and the help desk, integrity checks and alerts."""
+"""The election office: pages for the bureau and the help desk, and importing and correcting accounts."""

@@ -23,15 +23,16 @@ from django.views.decorators.http import require_http_methods
 from evote.box import Phase
 from evote.record import Closing, MinutesAct, Opening, paths
 from voting_site.accounts.models import SignInCode
+from voting_site.elections import integrity_scheduler
+from voting_site.elections.integrity_alert_emails import alert_recipients, run_in_background
+from voting_site.elections.registry import ServedElection, served_elections
+from voting_site.integrity_check_subprocess import NOTICE, UNCHECKED
 from voting_site.mailings import reach
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
-from voting_site.office import integrity_scheduler, turnout
-from voting_site.office.integrity_alert_emails import alert_recipients, run_in_background
-from voting_site.office.integrity_check_subprocess import NOTICE, UNCHECKED
+from voting_site.office import turnout
 from voting_site.office.officer_sign_in import BUREAU, bureau_or_organiser, has_permission
 from voting_site.outbox import status as outbox
 from voting_site.page_context import overall_phase, vote_status_of
-from voting_site.served_election_registry import ServedElection, served_elections
 from voting_site.time_formatting import day_and_time, from_timestamp, language
 from voting_site.votes import current_vote
 

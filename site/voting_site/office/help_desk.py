@@ -13,8 +13,8 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_http_methods
 
 from evote.errors import ParameterError
+from voting_site.elections.registry import served_elections
 from voting_site.office.officer_sign_in import help_desk_or_organiser
-from voting_site.served_election_registry import served_elections
 
 
 class ShortCodeForm(forms.Form):

@@ -12,7 +12,7 @@ from django.utils.timezone import localtime
 
 from evote.manifest import AnyContest
 from evote.record import Closing, Opening, paths
-from voting_site.served_election_registry import ServedElection
+from voting_site.elections.registry import ServedElection
 from voting_site.time_formatting import from_timestamp
 
 HOUR = 3600

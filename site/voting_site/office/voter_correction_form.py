@@ -11,11 +11,11 @@ from django.utils.translation import gettext_lazy as _
 
 from evote.tables import BadLine
 from voting_site.accounts.contact_validation import mail_address, phone_number
-from voting_site.accounts.corrections import CONTACT_FIELDS, contacts_of, is_landline
-from voting_site.accounts.forms import NO_AUTOCOMPLETE
 from voting_site.accounts.models import Account, active_accounts, sends_texts
 from voting_site.models import HelpDeskAction
+from voting_site.office.corrections import CONTACT_FIELDS, contacts_of, is_landline
 from voting_site.outbox.models import EMAIL, Message, State
+from voting_site.sign_in.forms import NO_AUTOCOMPLETE
 
 
 class CorrectionForm(forms.Form):

@@ -13,13 +13,13 @@ from django.utils.translation import gettext as _
 
 from evote.errors import EvoteError
 from evote.tables import EMAIL, PHONE, VOTER_ID, Faults, TableReader
-from voting_site.accounts.corrections import as_imported, contacts_of
 from voting_site.accounts.models import Account, accounts_with, read_number, sends_texts, voters_with_accounts
 from voting_site.accounts.voter_usernames import voter_id
-from voting_site.desk.form_validation import FormError, verify_no_codes
-from voting_site.desk.rendering_and_error_handling import as_form_error
+from voting_site.desk.rendering import as_form_error
+from voting_site.form_validation import FormError, verify_no_codes
 from voting_site.mailings import control, reach
 from voting_site.models import HelpDeskAction
+from voting_site.office.corrections import as_imported, contacts_of
 from voting_site.office.voter_correction_form import CorrectionForm
 from voting_site.office.voter_page import apply_correction
 

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_POST
 
 from voting_site.accounts.models import Account
-from voting_site.desk.rendering_and_error_handling import download
+from voting_site.desk.rendering import download
 from voting_site.mailings import individual
 from voting_site.models import HelpDeskAction
 from voting_site.office.officer_sign_in import ORGANISER, help_desk_or_organiser, officer_required

@@ -20,8 +20,8 @@ from evote.encoding import name_key
 from evote.tables import write_table
 from voting_site.accounts.models import accounts_with, active_accounts, getting_texts, read_number
 from voting_site.accounts.voter_usernames import username_of
-from voting_site.desk.form_validation import FormError
-from voting_site.desk.rendering_and_error_handling import download
+from voting_site.desk.rendering import download
+from voting_site.form_validation import FormError
 from voting_site.mailings import control, reach
 from voting_site.office import voter_letters, voter_page
 from voting_site.office.officer_sign_in import help_desk_or_organiser

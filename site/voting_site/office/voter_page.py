@@ -13,15 +13,15 @@ from django.shortcuts import render
 from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 
-from voting_site.accounts import corrections, messaging
 from voting_site.accounts.models import Account, active_accounts, sign_out_everywhere
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.mailings import control, individual, reach, wording
 from voting_site.mailings.wording import uses_voting_codes
 from voting_site.models import HelpDeskAction
+from voting_site.office import corrections
 from voting_site.office.officer_sign_in import ORGANISER, has_permission
 from voting_site.office.voter_correction_form import CorrectionForm
-from voting_site.outbox import queue
+from voting_site.outbox import messaging, queue
 from voting_site.outbox import status as outbox
 from voting_site.outbox.models import Mailing, Message, Priority, State
 from voting_site.page_context import overall_phase

@@ -12,10 +12,10 @@ from typing import Any, Final
 from django.db import connection, transaction
 from django.utils import timezone
 
-from voting_site.accounts.rehearsal_messages import keep_message
 from voting_site.outbox import channels
 from voting_site.outbox.content import Content, Route
 from voting_site.outbox.models import EMAIL, PENDING, Message, Priority, State
+from voting_site.outbox.rehearsal_messages import keep_message
 from voting_site.votes import current_vote
 
 POLL_SECONDS: Final = 0.25

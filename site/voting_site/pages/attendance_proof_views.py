@@ -29,14 +29,14 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import REFUSALS
 from evote.record import ATTENDANCE_NOTE_HEADER, AttendanceNote
-from voting_site.accounts.messaging import send_and_wait, with_signature
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
 from voting_site.asset_digests import PACKAGE, grouped_hex
+from voting_site.elections.registry import ServedElection, election_or_404, served_elections
 from voting_site.outbox.content import Route
+from voting_site.outbox.messaging import send_and_wait, with_signature
 from voting_site.outbox.models import PENDING, State
 from voting_site.pages.custom_pages import emblem_file
-from voting_site.served_election_registry import ServedElection, election_or_404, served_elections
 from voting_site.setting_dependent_phrases import organiser_name
 from voting_site.time_formatting import from_timestamp, language, time_with_zone
 from voting_site.votes import current_vote

@@ -17,7 +17,7 @@ from django.views.decorators.http import require_GET
 
 from evote.box import Phase
 from evote.errors import EvoteError
-from voting_site.served_election_registry import ServedElection, served_elections
+from voting_site.elections.registry import ServedElection, served_elections
 
 log = logging.getLogger("voting_site")
 _reading = Lock()  # reading every ballot takes seconds, and many voters may ask at once

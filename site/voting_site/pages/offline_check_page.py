@@ -21,9 +21,9 @@ from evote.documents import read_contest_result
 from evote.errors import EvoteError
 from evote.record import paths
 from voting_site.asset_digests import FONT, script_names, static_file, style_sheet
+from voting_site.elections.registry import ServedElection, served_elections
 from voting_site.pages.ballot_counting_unit_lookup import has_whole_log, units_of
 from voting_site.pages.custom_pages import emblem_file
-from voting_site.served_election_registry import ServedElection, served_elections
 
 _IMPORT = re.compile(r'(from |import\()"(\./|/static/)([^"]+\.js)"')
 

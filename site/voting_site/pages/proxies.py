@@ -14,8 +14,8 @@ from django.views.decorators.http import require_POST
 
 from evote.errors import ParameterError, StateError
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
+from voting_site.elections.registry import election_or_404, served_elections
 from voting_site.page_context import vote_status_of
-from voting_site.served_election_registry import election_or_404, served_elections
 
 
 class ProxyNotice(NamedTuple):

@@ -9,9 +9,9 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET
 
 from evote.record import MinutesAct, paths
+from voting_site.elections.registry import served_elections
 from voting_site.page_context import overall_phase
 from voting_site.pages.result_view_models import audience_context, contest_context
-from voting_site.served_election_registry import served_elections
 from voting_site.time_formatting import from_timestamp
 
 FILES = {

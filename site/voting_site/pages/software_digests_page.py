@@ -11,7 +11,7 @@ from django.views.decorators.http import require_GET
 
 from evote.software import software
 from voting_site.asset_digests import script_names, sha256_of, site_digest
-from voting_site.served_election_registry import served_elections
+from voting_site.elections.registry import served_elections
 
 running_software = cache(software)  # the integrity check detects later changes on disk
 

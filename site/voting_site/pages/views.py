@@ -15,17 +15,17 @@ from django.views.decorators.http import require_GET, require_POST
 
 from evote.errors import REFUSALS, NotEligible
 from evote.manifest import AnyContest
-from voting_site.accounts.views import SIGN_OUT_REASONS, signed_out_url
 from voting_site.accounts.voter_usernames import voter_id
+from voting_site.elections.registry import ServedElection, election_or_404, served_elections
 from voting_site.page_context import voter_contests
 from voting_site.pages.ballot_counting_unit_lookup import has_whole_log
-from voting_site.pages.ballot_status_after_sign_out import delete_summary_cookie
 from voting_site.pages.custom_pages import page_text
 from voting_site.pages.offline_check_page import page_settings
 from voting_site.pages.proxies import proxy_notices
 from voting_site.pages.visited_ballot_pages import mark_opened, opened_urls
 from voting_site.question_text import subject_of
-from voting_site.served_election_registry import ServedElection, election_or_404, served_elections
+from voting_site.sign_in.ballot_status_after_sign_out import delete_summary_cookie
+from voting_site.sign_in.views import SIGN_OUT_REASONS, signed_out_url
 from voting_site.time_formatting import language
 
 log = logging.getLogger("voting_site")

@@ -11,7 +11,7 @@ from django.shortcuts import render
 from django.utils.translation import gettext as _
 
 from evote.record import paths
-from voting_site.served_election_registry import ELECTION_FAILURES, served_elections
+from voting_site.elections.registry import ELECTION_FAILURES, served_elections
 from voting_site.suspended_contests import is_wholly_suspended
 from voting_site.time_formatting import from_timestamp, time_with_zone
 from voting_site.votes import Vote, all_votes, using_vote

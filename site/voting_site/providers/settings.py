@@ -14,8 +14,9 @@ from voting_site.configuration import Configuration, SettingError
 from voting_site.providers.presets import PRESETS
 
 SITE_BACKEND: Final = "voting_site.site_settings.EmailBackend"
-_CONSOLE: Final = "voting_site.accounts.messaging.to_console"
-_FORMER_CONSOLE: Final = "voting_site.accounts.sending.to_console"  # its path in earlier releases
+_CONSOLE: Final = "voting_site.outbox.messaging.to_console"
+_FORMER_CONSOLES: Final = [f"voting_site.accounts.{name}.to_console" for name in ("sending", "messaging")]
+"""Its paths in earlier releases."""
 
 
 def provider_settings(config: Configuration) -> dict[str, Any]:
@@ -96,7 +97,7 @@ def _texts(config: Configuration) -> dict[str, Any]:
     if (region := config.text("PHONE_REGION", "FR").upper()) not in phonenumbers.SUPPORTED_REGIONS:
         raise SettingError("The setting PHONE_REGION must be the two letters of a country, such as FR.")
     return {
-        "SEND_TEXT": {"none": "", _FORMER_CONSOLE: _CONSOLE}.get(send, send),
+        "SEND_TEXT": _CONSOLE if send in _FORMER_CONSOLES else "" if send == "none" else send,
         "TEXT_URL": url and _url(config, "TEXT_URL", url).rstrip("/"),
         "TEXT_ACCOUNT": config.required("TEXT_ACCOUNT") if send == "twilio" else "",
         "TEXT_KEY": key,

@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING
 
 from django.utils.translation import gettext as _
 
-from voting_site.desk.desk_stage import DeskStage
+from voting_site.desk.laptop.wizard_thread import running_wizard
 from voting_site.desk.next_step import NextStep, add_missing_keys
-from voting_site.desk.wizard_thread import running_wizard
+from voting_site.desk.stage import DeskStage
 from voting_site.result_publishing import is_published
 
 if TYPE_CHECKING:
-    from voting_site.desk.election_stage_and_next_step import ElectionStatus
+    from voting_site.desk.status import ElectionStatus
 
 
 def next_on_laptop(status: ElectionStatus) -> NextStep:

@@ -8,11 +8,12 @@ from typing import Any, Final
 from django.http import HttpRequest, HttpResponse
 from django.views.decorators.http import require_GET
 
-from voting_site.desk import encrypted_election_transfer, local_test_site, voter_import
-from voting_site.desk.election_stage_and_next_step import ElectionStatus
-from voting_site.desk.laptop import station_link
+from voting_site.desk import encrypted_election_transfer
+from voting_site.desk.laptop import local_test_site, station_link
 from voting_site.desk.rehearsal import MANUAL_VOTERS
-from voting_site.desk.rendering_and_error_handling import election_view, render_page
+from voting_site.desk.rendering import election_view, render_page
+from voting_site.desk.roll import voter_import
+from voting_site.desk.status import ElectionStatus
 from voting_site.desk.views import results_context, turnout
 from voting_site.time_formatting import in_language
 

@@ -39,7 +39,7 @@ TEMPLATES = [
                 "voting_site.number_tags",
                 "voting_site.lang_and_elision_filters",
             ],
-            "libraries": {"desk": "voting_site.desk.rendering_and_error_handling"},
+            "libraries": {"desk": "voting_site.desk.rendering"},
         },
     }
 ]

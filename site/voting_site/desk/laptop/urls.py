@@ -7,9 +7,8 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import include, path
 from django.utils.translation import gettext as _
 
-from voting_site.desk import wizard_views
-from voting_site.desk.laptop import join_page, overview
-from voting_site.desk.rendering_and_error_handling import render_page
+from voting_site.desk.laptop import join_page, overview, wizard_views
+from voting_site.desk.rendering import render_page
 from voting_site.desk.urls import COMMON_ROUTES
 
 _LAPTOP_ROUTES = [

@@ -7,10 +7,10 @@ from argparse import ArgumentParser
 
 from django.core.management.base import BaseCommand, CommandError
 
+from voting_site.elections.registry import served_elections
 from voting_site.management.vote_option import add_vote_option, chosen_vote
 from voting_site.page_context import overall_phase
 from voting_site.result_publishing import publish
-from voting_site.served_election_registry import served_elections
 from voting_site.votes import using_vote
 
 

@@ -1,0 +1,199 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the buttons of a hosted election's overview do, and when each is offered."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Mapping
+from functools import partial
+from typing import Any, Final
+
+from django.utils.translation import gettext as _
+
+from evote.languages import display_zone
+from evote.software import software
+from voting_site.desk.election_folders import LAPTOP, SERVER
+from voting_site.desk.hosted import lots_form, trustee_mail, voter_invitations
+from voting_site.desk.hosted.election import INVITING_STAGES, HostedElection
+from voting_site.desk.prepare import timetable_form
+from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import FormError, collect_errors, parse_text
+from voting_site.mailings.control import repeat_invitations
+from voting_site.time_formatting import language
+from voting_site.votes import using_vote
+
+Form = Mapping[str, Any]
+_MAX_EXTENSION_SECONDS: Final = 366 * 86_400
+
+
+def offered_actions(status: ElectionStatus) -> set[str]:
+    """Return the actions that make sense now. The overview shows only these, and a stale page can take no other."""
+    desk_election, notes = status.desk_election, status.notes
+    if desk_election.is_copy or notes.away or notes.rehearsal or desk_election.is_duplicate:
+        return set()
+    if not HostedElection(desk_election).is_managed:
+        return set() if status.may_change or status.vote else {"put-online"}
+    progress = status.progress
+    stage, has_trustees = progress.stage, notes.key_holder != SERVER
+    is_before = not desk_election.was_opened
+    has_bureau = has_trustees and "bureau" not in status.to_do
+    has_begun = bool(progress.meeting or progress.frozen or status.has_key)
+    terms = desk_election.office.election.in_force if stage == "voting" and not progress.act else None
+    contests = {contest.id for contest in status.election.contests if contest.has_candidates}
+    conditions = {
+        "key-meeting": has_bureau and not has_begun,
+        "new-key": has_bureau and is_before and bool(progress.meeting or status.has_key),
+        "keep-key": progress.meeting and notes.may_keep_key,
+        "link": has_bureau and has_begun,
+        "remind": bool(set(awaited_trustees(status)) & notes.trustee_emails.keys()),
+        "unfreeze": is_before and progress.frozen,
+        "hold": is_before and progress.frozen and not progress.hold,
+        "lift-hold": is_before and progress.hold,
+        "invite": stage in INVITING_STAGES,
+        "sealed-roll": has_trustees and is_before and stage in INVITING_STAGES,
+        "extend": terms and time.time() < terms.timetable.closes,
+        "suspend": terms and contests - terms.suspended,
+        "resume": terms and terms.suspended,
+        "software": stage in (*INVITING_STAGES, "closing", "decryption")
+        and not progress.act.startswith("amend-")
+        and desk_election.office.election.in_force.software != software(),
+        "withdraw": progress.act.startswith("amend-"),
+        "lots": stage == "tie",
+        "correct-lots": (status.may_change or (stage == "minutes" and has_trustees))
+        and lots_form.correctable(desk_election),
+        "end": progress.can_end and not progress.remarks_closed,
+    }
+    return {action for action, holds in conditions.items() if holds}
+
+
+def awaited_trustees(status: ElectionStatus) -> list[str]:
+    """Return the ids of those who are awaited, but for a chair who has signed the minutes and may only end the log."""
+    progress = status.progress
+    return [trustee for trustee in progress.awaited if not (progress.can_end and trustee in progress.signers)]
+
+
+def out_of_date() -> FormError:
+    """Return the error for a button that was pressed on a page which no longer shows the present state."""
+    return FormError(_("This is no longer possible. See below where the election stands."))
+
+
+def _reason(form: Form, action: str) -> str:
+    field_id = f"{action}-reason"
+    return parse_text(form.get(field_id, ""), field_id, missing=_("Give a reason. It will be published."))
+
+
+def _put_online(status: ElectionStatus, form: Form) -> None:
+    """Take over an election that an earlier release received, or that commands sealed."""
+    holder = SERVER if status.election.policy.is_server_held else LAPTOP
+    status.desk_election.update_notes(key_holder=holder, language=language())
+    HostedElection(status.desk_election).advance()
+
+
+def _open_key_meeting(status: ElectionStatus, form: Form) -> None:
+    status.desk_election.update_notes(language=language())
+    HostedElection(status.desk_election).open_key_meeting()
+
+
+def _replace_key(status: ElectionStatus, form: Form) -> None:
+    if not status.progress.meeting:
+        status.desk_election.update_notes(may_keep_key=True)
+    HostedElection(status.desk_election).open_key_meeting(again=True)
+
+
+def _send_link(status: ElectionStatus, form: Form) -> None:
+    if form.get("trustee") not in status.notes.trustee_emails:
+        raise FormError(_("This trustee has no email address."))
+    trustee_mail.forget_link(status.desk_election, form["trustee"])
+    trustee_mail.send_due_links(status)
+
+
+def _invite(status: ElectionStatus, form: Form) -> None:
+    """Send the invitations that are due, and on request those that were not confirmed; or stop sending."""
+    if not status.vote:
+        raise out_of_date()
+    voter_invitations.set_inviting(status.vote, wanted="stop" not in form)
+    if "repeat" in form:
+        with using_vote(status.vote):
+            repeat_invitations()
+
+
+def _extend(status: ElectionStatus, form: Form) -> None:
+    office = status.desk_election.office
+    old = office.election.timetable.closes
+    closes, reason = collect_errors(
+        partial(timetable_form.parse_time, form, "closes", display_zone(), old),
+        partial(_reason, form, "extend"),
+    )
+    if closes <= old:
+        raise FormError(_("Choose a time after the present closing."), "closes_day")
+    if closes - office.election.timetable.opens > _MAX_EXTENSION_SECONDS:
+        raise FormError(_("The vote would last more than a year. Check both years."), "closes_day")
+    office.extend_vote(closes, reason=reason)
+
+
+def _contests(status: ElectionStatus, form: Form, action: str) -> list[str]:
+    """Return the contests to suspend or resume: the one chosen, or all to which the action applies."""
+    suspended = status.desk_election.office.election.in_force.suspended
+    possible = [
+        contest.id
+        for contest in status.election.contests
+        if (contest.id in suspended) == (action == "resume")
+    ]
+    chosen = form.get(f"{action}-contest", "")
+    if chosen and chosen not in possible:
+        raise out_of_date()
+    return [chosen] if chosen else possible
+
+
+def _suspend(status: ElectionStatus, form: Form) -> None:
+    status.desk_election.office.suspend(*_contests(status, form, "suspend"), reason=_reason(form, "suspend"))
+
+
+def _resume(status: ElectionStatus, form: Form) -> None:
+    status.desk_election.office.resume(*_contests(status, form, "resume"), reason=_reason(form, "resume"))
+
+
+def _accept_software(status: ElectionStatus, form: Form) -> None:
+    status.desk_election.office.accept_software(reason=_reason(form, "software"))
+
+
+def _withdraw(status: ElectionStatus, form: Form) -> None:
+    if form.get("act") != status.progress.act:
+        raise out_of_date()
+    status.desk_election.office.withdraw(status.progress.act)
+
+
+def _record_lots(status: ElectionStatus, form: Form) -> None:
+    lots_form.record(status.desk_election, lots_form.ties_to_draw(status.desk_election), form)
+    trustee_mail.notify(status, status.notes.trustee_emails, "minutes")
+
+
+def _correct_lots(status: ElectionStatus, form: Form) -> None:
+    desk_election = status.desk_election
+    lots_form.correct(
+        desk_election, lots_form.correctable(desk_election), form, _reason(form, "correct-lots")
+    )
+    if desk_election.was_opened:
+        trustee_mail.notify(status, status.notes.trustee_emails, "minutes")
+
+
+ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
+    "put-online": _put_online,
+    "key-meeting": _open_key_meeting,
+    "new-key": _replace_key,
+    "keep-key": lambda status, _form: status.desk_election.exchange.cancel_key_meeting(),
+    "link": _send_link,
+    "remind": lambda status, _form: trustee_mail.notify(status, awaited_trustees(status), "reminder"),
+    "unfreeze": lambda status, _form: status.desk_election.exchange.unfreeze(),
+    "hold": lambda status, _form: status.desk_election.exchange.hold(True),
+    "lift-hold": lambda status, _form: status.desk_election.exchange.hold(False),
+    "invite": _invite,
+    "extend": _extend,
+    "suspend": _suspend,
+    "resume": _resume,
+    "software": _accept_software,
+    "withdraw": _withdraw,
+    "lots": _record_lots,
+    "correct-lots": _correct_lots,
+    "end": lambda status, _form: status.desk_election.exchange.end_log(),
+}

@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Emails the site's alert addresses when a hosted election needs a person: an alert, a failing step or a tie.
+
+Spec: RMT-15
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable
+from typing import Final
+
+from django.conf import settings
+from django.core.mail import EmailMessage
+from django.utils import translation
+from django.utils.translation import gettext as _
+
+from evote.errors import EvoteError
+from voting_site import site_settings
+from voting_site.desk.election_folders import DeskElection, read_json, write_json
+from voting_site.form_validation import FormError, translated
+from voting_site.outbox.messaging import send_alert
+
+_FILE: Final = "alerts-mailed.json"
+_QUIET_SECONDS: Final = 3600
+"""A problem that goes and comes back within this time of its email is not reported again."""
+
+
+def send_due_alerts(desk_election: DeskElection, failed_jobs: Iterable[str]) -> None:
+    """Email each problem once while it lasts. Raise `FormError` unless the mail server accepts the message."""
+    recipients = site_settings.current().alerts_to
+    if not recipients:
+        return
+    with translation.override(desk_election.notes.language or settings.LANGUAGE_CODE):
+        event, problems = _problems(desk_election, failed_jobs)
+        before, now = read_json(desk_election.desk_path(_FILE)) or {}, time.time()
+        mailed = {key: when for key, when in before.items() if key in problems or now < when + _QUIET_SECONDS}
+        if new := {key: text for key, text in problems.items() if key not in mailed}:
+            subject = _("An election needs attention: %(event)s") % {"event": event}
+            lines = (event, *dict.fromkeys(new.values()), f"{settings.SITE_ADDRESS}{desk_election.url}")
+            if not send_alert(EmailMessage(subject, "\n\n".join(lines), to=recipients)):
+                raise FormError(_("The alert may not have been emailed."))
+            mailed |= dict.fromkeys(new, now)
+    if mailed != before:
+        write_json(desk_election.desk_path(_FILE), mailed)
+
+
+def _problems(desk_election: DeskElection, failed_jobs: Iterable[str]) -> tuple[str, dict[str, str]]:
+    """Return the election's name, and a sentence for each problem by a key. Causes stay behind the sign-in."""
+    failing = _("The server could not take the next step, and keeps trying.")
+    problems = {f"job {job}": failing for job in failed_jobs}
+    try:
+        progress = desk_election.exchange.status()
+    except (EvoteError, OSError):  # the other jobs fail on it too, and that is what is reported
+        return desk_election.name, problems
+    problems |= {f"{alert.kind} {alert.check}": translated(alert.text) for alert in progress.alerts}
+    if progress.stage == "tie":
+        problems["tie"] = _("The count ended in a tie. The bureau must draw lots.")
+    return progress.event, problems

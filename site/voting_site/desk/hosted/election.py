@@ -1,0 +1,209 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An election that lives on the server: submitting it, and the steps that the site takes with nobody online.
+
+`evote.office.Exchange` takes the election's own steps. This adds the site's: going online, accounts, mail and the
+published results. Each is derived from the folder, so it can be repeated after a kill, by any worker.
+"""
+
+from __future__ import annotations
+
+import secrets
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import Final
+
+from django.conf import settings
+from django.utils import timezone, translation
+from django.utils.translation import gettext as _
+
+from evote.languages import display_zone, using_zone
+from evote.office import Exchange
+from evote.storage import hold_lock, make_folder, remove_file, try_lock
+from voting_site.desk.election_folders import LAPTOP, SERVER, DeskElection, read_json, write_json
+from voting_site.desk.hosted import trustee_mail, voter_invitations
+from voting_site.desk.hosted.amendment_text import pending_amendment
+from voting_site.desk.roll import voter_import
+from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import FormError
+from voting_site.office.account_import import ImportRefused, sync_accounts
+from voting_site.result_publishing import is_published, publish
+from voting_site.votes import put_online, using_vote, vote_of
+
+ACCOUNTS_FILE: Final = "accounts-loaded.json"
+"""Names the sealed election whose accounts are in the site's database."""
+INVITING_STAGES: Final = ("opening", "scheduled", "voting")
+_SEALED_STAGES: Final = (*INVITING_STAGES, "closing", "decryption", "tie", "minutes", "ended")
+
+
+@dataclass(frozen=True)
+class HostedElection:
+    """An election that lives on this server from its draft to its minutes."""
+
+    desk_election: DeskElection
+
+    @property
+    def is_managed(self) -> bool:
+        """Whether the site takes this election's steps by itself.
+
+        One that an earlier release left offline waits for the organiser: an upgrade must publish nothing. One that
+        the setting ELECTIONS names is run with commands.
+        """
+        notes = self.desk_election.notes
+        if self.desk_election.is_copy or notes.away or notes.rehearsal:
+            return False
+        if self.desk_election.folder in settings.ELECTIONS:
+            return bool((vote := vote_of(self.desk_election.folder)) and vote.desk_id)
+        if not self.desk_election.is_sealed:
+            return bool(notes.key_holder)
+        return bool(
+            vote_of(self.desk_election.folder) or (notes.key_holder and not self.desk_election.is_duplicate)
+        )
+
+    @contextmanager
+    def _in_its_language(self) -> Iterator[ElectionStatus]:
+        """Yield the present status; messages are written in the organiser's language and the election's time zone."""
+        status = ElectionStatus(self.desk_election)
+        with (
+            translation.override(status.notes.language or settings.LANGUAGE_CODE),
+            using_zone(status.notes.zone or settings.TIME_ZONE),
+            timezone.override(display_zone()),
+        ):
+            yield status
+
+    def submit(self, reason: str = "") -> None:
+        """Freeze the draft for sealing, open the key meeting if a key is needed, and write to the trustees."""
+        exchange = self.desk_election.exchange
+        before = exchange.status()
+        are_together = before.meeting or not before.has_key  # they then sign the seal at the key meeting
+        self.desk_election.update_notes(seal_notice="" if are_together else secrets.token_hex(8))
+        exchange.submit(reason)
+        self.open_key_meeting()
+
+    def open_key_meeting(self, *, again: bool = False) -> None:
+        """Open the key meeting, unless one is open or no key is needed, and send the links that are due.
+
+        `again` replaces the meeting or the key, and every link: a stolen one may be the cause (RMT-19).
+        """
+        desk_election, notes = self.desk_election, self.desk_election.notes
+        if notes.key_holder == SERVER:
+            return
+        with hold_lock(desk_election.desk_path("meeting.lock")):
+            exchange = desk_election.exchange
+            progress, known = exchange.status(), trustee_mail.contacts(desk_election)
+            is_new = again or not (progress.meeting or progress.has_key)
+            if again:
+                for participant in (*(person.id for person in progress.participants), Exchange.STATION):
+                    trustee_mail.forget_link(desk_election, participant)
+            if is_new:
+                exchange.open_key_meeting(
+                    on_laptop=notes.key_holder == LAPTOP, store_shares=notes.stores_shares
+                )
+        with self._in_its_language() as status:
+            trustee_mail.send_due_links(status)
+            if is_new and not again and notes.key_holder != LAPTOP:
+                linked = (trustee for trustee, contact in known.items() if contact.link)
+                trustee_mail.notify(status, linked, "join")
+
+    def advance(self) -> bool:
+        """Take every step that needs no decision, mail apart; return whether nothing will ever be due again."""
+        make_folder(self.desk_election.desk_path(""), mode=0o700)  # an election made by commands has none
+        with try_lock(self.desk_election.desk_path("advancing.lock")) as free:
+            if not free:
+                return False
+            self.desk_election.exchange.advance(wait=False)
+            with self._in_its_language() as status:
+                progress = status.progress
+                if progress.stage == "preparation" and progress.frozen and not progress.server_held:
+                    self.open_key_meeting()  # the submission was interrupted
+                if progress.stage in _SEALED_STAGES:
+                    self._go_online(status)
+                if progress.stage == "ended" and not is_published(self.desk_election.folder):
+                    self._publish()
+                return progress.stage == "ended"
+
+    def _go_online(self, status: ElectionStatus) -> None:
+        """Serve the sealed election, and load its voters' accounts once for each seal."""
+        desk_election, notes = self.desk_election, status.notes
+        sealed = desk_election.office.election.id.hex()
+        if read_json(desk_election.desk_path(ACCOUNTS_FILE)) == sealed and status.vote:
+            return
+        remove_file(desk_election.desk_path(ACCOUNTS_FILE))  # a vote that is made anew has no accounts yet
+        vote = put_online(
+            desk_election.name,
+            desk_election.folder,
+            desk_id=notes.id,
+            number_name=voter_import.number_name(desk_election),
+            zone=notes.zone,
+            organiser=notes.organiser,
+            alerts_to=list(notes.trustee_emails.values()),
+        )
+        # An earlier release loaded the accounts of what it put online, and the help desk may have changed them since.
+        accounts = voter_import.accounts_of(desk_election) if notes.key_holder else {}
+        if accounts:
+            try:
+                with using_vote(vote):
+                    sync_accounts(accounts, partial=False, complete=True)
+            except ImportRefused:
+                words = _("An officer of this site has a voter’s number as their name. Rename the officer.")
+                raise FormError(words) from None
+        with using_vote(vote):
+            voter_invitations.prepare(desk_election)
+        write_json(desk_election.desk_path(ACCOUNTS_FILE), sealed)
+
+    def _publish(self) -> None:
+        if not publish(self.desk_election.folder):
+            raise FormError(
+                _("The record was not verified, so the results and the minutes are not published.")
+            )
+
+    def send_mail(self) -> None:
+        """Queue the links and notices that are due to trustees."""
+        with self._in_its_language() as status:
+            progress = status.progress
+            if (
+                progress.stage != "ended"
+                and (progress.frozen or progress.meeting)
+                and "bureau" not in status.to_do
+            ):
+                trustee_mail.send_due_links(status)
+                self._notify_trustees(status)
+
+    @property
+    def is_ready_for_voters(self) -> bool:
+        """Whether invitations may leave: the election is not being changed, and its voters can sign in."""
+        return self.has_accounts and self.desk_election.exchange.status().stage in INVITING_STAGES
+
+    @property
+    def has_accounts(self) -> bool:
+        """Whether the accounts of the election as it is now sealed have been loaded."""
+        loaded: object = read_json(self.desk_election.desk_path(ACCOUNTS_FILE))
+        return self.desk_election.is_sealed and loaded == self.desk_election.office.election.id.hex()
+
+    def _notify_trustees(self, status: ElectionStatus) -> None:
+        """Tell the trustees of what arises while they are apart: a seal, an amendment, the share check, the count."""
+        progress = status.progress
+        if progress.act in ("seal", "open") and progress.stage != "scheduled" and status.notes.seal_notice:
+            trustee_mail.notify(
+                status, progress.awaited, progress.act, f"{progress.act} {status.notes.seal_notice}"
+            )
+            return
+        checking = [
+            trustee
+            for trustee, duties in progress.duties.items()
+            if any(duty.step == "check" for duty in duties)
+        ]
+        if amendment := pending_amendment(status):
+            kind, trustees = (
+                "amend",
+                [trustee for trustee in status.notes.trustee_emails if trustee not in progress.signers],
+            )
+        elif progress.stage == "closing":
+            kind, trustees = "count", list(status.notes.trustee_emails)
+        elif checking and time.time() < status.election.timetable.opens:
+            kind, trustees = "check", checking
+        else:
+            return
+        subject = amendment.signed_bytes() if amendment else self.desk_election.office.election.id
+        trustee_mail.notify(status, trustees, kind, f"{kind} {subject.hex()}")

@@ -1,0 +1,137 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The form that records lots drawn by hand: the order of the lists on the ballot, or a tie at the count (LOT-5).
+
+The server never draws by itself, since nobody could check that it had not chosen the order.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property, partial
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from evote.errors import StateError
+from evote.manifest import Drawing, DrawingSubject, Election
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.election_templates import titles_of
+from voting_site.form_validation import FormError, collect_errors, parse_text
+from voting_site.time_formatting import language
+
+
+@dataclass(frozen=True)
+class Draw:
+    """One draw of paper slips, which may serve several contests; lists of the same name share a slip (LOT-9)."""
+
+    election: Election
+    subjects: Sequence[DrawingSubject]
+
+    def _names_in(self, subject: DrawingSubject) -> dict[str, str]:
+        """Map the id of each list of a contest to the name on its slip."""
+        options = self.election.question(subject.contest)[1].options
+        names = {option.id: option.name for option in options if option.id in subject.items}
+        if len({name.casefold() for name in names.values()}) < len(names):
+            return {list_id: f"{name} ({list_id})" for list_id, name in names.items()}
+        return names
+
+    @cached_property
+    def slips(self) -> list[str]:
+        """The names on the slips, in alphabetical order."""
+        names = (name for subject in self.subjects for name in self._names_in(subject).values())
+        return [name for _key, name in sorted({name.casefold(): name for name in names}.items())]
+
+    @property
+    def title(self) -> str:
+        """The titles of the contests that the draw serves, with that of the question where they have several."""
+        titles, found = titles_of(self.election), []
+        for subject in self.subjects:
+            contest = self.election.contest(subject.contest.partition(".")[0])
+            question = self.election.question(subject.contest)[1]
+            found.append(titles[contest.id] + f" – {question.title}" * (len(contest.questions) > 1))
+        return ", ".join(dict.fromkeys(found))
+
+    def orders(self, drawn: Sequence[str]) -> dict[str, list[str]]:
+        """Return each contest's list ids in the order in which their slips were drawn."""
+        places = {name.casefold(): place for place, name in enumerate(drawn)}
+        found = {}
+        for subject in self.subjects:
+            by_place = {places[name.casefold()]: list_id for list_id, name in self._names_in(subject).items()}
+            found[subject.contest] = [by_place[place] for place in sorted(by_place)]
+        return found
+
+
+def order_to_draw(desk_election: DeskElection) -> list[Draw]:
+    """Return the draw that must order a real election's lists before it is sealed (MAN-14), if one is missing."""
+    office = desk_election.office
+    tables = (office.drawing(name) for name in _without_order(office.draft))
+    subjects = [table.subject for table in tables if not table.drawn()]
+    return [Draw(office.draft, subjects)] if subjects else []
+
+
+def apply_earlier_orders(desk_election: DeskElection) -> None:
+    """Give the lists an order that was drawn for them before but is not in the draft: nobody gets a second draw."""
+    office = desk_election.office
+    for name in _without_order(office.draft):
+        office.finish_drawing(name)
+
+
+def _without_order(draft: Election) -> list[str]:
+    questions = draft.questions.items() if draft.mode == "REAL" else ()
+    return [name for name, question in questions if question.needs_drawing and not question.drawing]
+
+
+def ties_to_draw(desk_election: DeskElection) -> list[Draw]:
+    """Return a draw for each tie that the count waits for."""
+    return [Draw(desk_election.election, [table.subject]) for table in desk_election.office.open_ties()]
+
+
+def correctable(desk_election: DeskElection) -> list[Draw]:
+    """Return the draws by hand that were recorded: of the lists' order before the opening, and of ties after it."""
+    election = desk_election.election
+    drawings: list[Drawing] = []
+    for name, question in election.questions.items():
+        if not desk_election.was_opened:
+            drawings += question.drawing
+        else:
+            with suppress(StateError):  # it has no tie
+                drawings += filter(None, [desk_election.office.drawing(name).drawn()])
+    subjects = [drawing.subject for drawing in drawings if drawing.method == "by-hand"]
+    if desk_election.was_opened:
+        return [Draw(election, [subject]) for subject in subjects]
+    return [Draw(election, subjects)] if subjects else []
+
+
+def record(desk_election: DeskElection, draws: Sequence[Draw], form: Mapping[str, Any]) -> None:
+    """Validate the whole form, then record its draws."""
+    if draws:
+        orders, witnesses = collect_errors(partial(_orders, draws, form), partial(_witnesses, form))
+        for contest, order in orders.items():
+            desk_election.office.draw_by_hand(contest, order, witnesses=witnesses)
+
+
+def correct(desk_election: DeskElection, draws: Sequence[Draw], form: Mapping[str, Any], reason: str) -> None:
+    """Validate the whole form, then correct its draws; the reason and the earlier order are published (LOT-6)."""
+    for contest, order in _orders(draws, form).items():
+        desk_election.office.correct_drawing(contest, order, reason=reason, language=language())
+
+
+def _orders(draws: Sequence[Draw], form: Mapping[str, Any]) -> dict[str, list[str]]:
+    found: dict[str, list[str]] = {}
+    for number, draw in enumerate(draws):
+        drawn = [form.get(f"lot-{number}-{place}", "") for place in range(len(draw.slips))]
+        if sorted(drawn) != sorted(draw.slips):
+            raise FormError(
+                _("Enter the order in which the names were drawn, each name once."), f"lot-{number}-0"
+            )
+        found |= draw.orders(drawn)
+    return found
+
+
+def _witnesses(form: Mapping[str, Any]) -> list[str]:
+    missing = _("Enter who drew the lots and who watched.")
+    typed = [name for name in re.split("[,;]", form.get("witnesses", "")) if name.strip()] or [""]
+    return list(dict.fromkeys(parse_text(name, "witnesses", missing=missing) for name in typed))

@@ -1,0 +1,119 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What must be done next in an election on the server, and by whom."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from django.utils.translation import gettext as _
+
+from evote.office import ElectionStage
+from voting_site.desk.election_folders import LAPTOP
+from voting_site.desk.next_step import NextStep, add_missing_keys
+from voting_site.result_publishing import is_published
+
+if TYPE_CHECKING:
+    from voting_site.desk.status import ElectionStatus
+
+
+def next_on_server(status: ElectionStatus) -> NextStep:
+    """Return what the organiser or the trustees must do next on the server, with the organiser's button if any."""
+    if status.desk_election.is_copy:
+        return NextStep(_("This folder is a trustee’s copy. Open it on that trustee’s own computer."))
+    if status.notes.away:
+        return NextStep(_("The bureau has this election."), _("Receive it back"), page="receive")
+    if status.desk_election.is_duplicate:
+        return NextStep(
+            _(
+                "This is a second copy of an election that is online. The site ignores it. "
+                "Ask the site’s administrator to move it elsewhere."
+            )
+        )
+    if status.vote and not status.vote.desk_id:
+        return NextStep(_("The site’s administrator runs this election with commands."))
+    if status.may_change:
+        return _next_in_preparation(status)
+    if not status.notes.key_holder and not status.vote:
+        return NextStep(_("Voters cannot see this election yet."), _("Put it online"), action="put-online")
+    if status.progress.stage == "ended" and is_published(status.desk_election.folder):
+        return NextStep(_("The results and the minutes are published."))
+    return NextStep(_waiting_for(status) % status.hours)
+
+
+def _next_in_preparation(status: ElectionStatus) -> NextStep:
+    if status.to_do and status.to_do != ["review"]:
+        return NextStep(_("Finish preparing the election."), _("Continue preparing"), page=status.to_do[0])
+    if status.lacks_keys:
+        return add_missing_keys()
+    if status.desk_election.is_sealed:
+        text = _("The vote will not open until you have submitted the election again.")
+    else:
+        text = _("Check the election, then submit it for sealing.")
+    return NextStep(text, _("Review and submit"), page="review")
+
+
+def _waiting_for(status: ElectionStatus) -> str:
+    """Return a sentence on what a submitted election waits for, with placeholders for its hours."""
+    progress = status.progress
+    stage = progress.stage
+    if stage in ("opening", "scheduled") and progress.hold:
+        return _("The opening is on hold. The vote will not open until you lift the hold.")
+    if stage == "scheduled":
+        return _("The vote opens by itself on %(opens)s.")
+    if stage == "voting":
+        return _while_voting(status)
+    if stage == "tie":
+        return _("The count ended in a tie. The bureau must draw lots.")
+    if stage == "ended":
+        return _("The site is verifying the record, and will then publish the results and the minutes.")
+    if progress.server_held:
+        if status.desk_election.was_opened:
+            return _("Voting is over. The server is counting the votes.")
+        if progress.has_key:
+            return _("The server is sealing the election.")
+        return _("The server is making the key and sealing the election. This takes a few minutes.")
+    return _waiting_for_trustees(status)
+
+
+def _while_voting(status: ElectionStatus) -> str:
+    if status.election_stage is ElectionStage.GRACE:
+        if not status.is_in_grace:
+            return _("Voting is over. The server is closing the ballot box.")
+        return _(
+            "The closing time has passed, but some voters had begun and have not finished. They may finish, even if "
+            "they have signed out. The count can start when the last has voted, and at %(count)s at the latest."
+        )
+    if status.progress.act and status.progress.server_held:
+        return _("The server is putting your change into force.")
+    if status.progress.act:
+        return _("The vote closes on %(closes)s. An amendment is waiting to be signed.")
+    if status.desk_election.office.election.in_force.suspended:
+        return _(
+            "Nobody can vote in a suspended ballot. Unless you resume it, it stays suspended until the vote closes on "
+            "%(closes)s, and the votes already cast are counted."
+        )
+    return _("The vote closes by itself on %(closes)s.")
+
+
+def _waiting_for_trustees(status: ElectionStatus) -> str:
+    match status.progress.stage:
+        case "preparation" | "key" if status.notes.key_holder == LAPTOP:
+            return _("The bureau meets to create the key, on its laptop. Give the laptop its link.")
+        case "preparation" | "key":
+            return _(
+                "The trustees make the key together. Agree on a time with them: each opens their link on a computer, "
+                "while all are on a call. Allow half an hour."
+            )
+        case "drill":
+            return _("The key is made. The trustees are testing their shares.")
+        case "opening":
+            return _(
+                "The election is sealed. The trustees sign its opening, which takes effect on %(opens)s."
+            )
+        case "closing":
+            return _("Voting is over. The trustees meet to check the ballots and sign the closing.")
+        case "decryption":
+            return _("The trustees are decrypting the result.")
+        case "minutes":
+            return _("The trustees read the result, add their remarks and sign the minutes.")
+    return _("The trustees read the election and sign its seal.")

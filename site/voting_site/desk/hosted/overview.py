@@ -1,0 +1,263 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The overview of an election on the server: where it stands, who is awaited, and the organiser's buttons."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass
+from typing import Any, Final
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.utils.translation import gettext as _
+from django.views.decorators.http import require_GET, require_POST
+
+from evote.box import BallotBox
+from evote.office import Exchange
+from evote.tables import write_table
+from voting_site.accounts.models import active_accounts
+from voting_site.accounts.voter_usernames import voter_id
+from voting_site.desk import encrypted_election_transfer, second_round, views
+from voting_site.desk.election_folders import TRUSTEES
+from voting_site.desk.election_templates import titles_of
+from voting_site.desk.hosted import lots_form, trustee_mail, voter_invitations
+from voting_site.desk.hosted.actions import ACTIONS, awaited_trustees, offered_actions, out_of_date
+from voting_site.desk.hosted.amendment_text import describe_pending_amendment
+from voting_site.desk.hosted.election import HostedElection
+from voting_site.desk.hosted.scheduler import failures_of, last_change
+from voting_site.desk.ids_to_titles_in_messages import with_names
+from voting_site.desk.prepare import timetable_form
+from voting_site.desk.prepare.key_policy_form import role_label
+from voting_site.desk.prepare.optimistic_locking import digest_of
+from voting_site.desk.rendering import (
+    DISPLAYED_ERRORS,
+    as_form_error,
+    download,
+    election_view,
+    render_page,
+)
+from voting_site.desk.roll import voter_import
+from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import FormError, as_sentence
+from voting_site.models import HelpDeskAction
+from voting_site.office.voter_page import log_action
+from voting_site.outbox import status as outbox
+from voting_site.result_publishing import is_published
+from voting_site.sign_in.codes import letter_password
+from voting_site.suspended_contests import suspension_reasons
+from voting_site.time_formatting import language
+from voting_site.votes import using_vote
+
+_TURNOUT_SECONDS: Final = 20
+"""How often an open page asks for the turnout, which no file's date reveals."""
+
+
+@dataclass(frozen=True)
+class TrusteeRow:
+    """One trustee as the overview shows them; `state` is "awaited", "signed", "decrypted" or empty."""
+
+    id: str
+    name: str
+    role: str
+    address: str
+    state: str
+    contact: trustee_mail.Contact
+    remarks: str
+
+
+@require_GET
+@election_view
+def overview(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Show where an election stands, with the buttons that apply."""
+    if status.desk_election.is_copy:
+        return render_page(request, "error", 409, form_error=status.next.text)
+    return _render(request, status)
+
+
+@require_GET
+@election_view
+def revision(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Return a short text that changes whenever the overview would; the open page polls it."""
+    return HttpResponse(_revision(status), content_type="text/plain")
+
+
+def _revision(status: ElectionStatus) -> str:
+    desk_election = status.desk_election
+    period = time.time() // _TURNOUT_SECONDS if status.progress.stage == "voting" else 0
+    published = is_published(desk_election.folder)
+    messages = (
+        [
+            (contact.link_state, contact.notice_state)
+            for contact in trustee_mail.contacts(desk_election).values()
+        ],
+        status.vote and voter_invitations.last_change(status.vote),
+        list(outbox.problems()),
+    )
+    return digest_of((last_change(desk_election), failures_of(desk_election), published, period, messages))
+
+
+def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpResponse:
+    desk_election, notes = status.desk_election, status.notes
+    context: dict[str, Any] = {"revision": _revision(status)}  # first, so that no later change goes unnoticed
+    status = ElectionStatus(desk_election)
+    progress, offered = status.progress, offered_actions(status)
+    context |= views.results_context(desk_election) | {
+        "offered": offered,
+        "typed": request.POST,
+        "server_held": status.election.policy.is_server_held,
+        "alerts": [
+            (as_sentence(with_names(alert.text, status.election)), alert.detail(language()))
+            for alert in progress.alerts
+        ],
+        "failures": failures_of(desk_election),
+        "problems": list(outbox.problems()),
+        "amendment": describe_pending_amendment(status),
+        "awaited": [person.name for person in progress.participants if person.id in awaited_trustees(status)],
+    }
+    if notes.away:
+        context["password"] = encrypted_election_transfer.password_of(desk_election)
+    elif desk_election.was_opened and "results" not in context:
+        context["turnout"] = views.turnout(desk_election)
+    if not status.to_do and not desk_election.was_opened:
+        context["no_account"] = voter_import.sign_in_warning(desk_election)
+    if "link" in offered:
+        station = trustee_mail.contacts(desk_election).get(Exchange.STATION)
+        context |= {
+            "trustees": _trustee_rows(status),
+            "station": notes.key_holder != TRUSTEES and Exchange.STATION,
+            "station_has_link": station and station.link,
+        }
+    if "invite" in offered and status.vote:
+        context |= voter_invitations.summary(status.vote)
+    if "lots" in offered:
+        context["draws"] = lots_form.ties_to_draw(desk_election)
+    if "correct-lots" in offered:
+        context["recorded_draws"] = lots_form.correctable(desk_election)
+    if progress.stage == "voting":
+        context |= _voting_context(status)
+    return render_page(request, "hosted-election", status=status, **context, **more)
+
+
+def _trustee_rows(status: ElectionStatus) -> list[TrusteeRow]:
+    progress, contacts = status.progress, trustee_mail.contacts(status.desk_election)
+    states = (
+        dict.fromkeys(progress.decrypted if progress.stage == "decryption" else (), "decrypted")
+        | dict.fromkeys(progress.awaited, "awaited")
+        | dict.fromkeys(progress.signers, "signed")
+    )
+    return [
+        TrusteeRow(
+            member.id,
+            member.name,
+            role_label(member.role),
+            status.notes.trustee_emails.get(member.id, ""),
+            states.get(member.id, ""),
+            contacts.get(member.id, trustee_mail.Contact()),
+            progress.remarks.get(member.id, ""),
+        )
+        for _group, member in status.election.policy.members
+    ]
+
+
+def _voting_context(status: ElectionStatus) -> dict[str, Any]:
+    election = status.desk_election.office.election
+    titles, suspended = titles_of(status.election), election.in_force.suspended
+    contests = [
+        (contest.id, titles[contest.id]) for contest in status.election.contests if contest.has_candidates
+    ]
+    return {
+        "running": [contest for contest in contests if contest[0] not in suspended],
+        "suspended": [contest for contest in contests if contest[0] in suspended],
+        "suspensions": [
+            (titles[contest], reason) for contest, reason in suspension_reasons(election).items()
+        ],
+        "closing": timetable_form.fields_of("closes", election.timetable.closes),
+    }
+
+
+@election_view
+def run_action(request: HttpRequest, status: ElectionStatus, action: str) -> HttpResponse:
+    """Handle a button of the overview. On an error, show the overview again with what was typed."""
+    if request.method != "POST":  # the language was changed on such a page
+        return redirect(status.desk_election.url)
+    try:
+        if action not in ACTIONS.keys() & offered_actions(status):
+            raise out_of_date()
+        ACTIONS[action](status, request.POST)
+    except DISPLAYED_ERRORS as error:
+        return _render(request, status, form_error=as_form_error(error), failed_action=action)
+    return redirect(status.desk_election.page("review") if action == "unfreeze" else status.desk_election.url)
+
+
+@election_view
+def show_link(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Make a new link for a trustee or for the laptop, and show it this once."""
+    if request.method != "POST":
+        return redirect(status.desk_election.url)
+    names = {member.id: member.name for _group, member in status.election.policy.members}
+    participant = request.POST.get("trustee", "")
+    is_station = participant == Exchange.STATION and status.notes.key_holder != TRUSTEES
+    if "link" not in offered_actions(status) or not (is_station or participant in names):
+        raise FormError(_("This is no longer possible."))
+    link = trustee_mail.show_link(status, participant)
+    return render_page(request, "trustee-link", status=status, link=link, name=names.get(participant))
+
+
+@require_GET
+@election_view
+def letters(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Download what the voters' letters need, as CSV: their secret IDs, and a password for those reached by letter."""
+    if status.vote and HostedElection(status.desk_election).has_accounts:  # which may have been corrected
+        with using_vote(status.vote):
+            rows = [
+                (
+                    voter_id(one.user),
+                    one.user.last_name,
+                    one.user.first_name,
+                    one.identifier or "",
+                    letter_password(one),
+                )
+                for one in active_accounts().order_by("pk")
+            ]
+            log_action(request, HelpDeskAction.Kind.EXPORTED, detail=str(len(rows)))
+    else:
+        rows = [
+            (voter, fields["last_name"], fields["first_name"], fields["identifier"], "")
+            for voter, fields in voter_import.accounts_of(status.desk_election).items()
+        ]
+    header = (_("Number"), _("Last name"), _("First name"), _("Voter ID"), _("Password"))
+    return download(write_table([header, *rows], separator=";", mark=True), "identifiers.csv", "text/csv")
+
+
+@require_POST
+@election_view
+def sealed_roll(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Download the sealed roll for the trustees to check (ATT-8); only before the opening, when nobody has voted."""
+    if "sealed-roll" not in offered_actions(status):
+        raise FormError(_("This is no longer possible."))
+    with BallotBox.open(status.desk_election.folder) as box:
+        data = box.export_attendance(
+            actor="organiser", reason=_("For the trustees to check, before the opening.")
+        )
+    return download(data, "sealed-roll.csv", "text/csv")
+
+
+@election_view
+def invite(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Answer at the address of the former invitation page, which is now a part of the overview."""
+    if request.method == "POST" and "invite" in offered_actions(status):
+        ACTIONS["invite"](status, {"repeat": ""})
+    return redirect(status.desk_election.url)
+
+
+@require_POST
+@election_view
+def begin_second_round(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Create the second round; with `meeting`, open its key meeting while the trustees are together (RMT-22)."""
+    second = second_round.existing_or_new(status.desk_election)
+    if second is None:
+        return redirect(status.desk_election.url)
+    if "meeting" in request.POST and "key-meeting" in offered_actions(ElectionStatus(second)):
+        HostedElection(second).open_key_meeting()
+        return redirect(second.url)
+    return redirect(second.page("ballots") if "ballots" in second.notes.to_do else second.url)

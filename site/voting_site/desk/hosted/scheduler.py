@@ -1,0 +1,182 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Advances every hosted election by the clock. Each worker runs a scheduler; file locks keep them apart."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import time
+from collections.abc import AsyncIterator, Iterator
+from contextlib import ExitStack, asynccontextmanager, contextmanager, suppress
+from pathlib import Path
+from threading import Thread
+from typing import Final
+
+from django.conf import settings
+from django.db import connection
+from django.utils.translation import gettext as _
+from django.utils.translation import override
+
+from evote.errors import EvoteError
+from evote.storage import hold_lock, is_file, make_folder, paths_in, remove_file, try_lock
+from voting_site.desk.election_folders import DeskElection, read_json, write_json
+from voting_site.desk.hosted.alert_mail import send_due_alerts
+from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
+from voting_site.desk.hosted.late_roll_change import finish_interrupted
+from voting_site.desk.rendering import as_form_error
+from voting_site.form_validation import FormError
+from voting_site.time_formatting import language
+
+POLL_SECONDS: Final = 2
+RETRY_SECONDS: Final = 30
+_JOBS: Final = ("advance", "mail", "alerts")
+"""They run apart, so that mail delays neither the opening nor the closing."""
+log = logging.getLogger("voting_site")
+
+
+def failures_of(desk_election: DeskElection) -> list[str]:
+    """Return why the site's last attempts at an election's steps failed, in the reader's language."""
+    stored = (read_json(_failure_file(desk_election, job)) for job in _JOBS)
+    return list(dict.fromkeys(failure[language()] for failure in stored if failure))
+
+
+def _failure_file(desk_election: DeskElection, job: str) -> Path:
+    return desk_election.desk_path(f"{job}-failure.json")
+
+
+def _lock_file(desk_election: DeskElection, job: str) -> Path:
+    return desk_election.desk_path(f"{job}-job.lock")
+
+
+@contextmanager
+def jobs_paused(desk_election: DeskElection) -> Iterator[None]:
+    """Wait for an election's running jobs, and keep every worker from starting another within this block."""
+    with ExitStack() as locks:
+        for job in _JOBS:
+            locks.enter_context(hold_lock(_lock_file(desk_election, job)))
+        yield
+
+
+def last_change(desk_election: DeskElection) -> str:
+    """Return a value that changes with the election's status and with what the site has done for it."""
+    names = ("notes.json", "trustee-mail.json", ACCOUNTS_FILE)
+    progress, stamps = desk_election.exchange.status(), []
+    proposal = desk_election.folder / "acts" / f"{progress.act}.json"  # a new one may have the former's name
+    for file in (*map(desk_election.desk_path, names), proposal):
+        with suppress(FileNotFoundError):
+            found = file.stat()
+            stamps.append((file.name, found.st_mtime_ns, found.st_size))
+    return repr((progress, stamps))
+
+
+class Scheduler:
+    """Runs each election's jobs in threads of their own, so that a slow or failing one delays no other."""
+
+    def __init__(self) -> None:
+        self._threads: dict[tuple[Path, str], Thread] = {}
+        self._failed_at: dict[tuple[Path, str], float] = {}
+        self._finished: set[Path] = set()
+        self._mailed: dict[Path, str] = {}
+
+    def tick(self) -> list[Thread]:
+        """Start the jobs that are neither running nor waiting to be retried, and return their threads."""
+        started = []
+        is_one = DeskElection(settings.DESK).exists
+        folders = [settings.DESK] if is_one else list(paths_in(settings.DESK, "[!.]*"))
+        self._finished &= set(folders)  # a later election may take the name of one that was removed
+        for folder in folders:
+            for job in () if folder in self._finished else _JOBS:
+                key = (folder, job)
+                is_running = key in self._threads and self._threads[key].is_alive()
+                if not is_running and abs(time.time() - self._failed_at.get(key, 0)) >= RETRY_SECONDS:
+                    self._threads[key] = Thread(target=self._run, args=key, daemon=True)
+                    self._threads[key].start()
+                    started.append(self._threads[key])
+        return started
+
+    def _run(self, folder: Path, job: str) -> None:
+        desk_election = DeskElection(folder)
+        try:
+            if (
+                not folder.is_dir()
+                or not desk_election.exists
+                or not HostedElection(desk_election).is_managed
+            ):
+                return
+            make_folder(desk_election.desk_path(""), mode=0o700)  # an election made by commands has none
+            with try_lock(_lock_file(desk_election, job)) as free:
+                if free:
+                    self._run_locked(desk_election, job)
+        except Exception as error:  # noqa: BLE001 - whatever it is, the other elections go on
+            self._failed_at[folder, job] = time.time()
+            log.error("A step of %s failed: %s", folder.name, type(error).__name__)  # noqa: TRY400 - no traceback
+        finally:
+            connection.close()
+
+    def _run_locked(self, desk_election: DeskElection, job: str) -> None:
+        """Run a job, and store or clear its failure. All workers wait out the same delay after one."""
+        file = _failure_file(desk_election, job)
+        failure = read_json(file)
+        if failure and abs(time.time() - failure["time"]) < RETRY_SECONDS:
+            return
+        try:
+            {"advance": self._advance, "mail": self._mail, "alerts": self._alert}[job](
+                HostedElection(desk_election)
+            )
+        except Exception as error:
+            write_json(file, {"time": time.time(), **_in_both_languages(error)})
+            raise
+        if failure:
+            remove_file(file)
+
+    def _advance(self, hosted: HostedElection) -> None:
+        if hosted.advance():
+            self._finished.add(hosted.desk_election.folder)
+            for job in ("mail", "alerts"):  # they will not run again
+                remove_file(_failure_file(hosted.desk_election, job))
+        finish_interrupted(hosted.desk_election)
+
+    def _alert(self, hosted: HostedElection) -> None:
+        failed = [job for job in ("advance", "mail") if is_file(_failure_file(hosted.desk_election, job))]
+        send_due_alerts(hosted.desk_election, failed)
+
+    def _mail(self, hosted: HostedElection) -> None:
+        """Queue what is due, unless nothing has changed since the last time."""
+        desk_election = hosted.desk_election
+        change = last_change(desk_election)
+        if self._mailed.get(desk_election.folder) != change:
+            hosted.send_mail()
+            self._mailed[desk_election.folder] = change
+
+
+def _in_both_languages(error: Exception) -> dict[str, str]:
+    """Describe a failure for the organiser. The text of an unknown exception may hold a voter's data."""
+    found = {}
+    for code, _name in settings.LANGUAGES:
+        with override(code):
+            is_known = isinstance(error, FormError | EvoteError | OSError)
+            unknown = _("The site could not take the next step (%(error)s).") % {
+                "error": type(error).__name__
+            }
+            found[code] = str(as_form_error(error)) if is_known else unknown
+    return found
+
+
+@asynccontextmanager
+async def advancing_elections() -> AsyncIterator[None]:
+    """Advance the desk's elections in the background while this context is open."""
+    scheduler = Scheduler()
+
+    async def watch() -> None:
+        while settings.DESK:
+            try:
+                await asyncio.to_thread(scheduler.tick)
+            except (EvoteError, OSError) as error:
+                log.error("The elections could not be listed: %s", type(error).__name__)  # noqa: TRY400
+            await asyncio.sleep(POLL_SECONDS)
+
+    task = asyncio.create_task(watch())
+    try:
+        yield
+    finally:
+        task.cancel()

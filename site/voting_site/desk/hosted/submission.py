@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the server adds to an election's setup: saving who holds the key, and submitting the draft from the review."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from django.http import HttpRequest
+from django.utils.translation import gettext as _
+
+from evote.documents import describe_quorum
+from evote.errors import StateError
+from voting_site.desk.election_folders import LAPTOP, SERVER
+from voting_site.desk.hosted import key_holder_form, lots_form, trustee_mail, voter_invitations
+from voting_site.desk.hosted.election import HostedElection
+from voting_site.desk.prepare import key_policy_form
+from voting_site.desk.prepare.optimistic_locking import verify_current
+from voting_site.desk.prepare.review_page import review
+from voting_site.desk.prepare.setup_step_decorator import setup_step
+from voting_site.desk.roll import voter_import
+from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import FormError, clean_line, parse_text
+from voting_site.time_formatting import language
+
+_MAX_VOTERS_SHOWN = 300
+
+
+@setup_step
+def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Handle the page on who holds the key, and who the trustees are; return whether it was saved."""
+    policy = status.election.policy
+    typed = key_holder_form.from_form(request.POST) if request.POST else key_holder_form.saved_form(status)
+    roles = dict.fromkeys((*key_policy_form.ROLES, *(member.role for _group, member in policy.members)))
+    context |= {
+        "holder": typed,
+        "bureau": typed.bureau,
+        "may_be_server": key_holder_form.may_server_hold_key(status),
+        "roles": [(role, key_policy_form.role_label(role)) for role in roles if role != "technician"],
+        "own_rule": not key_policy_form.is_expressible(policy) and describe_quorum(policy),
+    }
+    if "more" in request.POST:
+        typed.bureau.people.append(("", key_policy_form.empty_form(status.notes.example).people[-1][1]))
+        typed.emails.append("")
+        context["focus"] = f"name-{len(typed.emails) - 1}"
+    elif request.POST:
+        _save_key_holder(request, status, typed)
+        # Trustees who are named before the candidates come to make the key first, which the overview offers.
+        context["to_overview"] = "ballots" in status.to_do and typed.key_holder != SERVER
+        return True
+    return False
+
+
+def _save_key_holder(
+    request: HttpRequest, status: ElectionStatus, typed: key_holder_form.KeyHolderForm
+) -> None:
+    desk_election, notes, old = status.desk_election, status.notes, status.election.policy
+    policy, emails = key_holder_form.parse(typed, status)
+    is_same_meeting = (policy, typed.key_holder, typed.stores_shares) == (
+        old,
+        notes.key_holder,
+        notes.stores_shares,
+    )
+    if is_same_meeting and emails == notes.trustee_emails:
+        return
+    verify_current(request, desk_election, "bureau")
+    if status.progress.meeting and not is_same_meeting:  # its invitation names the former bureau
+        desk_election.exchange.cancel_key_meeting()
+    after = {member.id: (member.name, emails.get(member.id)) for _group, member in policy.members}
+    contacted = trustee_mail.contacts(desk_election)
+    for _group, member in old.members:  # a link must not outlive the name or the address that it was made for
+        before = (member.name, notes.trustee_emails.get(member.id))
+        if member.id in contacted and after.get(member.id) != before:
+            trustee_mail.forget_link(desk_election, member.id)
+    if notes.key_holder == LAPTOP and typed.key_holder != LAPTOP:
+        trustee_mail.forget_link(desk_election, desk_election.exchange.STATION)
+    desk_election.mark_step("bureau", done=False)  # until policy and notes are both saved
+    desk_election.office.revise(desk_election.office.draft.replace(policy=policy))
+    desk_election.update_notes(
+        key_holder=typed.key_holder,
+        trustee_emails=emails,
+        stores_shares=typed.stores_shares,
+        language=language(),
+        may_keep_key=notes.may_keep_key and is_same_meeting,
+    )
+    if notes.key_holder and not is_same_meeting and desk_election.exchange.status().has_key:
+        HostedElection(desk_election).open_key_meeting(
+            again=True
+        )  # that key was made, or is kept, another way
+
+
+@setup_step
+def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Show the whole draft for a final review; return whether the organiser submitted it."""
+    context |= _review_context(status, request.POST)
+    if is_confirmed := review(request, status, context):
+        _submit(status, request.POST)
+    return is_confirmed
+
+
+def _review_context(status: ElectionStatus, form: Mapping[str, Any]) -> dict[str, Any]:
+    desk_election, notes = status.desk_election, status.notes
+    table = voter_import.imported_table(desk_election)
+    return {
+        "typed": form,
+        "server_held": notes.key_holder == SERVER,
+        "draws": [] if "ballots" in status.to_do else lots_form.order_to_draw(desk_election),
+        "first": list(table.rows.values())[:_MAX_VOTERS_SHOWN] if table else [],
+        "invites": "invite" in form if form else voter_invitations.is_inviting(status),
+        "needs_meeting": notes.key_holder != SERVER and not status.has_key and not status.progress.meeting,
+    }
+
+
+def _submit(status: ElectionStatus, form: Mapping[str, Any]) -> None:
+    """Record the order of the lists and the organiser's choices on the review, and submit the draft for sealing."""
+    desk_election, reason = status.desk_election, clean_line(form.get("reason", ""))
+    reason = reason and parse_text(reason, "reason", missing="")
+    lots_form.record(desk_election, lots_form.order_to_draw(desk_election), form)
+    lots_form.apply_earlier_orders(desk_election)
+    desk_election.update_notes(
+        key_holder=status.notes.key_holder or LAPTOP, invites_voters="invite" in form, language=language()
+    )
+    if status.vote:
+        voter_invitations.set_inviting(status.vote, wanted="invite" in form)
+    try:
+        HostedElection(desk_election).submit(reason)
+    except StateError as error:
+        if error.check == "ACT-1" and not reason and not desk_election.was_opened:
+            raise FormError(_("Give a reason. It will be published."), "reason") from None
+        raise

@@ -1,0 +1,175 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Emails each trustee of a hosted election their personal link, and a notice when something awaits them.
+
+The server keeps only the hash of a link, so a link is either sent or shown at the moment when it is made (RMT-19).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass
+from typing import Final
+
+from django.conf import settings
+from django.core.mail import EmailMessage
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from evote.storage import hold_lock
+from voting_site.desk.election_folders import LAPTOP, DeskElection, read_json, write_json
+from voting_site.desk.hosted.amendment_text import describe_pending_amendment
+from voting_site.desk.hosted.late_additions import describe_additions
+from voting_site.desk.status import ElectionStatus
+from voting_site.outbox import queue
+from voting_site.outbox.messaging import send_to_trustee, with_signature
+from voting_site.votes import Vote, using_vote
+
+SHOWN: Final = "shown"
+_FILE: Final = "trustee-mail.json"
+_NOTICES: Final = {
+    "join": gettext_lazy("A new key meeting is open. Join it at the time agreed with the other trustees."),
+    "seal": gettext_lazy("The election is ready. Please read it, and sign its seal and its opening."),
+    "open": gettext_lazy("The election is sealed. Please sign its opening."),
+    "amend": gettext_lazy("The organiser proposes an amendment. Please read it, and sign it if you agree."),
+    "check": gettext_lazy("The vote opens soon. Please check that your activation code opens your share."),
+    "count": gettext_lazy("Voting is over. Please join the other trustees on a call, to count the votes."),
+    "minutes": gettext_lazy("The result is ready. Please read the minutes, and sign them."),
+    "reminder": gettext_lazy("The election is waiting for you."),
+}
+
+
+@dataclass
+class Contact:
+    """What the site last did to reach a trustee.
+
+    Attributes:
+        address: Where their link was to go. A new address gets a new link.
+        link: For their present link, its reference in the outbox, or SHOWN.
+        topic: Identifies the last occasion on which they were due a notice.
+        notice: The reference of the last notice.
+    """
+
+    address: str = ""
+    link: str = ""
+    topic: str = ""
+    notice: str = ""
+
+    @property
+    def link_state(self) -> str:
+        """The `State` of the email with their link; else SHOWN, or nothing."""
+        return self.link if self.link in ("", SHOWN) else queue.state_of(self.link)
+
+    @property
+    def notice_state(self) -> str:
+        """The `State` of the last notice, or nothing."""
+        return self.notice and queue.state_of(self.notice)
+
+    def has_link_for(self, address: str) -> bool:
+        """Tell whether a link was made for the trustee while they had this address."""
+        return bool(self.link) and self.address == address
+
+
+def contacts(desk_election: DeskElection) -> dict[str, Contact]:
+    """Return what was done to reach each trustee, by id."""
+    stored = read_json(desk_election.desk_path(_FILE)) or {}
+    return {trustee: Contact(**values) for trustee, values in stored.items()}
+
+
+@contextmanager
+def _changing(desk_election: DeskElection, trustee: str) -> Iterator[Contact]:
+    """Yield a trustee's record under a lock, so that two workers never both write to them; then save it."""
+    with hold_lock(desk_election.desk_path("trustee-mail.lock")):
+        found = contacts(desk_election)
+        contact = found.setdefault(trustee, Contact())
+        before = {contact.link, contact.notice}
+        yield contact
+        write_json(desk_election.desk_path(_FILE), {key: asdict(value) for key, value in found.items()})
+        for outdated in before - {contact.link, contact.notice, "", SHOWN}:
+            queue.withdraw(outdated)
+
+
+def page_address(desk_election: DeskElection) -> str:
+    """Return the full address of the election's page for trustees."""
+    return f"{settings.SITE_ADDRESS}/trustee/{desk_election.name}/"
+
+
+def _new_link(desk_election: DeskElection, participant: str) -> str:
+    return f"{page_address(desk_election)}#{desk_election.exchange.issue_token(participant)}"
+
+
+def show_link(status: ElectionStatus, participant: str) -> str:
+    """Return a new link for the organiser to pass on, to a trustee or the laptop; the former one stops working."""
+    with _changing(status.desk_election, participant) as contact:
+        contact.address, contact.link = status.notes.trustee_emails.get(participant, ""), SHOWN
+        return _new_link(status.desk_election, participant)
+
+
+def forget_link(desk_election: DeskElection, participant: str) -> None:
+    """Revoke a link. A trustee who has an address is then due a new one."""
+    with _changing(desk_election, participant) as contact:
+        desk_election.exchange.revoke_token(participant)
+        contact.link = contact.notice = ""
+
+
+def send_due_links(status: ElectionStatus) -> None:
+    """Email a link to each trustee who has an address and was not given one."""
+    known = contacts(status.desk_election)
+    for trustee, address in status.notes.trustee_emails.items():
+        if known.get(trustee, Contact()).has_link_for(address):
+            continue
+        with _changing(status.desk_election, trustee) as contact:
+            # Meanwhile another worker may have sent it, or the organiser may have corrected the address.
+            is_current = status.desk_election.notes.trustee_emails.get(trustee) == address
+            if is_current and not contact.has_link_for(address):
+                link = _new_link(status.desk_election, trustee)
+                contact.address, contact.link = address, _send_link(status, trustee, address, link)
+
+
+def notify(status: ElectionStatus, trustees: Iterable[str], kind: str, topic: str = "") -> None:
+    """Email trustees a notice of `_NOTICES`; with a `topic`, only those who were not yet due one on that topic."""
+    known, addresses = contacts(status.desk_election), status.notes.trustee_emails
+    for trustee in trustees:
+        if trustee not in addresses or (topic and known.get(trustee, Contact()).topic == topic):
+            continue
+        with _changing(status.desk_election, trustee) as contact:
+            if not topic or contact.topic != topic:
+                contact.notice = _send_notice(status, kind, addresses[trustee])
+                contact.topic = topic or contact.topic
+
+
+def _send_link(status: ElectionStatus, trustee: str, address: str, link: str) -> str:
+    values = {"event": status.election.event, "name": status.election.policy.find(trustee)[1].name}
+    if status.has_key or status.notes.key_holder == LAPTOP:
+        purpose = _("On that page you sign the bureau’s decisions and count the votes. Use a computer.")
+    else:
+        purpose = _(
+            "The trustees first make the key together, on a call. Agree on a time with the others, and allow half an "
+            "hour. You need a computer, paper and a pen."
+        )
+    lines = [
+        _("%(name)s, you are a trustee of “%(event)s”. This is your personal link:") % values,
+        link,
+        purpose,
+        _("Keep this message, and do not forward it. It replaces any earlier link for this election."),
+    ]
+    subject = _("Your trustee’s link: %(event)s") % values
+    return _send(status, subject, lines, address)
+
+
+def _send_notice(status: ElectionStatus, kind: str, address: str) -> str:
+    values = {"event": status.election.event}
+    lines = [
+        status.election.event,
+        str(_NOTICES[kind]),
+        *filter(None, [describe_pending_amendment(status), describe_additions(status.desk_election)]),
+        _("Open the personal link that you were given as a trustee. If you have lost it, ask the organiser."),
+    ]
+    subject = _("Trustees are needed: %(event)s") % values
+    return _send(status, subject, lines, address)
+
+
+def _send(status: ElectionStatus, subject: str, lines: list[str], address: str) -> str:
+    """Queue a message from the election's own organiser, and not from that of the vote at the site's root."""
+    with using_vote(status.vote or Vote(organiser=status.notes.organiser)):
+        return send_to_trustee(EmailMessage(subject, with_signature("\n\n".join(lines)), to=[address]))

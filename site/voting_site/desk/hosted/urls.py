@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The routes of the desk on the server, which only signed-in organisers reach."""
+
+from __future__ import annotations
+
+from django.conf import settings
+from django.http import Http404, HttpRequest, HttpResponse
+from django.urls import path
+from django.views.decorators.csrf import csrf_exempt, csrf_protect
+from django.views.decorators.http import require_http_methods
+
+from voting_site.desk.hosted import late_elector, overview, submission
+from voting_site.desk.hosted.rehearsal_views import REHEARSAL_ROUTES
+from voting_site.desk.hosted.upload_handlers import organiser_upload_handlers
+from voting_site.desk.rendering import View
+from voting_site.desk.urls import COMMON_ROUTES
+from voting_site.office.officer_sign_in import officer_required
+
+
+def _for_organisers(view: View) -> View:
+    """Restrict a view to organisers, and allow large uploads only after that permission is checked."""
+
+    @csrf_exempt
+    @require_http_methods(["GET", "POST"])
+    @officer_required("voting_site.prepare_elections")
+    def wrapper(request: HttpRequest, **kwargs: str) -> HttpResponse:
+        if not settings.DESK:
+            raise Http404
+        request.upload_handlers = organiser_upload_handlers(request)
+        return csrf_protect(view)(request, **kwargs)  # type: ignore[return-value]
+
+    return wrapper
+
+
+_SERVER_ROUTES = [
+    ("elections/<slug:name>/", overview.overview, "election"),
+    ("elections/<slug:name>/bureau/", submission.bureau_page, "bureau"),
+    ("elections/<slug:name>/review/", submission.review_page, "review"),
+    ("elections/<slug:name>/add-elector/", late_elector.add_elector, "add-elector"),
+    ("elections/<slug:name>/second-round/", overview.begin_second_round, "second-round"),
+    ("elections/<slug:name>/revision", overview.revision, "revision"),
+    ("elections/<slug:name>/do/<slug:action>/", overview.run_action, "do"),
+    ("elections/<slug:name>/link/", overview.show_link, "link"),
+    ("elections/<slug:name>/identifiers.csv", overview.letters, "letters"),
+    ("elections/<slug:name>/sealed-roll.csv", overview.sealed_roll, "sealed-roll"),
+    ("elections/<slug:name>/invite/", overview.invite, "invite"),
+]
+_ROUTES = {
+    route: (view, name) for route, view, name in (*COMMON_ROUTES, *_SERVER_ROUTES, *REHEARSAL_ROUTES)
+}  # the server's view wins
+app_name = "desk"
+urlpatterns = [path(route, _for_organisers(view), name=name) for route, (view, name) in _ROUTES.items()]

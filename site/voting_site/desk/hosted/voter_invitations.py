@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Connects an election on the desk with its vote's invitation and corrected accounts."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.conf import settings
+from django.db import transaction
+from django.db.models import Count
+from django.utils import timezone
+
+from voting_site.accounts.models import active_accounts
+from voting_site.accounts.voter_usernames import username_of, voter_id
+from voting_site.desk import second_round
+from voting_site.desk.election_folders import DeskElection, desk_file, read_json
+from voting_site.desk.roll import voter_import
+from voting_site.desk.status import ElectionStatus
+from voting_site.mailings import control, reach
+from voting_site.models import HelpDeskAction
+from voting_site.office import corrections
+from voting_site.outbox.models import EMAIL, Mailing, Message, Priority, State
+from voting_site.votes import Vote, using_vote, vote_of
+
+
+def prepare(desk_election: DeskElection) -> None:
+    """Set up the current vote's invitation once a sealing's accounts are loaded. Safe to repeat."""
+    table, notes = voter_import.imported_table(desk_election), desk_election.notes
+    with transaction.atomic():
+        control.change_invitation(gives_number=bool(table and table.numbered))
+        if not control.invitation().language:  # the first time
+            control.change_invitation(language=notes.language or settings.LANGUAGE_CODE)
+            _note_earlier_invitations(desk_election)
+            _carry_corrections(desk_election)
+            if notes.invites_voters:
+                control.change_invitation(stage=Mailing.Stage.SCHEDULED)
+
+
+def _note_earlier_invitations(desk_election: DeskElection) -> None:
+    """Count as sent the invitations that an earlier release recorded in a file."""
+    earlier = read_json(desk_file(f"invited-{desk_election.office.election.id.hex()[:12]}.json")) or {}
+    sent = set(map(username_of, earlier.get("sent", ())))
+    fields = {"channel": EMAIL, "priority": Priority.BULK, "state": State.SENT, "is_tracked": True}
+    Message.objects.bulk_create(
+        Message(vote=account.vote, account=account, provider=reach.provider_of(account), **fields)
+        for account in (active_accounts().filter(invitation=None) if sent else ())
+        if account.user.username in sent
+    )
+
+
+def _carry_corrections(desk_election: DeskElection) -> None:
+    """Give a second round the first's corrections, wherever its table still has the value that was corrected."""
+    first = second_round.other_round_of(desk_election) if desk_election.is_second_round else None
+    if not (vote := first and vote_of(first.folder)):
+        return
+    with using_vote(vote):
+        corrected = {voter_id(account.user): account for account in active_accounts().exclude(imported={})}
+    for voter, before in corrected.items():
+        if account := active_accounts().filter(user__username=username_of(voter)).first():
+            merged = corrections.with_corrections(corrections.as_imported(account), before)
+            corrections.correct(account, {name: merged[name] for name in corrections.CONTACT_FIELDS})
+
+
+def is_inviting(status: ElectionStatus) -> bool:
+    """Tell whether the site invites the election's voters, or will once it is online."""
+    if not status.vote:
+        return status.notes.invites_voters or not status.desk_election.is_sealed
+    with using_vote(status.vote):
+        return control.invitation().stage != Mailing.Stage.STOPPED
+
+
+def set_inviting(vote: Vote, *, wanted: bool) -> None:
+    """Start or stop a vote's invitations. Those that are already scheduled keep their date."""
+    with using_vote(vote):
+        if not wanted:
+            control.recall(control.invitation())
+        elif control.invitation().stage == Mailing.Stage.STOPPED:
+            control.change_invitation(stage=Mailing.Stage.SCHEDULED, start=timezone.now())
+
+
+def summary(vote: Vote) -> dict[str, Any]:
+    """Return what the election's overview says of the invitations."""
+    with using_vote(vote):
+        invitation = control.invitation()
+        is_on = invitation.stage != Mailing.Stage.STOPPED
+        return {
+            "totals": reach.totals(),
+            "counts": reach.channel_counts(),
+            "is_inviting": is_on,
+            "invitation_date": is_on and invitation.start > timezone.now() and invitation.start,
+        }
+
+
+def last_change(vote: Vote) -> object:
+    """Return a value that changes with the `summary`, and is cheap enough to ask for every few seconds."""
+    invitations = Message.objects.filter(vote=vote.key, account__isnull=False)
+    return (
+        list(invitations.values_list("state").annotate(Count("pk")).order_by("state")),
+        list(Mailing.objects.filter(vote=vote.key).order_by("pk").values_list("stage", "start")),
+        HelpDeskAction.objects.filter(vote=vote.key).count(),
+    )

@@ -1,0 +1,279 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The desk's page for editing ballots and candidates."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from django.http import HttpRequest
+from django.utils.translation import gettext as _
+
+from evote.documents import CouncilDetails, council_contests, missing_fonts
+from evote.encoding import name_key
+from evote.errors import ParameterError
+from evote.manifest import (
+    PLACEHOLDER_OPTION_ID,
+    AnyContest,
+    Candidate,
+    Draft,
+    Option,
+    is_invented,
+    verify_election,
+)
+from evote.notices import collect_notices
+from evote.office import MAX_PROFESSION_BYTES, WorksCouncil
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.election_templates import TEMPLATES, titles_of
+from voting_site.desk.preference_limits import describe_limits
+from voting_site.desk.prepare import ballot_form, majority_quorum_fields, preference_form
+from voting_site.desk.prepare.ballot_form_to_draft import with_ballots
+from voting_site.desk.prepare.ballot_option_parsing import SpecialNames, people_of_list
+from voting_site.desk.prepare.candidates_table import fill_from_table, sample_names
+from voting_site.desk.prepare.candidates_upload import CandidatesUpload, earlier_menus
+from voting_site.desk.prepare.draft_pdf_attachments import is_stored, save_pdf
+from voting_site.desk.prepare.optimistic_locking import digest_of, verify_current
+from voting_site.desk.prepare.setup_step_decorator import setup_step
+from voting_site.desk.roll import voter_import
+from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import FormError, collect_errors, read_upload
+
+
+def _has_template_ballots(status: ElectionStatus) -> bool:
+    return "ballots" in status.notes.to_do and status.notes.example in TEMPLATES
+
+
+def initial_form(status: ElectionStatus) -> list[ballot_form.BallotForm]:
+    """Return the ballot-editing form before any edit: from the template for a new election, else from its draft."""
+    draft = status.desk_election.office.draft
+    if _has_template_ballots(status):
+        return ballot_form.from_template(draft, TEMPLATES[status.notes.example])
+    return ballot_form.from_draft(draft, WorksCouncil(status.desk_election.folder).details().sexes)
+
+
+@setup_step
+def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Handle the page for editing ballots and candidates; return whether the election draft was saved.
+
+    It takes file uploads, the editing buttons and the save button.
+    """
+    desk_election, draft, form = status.desk_election, status.desk_election.office.draft, request.POST
+    ballots = ballot_form.assign_keys(ballot_form.from_form(form) if form else initial_form(status))
+    people = [candidate for option in draft.options for candidate in option.candidates]
+    invented = (
+        set()
+        if _has_template_ballots(status)
+        else {candidate.name for candidate in people if is_invented(candidate)}
+    )
+    names = SpecialNames(
+        invented | sample_names() if draft.mode == "REAL" else (),
+        {candidate.name for candidate in people} if desk_election.is_second_round else (),
+    )
+    council = WorksCouncil(desk_election.folder)
+    try:
+        collect_errors(
+            *(
+                partial(_attach, request, desk_election, part)
+                for part in ballot_form.attachable_parts(ballots)
+            )
+        )
+        if "table" in request.FILES or form.get("do") in ("read", "columns"):
+            if _read_table(request, desk_election, ballots, invented, context):
+                _verify_imported(draft, ballot_form.assign_keys(ballots), names)
+                with suppress(FormError):  # until the form is complete, the review does this check
+                    unsaved = with_ballots(desk_election.folder, draft, ballots, names)
+                    context["balance"] = council.balance(unsaved, _with_sexes(council, unsaved, ballots))
+        elif form.get("do"):
+            context["focus"] = ballot_form.rearrange(ballots, form["do"])
+            preference_form.verify_single_unit(draft, ballot_form.assign_keys(ballots))
+        elif form:
+            *_files, changed = collect_errors(
+                *(
+                    partial(_verify_file, desk_election, part)
+                    for part in ballot_form.attachable_parts(ballots)
+                ),
+                partial(with_ballots, desk_election.folder, draft, ballots, names),
+            )
+            if changed != draft:
+                verify_current(request, desk_election, "ballots")
+            removed = [] if _has_template_ballots(status) else _removed_candidates(draft, changed)
+            if removed and form.get("agreed") != digest_of(removed):
+                context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
+                return False
+            _save(desk_election, draft, changed)
+            if council_contests(changed):
+                council.save(_with_sexes(council, changed, ballots))
+            return True
+        return False
+    finally:
+        context |= _context(status, draft, ballot_form.assign_keys(ballots))
+
+
+def _read_table(
+    request: HttpRequest,
+    desk_election: DeskElection,
+    ballots: list[ballot_form.BallotForm],
+    invented: set[str],
+    context: dict[str, Any],
+) -> bool:
+    """Fill the form from a spreadsheet; return False if the organiser must first say what its columns hold."""
+    context |= earlier_menus(request)
+    upload = CandidatesUpload.of(request, ballot_form.to_form(ballots))
+    ballots[:], trial = ballot_form.from_form(upload.fields), ballot_form.from_form(upload.fields)
+    try:
+        with collect_notices(alone=True) as noticed:
+            filled = fill_from_table(
+                trial, upload.reader, invented, may_add=not desk_election.is_second_round
+            )
+        if not upload.reader.is_unclear:
+            ballots[:] = trial
+            context |= {
+                "filled": filled,
+                "fonts": missing_fonts(filled.names),
+                "remarks": noticed.sentences.values(),
+            }
+    except ParameterError:
+        if not (upload.reader.is_unclear and upload.reader.header.headings):
+            raise
+    finally:
+        context |= upload.context(has_filled="filled" in context)
+    return "filled" in context
+
+
+def _with_sexes(council: WorksCouncil, draft: Draft, ballots: list[ballot_form.BallotForm]) -> CouncilDetails:
+    """Return a works council's details with the sexes in the form from which this draft was made."""
+    sexes = {
+        (contest.id, name): line.sex
+        for contest, ballot in zip(draft.contests, ballots, strict=True)
+        for entry in ballot.parts[0].parts
+        for name, line in ballot.parts[0].details_in(entry.people).items()
+    }
+    return replace(council.details(), sexes=sexes)
+
+
+def _context(status: ElectionStatus, draft: Draft, ballots: list[ballot_form.BallotForm]) -> dict[str, Any]:
+    questions = [question_form for ballot in ballots for question_form in ballot.parts]
+    files = {part.statement for part in ballot_form.attachable_parts(ballots) if part.statement}
+    alone = (
+        option
+        for question in draft.questions.values()
+        if ballot_form.question_kind(question) == "names"
+        for option in question.options
+    )
+    return {
+        "ballots": ballots,
+        "has_seats": any(question_form.has_seats for question_form in questions),
+        "only_people": all(question_form.kind in ("lists", "names") for question_form in questions),
+        "limits": {
+            question_form.key: describe_limits(preference_form.provisional_rule(question_form), draft.sizes)
+            for question_form in questions
+            if question_form.is_preferential
+        },
+        "of_lists": {contest.id for contest in draft.contests if contest.ballot == "list"},
+        "pairs": status.notes.example == "order" or any(len(option.candidates) > 1 for option in alone),
+        "lost": {file_name for file_name in files if not is_stored(status.desk_election.folder, file_name)},
+        "fractions": majority_quorum_fields.COMMON_FRACTIONS,
+        "bases": majority_quorum_fields.BASES,
+        "second_round": status.desk_election.is_second_round,
+    }
+
+
+def _attach(
+    request: HttpRequest, desk_election: DeskElection, part: ballot_form.QuestionForm | ballot_form.OptionForm
+) -> None:
+    """Store the PDF that was uploaded for a question, list or candidate of the ballot-editing form, if any.
+
+    It is stored at once, because browsers clear file inputs when the form is shown again.
+    """
+    if file := request.FILES.get(field_id := f"{part.key}-file"):
+        part.statement = save_pdf(
+            desk_election.folder, read_upload(file, MAX_PROFESSION_BYTES, field_id), field_id
+        )
+
+
+def _verify_file(
+    desk_election: DeskElection, part: ballot_form.QuestionForm | ballot_form.OptionForm
+) -> None:
+    if part.statement and not is_stored(desk_election.folder, part.statement):
+        raise FormError(_("This file is not here. Add it again, or remove it."), f"{part.key}-file")
+
+
+def _verify_imported(draft: Draft, ballots: list[ballot_form.BallotForm], names: SpecialNames) -> None:
+    """Raise a FormError if lists or options imported from a spreadsheet are invalid and could not be saved."""
+    lists = [
+        (question_form, entry)
+        for ballot in ballots
+        for question_form in ballot.parts
+        for entry in question_form.parts
+        if entry.people
+    ]
+    filled = [question_form for ballot in ballots for question_form in ballot.parts if question_form.lines]
+    collect_errors(
+        *(partial(people_of_list, question_form, entry, names) for question_form, entry in lists),
+        *(partial(preference_form.verify_limits, question_form, draft.sizes) for question_form in filled),
+    )
+
+
+def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, str]]:
+    """Yield each candidate of a contest with the name of their list, or "" if they stand individually.
+
+    An option that names no candidates is yielded itself, as the candidate.
+    """
+    for question in (question for question in contest.questions if question.seats):
+        for option in (option for option in question.options if option.id != PLACEHOLDER_OPTION_ID):
+            party = option.name if ballot_form.question_kind(question) == "lists" else ""
+            yield from ((candidate, party) for candidate in option.candidates or (option,))
+
+
+def _removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
+    """Return the candidates whom an edit would remove from the election draft, as pairs of contest title and names.
+
+    The sample candidates of a template are ignored.
+    """
+    staying = Counter(
+        (contest.id, name_key(candidate.name))
+        for contest in new.contests
+        for candidate, _list in _candidates_of(contest)
+    )
+    found: dict[str, list[str]] = {}
+    titles = titles_of(old)
+    for contest in old.contests:
+        for candidate, party in _candidates_of(contest):
+            staying[key := (contest.id, name_key(candidate.name))] -= 1
+            if staying[key] < 0 and not (isinstance(candidate, Candidate) and is_invented(candidate)):
+                found.setdefault(titles[contest.id], []).append(
+                    f"{candidate.name} ({party})" if party else candidate.name
+                )
+    return list(found.items())
+
+
+def _bearing_on_roll(draft: Draft) -> list[object]:
+    return [
+        (
+            contest.id,
+            contest.title,
+            contest.college,
+            any(question.ranked for question in contest.questions),
+        )
+        for contest in draft.contests
+    ]
+
+
+def _save(desk_election: DeskElection, old: Draft, new: Draft) -> None:
+    """Save the edited election draft, and import the voters again if the change bears on who has which votes."""
+    others = _bearing_on_roll(old) != _bearing_on_roll(new)
+    table = others and (
+        voter_import.pending_table(desk_election) or voter_import.imported_table(desk_election)
+    )
+    verify_election(new)
+    if table:
+        desk_election.mark_step("electors", done=False)
+    desk_election.office.revise(new)
+    if table:
+        voter_import.import_table(desk_election, table)
+        if voter_import.rules_differ(desk_election):
+            desk_election.mark_step("electors", done=False)

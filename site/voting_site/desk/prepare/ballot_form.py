@@ -1,0 +1,398 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The form for ballots and candidates as unvalidated text, and its conversion from a draft or a POST request."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, fields, replace
+from itertools import count
+from typing import Any, Final, Literal
+
+from django.utils.translation import gettext as _
+
+from evote.manifest import (
+    PLACEHOLDER_OPTION_ID,
+    AnswerRule,
+    AnyContest,
+    Candidate,
+    Draft,
+    JudgmentRule,
+    MostVotesRule,
+    Option,
+    Question,
+    RankingRule,
+    SeatsRule,
+    abstention_options,
+    is_titled_substitutes,
+)
+from evote.office import option_kind
+from voting_site.desk.election_templates import ElectionTemplate
+from voting_site.desk.prepare import majority_quorum_fields
+from voting_site.desk.prepare.candidate_lines import CandidateLine, candidate_line, reserved_text, split_line
+from voting_site.desk.tie_rule_text import ties_in_words
+from voting_site.form_validation import clean_line
+
+Kind = Literal["lists", "names", "answers", "grades", "ranking", "judgment"]
+OLDEST: Final = "oldest-candidate"
+FULL, SUBSTITUTES = "full", "substitutes"
+PEOPLE, PROPOSALS = "people", "proposals"
+_FINAL_DATE: Final = re.compile(r"(.*?\S)[ ,]+([0-9]{1,4}[-/.][0-9]{1,2}[-/.][0-9]{2,4})")
+
+
+@dataclass
+class OptionForm:
+    """The fields of one candidate list or individual candidate in the form for editing ballots.
+
+    Attributes:
+        was: The option's id in the draft; empty if it is new.
+        unions: The split of a joint list's votes, one union per line.
+        statement: The name of its attached PDF.
+    """
+
+    key: str = ""
+    was: str = ""
+    name: str = ""
+    people: str = ""
+    affiliation: str = ""
+    unions: str = ""
+    statement: str = ""
+
+
+@dataclass
+class QuestionForm:
+    """The fields of one question in the form for editing ballots.
+
+    `was` is its id in the election draft; `lines` holds candidates' names or answers, one per line.
+
+    Attributes:
+        tie: The last step of the tie rule; `tie_first` names the steps before it, which the page only shows.
+        other_majority: A fraction that is not on offer; it overrides `majority`. Likewise `other_quorum`.
+        options: Whether a ranking or a judgment is of `PEOPLE` or `PROPOSALS`.
+        grades: A judgment's grades, one per line.
+        nobody: Not empty if nobody stands.
+        abstention: Not empty if abstaining is offered after the answers.
+        details: The text that is voted on, a paragraph to a line; `statement` is its file.
+    """
+
+    key: str = ""
+    was: str = ""
+    kind: str = "answers"
+    title: str = ""
+    seats: str = ""
+    reserved: str = ""
+    most: str = ""
+    method: str = "highest-average"
+    struck: str = ""
+    tie: str = "lot"
+    tie_first: str = ""
+    majority: str = "0/1"
+    other_majority: str = ""
+    of: str = "valid"
+    quorum: str = "0/1"
+    other_quorum: str = ""
+    lines: str = ""
+    options: str = PEOPLE
+    grades: str = ""
+    nobody: str = ""
+    abstention: str = ""
+    details: str = ""
+    statement: str = ""
+    parts: list[OptionForm] = field(default_factory=list)
+
+    @property
+    def has_people(self) -> bool:
+        """Whether the ballot question is a choice of candidates or candidate lists, as opposed to texts."""
+        return self.options != PROPOSALS if self.is_preferential else self.has_seats
+
+    @property
+    def is_preferential(self) -> bool:
+        """Whether it is a ranking or a majority judgment."""
+        return self.kind in ("ranking", "judgment")
+
+    @property
+    def has_seats(self) -> bool:
+        """Whether its options compete for seats."""
+        return self.is_preferential or self.kind in ("lists", "names")
+
+    def people_in(self, text: str) -> list[tuple[str, str]]:
+        """Return the name and age of each candidate in one of the question's fields."""
+        lines = (split_line(line).person if self.struck else line for line in text.splitlines())
+        return [candidate for line in lines for candidate in candidates_in(line)]
+
+    def details_in(self, text: str) -> dict[str, CandidateLine]:
+        """Return the sex and category of each candidate in a field, by name; only a works council has them."""
+        lines = map(split_line, text.splitlines() if self.struck else ())
+        return {name: line for line in lines for name, _age in candidates_in(line.person)}
+
+    @property
+    def first_in_a_tie(self) -> str:
+        """A description of the tie-breaking criteria that apply before the last one (the form field `tie`)."""
+        return ties_in_words(self.tie_first.split())
+
+
+@dataclass
+class BallotForm:
+    """The fields of one contest in the form for editing ballots.
+
+    `was` is its id in the election draft. Settings that the form does not show come from the contest `like`.
+
+    `role` is `FULL` or `SUBSTITUTES` in a works council, and otherwise empty.
+    """
+
+    key: str = ""
+    was: str = ""
+    like: str = ""
+    title: str = ""
+    college: str = ""
+    role: str = ""
+    parts: list[QuestionForm] = field(default_factory=list)
+
+
+def assign_keys(ballots: list[BallotForm]) -> list[BallotForm]:
+    """Give every contest, question and option of the editing form the prefix of its field names, such as `b0-1-2`."""
+    for b, ballot in enumerate(ballots):
+        ballot.key = f"b{b}"
+        for q, question_form in enumerate(ballot.parts):
+            question_form.key = f"b{b}-{q}"
+            for e, entry in enumerate(question_form.parts):
+                entry.key = f"b{b}-{q}-{e}"
+    return ballots
+
+
+def attachable_parts(ballots: list[BallotForm]) -> list[QuestionForm | OptionForm]:
+    """Return all questions and options of the ballot-editing form: the items to which a PDF can be attached."""
+    questions = [question_form for ballot in ballots for question_form in ballot.parts]
+    return [*questions, *(entry for question_form in questions for entry in question_form.parts)]
+
+
+def question_kind(question: Question) -> Kind:
+    """Return what a ballot question offers, which decides its editing fields."""
+    rule = question.result
+    if isinstance(question.result, RankingRule | JudgmentRule):
+        return question.result.rule
+    if isinstance(rule, SeatsRule | MostVotesRule):
+        return "lists" if isinstance(rule, SeatsRule) else "names"
+    return "answers" if isinstance(rule, AnswerRule) else "grades"
+
+
+def _candidate_lines(people: tuple[Candidate, ...], sexes: Mapping[str, str], *, ages: bool) -> Iterator[str]:
+    return (
+        candidate_line(
+            person.name, str(person.age_rank) * ages, sexes.get(person.name, ""), person.category or ""
+        )
+        for person in people
+    )
+
+
+def final_abstention(question: Question) -> Option | None:
+    """Return a question's last answer if it is the "Abstention" that the editing form's checkbox adds, else None."""
+    last = (option for option in question.options[-1:] if option.id in abstention_options(question))
+    return next((option for option in last if option.name == "Abstention"), None)  # in both languages
+
+
+def _option_form(option: Option, sexes: Mapping[str, str], *, is_list: bool, ages: bool) -> OptionForm:
+    entry = OptionForm(
+        was=option.id,
+        name=option.name,
+        statement="".join(profession.file for profession in option.professions),
+    )
+    if is_list:
+        entry.people = "\n".join(_candidate_lines(option.candidates, sexes, ages=ages))
+        entry.affiliation = "" if option.affiliation == option.name else option.affiliation
+        entry.unions = "\n".join(f"{union.name} ; {union.parts}" for union in option.unions)
+    return entry
+
+
+def from_question(question: Question, sexes: Mapping[str, str] | None = None) -> QuestionForm:
+    """Return the fields of the ballot-editing form filled in from one question of the election draft."""
+    rule, kind, ages = question.result, question_kind(question), OLDEST in question.tie_rule
+    abstention = final_abstention(question)
+    options = [
+        option for option in question.options if option.id != PLACEHOLDER_OPTION_ID and option != abstention
+    ]
+    entries = [_option_form(option, sexes or {}, is_list=kind == "lists", ages=ages) for option in options]
+    lines = (
+        " + ".join(_candidate_lines(option.candidates, {}, ages=ages)) or option.name for option in options
+    )
+    majority, other_majority = majority_quorum_fields.to_fields(getattr(rule, "majority", None))
+    quorum, other_quorum = majority_quorum_fields.to_fields(getattr(rule, "quorum", None))
+    is_usual = question.most == min(question.seats, len(question.options) or 1)
+    return QuestionForm(
+        was=question.id,
+        kind=kind,
+        title=question.title,
+        seats=str(question.seats or ""),
+        reserved=reserved_text(question.reserved),
+        most="" if kind != "names" or is_usual else str(question.most),
+        method=getattr(rule, "method", QuestionForm.method),
+        struck=getattr(rule, "struck", ""),
+        tie=OLDEST if ages else "lot",
+        tie_first=" ".join(step for step in question.tie_rule if step not in ("lot", OLDEST)),
+        majority=majority,
+        other_majority=other_majority,
+        of=getattr(rule, "of", QuestionForm.of),
+        quorum=quorum,
+        other_quorum=other_quorum,
+        lines="" if kind == "lists" else "\n".join(lines),
+        options=option_kind(question) or PEOPLE,
+        grades="\n".join(question.result.grades if isinstance(question.result, JudgmentRule) else ()),
+        nobody="" if question.options else "on",
+        abstention="on" if abstention else "",
+        details="\n".join(question.details or ()),
+        statement=question.attachment.file if question.attachment else "",
+        parts=(entries or [OptionForm()] * (kind == "lists")) if question.seats else [],
+    )
+
+
+def from_draft(draft: Draft, sexes: Mapping[tuple[str, str], str] | None = None) -> list[BallotForm]:
+    """Return the form for editing ballots, filled in from an election draft and its `CouncilDetails.sexes`."""
+    ballots = []
+    for contest in draft.contests:
+        own = {name: sex for (contest_id, name), sex in (sexes or {}).items() if contest_id == contest.id}
+        ballots.append(
+            _ballot_form(draft, contest, [from_question(question, own) for question in contest.questions])
+        )
+    return ballots
+
+
+def _ballot_form(draft: Draft, contest: AnyContest, questions: list[QuestionForm]) -> BallotForm:
+    ballot = BallotForm(
+        was=contest.id, like=contest.id, title=contest.title, college=contest.college, parts=questions
+    )
+    if len(questions) == 1 and questions[0].is_preferential and questions[0].title == contest.title:
+        questions[0].title = ""  # so that it follows the ballot's
+    if len(questions) == 1 and questions[0].struck:
+        ballot.role = SUBSTITUTES if contest.id in draft.pairs or is_titled_substitutes(contest) else FULL
+    return ballot
+
+
+def emptied(question_form: QuestionForm) -> QuestionForm:
+    """Return a copy of a question's editing form that keeps its counting rules but has no title or candidates.
+
+    Its answers or grades are reset to the default ones.
+    """
+    lines = {"answers": _("Yes\nNo"), "grades": _("Very good\nGood\nFair\nPoor")}.get(question_form.kind, "")
+    lists = [OptionForm(), OptionForm()] if question_form.kind == "lists" else []
+    tie = (
+        question_form.tie if question_form.struck else "lot"
+    )  # the law gives a works council's seat to the oldest
+    texts = dict.fromkeys(("title", "seats", "reserved", "most", "nobody", "details", "statement"), "")
+    if question_form.is_preferential:
+        texts["seats"] = "1"
+    if question_form.kind == "judgment":
+        texts["grades"] = _("Excellent\nVery good\nGood\nFair\nPoor")
+    return replace(question_form, tie=tie, lines=lines, parts=lists, **texts)
+
+
+def from_template(draft: Draft, template: ElectionTemplate) -> list[BallotForm]:
+    """Return the ballot-editing form for a new election: the election template's rules, without its sample names."""
+    titles = template.contests or (draft.event,)
+    return [
+        replace(
+            _ballot_form(
+                draft,
+                contest,
+                [emptied(from_question(contest.questions[index])) for index in template.questions],
+            ),
+            was="",
+            title=str(title),
+            college=_("All voters"),
+        )
+        for contest, title in zip(draft.contests, titles, strict=False)
+    ]
+
+
+def from_form(form: Mapping[str, Any]) -> list[BallotForm]:
+    """Parse the form for editing ballots from submitted POST data."""
+
+    def read(kinds: tuple[Any, ...], prefix: str) -> list[Any]:
+        kind, *inner = kinds
+        texts = [form_field.name for form_field in fields(kind) if form_field.name not in ("key", "parts")]
+        found = []
+        for key in (f"{prefix}{number}" for number in count()):
+            if f"{key}-was" not in form:
+                break
+            values = {name: form[f"{key}-{name}"] for name in texts if f"{key}-{name}" in form}
+            values = {name: text.replace("\r\n", "\n") for name, text in values.items()}
+            found.append(kind(key, **values, **({"parts": read(tuple(inner), f"{key}-")} if inner else {})))
+        return found
+
+    return read((BallotForm, QuestionForm, OptionForm), "b")
+
+
+def to_form(ballots: list[BallotForm]) -> dict[str, str]:
+    """Return the POST data that `from_form` would parse into these ballots."""
+    parts: list[Any] = [*ballots, *attachable_parts(ballots)]
+    return {
+        f"{part.key}-{name}": text for part in parts for name, text in vars(part).items() if name != "parts"
+    }
+
+
+def rearrange(ballots: list[BallotForm], command: str) -> str:
+    """Apply a button of the ballot-editing form, which adds, copies or removes a contest, question, list or file.
+
+    `command` is such as «add b0-1» or «remove b0-1-2». Return the field-name prefix of the item to focus.
+    """
+    action, _space, key = command.partition(" ")
+    for ballot in ballots:
+        if action == "copy" and key == ballot.key:
+            copies = _copies(ballot)
+            assign_keys([*ballots, *copies])
+            ballots += copies
+            return copies[0].key
+        if action in ("answers", "names", "grades", "ranking", "judgment") and key == ballot.key:
+            ballot.parts.append(
+                emptied(QuestionForm(kind=action, majority="1/2" if action == "answers" else "0/1"))
+            )
+            assign_keys(ballots)
+            return ballot.parts[-1].key
+        for question_form in ballot.parts:
+            if action == "add" and key == question_form.key:
+                question_form.parts.append(OptionForm())
+                assign_keys(ballots)
+                return question_form.parts[-1].key
+    for part in attachable_parts(ballots):
+        if action == "detach" and key == part.key:
+            part.statement = ""
+            return key
+    if action == "remove":
+        groups: list[list[Any]] = [ballots, *(ballot.parts for ballot in ballots)]
+        for parts in (
+            *groups,
+            *(question_form.parts for ballot in ballots for question_form in ballot.parts),
+        ):
+            if len(parts) > 1:
+                parts[:] = [part for part in parts if part.key != key]
+        return key.rpartition("-")[0]
+    return ""
+
+
+def _copies(ballot: BallotForm) -> list[BallotForm]:
+    """Return the form of a new contest with the same rules as this one but no candidates, in a list.
+
+    For a works council there are two: full members and substitutes, for another electoral college.
+    """
+    kinds = ((FULL, _("Full members")), (SUBSTITUTES, _("Substitutes"))) if ballot.role else (("", ""),)
+    college = "" if ballot.role else ballot.college
+    return [
+        replace(
+            ballot, was="", title=title, college=college, role=role, parts=list(map(emptied, ballot.parts))
+        )
+        for role, title in kinds
+    ]
+
+
+def candidates_in(line: str) -> list[tuple[str, str]]:
+    """Parse a typed line of candidates into pairs of name and age (a date of birth, a rank by age, or empty).
+
+    A name that is split over several cells pasted from a spreadsheet is joined again.
+    """
+    found = []
+    for person in line.split(" + "):
+        cells = [clean_line(cell) for cell in re.split("[;\t]", person) if cell.strip()]
+        age = cells.pop() if len(cells) > 1 and cells[-1][0].isdigit() else ""
+        if cells and not age and (dated := _FINAL_DATE.fullmatch(cells[-1])):
+            cells[-1], age = dated.groups()
+        found += [(" ".join(cells), age)] if cells else []
+    return found

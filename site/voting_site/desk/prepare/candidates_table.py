@@ -1,0 +1,269 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fills the ballot form from a spreadsheet of candidates that the library has read, and generates a blank one."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, field, replace
+
+from django.utils.translation import gettext as _
+from django.utils.translation import override
+
+from evote.encoding import name_key, plain_words
+from evote.office import CandidateTarget, TableList, read_candidates, seat_kind
+from evote.tables import TableReader, write_table
+from voting_site.desk.prepare.ballot_form import (
+    FULL,
+    PROPOSALS,
+    BallotForm,
+    OptionForm,
+    QuestionForm,
+    candidates_in,
+    emptied,
+)
+from voting_site.desk.prepare.candidate_lines import candidate_line, reserved_text
+from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS, FaultsWithHeadings
+from voting_site.form_validation import FormError, clean_line
+
+
+@dataclass
+class ImportSummary:
+    """What importing a spreadsheet of candidates changed in the form for editing ballots.
+
+    Attributes:
+        names: The candidates in the spreadsheet.
+        kept: Lists and people that the spreadsheet does not name, and that stay.
+        dropped: People who were on a list that the spreadsheet replaced.
+        made: The ballots that were added.
+        empty: The ballots of full members or substitutes that still have nobody.
+        lost_affiliations: Whether people without a list had an affiliation, for which the form has no field.
+    """
+
+    names: list[str] = field(default_factory=list)
+    kept: list[str] = field(default_factory=list)
+    dropped: list[str] = field(default_factory=list)
+    made: list[str] = field(default_factory=list)
+    empty: list[str] = field(default_factory=list)
+    lost_affiliations: bool = False
+
+
+def fill_from_table(
+    ballots: list[BallotForm], reader: TableReader, invented: Collection[str] = (), *, may_add: bool = True
+) -> ImportSummary:
+    """Add a spreadsheet's candidates to the ballot-editing form, and return a summary of the changes.
+
+    They replace the candidate lists of the same name, and the sample candidates named in `invented`. With `may_add`,
+    ballots are made for new colleges and kinds of seat.
+    """
+    forms = {
+        _target(ballot, question_form): question_form
+        for ballot in ballots
+        for question_form in ballot.parts
+        if question_form.has_seats
+    }
+    if not forms:
+        raise FormError(_("No question here has candidates."))
+    models = [ballot for ballot in ballots if [part.kind for part in ballot.parts] == ["lists"]]
+    faults = FaultsWithHeadings("The lists were not imported: {reason}.", "", "", headings=CANDIDATE_HEADINGS)
+    ignored = () if may_add else ("seats", "reserved")  # in a second round, these follow from the first
+    table = read_candidates(reader, list(forms), faults, ignored=ignored, may_add=may_add and bool(models))
+    faults.refuse_if_any()
+    summary = ImportSummary()
+    if _is_untouched(ballots, invented) and all(
+        target.is_new and target.college != ballots[0].college for target in table
+    ):
+        ballots.clear()
+    for target, contest in table.items():
+        if target.is_new:
+            made = _add_ballot(ballots, models[0], target)
+            forms[target] = made.parts[0]
+            summary.made.append(f"{made.title} ({made.college})")
+        question_form = forms[target]
+        question_form.seats = str(contest.seats or question_form.seats)
+        question_form.reserved = reserved_text(contest.reserved) or question_form.reserved
+        if contest.lists:
+            question_form.nobody = ""
+            summary.names += [person.name for person in contest.candidates]
+            are_proposals = any(entered.is_proposal for entered in contest.lists.values())
+            (_fill_lists if target.kind else _fill_proposals if are_proposals else _fill_names)(
+                question_form, contest.lists.values(), invented, summary
+            )
+    summary.empty = [
+        f"{ballot.title} ({ballot.college})"
+        for ballot in ballots
+        if ballot.role and not any(part.nobody or _people_on(part) for part in ballot.parts)
+    ]
+    return summary
+
+
+def _target(ballot: BallotForm, question_form: QuestionForm) -> CandidateTarget:
+    kind = (ballot.role or seat_kind(ballot.title) or FULL) if question_form.kind == "lists" else ""
+    name = ballot.was and f"{ballot.was}.{question_form.was}"
+    return CandidateTarget(
+        name,
+        (ballot.title, question_form.title or ballot.title),
+        ballot.college,
+        kind,
+        question_form.options * question_form.is_preferential,
+    )
+
+
+def _people_on(question_form: QuestionForm) -> list[str]:
+    return [name for entry in question_form.parts for name, _age in question_form.people_in(entry.people)]
+
+
+def _is_untouched(ballots: list[BallotForm], invented: Collection[str]) -> bool:
+    """Tell whether the form has only a template's single college, which a file's own colleges replace."""
+    parts = [part for ballot in ballots for part in ballot.parts]
+    people, colleges = (
+        {name for part in parts for name in _people_on(part)},
+        {ballot.college for ballot in ballots},
+    )
+    if len(colleges) > 1 or any(part.kind != "lists" or part.nobody for part in parts):
+        return False
+    return people <= set(invented) if people else colleges <= {"", _("All voters")}
+
+
+def _add_ballot(ballots: list[BallotForm], model: BallotForm, target: CandidateTarget) -> BallotForm:
+    """Add a ballot with the model's rules. Its seats are left empty, so that nobody saves it without giving them."""
+    title = _("Full members") if target.kind == FULL else _("Substitutes")
+    for ballot in ballots:  # the two kinds are paired by their roles
+        if ballot.college == target.college and [part.kind for part in ballot.parts] == ["lists"]:
+            ballot.role = _target(ballot, ballot.parts[0]).kind
+    ballots.append(
+        replace(
+            model,
+            was="",
+            title=title,
+            college=target.college,
+            role=target.kind,
+            parts=[emptied(model.parts[0])],
+        )
+    )
+    return ballots[-1]
+
+
+def _lines(question_form: QuestionForm, entered: TableList) -> list[str]:
+    return [
+        candidate_line(
+            person.name, person.age, *((person.sex, person.category) if question_form.struck else ())
+        )
+        for person in entered.candidates.values()
+    ]
+
+
+def _names(lines: Iterable[str]) -> list[str]:
+    return [name for line in lines for name, _age in candidates_in(line)]
+
+
+def _fill_names(
+    question_form: QuestionForm,
+    groups: Collection[TableList],
+    invented: Collection[str],
+    summary: ImportSummary,
+) -> None:
+    lines = [" + ".join(_lines(question_form, entered)) for entered in groups]
+    if any(entered.texts["affiliation"] or entered.unions for entered in groups):
+        summary.lost_affiliations = True
+    read = set(map(name_key, _names(lines)))
+    kept = []
+    for line in question_form.lines.splitlines():
+        names = [name for name in _names([line]) if name not in invented]
+        absent = [name for name in names if name_key(name) not in read]
+        if names and absent == names:
+            kept.append(line)
+            summary.kept += names
+        else:
+            summary.dropped += absent
+    question_form.lines = "\n".join([*kept, *lines])
+
+
+def _fill_proposals(
+    question_form: QuestionForm,
+    proposals: Collection[TableList],
+    invented: Collection[str],
+    summary: ImportSummary,
+) -> None:
+    read = [entered.texts["name"] for entered in proposals]
+    lines = question_form.lines.splitlines()
+    before = _names(lines) if question_form.has_people else map(clean_line, lines)
+    replaced = {"", *map(str.casefold, (*read, *invented))}
+    kept = [text for text in before if text.casefold() not in replaced]
+    summary.kept += kept
+    question_form.lines, question_form.options = "\n".join([*kept, *read]), PROPOSALS
+
+
+def _fill_lists(
+    question_form: QuestionForm,
+    lists: Collection[TableList],
+    invented: Collection[str],
+    summary: ImportSummary,
+) -> None:
+    read = {name_key(name) for entered in lists for name in entered.people.values()}
+    given = {entered.line: entered for entered in lists}
+    lines = {_list_key(entered.texts["name"] or entered.texts["list"]): entered.line for entered in lists}
+    entries = []
+    for entry in question_form.parts:
+        people = [name for name, _age in question_form.people_in(entry.people) if name not in invented]
+        if entered := given.pop(lines.get(_list_key(entry.name), 0), None):
+            summary.dropped += [name for name in people if name_key(name) not in read]
+            entries.append(_filled(question_form, entry, entered))
+        elif people:
+            summary.kept.append(entry.name)
+            entries.append(entry)
+    question_form.parts = [
+        *entries,
+        *(_filled(question_form, OptionForm(), entered) for entered in given.values()),
+    ]
+
+
+def _list_key(name: str) -> tuple[str, ...]:
+    return tuple(plain_words(name)) or (name,)
+
+
+def _filled(question_form: QuestionForm, entry: OptionForm, entered: TableList) -> OptionForm:
+    return replace(
+        entry,
+        name=entered.texts["name"] or entered.texts["list"],
+        people="\n".join(_lines(question_form, entered)),
+        affiliation=entered.texts["affiliation"] or entry.affiliation,
+        unions="\n".join(f"{union} ; {parts}" for union, parts in entered.unions) or entry.unions,
+    )
+
+
+def _sample_name(number: int) -> tuple[str, str]:
+    return _("Example"), f"{chr(ord('A') + number)}."
+
+
+def sample_names() -> set[str]:
+    """Return the sample candidate names of the spreadsheet template, in both languages."""
+    found = set()
+    for language in ("en", "fr"):
+        with override(language):
+            found |= {f"{first} {last}" for last, first in map(_sample_name, range(3))}
+    return found
+
+
+def template_csv(ballots: list[BallotForm]) -> bytes:
+    """Return a CSV template of candidates for the organiser to fill in."""
+    more = ("sex", "affiliation", "unions") if any(ballot.role for ballot in ballots) else ()
+    rows = [
+        [
+            str(CANDIDATE_HEADINGS[name])
+            for name in ("contest", "list", "candidate", "first_name", "born", *more)
+        ]
+    ]
+    for ballot in ballots:
+        kinds = {question_form.kind for question_form in ballot.parts}
+        lists = (
+            (_("List A"), _("List A"), _("List B"))
+            if "lists" in kinds
+            else ("", "") * any(part.has_seats for part in ballot.parts)
+        )
+        is_shared = sum(other.title == ballot.title for other in ballots) > 1
+        title = f"{ballot.title} – {ballot.college}" if is_shared else ballot.title
+        rows += [
+            [title, list_name, *_sample_name(index), f"31/05/{1970 + index}", *[""] * len(more)]
+            for index, list_name in enumerate(lists)
+        ]
+    return write_table(rows, separator=";", mark=True)

@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An uploaded spreadsheet of candidates, which can be read again with other columns.
+
+It holds dates of birth, so it is never stored: it travels in a signed field of the page, with the form as it was.
+"""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import re
+from dataclasses import dataclass
+from typing import Any, Final, Self
+
+from django.core import signing
+from django.http import HttpRequest
+
+from evote.office import MAX_LISTS_BYTES
+from evote.tables import TableReader
+from voting_site.desk.column_menus import TablePreview
+from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS
+from voting_site.form_validation import parse_number, read_upload
+
+_MAX_CARRIED_BYTES: Final = 400_000  # a server takes forms of 1 MiB
+
+
+@dataclass
+class CandidatesUpload:
+    """A file's reader, and the fields of the ballot form that it is to fill."""
+
+    reader: TableReader
+    fields: dict[str, str]
+
+    @classmethod
+    def of(cls, request: HttpRequest, fields: dict[str, str]) -> Self:
+        """Return the file that was just chosen, or the earlier one with the choices made in its menus."""
+        form, file = request.POST, request.FILES.get("table")
+        earlier = _state_of(request)
+        if not file and form.get("do") == "columns" and earlier.get("data"):
+            data = base64.b64decode(earlier["data"])
+        else:
+            data = read_upload(file, MAX_LISTS_BYTES, "table")
+            if earlier.get("data") or earlier.get("digest") != hashlib.sha256(data).hexdigest():
+                return cls(TableReader(data), fields)
+        options = TablePreview(**earlier["preview"]).options_from(form)
+        lines = [
+            parse_number(line, "skip_lines", 99_999)
+            for line in re.findall("[^ ,;]+", form.get("skip_lines", ""))
+        ]
+        return cls(TableReader(data, skip_lines=lines, **options), earlier["fields"] or fields)
+
+    def context(self, *, has_filled: bool) -> dict[str, Any]:
+        """Return what the page shows of how the file was read; nothing if it is no table."""
+        preview, data = TablePreview.of(self.reader), self.reader.data
+        state = {
+            "data": base64.b64encode(data).decode() if len(data) <= _MAX_CARRIED_BYTES else "",
+            "digest": hashlib.sha256(data).hexdigest(),
+            "preview": vars(preview),
+            "fields": self.fields if has_filled else {},
+        }
+        skipped = ", ".join(map(str, self.reader.skip_lines))
+        return _context(state, skipped) if preview.headings else {}
+
+
+def _context(state: dict[str, Any], skip_lines: str) -> dict[str, Any]:
+    return TablePreview(**state["preview"]).context(CANDIDATE_HEADINGS) | {
+        "upload": signing.dumps(state, salt=__name__, compress=True),
+        "is_carried": bool(state["data"]),
+        "skip_lines": skip_lines,
+    }
+
+
+def _state_of(request: HttpRequest) -> dict[str, Any]:
+    try:
+        return dict(signing.loads(request.POST.get("upload", ""), salt=__name__))
+    except signing.BadSignature:
+        return {}
+
+
+def earlier_menus(request: HttpRequest) -> dict[str, Any]:
+    """Return the context of the menus that were submitted, to show them again after a mistake in them."""
+    state = _state_of(request) if request.POST.get("do") == "columns" else {}
+    return _context(state, request.POST.get("skip_lines", "")) if state else {}

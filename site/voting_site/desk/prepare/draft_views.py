@@ -1,0 +1,250 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The desk's views for creating an election and editing its draft: name, hours and bureau."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import partial
+from typing import Any
+
+from django.conf import settings
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.utils.translation import gettext as _
+from django.views.decorators.http import require_GET, require_POST
+
+from evote.board import DRAFT_FILE, ElectionFolder
+from evote.documents import describe_quorum
+from evote.encoding import decode_text_file
+from evote.languages import using_zone
+from evote.manifest import Draft, verify_election
+from evote.office import MAX_PROFESSION_BYTES
+from evote.storage import read_bounded
+from voting_site import site_settings
+from voting_site.desk import second_round
+from voting_site.desk.election_folders import STEPS, DeskElection, create, list_elections
+from voting_site.desk.election_templates import TEMPLATES, as_real, first_draft, new_origin, titles_of
+from voting_site.desk.encrypted_election_transfer import discard
+from voting_site.desk.prepare import candidates_table, key_policy_form, timetable_form
+from voting_site.desk.prepare.ballot_editor_page import initial_form
+from voting_site.desk.prepare.optimistic_locking import StaleFormError, revision, verify_current
+from voting_site.desk.prepare.setup_step_decorator import TITLES, get_or_post, setup_step, verify_no_session
+from voting_site.desk.rendering import (
+    DISPLAYED_ERRORS,
+    as_form_error,
+    download,
+    election_view,
+    render_page,
+)
+from voting_site.desk.roll import voter_spreadsheet_parsing
+from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import FormError, clean_line, collect_errors, parse_text, read_upload
+
+
+@get_or_post
+def new(request: HttpRequest) -> HttpResponse:
+    """Create an election from a template or from an uploaded manifest."""
+    form_error = None
+    if request.method == "POST":
+        try:
+            return redirect(_create_from_form(request).page(STEPS[0]))
+        except DISPLAYED_ERRORS as error:
+            form_error = as_form_error(error)
+    return render_page(
+        request, "new", examples=TEMPLATES, typed=request.POST, form_error=form_error, titles=TITLES.values()
+    )
+
+
+def _create_from_form(request: HttpRequest) -> DeskElection:
+    form = request.POST
+    zone = "" if settings.DESK_IS_LOCAL else settings.TIME_ZONE
+    if "open" in form:
+        data = read_upload(request.FILES.get("manifest"), Draft.max_bytes, "manifest")
+        draft = Draft.from_edited_text(decode_text_file(data, DRAFT_FILE, "ENC-5").encode())
+        verify_election(draft)
+        return create(_without_shared_issuer(draft), to_do=["electors", "review"], zone=zone)
+    (title, organiser), kind = collect_errors(partial(_names, form), partial(_chosen_template, form))
+    template = TEMPLATES[kind]
+    draft = first_draft(template, title, real="trial" not in form).replace(title=organiser or title)
+    for status in map(ElectionStatus, list_elections()):  # left behind by the browser's Back button
+        if not status.load_error and status.notes.to_do == list(STEPS) and status.election.event == title:
+            discard(status.desk_election.folder)
+    names = {"organiser": organiser, "number_name": template.number_name}
+    return create(draft, example=kind, to_do=list(STEPS), zone=zone, **names)
+
+
+def _without_shared_issuer(draft: Draft) -> Draft:
+    """Give a copy of one of this desk's elections no voting codes and its own origin, so that no letter fits both."""
+    readable = (status for status in map(ElectionStatus, list_elections()) if not status.load_error)
+    if draft.issuer and any(status.election.origin == draft.origin for status in readable):
+        return draft.with_issuer(None).replace(origin=new_origin(draft.event))
+    return draft
+
+
+def _organiser(form: Mapping[str, Any]) -> str:
+    """Return the name of the organisation that holds the election: as typed on a laptop, as configured on a server.
+
+    The minutes print it beside the election's name.
+    """
+    typed = form.get("organiser", "") if settings.DESK_IS_LOCAL else site_settings.current().organiser
+    return parse_text(typed, "organiser", missing="") if clean_line(typed) else ""
+
+
+def _names(form: Mapping[str, Any]) -> list[str]:
+    """Validate a submitted form and return the name of the election and the name of the organisation that holds it."""
+    title = partial(parse_text, form.get("title", ""), "title", missing=_("Give the election a name."))
+    return collect_errors(title, partial(_organiser, form))
+
+
+def _chosen_template(form: Mapping[str, Any]) -> str:
+    if form.get("example", "") not in TEMPLATES:
+        raise FormError(_("Choose a kind of vote."), "example")
+    return str(form["example"])
+
+
+@require_POST
+@election_view
+def begin_second_round(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Create the second round of a counted election, or redirect to it if it exists."""
+    first = status.desk_election
+    if existing := second_round.second_round_of(first):
+        return redirect(existing.url)
+    second = second_round.existing_or_new(first)
+    return redirect(second.page("ballots") if second else first.url)
+
+
+@setup_step
+def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Handle the page for editing the vote's opening time, closing time and time zone; return whether it saved them."""
+    desk_election, draft = status.desk_election, status.desk_election.office.draft
+    typed = timetable_form.to_fields(draft)
+    if "hours" in status.notes.to_do and status.notes.example:
+        typed = {"zone": typed["zone"], "opens_hour": "09:00", "closes_hour": "17:00"}
+    grace = (draft.timetable.grace_ends - draft.timetable.closes) // 60
+    count = timetable_form.minutes_after((request.POST or typed).get("closes_hour", ""), grace)
+    context |= {
+        "typed": request.POST or typed,
+        "zones": timetable_form.zones(typed["zone"]),
+        "grace": grace,
+        "count": count,
+        "publishes_early": bool(draft.publication.times),
+    }
+    if request.POST:
+        changed = timetable_form.with_hours(draft, request.POST)
+        if changed != draft:
+            verify_current(request, desk_election, "hours")
+        with using_zone(request.POST["zone"]):
+            desk_election.office.revise(changed)
+        desk_election.update_notes(zone=request.POST["zone"])
+    return bool(request.POST)
+
+
+@setup_step
+def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Handle the page for editing who holds shares of the decryption key, and how many are needed to decrypt.
+
+    Return whether this key policy was saved.
+    """
+    office = status.desk_election.office
+    policy = office.draft.policy
+    if request.POST:
+        bureau = key_policy_form.from_form(request.POST)
+    else:
+        bureau = (
+            key_policy_form.empty_form(status.notes.example)
+            if "bureau" in status.notes.to_do
+            else key_policy_form.from_policy(policy)
+        )
+    roles = dict.fromkeys((*key_policy_form.ROLES, *(member.role for _group, member in policy.members)))
+    context |= {
+        "bureau": bureau,
+        "roles": [(role, key_policy_form.role_label(role)) for role in roles],
+        "own_rule": not key_policy_form.is_expressible(policy) and describe_quorum(policy),
+    }
+    if "more" in request.POST:
+        bureau.people.append(("", key_policy_form.empty_form(status.notes.example).people[-1][1]))
+        context["focus"] = f"name-{len(bureau.people) - 1}"
+    elif request.POST:
+        if (changed := key_policy_form.to_policy(bureau, policy)) != policy:
+            verify_current(request, status.desk_election, "bureau")
+        office.revise(office.draft.replace(policy=changed))
+        return True
+    return False
+
+
+@get_or_post
+@election_view
+def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Edit the election's name, its organiser, and whether it is a test."""
+    desk_election, draft, form, form_error = (
+        status.desk_election,
+        status.desk_election.office.draft,
+        request.POST,
+        None,
+    )
+    if not status.may_change:
+        return redirect(desk_election.url)
+    verify_no_session(desk_election)
+    if form:
+        try:
+            (title, organiser), own = _names(form), draft.title not in (draft.event, status.notes.organiser)
+            changed = draft.replace(event=title, title=draft.title if own else organiser or title)
+            if ("trial" in form) != status.is_test:
+                if status.has_key or (not settings.DESK_IS_LOCAL and status.progress.meeting):
+                    raise FormError(_("The key has been created, so this can no longer change."), "trial")
+                if draft.issuer:
+                    words = _(
+                        "Switch voting codes off first: a test and a real election must not share letters."
+                    )
+                    raise FormError(words, "trial")
+                changed = changed.replace(mode="TEST") if "trial" in form else as_real(changed)
+            if (changed, organiser) != (draft, status.notes.organiser):
+                verify_current(request, desk_election, "rename")
+            if (draft.mode, changed.mode) == ("TEST", "REAL"):
+                desk_election.mark_step("review", done=False)  # a trial is not asked about small counts
+            desk_election.office.revise(changed)
+            desk_election.update_notes(organiser=organiser)
+            return redirect(desk_election.page("review"))
+        except DISPLAYED_ERRORS as error:
+            form_error = as_form_error(error)
+    typed = form or {"title": draft.event, "organiser": status.notes.organiser, "trial": status.is_test}
+    context = {
+        "revision": revision(request, desk_election, "rename", form_error),
+        "stale": isinstance(form_error, StaleFormError),
+    }
+    return render_page(request, "rename", status=status, typed=typed, form_error=form_error, **context)
+
+
+@require_GET
+@election_view
+def preview(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Preview a ballot as voters will see it, using the voting site's own templates."""
+    contests = status.election.contests
+    contest = next((contest for contest in contests if contest.id == request.GET.get("ballot")), contests[0])
+    return render_page(
+        request,
+        "preview",
+        status=status,
+        contest=contest,
+        preview=True,
+        titles=titles_of(status.election),
+    )
+
+
+@require_GET
+@election_view
+def statement(request: HttpRequest, status: ElectionStatus, file: str) -> HttpResponse:
+    """Download a candidate statement or a motion's text that the preview links to."""
+    if not any(file == attachment.file for attachment in status.election.attachments):
+        raise Http404
+    path = ElectionFolder(status.desk_election.folder).professions / file
+    return download(read_bounded(path, MAX_PROFESSION_BYTES), file)
+
+
+@require_GET
+@election_view
+def spreadsheet_template(request: HttpRequest, status: ElectionStatus, table: str) -> HttpResponse:
+    """Download the CSV template for voters or for candidates."""
+    if table == "electors":
+        return download(voter_spreadsheet_parsing.template_csv(status.election), "electors.csv", "text/csv")
+    return download(candidates_table.template_csv(initial_form(status)), "candidates.csv", "text/csv")

@@ -1,0 +1,258 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The desk's page of electors: uploading their table, choosing its columns and rules, and correcting its rows."""
+
+from __future__ import annotations
+
+from collections import Counter
+from itertools import islice
+from typing import Any, Final
+
+from django.conf import settings
+from django.http import Http404, HttpRequest, HttpResponse, JsonResponse, QueryDict
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+from django.views.decorators.http import require_GET
+
+from evote import Office
+from evote.box.stores import Roll
+from evote.encoding import is_visible
+from evote.errors import ParameterError
+from evote.manifest import Election
+from evote.office import MAX_RULES_BYTES, Exclusion, PreparedRoll
+from evote.storage import hold_lock, is_file, make_folder
+from evote.tables import write_table
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.election_templates import titles_of
+from voting_site.desk.prepare.optimistic_locking import verify_current
+from voting_site.desk.prepare.setup_step_decorator import setup_step
+from voting_site.desk.rendering import download, election_view
+from voting_site.desk.roll import voter_import, voter_upload
+from voting_site.desk.roll.voter_spreadsheet_parsing import (
+    MAX_TABLE_BYTES,
+    RowError,
+    VoterTable,
+    apply_corrections,
+    assign_colleges,
+    check_rows,
+    table_warnings,
+)
+from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import FormError, read_upload, translated
+from voting_site.time_formatting import language
+
+_MAX_ERRORS_SHOWN, _MAX_VOTERS_SHOWN = 30, 300
+_NO_ELECTOR: Final = "none"
+
+
+@setup_step
+def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Handle the page for uploading and correcting the voters' spreadsheet; return whether this setup step is done."""
+    desk_election, is_done = status.desk_election, False
+    is_first = not is_file(desk_election.desk_path(voter_import.IMPORTED_FILE))
+    try:
+        if request.POST:
+            make_folder(desk_election.desk_path(""), mode=0o700)
+            with hold_lock(desk_election.desk_path("electors.lock")):  # a long reading invites a second click
+                is_done = _handle(request, desk_election)
+    finally:
+        context |= {} if is_done else _context(desk_election)
+    if is_done := is_done or (is_first and "table" in request.FILES and _announce_roll(request, context)):
+        voter_upload.discard(desk_election)
+    return is_done
+
+
+def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
+    """Do what a form asks; return whether the organiser accepts the roll and goes on."""
+    form, preview = request.POST, voter_upload.preview(desk_election)
+    if not request.FILES:
+        verify_current(request, desk_election, "electors")
+    table = voter_import.pending_table(desk_election)
+    if "table" in request.FILES or "read" in form:
+        data = read_upload(file := request.FILES.get("table"), MAX_TABLE_BYTES, "table")
+        table = voter_upload.read(desk_election, getattr(file, "name", ""), data)
+    elif "rules" in request.FILES or "read-rules" in form or "no-rules" in form:
+        rules = (
+            None if "no-rules" in form else read_upload(request.FILES.get("rules"), MAX_RULES_BYTES, "rules")
+        )
+        voter_upload.set_rules(desk_election, rules)
+        table = voter_upload.read_again(desk_election, preview.options) if preview else None
+        if table is None and voter_import.rules_differ(desk_election):
+            desk_election.mark_step("electors", done=False)
+    elif preview and "columns" in form:
+        table = voter_upload.read_again(desk_election, preview.options_from(form))
+    elif table and not table.asks_weights and "unweighted" in form:  # a ranking was added since
+        for row in table.rows.values():
+            row.pop("weight", None)
+    elif preview and "unweighted" in form:
+        choices = preview.options["choices"] | {"weight": ""}
+        table = voter_upload.read_again(desk_election, preview.options | {"choices": choices})
+    elif table and "keep" in form:
+        voter_upload.discard(desk_election)
+        voter_import.discard_pending(desk_election)
+        if kept := voter_import.imported_table(desk_election):
+            voter_upload.set_rules(desk_election, kept.rules.encode() or None)
+        return False
+    elif table:
+        table.asks_weights &= "weighted" not in form
+        assign_colleges(table, _chosen_colleges(form, desk_election.election))
+        apply_corrections(table, form)
+    elif Office(desk_election.folder).voters() and not voter_import.rules_differ(desk_election):
+        return True
+    else:
+        raise FormError(_("First choose a file."), "table")
+    if table:
+        voter_import.import_table(desk_election, table, agreed="agreed" in form)
+    return False
+
+
+def _colleges(election: Election) -> list[str]:
+    return list(dict.fromkeys(contest.college for contest in election.contests))
+
+
+def _chosen_colleges(form: QueryDict, election: Election) -> dict[str, str | None]:
+    """Return the college that was chosen for each unknown value; None for those who are not electors."""
+    answers: dict[str, str | None] = {
+        _NO_ELECTOR: None,
+        **{f"={college}": college for college in _colleges(election)},
+    }
+    pairs = (
+        (form.get(f"value-{number}", ""), form.get(f"college-{number}", ""))
+        for number in range(_MAX_ERRORS_SHOWN)
+    )
+    return {value: answers[answer] for value, answer in pairs if answer in answers}
+
+
+def _announce_roll(request: HttpRequest, context: dict[str, Any]) -> bool:
+    """On a server, report a roll with nothing to check on the next page, to spare one; return whether it does."""
+    preview, table = context["preview"], context["table"]
+    if settings.DESK_IS_LOCAL or not context.get("voters") or table.rules or len(context["colleges"]) > 1:
+        return False
+    if (
+        preview.unread
+        or preview.hidden_rows
+        or preview.sheets[1:]
+        or any(map(context.get, ("remarks", "no_account", "weights")))
+    ):
+        return False
+    words = ngettext(
+        "%(count)s elector was read from “%(file)s”. You can check the names in the review.",
+        "%(count)s electors were read from “%(file)s”. You can check the names in the review.",
+        context["voters"],
+    )
+    request.session["site_notice"] = (
+        words % {"count": context["voters"], "file": table.file} + " " + context["columns_read"]
+    )
+    return True
+
+
+def _context(desk_election: DeskElection) -> dict[str, Any]:
+    pending, preview = voter_import.pending_table(desk_election), voter_upload.preview(desk_election)
+    table, rules = pending or voter_import.imported_table(desk_election), voter_upload.rules(desk_election)
+    context = {
+        "colleges": _colleges(desk_election.election),
+        "table": table,
+        "has_rules": bool(rules),
+        "rules_differ": table and table.rules != rules,
+        "may_keep": pending and is_file(desk_election.desk_path(voter_import.IMPORTED_FILE)),
+    }
+    if preview and table:
+        context |= preview.context(table.labels)
+    return context | (
+        _pending_context(desk_election, pending) if pending else _roll_context(desk_election, table)
+    )
+
+
+def _pending_context(desk_election: DeskElection, table: VoterTable) -> dict[str, Any]:
+    """Return the first question that keeps a table from being imported."""
+    try:
+        prepared, errors = check_rows(table, desk_election.election)
+    except ParameterError as error:
+        return {"refusal": translated(error)}
+    for fault in errors:  # all rows at once, since a ranking takes no weights
+        if fault.column == "weight" and fault.unknown and fault.row.get("weight"):
+            return {"weights_refused": fault.text}
+    if table.asks_weights:
+        return {"weights": None if errors else prepared.describe_weights()}
+    unknown = [error for error in errors if error.unknown is not None]
+    if values := Counter(
+        error.unknown
+        for error in unknown
+        if error.column == "college" and error.unknown == error.row.get("college", "")
+    ):
+        return {"unknown_colleges": values.most_common(_MAX_ERRORS_SHOWN)}
+    if errors:
+        labels = table.labels
+        return {
+            "uncovered": Counter(error.text for error in unknown).most_common(_MAX_ERRORS_SHOWN),
+            "faults": [(error, _fields(error, labels)) for error in errors[:_MAX_ERRORS_SHOWN]],
+            "count": len(errors),
+            "right": len(table.rows) - len(errors),
+        }
+    if not prepared.roll.entries:
+        return {"refusal": _("Nobody in this table is an elector.")}
+    leaving = voter_import.removed_voters(desk_election, voter_import.without_excluded(table, prepared))
+    return {"leaving": leaving[:_MAX_VOTERS_SHOWN], "count": len(leaving)}
+
+
+def _fields(error: RowError, labels: dict[str, object]) -> list[tuple[str, object, str]]:
+    """Return the column, label and value of each field in which a row is corrected."""
+    return [
+        (
+            name,
+            label,
+            "".join(character for character in error.row.get(name, "") if is_visible(f"a{character}a")),
+        )
+        for name, label in labels.items()
+        if name in (*error.row, error.column) or {name, error.column} == {"email", "phone"}  # either will do
+    ]
+
+
+def _imported(desk_election: DeskElection, table: VoterTable | None) -> PreparedRoll:
+    excluded = sorted(Exclusion(*person) for person in table.excluded) if table else ()
+    return PreparedRoll(Roll(tuple(Office(desk_election.folder).voters())), tuple(excluded))
+
+
+def _roll_context(desk_election: DeskElection, table: VoterTable | None) -> dict[str, Any]:
+    imported = _imported(desk_election, table)
+    voters = Counter(slot.contest for voter in imported.roll.entries for slot in voter.slots)
+    return {
+        "voters": imported.roll.voters,
+        "by_ballot": [(title, voters[name]) for name, title in titles_of(desk_election.election).items()],
+        "weights": imported.describe_weights(),
+        "exclusions": list(imported.describe_exclusions()),
+        "excluded": imported.excluded[:_MAX_VOTERS_SHOWN],
+        "first": list(islice(table.rows.values(), _MAX_VOTERS_SHOWN)) if table else [],
+        "no_account": voter_import.sign_in_warning(desk_election, imported.roll.entries),
+        "remarks": list(table_warnings(table)) if table else [],
+    }
+
+
+@require_GET
+@election_view
+def progress(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Tell the page which share of a large table has been read."""
+    return JsonResponse(voter_upload.progress(status.desk_election), safe=False)
+
+
+@require_GET
+@election_view
+def table_download(request: HttpRequest, status: ElectionStatus, table: str) -> HttpResponse:
+    """Download the roll, those who are excluded from it, or the rules; without rules, a model of them."""
+    desk_election = status.desk_election
+    if table == "rules":
+        data = voter_upload.rules(desk_election).encode() or _rules_model(status.election)
+    elif table in ("roll", "excluded"):
+        imported = _imported(desk_election, voter_import.imported_table(desk_election))
+        data = imported.to_csv() if table == "roll" else imported.exclusions_csv(language())
+    else:
+        raise Http404
+    return download(data, f"{table}.csv", "text/csv")
+
+
+def _rules_model(election: Election) -> bytes:
+    rows = [
+        (_("Category"), _("Position"), _("Ballots"), _("Reason")),
+        ("", _("retired; left"), _("Not an elector"), _("No longer on the staff")),
+        *((college, _("active; on leave"), college, "") for college in _colleges(election)),
+    ]
+    return write_table(rows, separator=";", mark=True)

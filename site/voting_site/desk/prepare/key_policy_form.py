@@ -1,0 +1,175 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The form for the bureau's key policy: who the trustees are, and how many are needed to decrypt."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import partial
+from itertools import count, takewhile
+from typing import Any, Final
+
+from django.utils.translation import gettext as _
+
+from evote.documents import describe_quorum, role_name
+from evote.encoding import name_key
+from evote.manifest import MAX_GROUP_SIZE, Group, KeyPolicy, Member
+from voting_site.desk.election_folders import claim_unique_name, slug
+from voting_site.form_validation import (
+    FormError,
+    clean_line,
+    collect_errors,
+    parse_number,
+    parse_text,
+    translated,
+)
+
+ROLES: Final = ("president", "secretary", "delegate", "trustee", "substitute")
+_OFFICERS: Final = ROLES[:2]
+
+
+def role_label(role: str) -> str:
+    """Return the word for a person who has this role. The library's French names the office instead."""
+    labels = {
+        "president": _("president"),
+        "secretary": _("secretary"),
+        "delegate": _("delegate"),
+        "trustee": _("trustee"),
+        "substitute": _("substitute"),
+    }
+    return labels.get(role) or translated(role_name(role))
+
+
+def quorum_in_words(policy: KeyPolicy) -> str:
+    """Say how many trustees can decrypt. Groups are named only if there are several."""
+    group, *others = policy.groups
+    if others:
+        return translated(describe_quorum(policy))
+    return _("%(needed)s of the %(all)s trustees") % {"needed": group.threshold, "all": group.size}
+
+
+@dataclass
+class BureauForm:
+    """The unvalidated values of the form that names the trustees (key holders) and how many are needed to decrypt.
+
+    Attributes:
+        people: Pairs of name and role; a substitute follows the person whom they stand in for.
+        rule: "any" for any trustees, or "officer" for the president or the secretary plus some of the others.
+        needed: The threshold, as typed.
+        rivals: Whether two disjoint groups may each be able to decrypt.
+    """
+
+    people: list[tuple[str, str]]
+    rule: str = "any"
+    needed: str = ""
+    rivals: bool = False
+
+
+def empty_form(example: str) -> BureauForm:
+    """Return the form for naming trustees, with no names yet and the roles that suit an election template.
+
+    Only elections between candidate lists have the role of delegate.
+    """
+    other = "delegate" if example in ("works-council", "lists") else "trustee"
+    return BureauForm([("", role) for role in (*_OFFICERS, other, other, other)])
+
+
+def from_policy(policy: KeyPolicy) -> BureauForm:
+    """Return the form for naming trustees, filled in from a key policy (who holds key shares, how many must act)."""
+    people = [
+        (member.name, member.role)
+        for group in policy.groups
+        for member in sorted(group.members, key=lambda member: (member.index, member.role == "substitute"))
+    ]
+    rule = "any" if len(policy.groups) == 1 else "officer"
+    return BureauForm(list(people), rule, str(policy.groups[-1].threshold), policy.accept_disjoint_quorums)
+
+
+def from_form(form: Mapping[str, Any]) -> BureauForm:
+    """Parse the form that names the trustees and the decryption threshold from submitted POST data."""
+    rows = takewhile(lambda row: f"name-{row}" in form, count())
+    people = [(form[f"name-{row}"], form.get(f"role-{row}", "")) for row in rows]
+    return BureauForm(people, form.get("rule", ""), form.get("needed", ""), "rivals" in form)
+
+
+def is_expressible(policy: KeyPolicy) -> bool:
+    """Tell whether a key policy (groups of trustees and thresholds) is simple enough for the web form to represent."""
+    first, *others = policy.groups
+    officers = first.threshold == 1 and {member.role for member in first.members} <= {
+        *_OFFICERS,
+        "substitute",
+    }
+    return not others or (len(others) == 1 and officers)
+
+
+def to_policy(bureau: BureauForm, old: KeyPolicy) -> KeyPolicy:
+    """Validate the form for naming trustees, and return the key policy: who holds key shares, and how many must act.
+
+    Trustees keep their ids. An unchanged form returns `old`.
+    """
+    bureau.needed = bureau.needed.strip()
+    if [trustee for trustee in bureau.people if trustee[0].strip()] == (
+        before := from_policy(old)
+    ).people and ((bureau.rule, bureau.needed, bureau.rivals) == (before.rule, before.needed, before.rivals)):
+        return old
+    collect_errors(
+        *(
+            partial(_verify_name, bureau, row)
+            for row, trustee in enumerate(bureau.people)
+            if trustee[0].strip()
+        )
+    )
+    officers, others = _members(bureau, old)
+    size = max((trustee.index for trustee in others), default=0)
+    if not bureau.needed and size:
+        bureau.needed = str(size // 2 + 1)
+    if size < 2:
+        raise FormError(_("Name more people: nobody may be able to open the box alone."), "name-0")
+    needed = parse_number(bureau.needed, "needed", size)
+    if needed == 1 and not officers:
+        raise FormError(_("Nobody may be able to open the box alone. Enter 2 or more."), "needed")
+    if 2 * needed <= size and not bureau.rivals:
+        words = _(
+            "Two separate groups could each open the box. Enter %(least)s or more, or tick the box below."
+        )
+        raise FormError(words % {"least": size // 2 + 1}, "needed")
+    name = _("Other trustees") if officers else _("Election bureau")
+    groups = [Group.make(id="members", name=name, threshold=needed, members=others)]
+    if officers:
+        groups.insert(
+            0, Group.make(id="officers", name=_("President and secretary"), threshold=1, members=officers)
+        )
+    return old.replace(groups=groups, accept_disjoint_quorums=bureau.rivals)
+
+
+def _verify_name(bureau: BureauForm, row: int) -> None:
+    name = parse_text(bureau.people[row][0], f"name-{row}", missing="")
+    if any(name_key(earlier) == name_key(name) for earlier, _role in bureau.people[:row] if earlier.strip()):
+        raise FormError(_("%(name)s appears twice.") % {"name": name}, f"name-{row}")
+
+
+def _members(bureau: BureauForm, old: KeyPolicy) -> tuple[list[Member], list[Member]]:
+    ids = {member.name: member.id for _group, member in old.members}
+    taken = set(ids.values())
+    officers: list[Member] = []
+    others: list[Member] = []
+    group: list[Member] = []
+    for row, (typed, role) in enumerate(bureau.people):
+        if not typed.strip():
+            continue
+        name = clean_line(typed)
+        if role != "substitute":
+            group = officers if bureau.rule == "officer" and role in _OFFICERS else others
+        elif not group:
+            raise FormError(_("Put a substitute below the person whom they stand in for."), f"role-{row}")
+        index = (group[-1].index if group else 0) + (role != "substitute")
+        if index > MAX_GROUP_SIZE:
+            raise FormError(
+                _("At most %(most)s people can hold the key.") % {"most": MAX_GROUP_SIZE}, f"name-{row}"
+            )
+        member = ids.get(name) or claim_unique_name(slug(name) or "holder", taken)
+        group.append(Member.make(index=index, id=member, name=name, role=role))
+    roles = {member.role for member in (*officers, *others)}
+    if "secretary-holds" in old.shape_rules and not roles >= {*_OFFICERS}:
+        raise FormError(_("The bureau needs a president and a secretary."), "name-0")
+    return officers, others

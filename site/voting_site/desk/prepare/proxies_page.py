@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The desk's page of proxies, and the attendance list that shows who was present or represented."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from django.core.paginator import Paginator
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.utils.translation import gettext as _
+from django.views.decorators.http import require_POST
+
+from evote.documents import describe_proxies
+from evote.notices import collect_notices, notice
+from evote.office import MAX_PROXIES_BYTES
+from evote.tables import TableReader
+from voting_site.desk.prepare.setup_step_decorator import get_or_post, verify_no_session
+from voting_site.desk.rendering import (
+    DISPLAYED_ERRORS,
+    as_form_error,
+    download,
+    election_view,
+    render_page,
+)
+from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import FormError, clean_line, parse_number, read_upload
+from voting_site.result_publishing import is_published
+from voting_site.time_formatting import language
+
+_PAGE_SIZE: Final = 200
+_MAX_LINES_AS_PDF: Final = 5000  # a longer list takes too much memory to typeset, and is given as HTML
+
+
+@get_or_post
+@election_view
+def proxies_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Show the proxies in force, and set their limit, add some or revoke one. It never shows who has voted."""
+    desk_election, form_error = status.desk_election, None
+    if desk_election.is_copy or status.notes.away:
+        return redirect(desk_election.url)
+    with collect_notices() as noticed:
+        try:
+            if request.method == "POST":
+                _change(request, status)
+                if not noticed.sentences:
+                    return redirect(desk_election.page("proxies"))
+        except DISPLAYED_ERRORS as error:
+            form_error = as_form_error(error)
+    proxies = desk_election.office.proxies()
+    names = (
+        {voter.id: f"{voter.name} ({voter.id})" for voter in desk_election.office.voters()} if proxies else {}
+    )
+    rows = [
+        (giver, names.get(giver, giver), names.get(holder, holder))
+        for giver, holder in reversed(proxies.items())
+    ]
+    return render_page(
+        request,
+        "proxies",
+        status=status,
+        form_error=form_error,
+        typed=request.POST,
+        notices=noticed.sentences.values(),
+        rule=list(describe_proxies(status.election)),
+        proxies=Paginator(rows, _PAGE_SIZE).get_page(request.GET.get("page")),
+        may_revoke=not (status.election.issuer or is_published(desk_election.folder)),
+    )
+
+
+def _change(request: HttpRequest, status: ElectionStatus) -> None:
+    form, office = request.POST, status.desk_election.office
+    verify_no_session(status.desk_election)
+    if "revoke" in form:
+        office.revoke_proxy(form.get("revoke", ""))
+    elif "giver" in form:
+        for field_id in ("giver", "holder"):
+            if not clean_line(form.get(field_id, "")):
+                raise FormError(_("Enter this elector’s number or whole name."), field_id)
+        office.add_proxy(clean_line(form.get("giver", "")), clean_line(form.get("holder", "")))
+    elif "limit" not in form:
+        office.import_proxies(
+            reader := TableReader(read_upload(request.FILES.get("table"), MAX_PROXIES_BYTES, "table"))
+        )
+        words = _("Givers were read from “%(giver)s”, and proxy holders from “%(holder)s”.")
+        notice(
+            "{remark}", remark=words % {name: reader.header.heading_of(name) for name in ("giver", "holder")}
+        )
+    elif status.may_change:
+        limit = form.get("limit", "")
+        office.allow_proxies(0 if limit.strip() in ("", "0") else parse_number(limit, "limit", 100))
+    else:
+        raise FormError(_("This is no longer possible."))
+
+
+@require_POST
+@election_view
+def attendance_list(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Download the attendance list to print and sign, once the results are published."""
+    if not is_published(status.desk_election.folder):
+        raise FormError(_("The attendance list is available once the results are published."))
+    office = status.desk_election.office
+    pdf = sum(unit.voters for unit in office.election.manifest.roll) <= _MAX_LINES_AS_PDF
+    data = office.attendance_list(reason=_("To print and sign."), language=language(), pdf=pdf)
+    return download(data, f"attendance.{'pdf' if pdf else 'html'}")

@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The decorator and titles shared by the pages of an election's setup steps."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import wraps
+from typing import Any, Final
+
+from django.conf import settings
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.http import require_http_methods
+
+from evote.notices import collect_notices
+from voting_site.desk.election_folders import STEPS, DeskElection
+from voting_site.desk.laptop.wizard_thread import running_wizard
+from voting_site.desk.prepare.optimistic_locking import StaleFormError, revision
+from voting_site.desk.rendering import (
+    DISPLAYED_ERRORS,
+    View,
+    as_form_error,
+    election_view,
+    render_page,
+)
+from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import FormError, translated
+
+TITLES: Final = {
+    "ballots": gettext_lazy("Ballots and candidates"),
+    "hours": gettext_lazy("Hours"),
+    "electors": gettext_lazy("Electors"),
+    "bureau": gettext_lazy("Election bureau"),
+    "review": gettext_lazy("Review"),
+}
+get_or_post = require_http_methods(["GET", "POST"])
+
+
+def verify_no_session(desk_election: DeskElection) -> None:
+    """Raise a FormError if a guided session, such as the key ceremony or the count, is running for the election."""
+    if running_wizard(desk_election):
+        raise FormError(_("A session is under way. Pause it before you change the election."))
+
+
+def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], bool]) -> View:
+    """Decorator that makes a Django view for one page of an election's setup, such as its ballots or its voters.
+
+    The decorated function fills the template context and returns whether it saved.
+
+    After a save the view redirects to the next unfinished step; otherwise it renders the page with any error.
+    """
+    name = view.__name__.removesuffix("_page")
+
+    @get_or_post
+    @election_view
+    @wraps(view)
+    def wrapper(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+        desk_election, context = status.desk_election, dict[str, Any]()
+        if not status.may_change:
+            return redirect(desk_election.url)
+        verify_no_session(desk_election)
+        with collect_notices() as noticed:
+            try:
+                if view(request, status, context):
+                    desk_election.mark_step(name, done=True)
+                    if noticed.sentences and not settings.DESK_IS_LOCAL and name == "electors":
+                        notices = map(translated, noticed.sentences.values())
+                        request.session["site_notice"] = " ".join(
+                            (request.session.get("site_notice", ""), *notices)
+                        )
+                    unfinished = ElectionStatus(desk_election).to_do
+                    return redirect(
+                        desk_election.url
+                        if name == "review" or context.get("to_overview")
+                        else desk_election.page(unfinished[0] if unfinished else "review")
+                    )
+            except DISPLAYED_ERRORS as error:
+                context["form_error"] = as_form_error(error)
+        unfinished = ElectionStatus(desk_election).to_do
+        steps = [(step_name, title, step_name not in unfinished) for step_name, title in TITLES.items()]
+        frame = {
+            "steps": steps,
+            "step": name,
+            "number": STEPS.index(name) + 2,
+            "revision": revision(request, desk_election, name, context.get("form_error")),
+            "stale": isinstance(context.get("form_error"), StaleFormError)
+            and name not in ("electors", "review"),
+            "notices": noticed.sentences.values(),
+        }
+        return render_page(request, name, status=status, **frame, **context)
+
+    return wrapper

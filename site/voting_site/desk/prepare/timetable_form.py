@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The form for an election's opening and closing times and its time zone."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from datetime import datetime, timedelta
+from functools import partial
+from importlib.resources import files
+from typing import Any
+from zoneinfo import ZoneInfo
+
+from django.utils.translation import gettext as _
+
+from evote.languages import display_zone, zone_by_name
+from evote.manifest import Draft, Timetable, daily_publication_times
+from voting_site.form_validation import FormError, collect_errors
+from voting_site.time_formatting import time_of_day
+
+_REGIONS = ("Africa/", "America/", "Asia/", "Atlantic/", "Australia/", "Europe/", "Indian/", "Pacific/")
+_YEAR = 366 * 86_400
+
+
+def zones(current: str = "UTC") -> list[tuple[str, str]]:
+    """Return the time zones to choose from as pairs of key and city, sorted by city.
+
+    Obsolete aliases are left out, but for `current`: saving the form must not change an election's zone.
+    """
+    table = files("tzdata").joinpath("zoneinfo", "zone.tab").read_text(encoding="utf-8")
+    listed = (line.split("\t")[2] for line in table.splitlines() if not line.startswith("#"))
+    keys = {current, *(key for key in listed if key.startswith(_REGIONS))} - {"UTC"}
+    named = ((key, key.rpartition("/")[2].replace("_", " ")) for key in keys)
+    return [*sorted(named, key=lambda zone: zone[::-1]), ("UTC", "UTC")]
+
+
+def to_fields(draft: Draft) -> dict[str, str]:
+    """Return an election draft's opening time, closing time and time zone as the values of the timetable form."""
+    hours = draft.timetable
+    return {"zone": display_zone().key} | fields_of("opens", hours.opens) | fields_of("closes", hours.closes)
+
+
+def fields_of(name: str, seconds: int) -> dict[str, str]:
+    """Return a time as the values of the two fields that `parse_time` reads."""
+    moment = datetime.fromtimestamp(seconds, display_zone())
+    return {f"{name}_day": f"{moment:%Y-%m-%d}", f"{name}_hour": f"{moment:%H:%M}"}
+
+
+def minutes_after(typed: str, minutes: int) -> str:
+    """Return the formatted time of day that is `minutes` after a typed HH:MM; "" if the text is not a valid time."""
+    try:
+        hour = datetime.strptime(f"2001-01-01 {typed[:5]}", "%Y-%m-%d %H:%M").replace(tzinfo=display_zone())
+    except ValueError:
+        return ""
+    return time_of_day(hour + timedelta(minutes=minutes))
+
+
+def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
+    """Return the election draft with the opening and closing times of the submitted form.
+
+    The grace period after the closing keeps its length. Ballots are published at the closing; a draft that also has
+    earlier publication times keeps them, unless the form asks to drop them.
+    """
+    zone, old = zone_by_name(form.get("zone", "")), draft.timetable
+    opens, closes = collect_errors(
+        *(partial(parse_time, form, name, zone, getattr(old, name)) for name in ("opens", "closes"))
+    )
+    if closes <= opens:
+        raise FormError(_("The vote must close after it opens."), "closes_day")
+    if closes <= time.time():
+        raise FormError(_("This date and time have already passed."), "closes_day")
+    if closes - opens > _YEAR:
+        raise FormError(_("The vote would last more than a year. Check both years."), "closes_day")
+    hours = old.replace(opens=opens, closes=closes, grace_ends=closes + old.grace_ends - old.closes)
+    times = () if form.get("at_closing") else _moved(draft.publication.times, old, hours)
+    return draft.replace(timetable=hours, publication=draft.publication.replace(times=times))
+
+
+def _moved(times: tuple[int, ...], old: Timetable, new: Timetable) -> tuple[int, ...]:
+    """Return publication times for new voting hours: daily ones stay daily, and others move with the opening."""
+    if times and times == daily_publication_times(old.opens, old.closes):
+        return daily_publication_times(new.opens, new.closes)
+    moved = (moment + new.opens - old.opens for moment in times)
+    return tuple(moment for moment in moved if moment < new.closes)
+
+
+def parse_time(form: Mapping[str, Any], name: str, zone: ZoneInfo, before: int) -> int:
+    """Parse a day and time from the form as POSIX seconds; keep `before` if they are unchanged."""
+    typed = f"{form.get(f'{name}_day', '')} {form.get(f'{name}_hour', '')[:5]}"
+    if typed == f"{datetime.fromtimestamp(before, zone):%Y-%m-%d %H:%M}":
+        return before
+    try:
+        moment = datetime.strptime(typed, "%Y-%m-%d %H:%M").replace(tzinfo=zone)
+    except ValueError:
+        moment = None
+    if moment is None or not 2000 < moment.year < 3000:
+        raise FormError(_("Enter a day and a time."), f"{name}_day")
+    if moment.timestamp() != moment.replace(fold=1).timestamp():
+        raise FormError(_("The clocks change at that time. Choose another one."), f"{name}_hour")
+    return int(moment.timestamp())

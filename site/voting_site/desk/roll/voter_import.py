@@ -1,0 +1,214 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Imports the spreadsheet of voters as an election's roll, and derives the voters' accounts from it."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import hmac
+from collections import Counter, defaultdict
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import lru_cache
+from typing import Final
+
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+
+from evote import Office
+from evote.box.stores import RegisteredVoter
+from evote.encoding import name_key
+from evote.errors import ParameterError
+from evote.office import PreparedRoll, RollBuilder
+from evote.record import MAX_VOTER_ID_LENGTH
+from evote.storage import is_file, remove_file
+from evote.tables import BadLine, postal_address, read_id
+from voting_site.accounts.contact_validation import mail_address, phone_number
+from voting_site.accounts.identifier_normalisation import number_field
+from voting_site.desk.election_folders import DeskElection, read_json, write_json
+from voting_site.desk.roll import issued_numbers, voter_upload
+from voting_site.desk.roll.vote_weight_privacy_check import weights_of, withdraw_consent
+from voting_site.desk.roll.voter_spreadsheet_parsing import (
+    VoterTable,
+    check_rows,
+    full_name,
+    roll_cells,
+    sign_in_number,
+)
+
+_LETTERS: Final = str.maketrans("IO", "89")  # these look like digits
+_PENDING_FILE, IMPORTED_FILE = "electors-to-mend.json", "electors.json"
+
+
+def pending_table(desk_election: DeskElection) -> VoterTable | None:
+    """Return the uploaded voter table that awaits corrections or confirmation, or None."""
+    return (found := read_json(desk_election.desk_path(_PENDING_FILE))) and VoterTable.from_json(found)
+
+
+def imported_table(desk_election: DeskElection) -> VoterTable | None:
+    """Return the voters' spreadsheet from which the electoral roll was made; None if the admin app imported none."""
+    return (found := read_json(desk_election.desk_path(IMPORTED_FILE))) and VoterTable.from_json(found)
+
+
+def rules_differ(desk_election: DeskElection) -> bool:
+    """Tell whether the eligibility rules have changed since the roll was made."""
+    table = imported_table(desk_election)
+    return table is not None and table.rules != voter_upload.rules(desk_election)
+
+
+def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool = False) -> bool:
+    """Import a spreadsheet of voters as the electoral roll, and return whether that succeeded.
+
+    If it has errors or unconfirmed weights, or removes voters and `agreed` is false, store it as pending instead.
+    """
+    desk_election.mark_step("electors", done=False)
+    table = issued_numbers.renumbered(desk_election, table)
+    write_json(desk_election.desk_path(_PENDING_FILE), vars(table))
+    try:
+        prepared, errors = check_rows(table, desk_election.election)
+    except ParameterError:  # the page of electors says which rule no longer fits the ballots
+        return False
+    if errors or table.asks_weights or not prepared.roll.entries:
+        return False
+    table = without_excluded(table, prepared)
+    if not agreed and removed_voters(desk_election, table):
+        return False
+    before = weights_of(Office(desk_election.folder).voters())
+    desk_election.office.import_roll(prepared)
+    withdraw_consent(desk_election, before, weights_of(prepared.roll.entries))
+    write_json(desk_election.desk_path(IMPORTED_FILE), vars(table))
+    remove_file(desk_election.desk_path(_PENDING_FILE))
+    desk_election.mark_step("electors", done=True)
+    return True
+
+
+def without_excluded(table: VoterTable, prepared: PreparedRoll) -> VoterTable:
+    """Return a table in which those whom the rules exclude have no row, and so get no account."""
+    lines = {str(person.line) for person in prepared.excluded}
+    rows = {line: row for line, row in table.rows.items() if line not in lines}
+    return replace(table, rows=rows, excluded=[*table.excluded, *map(list, prepared.excluded)])
+
+
+def stored_digest(desk_election: DeskElection) -> list[bytes]:
+    """Return what identifies the pending and the imported table, without parsing them."""
+    files = (desk_election.desk_path(name) for name in (_PENDING_FILE, IMPORTED_FILE))
+    return [hashlib.sha256(file.read_bytes()).digest() for file in files if is_file(file)]
+
+
+def removed_voters(desk_election: DeskElection, table: VoterTable) -> list[str]:
+    """Return the names of previously imported voters who are missing from a new spreadsheet of voters.
+
+    Voters are matched by number or by name.
+    """
+    if (before := imported_table(desk_election)) is None:
+        return []
+    has_numbers = not (table.numbered or before.numbered)
+    numbers = {row["voter_id"] for row in table.rows.values()} if has_numbers else set()
+    known = {row["voter_id"] for row in before.rows.values()} if has_numbers else set()
+    names = Counter(name_key(full_name(row)) for row in table.rows.values() if row["voter_id"] not in known)
+    gone = []
+    for row in (row for row in before.rows.values() if row["voter_id"] not in numbers):
+        names[key := name_key(full_name(row))] -= 1
+        gone += [full_name(row)] * (names[key] < 0)
+    return gone
+
+
+def discard_pending(desk_election: DeskElection) -> None:
+    """Delete the uploaded voter table that awaits correction or confirmation, and restore the last imported one."""
+    remove_file(desk_election.desk_path(_PENDING_FILE))
+    if table := imported_table(desk_election):
+        import_table(desk_election, table)
+
+
+def carry_over(first: DeskElection, second: DeskElection) -> None:
+    """Copy voters' contact details from an election's first round to its second, for those on the second's roll."""
+    table = imported_table(first)
+    if table is None or imported_table(second):
+        return
+    issued_numbers.remember(second, issued_numbers.issued(first).values())
+    slots = {voter.id: set(voter.slots) for voter in Office(second.folder).voters()}
+    rows = {line: row for line, row in table.rows.items() if row["voter_id"] in slots}
+    builder = RollBuilder(second.election)
+    for line, row in rows.items():
+        # The first round's rules or cells may name ballots that are not held again.
+        with suppress(BadLine):
+            if (voter := builder.add(int(line), roll_cells(row))) and set(voter.slots) == slots[voter.id]:
+                continue
+        row["contests"] = ";".join(
+            sorted(f"{slot.contest}:{slot.section}:{slot.weight}" for slot in slots[row["voter_id"]])
+        )
+    table = replace(table, rows=rows, rules="", excluded=[])
+    write_json(second.desk_path(IMPORTED_FILE), vars(table))
+
+
+def sign_in_warning(desk_election: DeskElection, roll: Sequence[RegisteredVoter] = ()) -> str:
+    """Return a warning if some voters on the roll cannot sign in because no email or phone is known; otherwise "".
+
+    This happens after the roll was imported on the command line. `roll` spares reading it again.
+    """
+    table, voters = (
+        imported_table(desk_election) or VoterTable(""),
+        {voter.id for voter in roll or Office(desk_election.folder).voters()},
+    )
+    without = len(voters - {row["voter_id"] for row in table.rows.values()})
+    if not without:
+        return ""
+    advice = _(
+        "Read the electors’ spreadsheet on the page of electors, unless the site’s administrator loads the accounts."
+    )
+    if without == len(voters):
+        return (
+            _("Nobody can sign in to this election: the desk has no address for its electors.") + f" {advice}"
+        )
+    words = ngettext(
+        "%(count)s elector cannot sign in: the desk has no address for them.",
+        "%(count)s electors cannot sign in: the desk has no address for them.",
+        without,
+    )
+    return words % {"count": without} + f" {advice}"
+
+
+def accounts_of(desk_election: DeskElection) -> dict[str, dict[str, str]]:
+    """Return the fields of each voter's sign-in account, by voter id, from the imported spreadsheet of voters.
+
+    The sign-in identifier is derived from a secret of the election and the voter's number, email and phone.
+    """
+    if not is_file(desk_election.desk_path(IMPORTED_FILE)):
+        return {}
+    accounts = _derive_accounts(
+        desk_election, desk_election.secret("identifiers"), *stored_digest(desk_election)
+    )
+    return {voter: dict(fields) for voter, fields in accounts.items()}
+
+
+@lru_cache(maxsize=2)  # the overview asks at every change, and 100,000 accounts take seconds
+def _derive_accounts(desk_election: DeskElection, key: bytes, *_digests: bytes) -> dict[str, dict[str, str]]:
+    table = imported_table(desk_election) or VoterTable("")
+    doctors, found = table.are_doctors, {}
+    for cells_by_column in table.rows.values():
+        row = defaultdict(str, cells_by_column)
+        number = sign_in_number(row["voter_id"], doctors=doctors)
+        derived = hmac.digest(key, f"{number} {row['email']} {row['phone']}".encode(), "sha256")
+        found[read_id(row["voter_id"], "voter_id", MAX_VOTER_ID_LENGTH)] = {
+            "first_name": row["first_name"],
+            "last_name": row["name"],
+            "email": row["email"] and mail_address(row["email"]),
+            "phone": row["phone"] and phone_number(row["phone"]),
+            "postal_address": postal_address(row),
+            "identifier": base64.b32encode(derived).decode()[:10].translate(_LETTERS),
+            **dict.fromkeys(("professional_number", "rpps", "openid_subject"), ""),
+            number_field(number): number,
+        }
+    return found
+
+
+def number_name(desk_election: DeskElection) -> str:
+    """Return the sign-in page's label for the number that identifies voters, such as "Staff number".
+
+    It is empty for doctors' professional numbers, which have a built-in label.
+    """
+    table = imported_table(desk_election)
+    if table and table.are_doctors:
+        return ""
+    return (table and table.number_name) or desk_election.notes.number_name

@@ -1,0 +1,320 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Parses, validates and corrects the desk's spreadsheet of voters. `voter_import` stores it."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Final
+
+from django.core.exceptions import ValidationError
+from django.utils.translation import gettext as _
+
+from evote.encoding import name_key, plain_words
+from evote.manifest import Election
+from evote.office import (
+    FIRST_VOTER_NUMBER,
+    MAX_ROLL_BYTES,
+    ROLL_COLUMNS,
+    EligibilityRules,
+    PreparedRoll,
+    RollBuilder,
+    is_total_row,
+)
+from evote.tables import (
+    EMAIL,
+    PHONE,
+    POSTAL_COLUMNS,
+    POSTAL_NAMES,
+    BadLine,
+    TableReader,
+    clean_cell,
+    find_postal_columns,
+    tidy_postal_cell,
+    write_table,
+)
+from voting_site.accounts.contact_validation import mail_address, phone_number
+from voting_site.accounts.identifier_normalisation import plain_number
+from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF
+from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS, FaultsWithHeadings, with_headings
+from voting_site.form_validation import FormError, as_sentence
+
+MAX_TABLE_BYTES: Final = 64 << 20
+_NUMBER_NAMES: Final = {"licence": LICENCES, "matricule": STAFF, "staff": STAFF, "adherent": MEMBERS}
+_RPPS: Final = re.compile("[0-9]{11}")
+_CONTACTS: Final = {"email": mail_address, "phone": phone_number}
+Row = dict[str, str]
+
+
+@dataclass
+class VoterTable:
+    """The rows of an uploaded spreadsheet of voters, which may still contain errors.
+
+    Attributes:
+        rows: The rows by their line in the file. The key `doubt` marks a row whose cells did not fit the columns.
+        numbered: Whether the desk assigned the voters' numbers, because the file has none.
+        number_name: The label for the voters' number that the heading implies, if any.
+        rules: The eligibility rules that apply to the rows, as CSV.
+        excluded: The fields of an `Exclusion` for each person who was taken out of `rows` as no elector.
+        asks_weights: Whether the organiser has yet to confirm that a column holds numbers of votes.
+    """
+
+    file: str
+    rows: dict[str, Row] = field(default_factory=dict)
+    numbered: bool = False
+    number_name: str = ""
+    rules: str = ""
+    excluded: list[list[Any]] = field(default_factory=list)
+    asks_weights: bool = False
+
+    @classmethod
+    def from_json(cls, stored: dict[str, Any]) -> VoterTable:
+        """Load a stored table. Earlier releases kept colleges under `contests`, and took an empty weight for 1."""
+        for row in () if "rules" in stored else stored["rows"].values():
+            if ":" not in row.get("contests", ":") and (college := row.pop("contests")):
+                row["college"] = college
+            if row.get("weight") == "":
+                row["weight"] = "1"
+        return cls(**stored)
+
+    @property
+    def eligibility_rules(self) -> EligibilityRules | None:
+        """The parsed `rules`, if there are any."""
+        return EligibilityRules.read(self.rules) if self.rules else None
+
+    @property
+    def labels(self) -> dict[str, object]:
+        """The name to show for each column."""
+        rules = self.eligibility_rules
+        return {**VOTER_HEADINGS, **(rules.headings if rules else {})}
+
+    @property
+    def are_doctors(self) -> bool:
+        """Whether most voters' numbers have 11 digits, as in the French register of health professionals (RPPS)."""
+        return 2 * sum(bool(_RPPS.fullmatch(row["voter_id"])) for row in self.rows.values()) > len(self.rows)
+
+
+@dataclass(frozen=True)
+class RowError:
+    """An invalid row of the voter table, with the column to correct, the message, and `BadLine.unknown`."""
+
+    line: str
+    row: Row
+    column: str
+    text: str
+    unknown: str | None = None
+
+    @property
+    def is_total(self) -> bool:
+        """Whether this row of the voters' spreadsheet is a line of totals rather than a voter."""
+        return is_total_row(self.row)
+
+
+def read_table(name: str, reader: TableReader, election: Election, rules: str = "") -> VoterTable:
+    """Parse a spreadsheet of voters, keeping invalid rows for correction. If `reader.is_unclear`, no row is read."""
+    faults = FaultsWithHeadings("The roll was not imported: {reason}.", "", "", headings=VOTER_HEADINGS)
+    table = VoterTable(name, rules=rules)
+    builder = RollBuilder(election, table.eligibility_rules)
+    # The college is read even for a single ballot, since others may be added later.
+    more = [EMAIL, PHONE, *(column for column in ROLL_COLUMNS if column.name == "college" and not rules)]
+    columns = {column.name: column for column in builder.columns}
+    columns |= {column.name: column for column in more if column.name not in columns}
+    postal_choices = {column: choice for column, choice in reader.choices.items() if column in POSTAL_NAMES}
+    reader.choices = {column: choice for column, choice in reader.choices.items() if column in columns}
+    lines, header = reader.open(list(columns.values()), faults, MAX_ROLL_BYTES), reader.header
+    if not reader.preview:
+        faults.refuse_if_any()
+        raise FormError(_("This table names nobody."), "table")
+    header.missing += ["college"] * builder.lacks_colleges(reader)
+    header.missing += ["email"] * {"email", "phone"}.isdisjoint([*header.positions, *reader.choices])
+    postal = find_postal_columns(reader, postal_choices)
+    if not reader.is_unclear:
+        _read_rows(table, reader, lines, postal)
+        faults.refuse_if_any()
+    # From here on, the reader only serves the preview and its menus.
+    reader.columns, reader.choices = [*reader.columns, *POSTAL_COLUMNS], {**reader.choices, **postal_choices}
+    header.positions |= {
+        name: place for name, place in postal.items() if place not in header.positions.values()
+    }
+    return table
+
+
+def _read_rows(
+    table: VoterTable, reader: TableReader, lines: Iterator[tuple[int, list[str]]], postal: Mapping[str, int]
+) -> None:
+    header = reader.header
+    table.numbered = "voter_id" not in header.positions
+    heading = plain_words(header.heading_of("voter_id"))
+    table.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
+    for number, (line, cells) in enumerate(lines, FIRST_VOTER_NUMBER):
+        row = {
+            column: _tidied(cells[index]) if index < len(cells) else ""
+            for column, index in header.positions.items()
+        }
+        row |= {name: tidy_postal_cell(cells[index]) for name, index in postal.items() if index < len(cells)}
+        if header.is_too_long(cells):
+            row["doubt"] = " ; ".join(cells)[:300]
+        table.rows[str(line)] = {"voter_id": str(number)} | row
+    table.asks_weights = any(row.get("weight", "1") != "1" for row in table.rows.values())
+
+
+def roll_cells(row: Row) -> Row:
+    """Return a row without its postal address, which has no bearing on whether it is valid."""
+    return {column: cell for column, cell in row.items() if column not in POSTAL_NAMES}
+
+
+def _cell_error(cell: str) -> BadLine | None:
+    """Return the error of an unusable spreadsheet cell, such as a formula error or garbled accents; None if fine."""
+    try:
+        clean_cell(cell)
+    except BadLine as fault:
+        return fault
+    return None
+
+
+def _tidied(cell: str) -> str:
+    """Return a spreadsheet cell's cleaned text; an unusable cell is only stripped, for the organiser to correct."""
+    try:
+        return clean_cell(cell)
+    except BadLine:
+        return cell.strip()
+
+
+def apply_corrections(table: VoterTable, form: Mapping[str, Any]) -> None:
+    """Update an uploaded table of voters with the row corrections and removals that the organiser submitted."""
+    columns = table.labels
+    for line in [column for column in table.rows if f"{column}-name" in form]:
+        row = table.rows[line]
+        row.pop("doubt", None)
+        row |= {column: _tidied(form[key]) for column in columns if (key := f"{line}-{column}") in form}
+        if f"{line}-remove" in form:
+            del table.rows[line]
+
+
+def assign_colleges(table: VoterTable, colleges: Mapping[str, str | None]) -> None:
+    """Replace values of the college column by the colleges that the organiser chose; None is for no elector."""
+    for line, row in list(table.rows.items()):
+        if (value := row.get("college", "")) not in colleges:
+            continue
+        if (college := colleges[value]) is None:
+            table.excluded.append([int(line), row["voter_id"], full_name(row), value or _("No college"), 0])
+            del table.rows[line]
+        else:
+            row["college"] = college
+
+
+def full_name(row: Row) -> str:
+    """Return the voter's first and last name from a row of the voters' spreadsheet."""
+    return f"{row.get('first_name', '')} {row['name']}".strip()
+
+
+def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, list[RowError]]:
+    """Return the roll that a table gives, and the first error of every invalid row.
+
+    Raises `ParameterError` if its rules name a ballot that the election no longer has.
+    """
+    builder, errors = RollBuilder(election, table.eligibility_rules), []
+    doctors, lines = table.are_doctors, dict[object, str]()
+    texts: dict[object, str] = {}
+    for line, row in table.rows.items():
+        cells = roll_cells(row)
+        try:
+            _verify_cells(cells)
+            if builder.add(int(line), cells) is None:
+                continue
+            number = _validate_account(defaultdict(str, row), doctors=doctors)
+            person = table.numbered and (
+                name_key(full_name(row)),
+                row.get("email", "").lower(),
+                row.get("phone"),
+            )
+            if person and (first := lines.setdefault(person, line)) != line:
+                raise FormError(_("This person is already on line %(line)s.") % {"line": first}, "name")
+            if (first := lines.setdefault(number, line)) != line:
+                raise FormError(_("This number is already on line %(line)s.") % {"line": first}, "voter_id")
+        except BadLine as fault:
+            if (key := line if fault.unknown is None else (fault.column, fault.unknown)) not in texts:
+                texts[key] = as_sentence(with_headings(fault, VOTER_HEADINGS).phrase)
+            errors.append(RowError(line, cells, fault.column, texts[key], fault.unknown))
+        except FormError as form_error:
+            errors.append(RowError(line, cells, form_error.field_id, str(form_error)))
+    return builder.result(), errors
+
+
+def _verify_cells(row: Row) -> None:
+    if "doubt" in row:
+        words = _("This line has more cells than there are columns: “%(cells)s”. Check each field.")
+        raise FormError(words % {"cells": row["doubt"]}, "name")
+    for column, cell in row.items():
+        if column not in _CONTACTS and (damage := _cell_error(cell)):
+            raise FormError(as_sentence(damage.phrase), column)
+    if not (row["name"] or is_total_row(row)) or len(row.get("first_name", "") + row["name"]) > 150:
+        raise FormError(_("The name is missing, or far too long."), "name")
+
+
+def _validate_account(row: Row, *, doctors: bool) -> str:
+    """Validate what an elector needs to sign in, and return their normalised number."""
+    column = "voter_id"
+    try:
+        number = sign_in_number(row["voter_id"], doctors=doctors)
+        for column, read in _CONTACTS.items():
+            if row[column]:
+                read(clean_cell(row[column]))
+    except BadLine as fault:
+        raise fault.at(column) from None
+    except (ValueError, ValidationError):
+        raise FormError(_invalid_message(column), column) from None
+    return number
+
+
+def _invalid_message(column: str) -> str:
+    return {
+        "email": _("This is not an email address."),
+        "phone": _("This is not a phone number."),
+    }.get(column, _("The number is missing, or is not one: up to ten letters and digits."))
+
+
+def sign_in_number(cell: str, *, doctors: bool) -> str:
+    """Return a voter's staff, membership or professional number, normalised as it is used for signing in."""
+    if doctors and not _RPPS.fullmatch(cell):
+        raise FormError(_("The other numbers have eleven digits."), "voter_id")
+    return cell if doctors else plain_number(cell)
+
+
+def table_warnings(table: VoterTable) -> Iterator[str]:
+    """Yield warnings about voters who have no email address, or who share one."""
+    by_address: dict[str, list[str]] = defaultdict(list)
+    by_letter: list[str] = []
+    for row in table.rows.values():
+        has_contact = row.get("email") or row.get("phone")
+        (by_address[row.get("email", "").lower()] if has_contact else by_letter).append(full_name(row))
+    if by_letter:
+        words = _("On the roll, and reached by letter, since they have neither email nor phone: %s.")
+        yield words % abbreviated(by_letter)
+    if without := by_address.pop("", None):
+        words = _("No email address, so they need their voter ID by letter: %s.")
+        yield words % abbreviated(without)
+    if sharing := [name for names in by_address.values() if len(names) > 1 for name in names]:
+        yield _("These people share an email address, so one could vote for another: %s.") % abbreviated(
+            sharing
+        )
+
+
+def abbreviated(names: list[str]) -> str:
+    """Join the first ten names, and count the others."""
+    return ", ".join(names[:10]) + f" (+{len(names) - 10})" * (len(names) > 10)
+
+
+def template_csv(election: Election) -> bytes:
+    """Return a CSV template of voters for the organiser to fill in."""
+    colleges = list(dict.fromkeys(contest.college for contest in election.contests))
+    rows = [
+        [_("Number"), _("Last name"), _("First name"), _("Email"), _("College")],
+        *(
+            [str(1001 + index), _("Example"), "A.", "a@example.org", slot]
+            for index, slot in enumerate(colleges)
+        ),
+    ]
+    return write_table([row[: 4 + (len(colleges) > 1)] for row in rows], separator=";", mark=True)

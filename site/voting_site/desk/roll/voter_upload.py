@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The uploaded file of electors and the eligibility rules, kept so that the file can be read again another way.
+
+An export has columns that the election does not need, so it is deleted once the organiser goes on.
+"""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from evote.office import MAX_ROLL_BYTES, EligibilityRules
+from evote.storage import is_file, read_bounded, remove_file, write_durably
+from evote.tables import TableReader
+from voting_site.desk.column_menus import TablePreview
+from voting_site.desk.election_folders import DeskElection, read_json, write_json
+from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable, read_table
+
+_FILE: Final = "electors-upload"
+_PREVIEW: Final = "electors-preview.json"
+_PROGRESS: Final = "electors-progress.json"
+_RULES: Final = "electors-rules.json"
+
+
+def read(desk_election: DeskElection, name: str, data: bytes, **options: Any) -> VoterTable:
+    """Read a file with the present rules, and keep it. `options` are those of `TableReader`."""
+    progress_file = desk_election.desk_path(_PROGRESS)
+    reader = TableReader(
+        data, progress=lambda _what, done, total: write_json(progress_file, done / total), **options
+    )
+    try:
+        table = read_table(name, reader, desk_election.election, rules(desk_election))
+    finally:
+        remove_file(progress_file)
+    discard(desk_election)  # so that no crash leaves a preview beside another file
+    write_durably(desk_election.desk_path(_FILE), data, mode=0o600)
+    write_json(desk_election.desk_path(_PREVIEW), {"file": name, "preview": vars(TablePreview.of(reader))})
+    return table
+
+
+def read_again(desk_election: DeskElection, options: dict[str, Any]) -> VoterTable:
+    """Read the file that was kept; it must have a `preview`."""
+    name = read_json(desk_election.desk_path(_PREVIEW))["file"]
+    return read(desk_election, name, read_bounded(desk_election.desk_path(_FILE), MAX_ROLL_BYTES), **options)
+
+
+def preview(desk_election: DeskElection) -> TablePreview | None:
+    """Return how the file was understood; None if it is no longer kept."""
+    stored = read_json(desk_election.desk_path(_PREVIEW))
+    return TablePreview(**stored["preview"]) if stored else None
+
+
+def progress(desk_election: DeskElection) -> float:
+    """Return the share of its lines that a reading under way has done, or 0."""
+    return float(read_json(desk_election.desk_path(_PROGRESS)) or 0)
+
+
+def discard(desk_election: DeskElection) -> None:
+    """Delete the file and its preview."""
+    for name in (_PREVIEW, _FILE):
+        remove_file(desk_election.desk_path(name))
+
+
+def rules(desk_election: DeskElection) -> str:
+    """Return the rules for the next reading as CSV, or "": those given on the desk, or else the folder's own."""
+    if (given := read_json(desk_election.desk_path(_RULES))) is not None:
+        return str(given)
+    own = desk_election.folder / "eligibility.csv"
+    return EligibilityRules.read(own).to_csv().decode() if is_file(own) else ""
+
+
+def set_rules(desk_election: DeskElection, data: bytes | None) -> None:
+    """Check and keep a table of rules; None removes the rules."""
+    if new := None if data is None else EligibilityRules.read(data):
+        new.verify_contests(desk_election.election)
+    write_json(desk_election.desk_path(_RULES), new.to_csv().decode() if new else "")

@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Django command `mail_merge`, which exports voter identifiers for printed letters."""
+
+from __future__ import annotations
+
+from argparse import ArgumentParser
+from pathlib import Path
+
+from django.core.management.base import BaseCommand, CommandError
+
+from evote.errors import StorageError
+from evote.storage import write_durably
+from evote.tables import write_table
+from voting_site.accounts.models import Account
+from voting_site.accounts.voter_usernames import voter_id
+from voting_site.management.vote_option import add_vote_option, chosen_vote
+from voting_site.models import HelpDeskAction
+from voting_site.sign_in.codes import letter_password
+
+
+class Command(BaseCommand):
+    """Writes the identifiers for the letters to voters."""
+
+    requires_system_checks = ()  # they would load the whole site
+    help = (
+        "Write a table for letters: voter, name, identifier. It is secret; delete it once they are printed."
+    )
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        """Declare the output file and the CSV format options."""
+        add_vote_option(parser)
+        parser.add_argument("file", type=Path)
+        parser.add_argument(
+            "--excel", action="store_true", help="with semicolons and --mark, for a spreadsheet in French"
+        )
+        parser.add_argument(
+            "--mark", action="store_true", help="with a byte order mark, so that spreadsheets keep accents"
+        )
+
+    def handle(self, *, file: Path, excel: bool, mark: bool, vote: str, **_: object) -> None:
+        """Write every voter's id, name and identifier to a CSV file that only its owner can read."""
+        chosen = chosen_vote(vote)
+        accounts = (
+            Account.objects.filter(vote=chosen.key)
+            .exclude(identifier=None)
+            .select_related("user")
+            .order_by("user__last_name", "pk")
+        )
+        rows = [["voter", "name", "identifier", "password"]]
+        for account in accounts:
+            identifier, password = account.identifier or "", letter_password(account)
+            rows.append([voter_id(account.user, chosen), account.user.get_full_name(), identifier, password])
+        width = 4 if any(row[3] for row in rows[1:]) else 3  # released programs read three columns
+        table = write_table(
+            (row[:width] for row in rows), separator=";" if excel else ",", mark=mark or excel
+        )
+        try:
+            write_durably(file, table, mode=0o600)
+        except StorageError as error:
+            raise CommandError(str(error)) from error
+        HelpDeskAction.objects.create(
+            vote=chosen.key, deed=HelpDeskAction.Kind.EXPORTED, detail=str(len(accounts))
+        )

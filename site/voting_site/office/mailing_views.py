@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The pages on which the organiser or the bureau writes to voters."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any, Final
+
+from django.core.exceptions import ValidationError
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.http import require_http_methods
+
+from voting_site.accounts.contact_validation import mail_address
+from voting_site.accounts.models import sends_texts
+from voting_site.accounts.rate_limits import MAX_TEST_MESSAGES, within_limit
+from voting_site.mailings import control, reach, scheduling, wording
+from voting_site.mailings.forms import MailingForm
+from voting_site.office.officer_sign_in import bureau_or_organiser
+from voting_site.outbox import status as outbox
+from voting_site.outbox.messaging import send_and_wait
+from voting_site.outbox.models import NOT_WRITTEN, PENDING, TEXT, Mailing, State
+from voting_site.providers.texts import can_receive_texts, text_parts
+from voting_site.votes import current_vote
+
+TITLES: Final = {
+    "invitation": gettext_lazy("Invitation"),
+    "reminder": gettext_lazy("Reminder"),
+    "results": gettext_lazy("Announcement of the results"),
+}
+SMALLEST_TOTAL: Final = 10
+"""Failed reminders are counted in tens: one failure would tell that the voter with a known bad address abstains."""
+
+
+@require_http_methods(["GET", "POST"])
+@bureau_or_organiser
+def mailings(request: HttpRequest) -> HttpResponse:
+    """List the vote's mailings with their totals; stop one, or try the providers again."""
+    if request.method == "POST":
+        if "resume" in request.POST:
+            outbox.resume_all()
+        if "repeat" in request.POST:
+            control.repeat_invitations(bounced=request.POST["repeat"] == "bounced")
+        for mailing in Mailing.objects.filter(vote=current_vote().key):
+            if str(mailing.pk) == request.POST.get("stop") and _describe(mailing)["is_pending"]:
+                control.recall(mailing)
+        return redirect("mailings")
+    context = {
+        "problems": list(outbox.problems()),
+        "invitation": _describe(control.invitation()),
+        "totals": reach.totals(),
+        "reminders": [*map(_describe, control.vote_mailings(Mailing.Kind.REMINDER))],
+        "announcements": [*map(_describe, control.vote_mailings(Mailing.Kind.RESULTS))],
+    }
+    return render(request, "office/mailings.html", context)
+
+
+def _describe(mailing: Mailing) -> dict[str, Any]:
+    is_scheduled, pending = (
+        mailing.stage == Mailing.Stage.SCHEDULED,
+        mailing.messages.filter(state__in=PENDING),
+    )
+    addressed, unconfirmed = mailing.addressed, mailing.unconfirmed
+    if (
+        mailing.is_confidential
+    ):  # staying unfinished for one known bad address would tell that its owner abstains
+        retried = pending.filter(attempts__gt=0).exclude(status=NOT_WRITTEN)
+        pending, count = pending.exclude(pk__in=retried), retried.count()
+        addressed, unconfirmed = addressed + count, (unconfirmed + count) // SMALLEST_TOTAL * SMALLEST_TOTAL
+    return {
+        "mailing": mailing,
+        "is_pending": is_scheduled or pending.exists(),
+        "is_future": is_scheduled and mailing.start > timezone.now(),
+        "is_held": is_scheduled and scheduling.when_allowed(mailing.kind) != "now",
+        "addressed": addressed,
+        "unconfirmed": unconfirmed,
+    }
+
+
+@require_http_methods(["GET", "POST"])
+@bureau_or_organiser
+def compose(request: HttpRequest, kind: str) -> HttpResponse:
+    """Write a mailing beside its preview, try it on oneself, and send it now or at a date."""
+    if kind not in TITLES:
+        raise Http404
+    mailing = control.draft(kind)
+    unsaved = f"mailing {mailing.vote} {kind}"  # what was previewed outlasts a change of language
+    form, name = (
+        MailingForm(request.POST or request.session.get(unsaved), mailing),
+        request.user.get_username(),
+    )
+    if form.is_valid():
+        request.session[unsaved] = {field: form.data.get(field, "") for field in form.fields}
+    recipient = request.POST.get("recipient", name if "@" in name else "").strip()[:254]
+    context: dict[str, Any] = {"form": form, "kind": kind, "title": TITLES[kind], "recipient": recipient}
+    if form.is_valid() and "test" in request.POST:
+        context["is_sent"], context["test"] = _send_test(mailing, recipient, name)
+    elif form.is_valid() and not {"send", "save"}.isdisjoint(request.POST):
+        try:
+            (scheduling.order if "send" in request.POST else control.save_wording)(mailing)
+            del request.session[unsaved]
+            return redirect(reverse("mailings") + "?saved" * ("save" in request.POST))
+        except control.MailingRefused as error:
+            form.add_error("start", str(error))
+    counts = reach.channel_counts()
+    email, *texts = wording.routes_for(mailing, wording.example_account())
+    minutes = max(
+        outbox.minutes_for(counts.both + counts.email_only), outbox.minutes_for(counts.text_only, TEXT)
+    )
+    context |= {
+        "email": email,
+        "texts": [(text.body, text_parts(text.body)) for text in texts if counts.text_only],
+        "sends_texts": sends_texts(),
+        "counts": counts,
+        "totals": reach.totals(),
+        "duration": minutes > 1 and outbox.duration(minutes),
+    }
+    return render(request, "office/compose.html", context)
+
+
+def _send_test(mailing: Mailing, recipient: str, officer: str) -> tuple[bool, str]:
+    """Send a mailing to one typed address or phone; return whether it was sent, and a sentence."""
+    try:
+        account = wording.example_account(mail_address(recipient), "")
+    except (ValueError, ValidationError):
+        account = wording.example_account("", recipient if can_receive_texts(recipient) else "")
+    if not (routes := wording.routes_for(mailing, account)):
+        return False, _("Nothing was sent. Type one email address, such as name@example.org.")
+    if not within_limit(f"tests of {officer}", MAX_TEST_MESSAGES):
+        return False, _("Too many attempts. Try again in an hour.")
+    if current_vote().rehearsal:
+        return False, _("A rehearsal sends no mailing.")
+    state = send_and_wait(
+        replace(routes[0], subject=_("[Test] %(subject)s") % {"subject": routes[0].subject})
+    )
+    if state == State.SENT:
+        return True, _("The test was sent to %(recipient)s.") % {"recipient": recipient}
+    if state in PENDING:
+        return False, " ".join((_("The test is waiting to be sent."), *outbox.problems()))
+    return False, _("The provider did not confirm that it took the test. Check the address.")

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compares the OpenID settings with what the provider publishes, for `evote-site check`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from django.conf import settings
+from joserfc.jwk import KeySet
+
+from voting_site.sign_in.openid_client import (
+    OPTIONAL_URLS,
+    REQUIRED_URLS,
+    IdentityNotConfirmed,
+    RelyingParty,
+    failure_reason,
+)
+from voting_site.sign_in.provider_circuit_breaker import ExternalService
+
+TIMEOUT_SECONDS = 20
+_TLS_OR_LOOPBACK = re.compile(r"https://|http://(localhost|127\.0\.0\.1|\[::1\])(:[0-9]+)?(/|$)")
+
+
+def openid_problems() -> Iterator[str]:
+    """Fetch the provider's discovery document and signing keys, and yield a sentence for each problem.
+
+    The client's credentials and registered URLs are not checked: that takes a user's sign-in.
+    """
+    if not settings.OPENID:
+        return
+    client, service = RelyingParty(), ExternalService(at_once=1, seconds=TIMEOUT_SECONDS)
+    yield from _setting_problems(client)
+    url = settings.OPENID_DISCOVERY
+    try:
+        document = service.call(client.load_server_metadata)
+        yield from _document_problems(document, pkce=client.profile.pkce)
+        url = document["jwks_uri"]
+        KeySet.import_key_set(service.call(client.fetch_jwk_set))
+    except IdentityNotConfirmed as error:
+        yield f"The identity provider cannot be used: {error} ({url})."
+    except Exception as error:  # noqa: BLE001 - a provider's response can cause any error
+        yield f"The identity provider could not be checked: reading {url} failed with {failure_reason(error)}."
+
+
+def _setting_problems(client: RelyingParty) -> Iterator[str]:
+    if not settings.OPENID_SECRET and settings.OPENID_AUTH != "none":
+        yield "OPENID_SECRET is empty."
+    if "openid" not in settings.OPENID_SCOPE.split():
+        yield "OPENID_SCOPE must include openid."
+    if not client.profile.reauthenticates:
+        yield (
+            f"{client.profile.name} does not ask for the password again, so whoever finds a voter's session open "
+            "there needs only their number to vote."
+        )
+
+
+def _document_problems(document: dict[str, Any], *, pkce: bool) -> Iterator[str]:
+    urls = [settings.OPENID_DISCOVERY, *filter(None, map(document.get, REQUIRED_URLS + OPTIONAL_URLS))]
+    if exposed := [url for url in urls if not _TLS_OR_LOOPBACK.match(url)]:
+        yield f"The identity provider is reached without TLS at {exposed[0]}."
+    # Scopes, claims and levels are not compared: providers list only some of those that they support.
+    needs = [
+        ("response_types_supported", "code", "the authorization code flow"),
+        (
+            "token_endpoint_auth_methods_supported",
+            settings.OPENID_AUTH,
+            f"{settings.OPENID_AUTH} (OPENID_AUTH)",
+        ),
+    ]
+    if pkce:
+        needs.append(("code_challenge_methods_supported", "S256", "PKCE with S256"))
+    for name, value, feature in needs:
+        if isinstance(offered := document.get(name), list) and value not in offered:
+            yield f"The identity provider does not offer {feature}."

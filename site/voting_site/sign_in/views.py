@@ -1,0 +1,251 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Views for signing in (identifier, professional number, one-time code), signing out and identifier recovery.
+
+Responses and their timing do not reveal whether an account exists (A54). Only someone who typed both values correctly
+learns that no code could be sent, or that the help desk blocked the account.
+"""
+
+from __future__ import annotations
+
+from django.conf import settings
+from django.contrib.auth import login, logout
+from django.contrib.auth.decorators import login_required
+from django.contrib.auth.models import User
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.template.loader import render_to_string
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.views.decorators.csrf import csrf_exempt, csrf_protect
+from django.views.decorators.http import require_GET, require_http_methods, require_POST
+
+from voting_site.accounts.models import Account, SignInCode, accounts_with, sign_out_everywhere
+from voting_site.accounts.rate_limits import (
+    MAX_CODES,
+    MAX_NUMBER_ATTEMPTS,
+    MAX_RECOVERIES,
+    MAX_RECOVERIES_PER_ADDRESS,
+    refund_attempt,
+    within_limit,
+)
+from voting_site.office.corrections import masked_phone
+from voting_site.outbox.messaging import send_code, send_identifier, send_notice
+from voting_site.outbox.status import code_wait_minutes, duration
+from voting_site.page_context import has_voting_codes, messages_go_to_desk
+from voting_site.setting_dependent_phrases import support_contact
+from voting_site.sign_in.ballot_status_after_sign_out import with_ballot_summary
+from voting_site.sign_in.codes import is_code_queued, new_code, use_code, valid_codes
+from voting_site.sign_in.forms import CodeForm, NumberForm, SignInForm
+from voting_site.votes import current_vote
+
+LOGOUT_URL_KEY = "leave"
+"""Session key of the URL that signs the browser out of the OpenID provider."""
+PROVEN_IDENTITY_KEY = (
+    "proven"  # in a session: the field of accounts, and its value, that a provider or a passkey vouched for
+)
+"""Session key of the account field and value that an OpenID provider or a passkey has vouched for."""
+SIGN_OUT_REASONS = ("signed-out", "idle", "everywhere", "here")
+
+
+@require_http_methods(["GET", "POST"])
+def sign_in(request: HttpRequest) -> HttpResponse:
+    """Ask for a voter's identifier and professional number; if both match one account, send it a sign-in code."""
+    form = SignInForm(request.POST or None)
+    if request.method == "POST" and form.is_valid():
+        sign_out_previous_user(request)
+        identifier, number = form.cleaned_data["identifier"], form.cleaned_data["number"]
+        account = accounts_with(number).filter(identifier=identifier).first()
+        if account and not account.user.is_active:
+            return render(request, "accounts/blocked.html")
+        if is_code_queued(request, account):
+            return redirect("code")
+        limit_key = current_vote().scoped(f"codes {identifier} {number}")
+        code, typed = new_code(request, account, long=not within_limit(limit_key, MAX_CODES))
+        send_code(code, typed, limit_key)
+        return redirect("code")
+    return render(request, "accounts/sign-in.html", {"form": form})
+
+
+@require_http_methods(["GET", "POST"])
+def enter_code(request: HttpRequest) -> HttpResponse:
+    """Ask for the one-time sign-in code and sign the voter in; the page says if the last code could not be sent."""
+    last = valid_codes(request).last()
+    if request.method == "GET" and last is None:
+        return redirect("sign-in")
+    if "news" in request.GET:  # the page's script asks several times, and needs only this part
+        return HttpResponse(render_to_string("accounts/code-news.html", _code_news(last)))
+    form = CodeForm(request.POST or None, long=bool(last and last.long), voting_codes=has_voting_codes())
+    if request.method == "POST" and form.is_valid():
+        used = use_code(request, form.cleaned_data["code"])
+        if used and used.account:
+            return complete_sign_in(
+                request, used.account, mailed=used.news == SignInCode.DeliveryStatus.MAILED
+            )
+        form.add_error(
+            "code",
+            _(
+                "This sign-in code is wrong, already used or more than 15 minutes old. Compare it with the "
+                "latest message, or ask for another."
+            ),
+        )
+    return render(request, "accounts/code.html", {"form": form, **_code_news(last)})
+
+
+def _code_news(last: SignInCode | None) -> dict[str, object]:
+    minutes = code_wait_minutes()
+    return {
+        "last": last,
+        "wait": minutes and duration(minutes),
+        "assistance": support_contact(),
+        "on_the_desk": messages_go_to_desk(),
+    }
+
+
+def accept_identity(request: HttpRequest, field: str, value: str) -> HttpResponse:
+    """Store in the session the identity that OpenID or a passkey proved, then ask for the professional number."""
+    request.session.cycle_key()
+    request.session[PROVEN_IDENTITY_KEY] = [field, value]
+    return redirect("openid-number")
+
+
+@require_http_methods(["GET", "POST"])
+def enter_number(request: HttpRequest) -> HttpResponse:
+    """Ask for the professional number that completes an OpenID or passkey sign-in."""
+    field, value = request.session.get(PROVEN_IDENTITY_KEY, ("", ""))
+    if not value:  # an empty value would match every account without an OpenID subject
+        return redirect("sign-in")
+    form = NumberForm(request.POST or None)
+    if request.method == "POST" and form.is_valid():
+        limit_key = current_vote().scoped(f"identity {value}")
+        allowed = within_limit(limit_key, MAX_NUMBER_ATTEMPTS)
+        account = accounts_with(form.cleaned_data["number"]).filter(**{field: value}).first()
+        if allowed and account:
+            refund_attempt(limit_key)
+            return complete_sign_in(request, account)
+        mismatch = _("This number does not match the identity that you signed in with.")
+        form.add_error("number", mismatch if allowed else _("Too many attempts. Try again in an hour."))
+    return render(request, "accounts/number.html", {"form": form})
+
+
+def complete_sign_in(request: HttpRequest, account: Account, *, mailed: bool = False) -> HttpResponse:
+    """Sign a voter in with a fresh session, and notify them in case it was somebody else.
+
+    If the code went by email, the notice goes to the phone first, since an intruder may be reading the mailbox.
+    """
+    if not account.user.is_active:
+        return render(request, "accounts/blocked.html")
+    sign_out_previous_user(request)
+    logout_url = request.session.get(LOGOUT_URL_KEY)
+    request.session = type(request.session)()  # carry nothing else over from the anonymous session
+    login(request, account.user, backend="django.contrib.auth.backends.ModelBackend")
+    if logout_url:
+        request.session[LOGOUT_URL_KEY] = logout_url
+    send_notice(
+        account,
+        _("You signed in to vote"),
+        _(
+            "Your voting account has just been used to sign in. If this was not you, contact %(assistance)s now."
+        )
+        % {"assistance": support_contact()},
+        phone_first=mailed,
+    )
+    return redirect("dashboard")
+
+
+def sign_out_previous_user(request: HttpRequest) -> None:
+    """Sign out the browser's current user before a new sign-in, keeping the OpenID provider's sign-out URL."""
+    logout_url = request.session.get(LOGOUT_URL_KEY)
+    if request.user.is_authenticated:
+        logout(request)
+        if logout_url:
+            request.session[LOGOUT_URL_KEY] = logout_url
+
+
+@require_http_methods(["GET", "POST"])
+def recover(request: HttpRequest) -> HttpResponse:
+    """Recover a lost sign-in identifier: ask for the professional number, and resend it to the address on file."""
+    form = NumberForm(request.POST or None)
+    if request.method == "POST" and form.is_valid():
+        address = f"recoveries from {request.META.get('REMOTE_ADDR')}"
+        if not within_limit(address, MAX_RECOVERIES_PER_ADDRESS):  # bulk requests are abuse
+            return render(request, "accounts/recover.html", {"form": form, "limit": True}, status=429)
+        wanted = form.cleaned_data["number"]
+        limit_key = current_vote().scoped(f"recoveries {wanted}")
+        accounts: list[Account | None] = [*accounts_with(wanted)] or [None]
+        for account in accounts if within_limit(limit_key, MAX_RECOVERIES) else ():
+            send_identifier(account, limit_key)
+        return render(request, "accounts/recovered.html")
+    return render(request, "accounts/recover.html", {"form": form})
+
+
+@csrf_exempt
+@require_POST
+@with_ballot_summary
+def sign_out(request: HttpRequest) -> HttpResponse:
+    """Sign the user out, requiring a CSRF token only if the request does not come from the site's own origin.
+
+    A sign-in in another window may have changed the token.
+    """
+    same_origin = request.headers.get("Origin") == f"{request.scheme}://{request.get_host()}"
+    return (_sign_out if same_origin else csrf_protect(_sign_out))(request)
+
+
+def _sign_out(request: HttpRequest) -> HttpResponse:
+    """End the session here and at the OpenID provider, and have the browser clear the site's data.
+
+    An automatic sign-out after inactivity keeps the stored encrypted ballots that are not acknowledged yet.
+    """
+    logout_url = request.session.get(LOGOUT_URL_KEY)
+    reason = next((key for key in SIGN_OUT_REASONS if key in request.POST), "signed-out")
+    if reason == "everywhere":
+        if not isinstance(request.user, User) or request.user.is_staff:
+            reason = "here"  # this session had ended, so it can end no others
+        else:
+            sign_out_everywhere(request.user)
+    logout(request)
+    after = "home" if settings.KIOSK else signed_out_url(reason)
+    state = provider_state(reason.ljust(32, "_"))  # ProConnect wants 32 characters
+    response = redirect_off_site(request, f"{logout_url}&state={state}") if logout_url else redirect(after)
+    erased = '"cache"' if "idle" in request.POST or settings.DESK else '"cache", "storage"'
+    response["Clear-Site-Data"] = '"cache", "cookies", "storage"' if settings.KIOSK else erased
+    return response
+
+
+def signed_out_url(reason: str) -> str:
+    """Return the address of the page that follows a sign-out for one of `SIGN_OUT_REASONS`.
+
+    On a site with a desk, the browser's storage also holds other votes' ballots and a trustee's memory (RMT-8), so
+    it must not be cleared as a whole. `#erase` has the page erase only this vote's entries.
+    """
+    query = "" if reason == "signed-out" else f"?{reason}"
+    return reverse("signed-out") + query + ("#erase" if settings.DESK and reason != "idle" else "")
+
+
+def provider_state(value: str) -> str:
+    """Return an OpenID `state` that names the current vote, to which the root then forwards the returning browser."""
+    return f"{name}.{value}" if (name := current_vote().name) else value
+
+
+@require_GET
+def signed_out(request: HttpRequest) -> HttpResponse:
+    """Show the page that follows signing out: which of the voter's ballots are recorded, and what to do next."""
+    return redirect("home") if request.user.is_authenticated else render(request, "accounts/signed-out.html")
+
+
+def redirect_off_site(request: HttpRequest, address: str) -> HttpResponse:
+    """Redirect to another site through a page, since the `form-action` policy forbids an HTTP redirect there."""
+    return render(request, "accounts/off-site-redirect.html", {"onward": address})
+
+
+@require_GET
+@login_required
+def profile(request: HttpRequest) -> HttpResponse:
+    """Show the voter's account details and passkeys."""
+    account = Account.objects.filter(user_id=request.user.pk).first()
+    if account is None:
+        return redirect("office")
+    return render(
+        request,
+        "accounts/profile.html",
+        {"account": account, "phone": masked_phone(account.phone), "passkeys": account.passkeys.count()},
+    )
