@@ -156,7 +156,7 @@ AVOIDED_WITH_VOTERS = {
     r"(ballots?|bulletins?) (\w+ ){0,3}(published|publiés?)\b|published ballot": "entered in the public ballot box",
     r"help desk|l’assistance": "%(assistance)s, which is the organiser where there is no help desk",
 }
-FOR_STAFF = re.compile(r"/(desk|office)/|/models\.py$")
+FOR_STAFF = re.compile(r"/(desk|office)/|/(models|form_validation)\.py$")
 EXCEPTED = {
     "Election bureau",
     "Help desk",
