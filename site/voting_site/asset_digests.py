@@ -9,7 +9,7 @@ import re
 from functools import cache
 from pathlib import Path
 
-from evote.software import client_folder
+from evote.frontend.files import client_folder
 from voting_site import theme_colour_contrast
 
 PACKAGE = Path(__file__).parent

@@ -9,7 +9,7 @@ from difflib import get_close_matches
 from pathlib import Path
 from typing import Any, Final
 
-from evote.encoding import decode_text
+from evote.frontend.text import decode_text
 
 FOLDER: Final = "EVOTE_SITE"
 """The environment variable that names the site's folder."""

@@ -12,7 +12,7 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.urls import reverse
 
-from evote.storage import write_durably
+from evote.frontend.files import write_durably
 
 
 def is_pending() -> bool:

@@ -11,10 +11,8 @@ from typing import Any, Final
 from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext as _
 
-from evote.encoding import is_visible, strip_invisible_marks
-from evote.languages import translate
-from evote.phrases import Phrase
-from evote.tables import BadLine, Faults
+from evote.frontend.tables import BadLine, Faults
+from evote.frontend.text import Phrase, is_visible, strip_invisible_marks, translate
 from voting_site.time_formatting import language
 
 _MAX_TEXT_LENGTH: Final = 200

@@ -9,9 +9,7 @@ import sys
 from evote import BallotBox
 from evote.box import Alert
 from evote.errors import REFUSALS, EvoteError
-from evote.languages import translate
-from evote.notices import collect_notices
-from evote.phrases import Phrase
+from evote.frontend.text import Phrase, collect_notices, translate
 
 UNCHECKED = "unchecked"
 """The kind of finding that says nothing about the election: the check could not be made."""

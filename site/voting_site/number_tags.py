@@ -11,7 +11,7 @@ from django.utils.formats import number_format
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
-from evote.documents import rounded_percent
+from evote.frontend.text import rounded_percent
 from voting_site.time_formatting import language
 
 register = template.Library()

@@ -13,14 +13,14 @@ from django import template
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from evote.documents import (
+from evote.frontend.text import (
     describe_affiliation,
     describe_no_candidates,
     describe_seats,
     describe_winning_rule,
     join_sentences,
+    translate,
 )
-from evote.languages import translate
 from evote.manifest import AnyContest, CountsRule, Option, Question, SeatsRule
 from voting_site.time_formatting import language
 

@@ -6,8 +6,8 @@ from __future__ import annotations
 from pathlib import Path
 
 from evote import Office
-from evote.documents import render_documents
-from evote.storage import write_durably
+from evote.frontend.files import write_durably
+from evote.frontend.text import render_documents
 from evote.verify import Progress, no_progress
 
 

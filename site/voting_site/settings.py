@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 from evote.errors import ParameterError
-from evote.languages import zone_by_name
+from evote.frontend.text import zone_by_name
 from voting_site import theme_colour_contrast
 from voting_site.configuration import PAGE_SETTINGS_FILE, Configuration, SettingError
 from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting

@@ -22,7 +22,7 @@ from django.core.mail import EmailMessage
 from django.core.mail.backends.base import BaseEmailBackend
 from django.utils.crypto import salted_hmac
 
-from evote.storage import write_durably
+from evote.frontend.files import write_durably
 from voting_site.providers.mail_headers import UNREPORTED_ID, add_headers, envelope_recipients
 from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.smtp import MailServer, SmtpSession

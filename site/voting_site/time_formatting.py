@@ -18,7 +18,7 @@ from django.utils.timezone import get_current_timezone_name, localtime
 from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 
-from evote.languages import Language, translate, zone_by_name, zone_in_words
+from evote.frontend.text import Language, translate, zone_by_name, zone_in_words
 
 register = template.Library()
 

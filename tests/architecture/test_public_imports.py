@@ -121,6 +121,28 @@ def exports_used(source: str) -> Iterator[tuple[str, str, object]]:
             module = value.__name__
 
 
+def front_end_names_from_elsewhere(source: str) -> set[str]:
+    homes = [import_module(module) for module in PUBLIC_MODULES if module.startswith("evote.frontend.")]
+    return {
+        f"{module}.{name}"
+        for module, name, value in exports_used(source)
+        for home in homes
+        if name in home.__all__ and module != home.__name__ and getattr(home, name) is value
+    }
+
+
+def test_site_imports_front_end_names_from_frontend() -> None:
+    sources = {path: path.read_text(encoding="utf-8") for path in (ROOT / "site").rglob("*.py")}
+    found = {path: front_end_names_from_elsewhere(text) for path, text in sources.items() if "evote" in text}
+    assert found
+    assert {str(path.relative_to(ROOT)): names for path, names in found.items() if names} == {}
+
+
+def test_front_end_check_flags_a_name_imported_from_its_own_package() -> None:
+    source = "from evote.frontend.text import translate\nfrom evote.storage import write_durably"
+    assert front_end_names_from_elsewhere(source) == {"evote.storage.write_durably"}
+
+
 def outside_front_door(source: str, reference: dict) -> set[str]:
     door = {name: resolve_name(f"{module}:{name}") for module, name in reference["front_door"]()}
     used = {name for _, name, value in exports_used(source) if door.get(name) is not value}

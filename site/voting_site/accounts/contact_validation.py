@@ -9,8 +9,8 @@ from collections.abc import Callable, Mapping
 from django.core.exceptions import ValidationError
 from django.core.validators import validate_email
 
-from evote.notices import notice
-from evote.tables import BadLine, verify_not_rounded
+from evote.frontend.tables import BadLine, verify_not_rounded
+from evote.frontend.text import notice
 
 _LONGEST_ADDRESS = 254
 

@@ -13,8 +13,8 @@ from typing import Any
 import click
 
 from evote.errors import EvoteError
-from evote.manifest import QUESTION_TEMPLATES
-from evote.storage import require_posix
+from evote.frontend.drafts import QUESTION_TEMPLATES
+from evote.frontend.files import require_posix
 from voting_site.configuration import FOLDER
 
 folder_argument = click.argument("folder", type=click.Path(file_okay=False, path_type=Path))

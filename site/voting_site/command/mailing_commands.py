@@ -10,8 +10,8 @@ import click
 from django.conf import settings
 from django.utils.translation import override
 
-from evote.encoding import decode_text
-from evote.storage import read_bounded, write_durably
+from evote.frontend.files import read_bounded, write_durably
+from evote.frontend.text import decode_text
 from voting_site.mailings import control, individual, reach, scheduling, wording
 from voting_site.mailings.forms import MailingForm
 from voting_site.management.vote_option import chosen_vote

@@ -21,8 +21,8 @@ import click
 from evote import RecordFolder
 from evote.ballot import verify_site_host
 from evote.errors import EvoteError
+from evote.frontend.files import write_durably
 from evote.record import paths
-from evote.storage import write_durably
 from voting_site.configuration import FILE, PAGE_SETTINGS_FILE, SECRET_FILE
 
 PACKAGE = Path(__file__).parents[1]

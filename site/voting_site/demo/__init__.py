@@ -34,8 +34,10 @@ from evote.demo import (
     sample_key_policy,
 )
 from evote.errors import EvoteError
-from evote.manifest import QUESTION_TEMPLATES, Draft
-from evote.office import EligibilityRules, PreparedRoll, import_roll, read_roll, seal_election
+from evote.frontend.drafts import QUESTION_TEMPLATES
+from evote.frontend.tables import EligibilityRules, PreparedRoll, read_roll
+from evote.manifest import Draft
+from evote.office import import_roll, seal_election
 from evote.verify import Engine
 from voting_site.configuration import FOLDER
 from voting_site.demo.candidate_statement_pdfs import bind_professions

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple, Self
 
 from django.utils.translation import gettext as _
 
-from evote.tables import TableReader, column_letter
+from evote.frontend.tables import TableReader, column_letter
 from voting_site.form_validation import FormError, parse_number
 
 

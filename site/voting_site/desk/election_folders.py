@@ -17,14 +17,22 @@ from django.http import Http404
 from django.urls import reverse
 
 from evote import Office
-from evote.board import DRAFT_FILE, ElectionFolder
-from evote.encoding import plain_words
 from evote.errors import WrongFile
+from evote.frontend.drafts import follows_first_round
+from evote.frontend.files import (
+    DRAFT_FILE,
+    ElectionFolder,
+    is_file,
+    is_folder,
+    make_folder,
+    paths_in,
+    read_bounded,
+    write_durably,
+)
+from evote.frontend.text import plain_words, printable
 from evote.manifest import Draft, Election
-from evote.office import Exchange, follows_first_round
-from evote.phrases import printable
+from evote.office import Exchange
 from evote.record import paths
-from evote.storage import is_file, is_folder, make_folder, paths_in, read_bounded, write_durably
 from voting_site.desk.laptop.usb_drives import mounted_drives
 from voting_site.votes import all_votes, vote_of
 

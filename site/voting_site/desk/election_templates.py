@@ -14,7 +14,8 @@ from typing import TYPE_CHECKING, Final
 from django.conf import settings
 from django.utils.translation import gettext_lazy as _
 
-from evote.manifest import DEFAULT_PARAMETERS, QUESTION_TEMPLATES, Draft, Election, small_list_election
+from evote.frontend.drafts import QUESTION_TEMPLATES, small_list_election
+from evote.manifest import DEFAULT_PARAMETERS, Draft, Election
 from voting_site.desk.election_folders import slug
 from voting_site.desk.preference_limits import describe_limits
 from voting_site.time_formatting import language

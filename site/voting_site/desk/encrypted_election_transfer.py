@@ -28,20 +28,26 @@ from typing import IO, Any, Final
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from evote.board import ElectionFolder
-from evote.box.stores import STORES_FILE
-from evote.crypto import (
+from evote.errors import REFUSALS, EvoteError, StateError
+from evote.frontend.files import (
     STANDARD_COST,
+    STORES_FILE,
     TOY_COST,
+    ElectionFolder,
     PasswordBox,
     decrypt_with_key,
     decrypt_with_password,
     encrypt_with_key,
     encrypt_with_password,
+    file_names,
+    is_file,
+    make_folder,
+    move,
+    open_plain,
+    remove_tree,
+    try_lock,
 )
-from evote.errors import REFUSALS, EvoteError, StateError
-from evote.languages import describe_error
-from evote.storage import file_names, is_file, make_folder, move, open_plain, remove_tree, try_lock
+from evote.frontend.text import describe_error
 from voting_site.desk.election_folders import DeskElection, desk_file, free_folder, list_elections
 from voting_site.form_validation import FormError, translated
 from voting_site.votes import vote_of

@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from evote.manifest import JudgmentRule, ParameterSet, RankingRule, max_options
-from evote.office import FEW_RANKING_VOTERS
+from evote.frontend.drafts import FEW_RANKING_VOTERS, max_options
+from evote.manifest import JudgmentRule, ParameterSet, RankingRule
 
 
 def describe_limits(rule: object, sizes: ParameterSet) -> list[str]:

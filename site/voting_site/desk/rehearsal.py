@@ -16,8 +16,9 @@ from evote import Office
 from evote.box import Phase
 from evote.demo import VotingPlan, cast_all, hold_ceremony, hold_tally, invent_candidates, plan_answers
 from evote.errors import ParameterError
-from evote.manifest import SECOND_ROUND_SUFFIX, AnyContest, Draft, Timetable, check_capacity, is_second_round
-from evote.storage import make_folder, remove_tree
+from evote.frontend.drafts import SECOND_ROUND_SUFFIX, check_capacity, is_second_round
+from evote.frontend.files import make_folder, remove_tree
+from evote.manifest import AnyContest, Draft, Timetable
 from evote.verify import Engine, Progress
 from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.election_templates import new_origin, parameters_for_tests

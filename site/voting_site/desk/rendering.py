@@ -19,9 +19,8 @@ from django.utils.timezone import override
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
-from evote.documents import council_contests
 from evote.errors import EvoteError
-from evote.languages import describe_error, display_zone, using_zone
+from evote.frontend.text import council_contests, describe_error, display_zone, using_zone
 from voting_site.desk.election_folders import DeskElection, find_election
 from voting_site.desk.ids_to_titles_in_messages import with_names
 from voting_site.desk.laptop.wizard_thread import running_wizard, wizards

@@ -7,11 +7,10 @@ import secrets
 from contextlib import suppress
 
 from evote import Office
-from evote.board import ElectionFolder
-from evote.documents import read_contest_result
 from evote.errors import EvoteError
-from evote.manifest import SECOND_ROUND_SUFFIX
-from evote.storage import hold_lock, make_folder
+from evote.frontend.drafts import SECOND_ROUND_SUFFIX
+from evote.frontend.files import ElectionFolder, hold_lock, make_folder
+from evote.frontend.text import read_contest_result
 from voting_site.desk.election_folders import DeskElection, free_folder, list_elections
 from voting_site.desk.roll import voter_import
 from voting_site.result_publishing import is_published

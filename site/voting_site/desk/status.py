@@ -13,8 +13,8 @@ from django.utils.timezone import override
 from django.utils.translation import gettext as _
 
 from evote.errors import EvoteError
+from evote.frontend.text import describe_error, display_zone, using_zone, zone_in_words
 from evote.frontend.wizards import voters_finishing
-from evote.languages import describe_error, display_zone, using_zone, zone_in_words
 from evote.manifest import Election, Timetable
 from evote.office import Agenda, ElectionStage, ExchangeStatus
 from voting_site.desk.election_folders import STEPS, DeskElection, DeskNotes

@@ -12,9 +12,8 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_GET, require_http_methods
 
-from evote.board import DRAFT_FILE, ElectionFolder
 from evote.box import BallotBox
-from evote.storage import is_file, open_plain
+from evote.frontend.files import DRAFT_FILE, ElectionFolder, is_file, open_plain
 from voting_site.desk import encrypted_election_transfer, second_round
 from voting_site.desk.election_folders import DeskElection, list_elections
 from voting_site.desk.election_templates import titles_of

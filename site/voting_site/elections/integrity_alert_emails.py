@@ -18,8 +18,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
-from evote.documents import translate_event_detail
-from evote.languages import translate
+from evote.frontend.text import translate, translate_event_detail
 from voting_site import site_settings
 from voting_site.integrity_check_subprocess import NOTICE, REFUSED, UNCHECKED, Finding
 from voting_site.models import IntegrityReport

@@ -20,8 +20,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.box import Phase
+from evote.frontend.files import try_lock
 from evote.record import paths
-from evote.storage import try_lock
 from voting_site.elections.integrity_alert_emails import file_report, mail_overdue, run_in_background
 from voting_site.elections.registry import ServedElection, unfinished_elections
 from voting_site.integrity_check_subprocess import UNCHECKED, Finding

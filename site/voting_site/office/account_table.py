@@ -6,8 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
-from evote.record import MAX_VOTER_ID_LENGTH
-from evote.tables import (
+from evote.frontend.tables import (
     EMAIL,
     FIRST_NAME,
     LAST_NAME,
@@ -22,6 +21,7 @@ from evote.tables import (
     postal_address,
     read_id,
 )
+from evote.record import MAX_VOTER_ID_LENGTH
 from voting_site.accounts.contact_validation import mail_address, phone_number, read_cell
 from voting_site.accounts.identifier_normalisation import normal_identifier, number_field
 from voting_site.accounts.models import read_number

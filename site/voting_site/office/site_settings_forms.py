@@ -20,7 +20,7 @@ from django.utils.translation import gettext_lazy as _
 from django_otp.oath import TOTP
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from evote.storage import write_durably
+from evote.frontend.files import write_durably
 from voting_site import site_settings
 from voting_site.pages.custom_pages import TITLES, page_text
 from voting_site.providers.bounces import open_inbox

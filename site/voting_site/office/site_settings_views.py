@@ -19,7 +19,7 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_http_methods
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from evote.storage import hold_lock
+from evote.frontend.files import hold_lock
 from voting_site import first_run, site_settings
 from voting_site.office.officer_sign_in import officer_required
 from voting_site.office.site_settings_forms import (

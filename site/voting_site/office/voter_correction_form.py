@@ -9,7 +9,7 @@ from django import forms
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext_lazy as _
 
-from evote.tables import BadLine
+from evote.frontend.tables import BadLine
 from voting_site.accounts.contact_validation import mail_address, phone_number
 from voting_site.accounts.models import Account, active_accounts, sends_texts
 from voting_site.models import HelpDeskAction

@@ -12,7 +12,7 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 
 from evote.errors import EvoteError
-from evote.tables import EMAIL, PHONE, VOTER_ID, Faults, TableReader
+from evote.frontend.tables import EMAIL, PHONE, VOTER_ID, Faults, TableReader
 from voting_site.accounts.models import Account, accounts_with, read_number, sends_texts, voters_with_accounts
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.desk.rendering import as_form_error

@@ -16,8 +16,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_http_methods
 
-from evote.encoding import name_key
-from evote.tables import write_table
+from evote.frontend.tables import write_table
+from evote.frontend.text import name_key
 from voting_site.accounts.models import accounts_with, active_accounts, getting_texts, read_number
 from voting_site.accounts.voter_usernames import username_of
 from voting_site.desk.rendering import download

@@ -11,7 +11,7 @@ import json
 from pathlib import Path
 from typing import Final
 
-from evote.storage import hold_lock, is_file, write_durably
+from evote.frontend.files import hold_lock, is_file, write_durably
 from voting_site.votes import Vote
 
 _KEPT: Final = 10

@@ -9,9 +9,8 @@ from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.utils.timezone import get_current_timezone_name
 from django.views.decorators.http import require_GET
 
-from evote.documents import render_candidate_lists
 from evote.errors import REFUSALS
-from evote.languages import Language, using_zone
+from evote.frontend.text import Language, render_candidate_lists, using_zone
 from voting_site.elections.registry import ServedElection, election_or_404
 from voting_site.question_text import file_kind
 from voting_site.time_formatting import language

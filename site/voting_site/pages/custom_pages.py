@@ -19,9 +19,9 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET
 from markdown_it import MarkdownIt
 
-from evote.encoding import decode_text
 from evote.errors import EvoteError
-from evote.storage import read_bounded
+from evote.frontend.files import read_bounded
+from evote.frontend.text import decode_text
 from voting_site import theme_colour_contrast
 from voting_site.asset_digests import PACKAGE, static_file
 from voting_site.pages.eligibility_rules import published_rules

@@ -9,8 +9,9 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from evote import Office
-from evote.manifest import Election, is_second_round
-from evote.office import EligibilityRules
+from evote.frontend.drafts import is_second_round
+from evote.frontend.tables import EligibilityRules
+from evote.manifest import Election
 from voting_site.votes import current_vote
 
 

@@ -17,8 +17,8 @@ from django.utils.timezone import now
 from django.views.decorators.http import require_GET
 
 from evote.box import Phase
-from evote.documents import read_contest_result
 from evote.errors import EvoteError
+from evote.frontend.text import read_contest_result
 from evote.record import paths
 from voting_site.asset_digests import FONT, script_names, static_file, style_sheet
 from voting_site.elections.registry import ServedElection, served_elections

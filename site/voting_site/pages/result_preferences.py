@@ -6,15 +6,15 @@ from __future__ import annotations
 from fractions import Fraction
 from typing import Any
 
-from evote.documents import (
+from evote.frontend.text import (
     QuestionResult,
     describe_order,
     describe_table,
     lay_out_profile,
     percent_in_words,
     standings,
+    translate,
 )
-from evote.languages import translate
 from voting_site.time_formatting import language
 
 MOST_NAMED_COLUMNS = 7

@@ -15,7 +15,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from evote import PublicElection, RecordFolder
-from evote.documents import (
+from evote.frontend.drafts import is_proportional
+from evote.frontend.text import (
+    Phrase,
     QuestionResult,
     audience_title,
     chooses_proposals,
@@ -32,12 +34,11 @@ from evote.documents import (
     percent_in_words,
     quorum_needed,
     read_contest_result,
+    translate,
     valid_votes_label,
     winning_options,
 )
-from evote.languages import translate
-from evote.manifest import AnswerRule, AnyContest, Base, Manifest, MostVotesRule, Option, is_proportional
-from evote.phrases import Phrase
+from evote.manifest import AnswerRule, AnyContest, Base, Manifest, MostVotesRule, Option
 from evote.record import AnyOutcome, ListOutcome, QuestionOutcome
 from evote.seats import audience_contests, majority_of, motion_result, union_audience
 from voting_site.number_tags import hundredths, number, percent_of

@@ -9,7 +9,7 @@ from math import cos, pi, sin
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
-from evote.documents import MAX_CHART_SEATS, lay_out_seats
+from evote.frontend.text import MAX_CHART_SEATS, lay_out_seats
 
 MAX_WEDGES = 12
 _CENTRE, _OUTER, _INNER = (500, 494), 475, 275

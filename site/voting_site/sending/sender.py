@@ -17,7 +17,7 @@ from django.conf import settings
 from django.db import connection
 
 from evote.box import log_for_operator
-from evote.storage import make_folder, try_lock
+from evote.frontend.files import make_folder, try_lock
 from voting_site.mailings.scheduling import start_due_mailings
 from voting_site.outbox.models import EMAIL, TEXT
 from voting_site.outbox.queue import POLL_SECONDS, attempt_ended, work_arrived

@@ -10,7 +10,7 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
-from evote.languages import display_zone
+from evote.frontend.text import display_zone
 from evote.software import software
 from voting_site.desk.election_folders import LAPTOP, SERVER
 from voting_site.desk.hosted import lots_form, trustee_mail, voter_invitations

@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
+from evote.frontend.files import is_file, read_bounded
 from evote.record import Amendment, HoursChange, ResumeChange, SoftwareChange, SuspendChange
-from evote.storage import is_file, read_bounded
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.status import ElectionStatus
 from voting_site.time_formatting import day_and_time, from_timestamp

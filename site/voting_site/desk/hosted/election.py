@@ -18,9 +18,9 @@ from django.conf import settings
 from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 
-from evote.languages import display_zone, using_zone
+from evote.frontend.files import hold_lock, make_folder, remove_file, try_lock
+from evote.frontend.text import display_zone, using_zone
 from evote.office import Exchange
-from evote.storage import hold_lock, make_folder, remove_file, try_lock
 from voting_site.desk.election_folders import LAPTOP, SERVER, DeskElection, read_json, write_json
 from voting_site.desk.hosted import trustee_mail, voter_invitations
 from voting_site.desk.hosted.amendment_text import pending_amendment

@@ -10,9 +10,9 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
-from evote.encoding import plain_words
-from evote.office import WorksCouncil
-from evote.tables import POSTAL_NAMES, BadLine, clean_cell
+from evote.frontend.drafts import WorksCouncil
+from evote.frontend.tables import POSTAL_NAMES, BadLine, clean_cell
+from evote.frontend.text import plain_words
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.hosted.late_roll_change import RollChange, locked
 from voting_site.desk.prepare import issuer_files

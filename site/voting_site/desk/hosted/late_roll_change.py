@@ -15,10 +15,10 @@ from django.utils.translation import gettext as _
 
 from evote.box.stores import RegisteredVoter
 from evote.credentials import VoterKeys, voter_with_unusable_key
+from evote.frontend.files import hold_lock, remove_file
+from evote.frontend.tables import EligibilityRules, PreparedRoll
+from evote.frontend.text import collect_notices
 from evote.manifest import Election
-from evote.notices import collect_notices
-from evote.office import EligibilityRules, PreparedRoll
-from evote.storage import hold_lock, remove_file
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.hosted.election import HostedElection

@@ -13,8 +13,8 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
 from evote.box import BallotBox
+from evote.frontend.tables import write_table
 from evote.office import Exchange
-from evote.tables import write_table
 from voting_site.accounts.models import active_accounts
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.desk import encrypted_election_transfer, second_round, views

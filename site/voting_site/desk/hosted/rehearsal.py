@@ -14,7 +14,7 @@ from django.conf import settings
 from django.utils.translation import gettext as _
 
 from evote.errors import CouldNotCheck
-from evote.storage import hold_lock, is_folder, make_folder, paths_in, remove_tree
+from evote.frontend.files import hold_lock, is_folder, make_folder, paths_in, remove_tree
 from evote.verify import no_progress
 from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.rehearsal import build_rehearsal, close_and_count, rehearsal_id, server_rehearsal_of

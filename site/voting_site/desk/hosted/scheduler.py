@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.errors import EvoteError
-from evote.storage import hold_lock, is_file, make_folder, paths_in, remove_file, try_lock
+from evote.frontend.files import hold_lock, is_file, make_folder, paths_in, remove_file, try_lock
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.hosted.alert_mail import send_due_alerts
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection

@@ -9,8 +9,8 @@ from typing import Any
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
-from evote.documents import describe_quorum
 from evote.errors import StateError
+from evote.frontend.text import describe_quorum
 from voting_site.desk.election_folders import LAPTOP, SERVER
 from voting_site.desk.hosted import key_holder_form, lots_form, trustee_mail, voter_invitations
 from voting_site.desk.hosted.election import HostedElection

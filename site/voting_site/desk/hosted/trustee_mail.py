@@ -16,7 +16,7 @@ from django.core.mail import EmailMessage
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from evote.storage import hold_lock
+from evote.frontend.files import hold_lock
 from voting_site.desk.election_folders import LAPTOP, DeskElection, read_json, write_json
 from voting_site.desk.hosted.amendment_text import describe_pending_amendment
 from voting_site.desk.hosted.late_additions import describe_additions

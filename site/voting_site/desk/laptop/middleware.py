@@ -18,7 +18,7 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from evote.storage import write_durably
+from evote.frontend.files import write_durably
 from voting_site.security_headers import HEADERS
 
 ENTRY_PREFIX: Final = "/enter/"

@@ -7,7 +7,7 @@ import os
 import secrets
 from pathlib import Path
 
-from evote.languages import display_zone
+from evote.frontend.text import display_zone
 from voting_site import theme_colour_contrast
 from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting
 

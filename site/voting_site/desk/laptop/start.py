@@ -21,8 +21,8 @@ from django.utils.translation import override
 from starlette.routing import Mount, Router
 from starlette.staticfiles import StaticFiles
 
-from evote.languages import language_of_locale
-from evote.storage import make_folder, remove_tree, try_lock, write_durably
+from evote.frontend.files import make_folder, remove_tree, try_lock, write_durably
+from evote.frontend.text import language_of_locale
 from voting_site.asset_digests import FOLDERS
 from voting_site.desk.laptop.middleware import LocalAccessMiddleware, new_entry_path
 

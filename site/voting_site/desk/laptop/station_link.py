@@ -14,12 +14,21 @@ from pathlib import Path
 from typing import Final
 from urllib.parse import urlsplit
 
-from evote.board import DRAFT_FILE
-from evote.crypto import decrypt_with_key, encrypt_with_key
 from evote.errors import REFUSALS, EvoteError
+from evote.frontend.files import (
+    DRAFT_FILE,
+    decrypt_with_key,
+    encrypt_with_key,
+    hold_lock,
+    is_file,
+    make_folder,
+    move,
+    read_bounded,
+    remove_tree,
+    state_folder,
+    write_durably,
+)
 from evote.office import RemoteElection
-from evote.storage import hold_lock, is_file, make_folder, move, read_bounded, remove_tree, write_durably
-from evote.verify import state_folder
 from voting_site.desk.election_folders import (
     STATION_FOLDER,
     DeskElection,

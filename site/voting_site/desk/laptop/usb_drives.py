@@ -14,7 +14,7 @@ from xml.parsers.expat import ExpatError
 
 from django.conf import settings
 
-from evote.phrases import printable
+from evote.frontend.text import printable
 
 _ROOT: Final = Path("/")
 _MOUNT_PATTERNS: Final = ("media/*", "media/*/*", "run/media/*/*", "Volumes/*")

@@ -11,14 +11,21 @@ from pathlib import Path
 from django.utils.translation import gettext_lazy as _
 
 from evote.errors import REFUSALS, EvoteError
+from evote.frontend.files import exists, is_file, is_folder, make_folder, remove_tree, write_durably
+from evote.frontend.text import Language, Phrase, printable
+from evote.frontend.wizards import (
+    GoBack,
+    PathPurpose,
+    QuitSession,
+    RemarksDraft,
+    ShareFinder,
+    WizardUI,
+    publishable_remarks,
+    tidy_remarks,
+)
 from evote.keys import random_code
-from evote.languages import Language
 from evote.manifest import Mode
-from evote.office import publishable_remarks, tidy_remarks
-from evote.phrases import Phrase, printable
-from evote.storage import exists, is_file, is_folder, make_folder, remove_tree, write_durably
 from evote.verify import Progress, Report
-from evote.wizard import GoBack, PathPurpose, QuitSession, RemarksDraft, ShareFinder, WizardUI
 from voting_site.desk.election_folders import desk_file
 from voting_site.desk.laptop.usb_drives import mounted_drives
 from voting_site.desk.laptop.wizard_thread import Answer, WizardThread

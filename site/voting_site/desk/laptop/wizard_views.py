@@ -14,10 +14,10 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET, require_http_methods, require_POST
 
 from evote.errors import VerificationError
-from evote.phrases import printable
+from evote.frontend.files import read_bounded
+from evote.frontend.text import printable
+from evote.frontend.wizards import run_ceremony, run_remote_session, run_tally, run_trustee_session
 from evote.record import KeyShareFile
-from evote.storage import read_bounded
-from evote.wizard import run_ceremony, run_remote_session, run_tally, run_trustee_session
 from voting_site.desk import encrypted_election_transfer
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.laptop import local_test_site, station_link

@@ -13,20 +13,10 @@ from typing import Any
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
-from evote.documents import CouncilDetails, council_contests, missing_fonts
-from evote.encoding import name_key
 from evote.errors import ParameterError
-from evote.manifest import (
-    PLACEHOLDER_OPTION_ID,
-    AnyContest,
-    Candidate,
-    Draft,
-    Option,
-    is_invented,
-    verify_election,
-)
-from evote.notices import collect_notices
-from evote.office import MAX_PROFESSION_BYTES, WorksCouncil
+from evote.frontend.drafts import MAX_PROFESSION_BYTES, PLACEHOLDER_OPTION_ID, WorksCouncil, is_invented
+from evote.frontend.text import CouncilDetails, collect_notices, council_contests, missing_fonts, name_key
+from evote.manifest import AnyContest, Candidate, Draft, Option, verify_election
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import TEMPLATES, titles_of
 from voting_site.desk.preference_limits import describe_limits

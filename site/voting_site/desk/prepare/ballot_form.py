@@ -11,8 +11,9 @@ from typing import Any, Final, Literal
 
 from django.utils.translation import gettext as _
 
+from evote.frontend.drafts import PLACEHOLDER_OPTION_ID, abstention_options, is_titled_substitutes
+from evote.frontend.tables import option_kind
 from evote.manifest import (
-    PLACEHOLDER_OPTION_ID,
     AnswerRule,
     AnyContest,
     Candidate,
@@ -23,10 +24,7 @@ from evote.manifest import (
     Question,
     RankingRule,
     SeatsRule,
-    abstention_options,
-    is_titled_substitutes,
 )
-from evote.office import option_kind
 from voting_site.desk.election_templates import ElectionTemplate
 from voting_site.desk.prepare import majority_quorum_fields
 from voting_site.desk.prepare.candidate_lines import CandidateLine, candidate_line, reserved_text, split_line

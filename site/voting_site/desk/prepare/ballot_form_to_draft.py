@@ -11,7 +11,9 @@ from typing import Final
 
 from django.utils.translation import gettext as _
 
-from evote.encoding import is_visible, plain_words
+from evote.frontend.drafts import abstention_options, in_drawn_order, with_reserved_seats, without_candidates
+from evote.frontend.tables import BadLine, parse_reserved_seats
+from evote.frontend.text import is_visible, plain_words
 from evote.manifest import (
     AnswerRule,
     AnyContest,
@@ -22,12 +24,7 @@ from evote.manifest import (
     MostVotesRule,
     Option,
     Question,
-    abstention_options,
-    with_reserved_seats,
-    without_candidates,
 )
-from evote.office import in_drawn_order, parse_reserved_seats
-from evote.tables import BadLine
 from voting_site.desk.election_folders import claim_unique_name, slug
 from voting_site.desk.prepare import majority_quorum_fields, preference_form
 from voting_site.desk.prepare.ballot_form import (

@@ -13,10 +13,10 @@ from typing import Final
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from evote.encoding import plain_words
-from evote.manifest import MAX_UNION_PARTS, Candidate, CandidateList, Option, Partner, Question
-from evote.office import option_kind
-from evote.tables import contains_date, whole_number
+from evote.frontend.drafts import MAX_UNION_PARTS
+from evote.frontend.tables import contains_date, option_kind, whole_number
+from evote.frontend.text import plain_words
+from evote.manifest import Candidate, CandidateList, Option, Partner, Question
 from voting_site.desk.election_folders import claim_unique_name, slug
 from voting_site.desk.prepare.ballot_form import (
     OLDEST,

@@ -10,9 +10,8 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from evote.errors import ParameterError
+from evote.frontend.tables import AgeColumn, parse_birth_date, whole_number
 from evote.manifest import Question
-from evote.office import AgeColumn
-from evote.tables import parse_birth_date, whole_number
 from voting_site.desk.prepare.ballot_form import OLDEST
 from voting_site.form_validation import FaultsByLine, FormError, translated
 

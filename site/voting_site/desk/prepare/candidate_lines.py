@@ -7,7 +7,7 @@ import re
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from evote.tables import read_sex
+from evote.frontend.tables import read_sex
 from voting_site.form_validation import clean_line
 
 

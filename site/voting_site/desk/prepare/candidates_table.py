@@ -9,9 +9,15 @@ from dataclasses import dataclass, field, replace
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
-from evote.encoding import name_key, plain_words
-from evote.office import CandidateTarget, TableList, read_candidates, seat_kind
-from evote.tables import TableReader, write_table
+from evote.frontend.tables import (
+    CandidateTarget,
+    TableList,
+    TableReader,
+    read_candidates,
+    seat_kind,
+    write_table,
+)
+from evote.frontend.text import name_key, plain_words
 from voting_site.desk.prepare.ballot_form import (
     FULL,
     PROPOSALS,

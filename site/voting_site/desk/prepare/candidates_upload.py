@@ -15,8 +15,7 @@ from typing import Any, Final, Self
 from django.core import signing
 from django.http import HttpRequest
 
-from evote.office import MAX_LISTS_BYTES
-from evote.tables import TableReader
+from evote.frontend.tables import MAX_LISTS_BYTES, TableReader
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS
 from voting_site.form_validation import parse_number, read_upload

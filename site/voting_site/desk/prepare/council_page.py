@@ -11,10 +11,10 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
-from evote.documents import COLLEGE_FIELDS, EMPLOYER_FIELDS, CouncilDetails, DetailField, council_contests
 from evote.errors import ParameterError
-from evote.manifest import PLACEHOLDER_OPTION_ID, AnyContest
-from evote.office import WorksCouncil
+from evote.frontend.drafts import PLACEHOLDER_OPTION_ID, WorksCouncil
+from evote.frontend.text import COLLEGE_FIELDS, EMPLOYER_FIELDS, CouncilDetails, DetailField, council_contests
+from evote.manifest import AnyContest
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.prepare.optimistic_locking import digest_of, revision, verify_current
 from voting_site.desk.prepare.setup_step_decorator import get_or_post

@@ -9,10 +9,9 @@ from pathlib import Path
 
 from django.utils.translation import gettext as _
 
-from evote.board import ElectionFolder
+from evote.frontend.drafts import MAX_PROFESSION_BYTES
+from evote.frontend.files import ElectionFolder, is_file, read_bounded, write_durably
 from evote.manifest import Profession
-from evote.office import MAX_PROFESSION_BYTES
-from evote.storage import is_file, read_bounded, write_durably
 from voting_site.form_validation import FormError
 
 

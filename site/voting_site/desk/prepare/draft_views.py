@@ -13,13 +13,10 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
-from evote.board import DRAFT_FILE, ElectionFolder
-from evote.documents import describe_quorum
-from evote.encoding import decode_text_file
-from evote.languages import using_zone
+from evote.frontend.drafts import MAX_PROFESSION_BYTES
+from evote.frontend.files import DRAFT_FILE, ElectionFolder, read_bounded
+from evote.frontend.text import decode_text_file, describe_quorum, using_zone
 from evote.manifest import Draft, verify_election
-from evote.office import MAX_PROFESSION_BYTES
-from evote.storage import read_bounded
 from voting_site import site_settings
 from voting_site.desk import second_round
 from voting_site.desk.election_folders import STEPS, DeskElection, create, list_elections

@@ -15,12 +15,11 @@ from django.views.decorators.http import require_GET
 
 from evote import Office
 from evote.box.stores import Roll
-from evote.encoding import is_visible
 from evote.errors import ParameterError
+from evote.frontend.files import hold_lock, is_file, make_folder
+from evote.frontend.tables import MAX_RULES_BYTES, Exclusion, PreparedRoll, write_table
+from evote.frontend.text import is_visible
 from evote.manifest import Election
-from evote.office import MAX_RULES_BYTES, Exclusion, PreparedRoll
-from evote.storage import hold_lock, is_file, make_folder
-from evote.tables import write_table
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.prepare.optimistic_locking import verify_current

@@ -15,8 +15,9 @@ from evote.box.stores import RegisteredVoter
 from evote.credentials import MAX_FILE_BYTES, VoterKeys
 from evote.encoding import decode_base64url
 from evote.errors import REFUSALS
-from evote.manifest import SECOND_ROUND_SUFFIX, Election
-from evote.tables import postal_address, write_table
+from evote.frontend.drafts import SECOND_ROUND_SUFFIX
+from evote.frontend.tables import postal_address, write_table
+from evote.manifest import Election
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll import issued_numbers, voter_import
 from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable, abbreviated

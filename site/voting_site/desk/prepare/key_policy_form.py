@@ -11,9 +11,9 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
-from evote.documents import describe_quorum, role_name
-from evote.encoding import name_key
-from evote.manifest import MAX_GROUP_SIZE, Group, KeyPolicy, Member
+from evote.frontend.drafts import MAX_GROUP_SIZE
+from evote.frontend.text import describe_quorum, name_key, role_name
+from evote.manifest import Group, KeyPolicy, Member
 from voting_site.desk.election_folders import claim_unique_name, slug
 from voting_site.form_validation import (
     FormError,

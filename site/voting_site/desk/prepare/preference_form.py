@@ -10,17 +10,9 @@ from functools import partial
 from django.utils.translation import gettext as _
 
 from evote.errors import ParameterError
-from evote.manifest import (
-    MAX_GRADES,
-    AnyContest,
-    Draft,
-    JudgmentRule,
-    ParameterSet,
-    RankingRule,
-    check_capacity,
-    max_options,
-)
-from evote.tables import whole_number
+from evote.frontend.drafts import MAX_GRADES, check_capacity, max_options
+from evote.frontend.tables import whole_number
+from evote.manifest import AnyContest, Draft, JudgmentRule, ParameterSet, RankingRule
 from voting_site.desk.prepare.ballot_form import OLDEST, BallotForm, QuestionForm, emptied
 from voting_site.desk.prepare.ballot_option_parsing import verify_distinct
 from voting_site.form_validation import FormError, clean_line, collect_errors, parse_text

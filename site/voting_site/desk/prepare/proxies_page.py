@@ -11,10 +11,8 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_POST
 
-from evote.documents import describe_proxies
-from evote.notices import collect_notices, notice
-from evote.office import MAX_PROXIES_BYTES
-from evote.tables import TableReader
+from evote.frontend.tables import MAX_PROXIES_BYTES, TableReader
+from evote.frontend.text import collect_notices, describe_proxies, notice
 from voting_site.desk.prepare.setup_step_decorator import get_or_post, verify_no_session
 from voting_site.desk.rendering import (
     DISPLAYED_ERRORS,

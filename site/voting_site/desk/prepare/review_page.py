@@ -12,13 +12,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from evote import Office
-from evote.documents import missing_fonts
-from evote.frontend.drafts import small_publication_warnings
-from evote.manifest import (
+from evote.frontend.drafts import (
     PLACEHOLDER_OPTION_ID,
-    AnswerRule,
-    Draft,
-    Question,
+    WorksCouncil,
     abstention_options,
     candidate_errors,
     candidates_in_both,
@@ -27,15 +23,15 @@ from evote.manifest import (
     motion_answers,
     namesake_warnings,
     overlong_lists,
-    reserved_seat_warnings,
-    spelling_variants,
-)
-from evote.office import (
-    WorksCouncil,
     reelection_errors,
     reelection_warnings,
+    reserved_seat_warnings,
+    small_publication_warnings,
     small_ranking_warnings,
+    spelling_variants,
 )
+from evote.frontend.text import missing_fonts
+from evote.manifest import AnswerRule, Draft, Question
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.prepare import issuer_files

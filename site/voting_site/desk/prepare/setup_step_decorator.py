@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
-from evote.notices import collect_notices
+from evote.frontend.text import collect_notices
 from voting_site.desk.election_folders import STEPS, DeskElection
 from voting_site.desk.laptop.wizard_thread import running_wizard
 from voting_site.desk.prepare.optimistic_locking import StaleFormError, revision

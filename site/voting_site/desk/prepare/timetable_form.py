@@ -13,8 +13,9 @@ from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext as _
 
-from evote.languages import display_zone, zone_by_name
-from evote.manifest import Draft, Timetable, daily_publication_times
+from evote.frontend.drafts import daily_publication_times
+from evote.frontend.text import display_zone, zone_by_name
+from evote.manifest import Draft, Timetable
 from voting_site.form_validation import FormError, collect_errors
 from voting_site.time_formatting import time_of_day
 

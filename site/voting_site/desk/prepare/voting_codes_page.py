@@ -10,10 +10,9 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
-from evote.board import ElectionFolder
 from evote.box import BallotBox
+from evote.frontend.files import ElectionFolder, hold_lock, make_folder
 from evote.record import paths
-from evote.storage import hold_lock, make_folder
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.prepare import issuer_files
 from voting_site.desk.prepare.setup_step_decorator import get_or_post, verify_no_session

@@ -12,8 +12,8 @@ from dataclasses import replace
 from itertools import count
 from typing import Final
 
-from evote.encoding import name_key
-from evote.office import FIRST_VOTER_NUMBER
+from evote.frontend.tables import FIRST_VOTER_NUMBER
+from evote.frontend.text import name_key
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.roll.voter_spreadsheet_parsing import Row, VoterTable, full_name
 

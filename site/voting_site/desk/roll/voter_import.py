@@ -18,12 +18,11 @@ from django.utils.translation import ngettext
 
 from evote import Office
 from evote.box.stores import RegisteredVoter
-from evote.encoding import name_key
 from evote.errors import ParameterError
-from evote.office import PreparedRoll, RollBuilder
+from evote.frontend.files import is_file, remove_file
+from evote.frontend.tables import BadLine, PreparedRoll, RollBuilder, postal_address, read_id
+from evote.frontend.text import name_key
 from evote.record import MAX_VOTER_ID_LENGTH
-from evote.storage import is_file, remove_file
-from evote.tables import BadLine, postal_address, read_id
 from voting_site.accounts.contact_validation import mail_address, phone_number
 from voting_site.accounts.identifier_normalisation import number_field
 from voting_site.desk.election_folders import DeskElection, read_json, write_json

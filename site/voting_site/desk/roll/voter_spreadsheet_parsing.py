@@ -12,29 +12,27 @@ from typing import Any, Final
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
-from evote.encoding import name_key, plain_words
-from evote.manifest import Election
-from evote.office import (
+from evote.frontend.tables import (
+    EMAIL,
     FIRST_VOTER_NUMBER,
     MAX_ROLL_BYTES,
-    ROLL_COLUMNS,
-    EligibilityRules,
-    PreparedRoll,
-    RollBuilder,
-    is_total_row,
-)
-from evote.tables import (
-    EMAIL,
     PHONE,
     POSTAL_COLUMNS,
     POSTAL_NAMES,
+    ROLL_COLUMNS,
     BadLine,
+    EligibilityRules,
+    PreparedRoll,
+    RollBuilder,
     TableReader,
     clean_cell,
     find_postal_columns,
+    is_total_row,
     tidy_postal_cell,
     write_table,
 )
+from evote.frontend.text import name_key, plain_words
+from evote.manifest import Election
 from voting_site.accounts.contact_validation import mail_address, phone_number
 from voting_site.accounts.identifier_normalisation import plain_number
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF

@@ -8,9 +8,8 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from evote.office import MAX_ROLL_BYTES, EligibilityRules
-from evote.storage import is_file, read_bounded, remove_file, write_durably
-from evote.tables import TableReader
+from evote.frontend.files import is_file, read_bounded, remove_file, write_durably
+from evote.frontend.tables import MAX_ROLL_BYTES, EligibilityRules, TableReader
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable, read_table

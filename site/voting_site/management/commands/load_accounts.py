@@ -11,9 +11,9 @@ from django.core.management.base import BaseCommand, CommandError
 
 from evote import Office
 from evote.errors import EvoteError
-from evote.notices import collect_notices
-from evote.storage import read_bounded
-from evote.tables import TableReader
+from evote.frontend.files import read_bounded
+from evote.frontend.tables import TableReader
+from evote.frontend.text import collect_notices
 from voting_site.accounts.models import voters_with_accounts
 from voting_site.management.vote_option import add_vote_option, chosen_vote
 from voting_site.office.account_import import ImportRefused, sync_accounts

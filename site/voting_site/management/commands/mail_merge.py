@@ -9,8 +9,8 @@ from pathlib import Path
 from django.core.management.base import BaseCommand, CommandError
 
 from evote.errors import StorageError
-from evote.storage import write_durably
-from evote.tables import write_table
+from evote.frontend.files import write_durably
+from evote.frontend.tables import write_table
 from voting_site.accounts.models import Account
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.management.vote_option import add_vote_option, chosen_vote
