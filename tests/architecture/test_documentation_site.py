@@ -144,8 +144,8 @@ def test_documentation_site_builds_with_all_pages_and_no_dead_links(site: Path) 
         read
     )
     assert read["index.html"] == read["README.html"]
-    assert '<html class="no-js" lang="fr"' in read["docs/fr/actes.html"]
-    assert '<html class="no-js" lang="en"' in read["docs/how-to/acts.html"]
+    assert '<html class="no-js" lang="fr"' in read["docs/fr/poste.html"]
+    assert '<html class="no-js" lang="en"' in read["docs/how-to/desk.html"]
     assert all(
         f'href="python/evote.html#{name.lower().replace("_", "-")}"' in read["docs/reference/python.html"]
         for name in evote.__all__

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""examples/ranking.py, and the program in docs/how-to/rankings.md."""
+"""examples/ranking.py, and the program in docs/how-to/ballots.md."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def test_example_counts_either_notation(lines, flags, tmp_path, monkeypatch, cap
 
 
 def test_program_of_the_guide_prints_what_the_guide_shows(capsys) -> None:
-    guide = (EXAMPLES.parent / "docs" / "how-to" / "rankings.md").read_text(encoding="utf-8")
+    guide = (EXAMPLES.parent / "docs" / "how-to" / "ballots.md").read_text(encoding="utf-8")
     program, printed = re.search(r"```python\n(.*?)```\n\n```text\n(.*?)```", guide, re.DOTALL).groups()
     exec(program, {})
     assert capsys.readouterr().out == printed

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import csv
 import re
 import shlex
 import shutil
@@ -14,6 +15,7 @@ import pytest
 from click.testing import CliRunner
 
 from cli.conftest import VOTES, code_of, present_draft, succeed
+from evote import Office
 from evote.cli import main
 from evote.verify import audit_record
 from support.honest_server import set_up
@@ -21,11 +23,9 @@ from support.honest_server import set_up
 DOCS = Path(__file__).parents[2] / "docs"
 PAIRS = (
     ("trustee", "detenteur"),
-    ("lost-shares", "fragments-perdus"),
     ("incident", "incident"),
-    ("acts", "actes"),
+    ("terminal", "terminal"),
     ("lots", "tirage-au-sort"),
-    ("minutes", "proces-verbaux"),
     ("archive", "archive"),
 )
 PAGES = (
@@ -59,13 +59,63 @@ def test_every_command_in_trustee_guides_parses(page: Path) -> None:
 @pytest.mark.parametrize(("english", "french"), PAIRS)
 def test_english_and_french_guides_have_same_commands(english: str, french: str) -> None:
     def untranslated(page: Path) -> list[str]:
-        """Remarks and reasons are written in the page's language."""
+        """Remarks, reasons and colleges are written in the page's language."""
         return [
-            re.sub(r"(--remarks?|--reason|--hold)\0[^\0]*", r"\1", "\0".join([who, *words]))
+            re.sub(r"(--remarks?|--reason|--hold|--college)\0[^\0]*", r"\1", "\0".join([who, *words]))
             for who, words in commands(page)
         ]
 
     assert untranslated(DOCS / "how-to" / f"{english}.md") == untranslated(DOCS / "fr" / f"{french}.md")
+
+
+def first_table(page: Path, heading: str) -> list[list[str]]:
+    """Return the rows of the first table that has a column with this heading."""
+    tables = re.findall(r"(?m)(?:^\|.*\n)+", page.read_text(encoding="utf-8"))
+    header, _, *rows = next(table for table in tables if f"| {heading} |" in table).splitlines()
+    return [[cell.strip() for cell in row.split("|")[1:-1]] for row in (header, *rows)]
+
+
+ENGLISH_EXPORT = """Staff number,Name,Sex,Category,Contract,Start date
+1,Ada,F,Clerk,Permanent,01/02/2020
+2,Bo,M,Worker,Temporary,01/02/2026
+3,Cy,M,Engineer,Permanent,01/02/2020
+4,Di,F,Clerk,Intern,01/02/2026
+5,Ed,M,Technician,Permanent,16/12/2026
+"""
+FRENCH_EXPORT = """Matricule,Nom,Sexe,Catégorie,Contrat,Date d'entrée
+1,Ada,F,Employé,CDI,01/02/2020
+2,Bo,H,Ouvrier,CDD,01/02/2026
+3,Cy,H,Ingénieur,CDI,01/02/2020
+4,Di,F,Employé,Stage,01/02/2026
+5,Ed,H,Technicien,CDI,16/12/2026
+"""
+
+
+@pytest.mark.parametrize(
+    ("folder", "council", "roll", "reason", "export"),
+    [
+        ("how-to", "works-council.md", "roll.md", "Reason", ENGLISH_EXPORT),
+        ("fr", "cse.md", "liste-electorale.md", "Motif", FRENCH_EXPORT),
+    ],
+    ids=["en", "fr"],
+)
+def test_preparation_commands_import_the_tables_of_the_organisers_guides(
+    folder: str, council: str, roll: str, reason: str, export: str, tmp_path, monkeypatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    for name, page, heading in (("candidates.csv", council, "Rang"), ("rules.csv", roll, reason)):
+        with Path(name).open("w", encoding="utf-8", newline="") as file:
+            csv.writer(file).writerows(first_table(DOCS / folder / page, heading))
+    Path("staff.csv").write_text(export, encoding="utf-8")
+    Path("proxies.csv").write_text("Giver,Proxy holder\n1,2\n")
+    for _, words in commands(DOCS / folder / "terminal.md"):
+        if words[0] == "close":
+            break
+        succeed(*words)
+    for name, expected in (("roll.csv", ["Ada", "Bo", "Cy"]), ("excluded.csv", ["Di", "Ed"])):
+        assert re.findall(r"\b(?:Ada|Bo|Cy|Di|Ed)\b", Path(name).read_text(encoding="utf-8")) == expected
+    contests = Office("election").draft.contests
+    assert sorted(one.questions[0].seats for one in contests) == [1, 1, 3, 3]  # two ballots for each college
 
 
 class Table:
