@@ -52,6 +52,7 @@ if [ -z "${TMPDIR:-}" ] && has_room_in_memory; then # the tests write and sync v
 fi
 
 status=0
+times >"$VENV/times.log" # the installation is not counted
 if [ -n "$checks" ]; then
     "$VENV/bin/ruff" check .
     "$VENV/bin/ruff" format --check src site tests benchmarks examples
@@ -75,4 +76,6 @@ if [ -n "$coverage" ]; then
     done
     "$VENV/bin/coverage" html
 fi
+times >>"$VENV/times.log" # its second line gives the children's user and system time, as 1m2.5s
+awk -F '[ms ]+' 'NR % 2 == 0 { used = 60 * ($1 + $3) + $2 + $4 - used } END { printf "This run used %d core-seconds.\n", used }' "$VENV/times.log"
 exit $status

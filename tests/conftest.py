@@ -3,9 +3,10 @@
 
 from __future__ import annotations
 
+import fcntl
 import gc
 import signal
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from contextlib import nullcontext
 from pathlib import Path
 
@@ -18,8 +19,14 @@ from support.disk_and_clock import disk  # noqa: F401 - a fixture
 from support.local_web import local_web  # noqa: F401 - a fixture
 from support.network_namespace import machine  # noqa: F401 - a fixture
 from support.postgres import Cluster, Servers, private_servers
-from support.tiers import selected_tiers
+from support.tiers import DEFAULT, selected_tiers, tier_of
 from support.unverified_setup import toy_key_in_real_mode  # noqa: F401 - a fixture
+
+_UNCACHED = (
+    *("vectors/", "fuzz/", "property/", "unit/encoding/", "unit/record/"),
+    *("adversarial/test_a38_", "cli/test_large_bundles", "records/test_memory"),
+)
+"""The tests of what `shortcuts` caches, and those that measure the memory that it takes."""
 
 settings.register_profile(
     "evote", max_examples=25, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]
@@ -32,12 +39,22 @@ def pytest_configure() -> None:
     for number, usual in ((signal.SIGINT, signal.default_int_handler), (signal.SIGQUIT, signal.SIG_DFL)):
         if signal.getsignal(number) == signal.SIG_IGN:
             signal.signal(number, usual)
+    gc.set_threshold(50_000)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, object, object]:
+    """Let one worker compile a test file and its imports; the others wait, then load the result."""
+    if not isinstance(collector, pytest.Module):
+        return (yield)
+    with collector.path.open() as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        return (yield)
 
 
 def pytest_collection_finish() -> None:
     """Spare the collector of garbage thousands of tests and all that they import."""
     gc.freeze()
-    gc.set_threshold(20_000)
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -48,9 +65,12 @@ def computing_once(pytestconfig: pytest.Config) -> Iterator[None]:
 
 
 @pytest.fixture(autouse=True)
-def no_drill_remembered() -> None:
-    """Start as a new process would, whatever other tests have verified."""
+def caches(request: pytest.FixtureRequest) -> Iterator[None]:
+    """Start with the product's cache empty, as a new process would. Only the default tier caches documents."""
     drill_verification._valid.clear()
+    is_uncached = request.node.nodeid.removeprefix("tests/").startswith(_UNCACHED)
+    with shortcuts.bypassed() if is_uncached or tier_of(request.node) != DEFAULT else nullcontext():
+        yield
 
 
 @pytest.fixture(autouse=True)

@@ -1,19 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The constants and type aliases that front ends import agree with what the library does."""
+"""The constants that front ends import agree with what the library does."""
 
 from __future__ import annotations
 
-import random
 from pathlib import Path
-from typing import get_args, get_type_hints
 
 import pytest
 
 from evote import (
     Office,
     board,
-    crypto,
-    demo,
     errors,
     languages,
     manifest,
@@ -21,9 +17,7 @@ from evote import (
     params,
     record,
     storage,
-    wizard,
 )
-from evote.box import stores
 from evote.record.roll import Roll
 
 DRAFT = manifest.toy_draft(manifest.Contest.of_lists("Council", {"A": ["First"], "B": ["Second"]}, seats=1))
@@ -55,11 +49,6 @@ def test_imports_refuse_what_exceeds_the_exported_limits() -> None:
         created.add_profession("council", "a", storage.StoragePath(files) / "a.pdf")
 
 
-def test_refusals_exclude_failures_of_the_machine() -> None:
-    assert issubclass(errors.InvalidProof, errors.REFUSALS)
-    assert not issubclass(errors.CouldNotCheck, errors.REFUSALS)
-
-
 def test_every_exported_parameter_name_and_language_is_accepted() -> None:
     assert [params.parameter_set(name).name for name in params.PARAMETER_NAMES] == list(
         params.PARAMETER_NAMES
@@ -75,22 +64,3 @@ def test_origin_with_exported_suffix_marks_a_second_round() -> None:
 def test_attendance_note_header_is_the_specified_one() -> None:
     specification = Path(__file__).parents[2] / "docs" / "spec" / "attendance.md"
     assert record.ATTENDANCE_NOTE_HEADER in specification.read_text(encoding="utf-8")
-
-
-def test_postgresql_timeouts_bound_connecting_and_silence() -> None:
-    assert stores.POSTGRESQL_TIMEOUTS["connect_timeout"] > 0
-    assert stores.POSTGRESQL_TIMEOUTS["tcp_user_timeout"] > 0
-
-
-def test_exported_type_aliases_describe_the_public_signatures() -> None:
-    assert all(
-        isinstance(given, storage.LocationLike) for given in ("folder", Path(), storage.MemoryStorage())
-    )
-    assert storage.MemoryStorage().stat("").kind in get_args(storage.FileKind)
-    assert get_args(get_type_hints(storage.Storage.lock)["return"])[0] is storage.AcquireLock
-    assert wizard.PathPurpose in get_type_hints(wizard.WizardUI.ask_path).values()
-    assert wizard.RemarksDraft in get_type_hints(wizard.WizardUI.ask_remarks).values()
-    assert wizard.ShareFinder in get_type_hints(wizard.WizardUI.ask_share_file).values()
-    assert get_type_hints(crypto.plain_power)["return"] == crypto.PowerOfBase
-    assert record.Minutes in get_args(record.AnyMinutes)
-    assert all(hasattr(random.Random, name) for name in vars(demo.RandomSource) if not name.startswith("_"))

@@ -19,6 +19,7 @@ import pytest
 from sqlalchemy.engine.default import DefaultDialect
 
 from evote.encoding import Part
+from support import shortcuts
 
 ERRORS = ("EMFILE", "EACCES", "EIO", "ENOSPC", "ESTALE")
 DOCUMENT_ERRORS = ("MemoryError", "KeyboardInterrupt")
@@ -132,7 +133,7 @@ class Faults:
     @contextmanager
     def armed(self) -> Iterator[Faults]:
         """Patch the file, lock, database and document functions for the block."""
-        with pytest.MonkeyPatch.context() as patch:
+        with pytest.MonkeyPatch.context() as patch, shortcuts.bypassed():
             for name in (*_PATH_CALLS, "fsync", "pread", "pwrite"):
                 patch.setattr(os, name, self._wrap_file_call(name, getattr(os, name)))
             patch.setattr(fcntl, "flock", self._wrap_file_call("flock", fcntl.flock))

@@ -1,17 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Caches work that thousands of tests would repeat. No test result depends on the cache."""
+"""Caches of pure functions that thousands of tests would call again with the same arguments.
+
+Only successes are cached, so whatever is refused is examined each time.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from functools import cache, lru_cache, wraps
+from functools import cache, lru_cache, partial, wraps
 
 import httpx
 import pytest
+import sqlalchemy
 
 from evote import software
 from evote.crypto import password_encryption as password_sealing
+from evote.encoding.canonical_document_base import Document, Part
 from evote.office.ceremony import quorum_decryption_drill
 from evote.office.setup import pre_sealing_checklist, sealing
 from evote.protocol import seal_verification
@@ -20,14 +25,14 @@ from evote.verify import audit
 
 read_sources = software._sources
 """The original, for its own test."""
+_DOCUMENTS = 2048
+_LARGE = 1 << 18  # bytes; the memory that larger documents take is itself tested
+_is_bypassed = False
 
 
 @contextmanager
 def computing_once() -> Iterator[None]:
-    """Remember the digests of the sources, the root certificates, keys from codes, and keys and drills once read.
-
-    What is refused raises, so it is examined each time.
-    """
+    """Cache the digests of the sources, root certificates, keys from codes, drills, documents and SQL."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(software, "_sources", cache(lambda: tuple(read_sources())))
         patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
@@ -35,13 +40,63 @@ def computing_once() -> Iterator[None]:
         remembering = lru_cache(64)(audit.verify_drill)
         for module in (audit, quorum_decryption_drill, pre_sealing_checklist, seal_verification, sealing):
             patch.setattr(module, "verify_drill", remembering)
-        for kind in (KeyRecord, Drill):  # frozen, and by far the largest files of a small election
-            patch.setattr(kind, "from_bytes", staticmethod(lru_cache(16)(kind.from_bytes)))
-            patch.setattr(kind, "to_bytes", _remembering_method(kind.to_bytes))
+        patch.setattr(Document, "from_bytes", classmethod(_cached_parser(Document.from_bytes.__func__)))
+        patch.setattr(Part, "from_edited_text", classmethod(_cached_parser(Part.from_edited_text.__func__)))
+        patch.setattr(Part, "to_bytes", _cached_encoder(Part.to_bytes))
+        options = {"compiled_cache": _SharedStatements()}
+        patch.setattr(
+            sqlalchemy, "create_engine", partial(sqlalchemy.create_engine, execution_options=options)
+        )
         yield
 
 
-def _remembering_method(method: Callable) -> Callable:
-    """Cache a method, and keep it a plain function for the tests that inspect the public names."""
-    remembering = lru_cache(16)(method)
-    return wraps(method)(lambda self: remembering(self))  # noqa: PLW0108
+@contextmanager
+def bypassed() -> Iterator[None]:
+    """Parse and encode anew at each call, for the tests of those very functions."""
+    global _is_bypassed  # noqa: PLW0603
+    before, _is_bypassed = _is_bypassed, True
+    try:
+        yield
+    finally:
+        _is_bypassed = before
+
+
+def _is_cached(kind: type, data: object) -> bool:
+    # The key and its drill are the largest files of a small election, and every test reads the same ones.
+    return type(data) is bytes and (kind in (KeyRecord, Drill) or (len(data) < _LARGE and not _is_bypassed))
+
+
+def _cached_parser(parse: Callable) -> Callable:
+    cached = lru_cache(_DOCUMENTS)(parse)
+
+    @wraps(parse)
+    def parse_once(kind: type, data: bytes) -> Part:
+        return (cached if _is_cached(kind, data) else parse)(kind, data)
+
+    return parse_once
+
+
+def _cached_encoder(encode: Callable) -> Callable:
+    known: dict[int, tuple[Part, bytes]] = {}  # by identity: hashing a document costs as much as encoding it
+
+    @wraps(encode)
+    def encode_once(part: Part) -> bytes:
+        if (found := known.get(id(part))) and _is_cached(type(part), found[1]):
+            return found[1]
+        if _is_cached(type(part), data := encode(part)):
+            if len(known) > 4 * _DOCUMENTS:
+                known.clear()
+            known[id(part)] = part, data  # holding the object keeps its id from being reused
+        return data
+
+    return encode_once
+
+
+class _SharedStatements(dict):
+    """SQLAlchemy's cache of compiled statements, shared by all engines of one kind. A key starts with the dialect."""
+
+    def get(self, key: tuple) -> object:
+        return super().get((type(key[0]), *key[1:]))
+
+    def __setitem__(self, key: tuple, compiled: object) -> None:
+        super().__setitem__((type(key[0]), *key[1:]), compiled)

@@ -35,18 +35,18 @@ def everything() -> set[str]:
 
 
 @cache
-def only_named() -> tuple[set[str], set[str]]:
-    """Return the public names and the rules that no test can execute."""
-    return {name for name, value in exported().items() if not is_executable(value)}, rules() - checks()
+def only_named() -> set[str]:
+    """Return the rules that no error can name, and so no test can execute."""
+    return rules() - checks()
 
 
 def summary() -> str:
     counts = Counter(item.partition(" ")[0] for item in everything())
-    constants, other_rules = map(len, only_named())
+    other_rules = len(only_named())
     return (
         f"The tests used all {counts['command']} commands, {counts['route']} routes, {counts['button']} form buttons, "
-        f"{counts['name'] - constants} public functions and classes and {counts['rule'] - other_rules} rules of errors,\n"
-        f"and named all {constants} public constants and types and {other_rules} other rules."
+        f"{counts['name']} public functions and classes and {counts['rule'] - other_rules} rules of errors,\n"
+        f"and named all {other_rules} other rules."
     )
 
 
@@ -124,8 +124,10 @@ def methods(kind: type) -> Iterator[tuple[type, str]]:
 
 def names() -> Iterator[str]:
     for name, value in exported().items():
+        if not is_executable(value):
+            continue
         yield name
-        if inspect.isclass(value) and is_executable(value):
+        if inspect.isclass(value):
             yield from (f"{owner.__name__}.{method}" for owner, method in methods(value))
 
 

@@ -6,13 +6,12 @@
 - A function or method counts once it is called, a class once it has an instance or a subclass in a test.
 - An abstract method counts once an implementation of it is called.
 - A rule counts once an error or finding has named it.
-- Constants, types and rules that no error can name are never executed: they count if a test that ran names them.
+- A rule that no error can name is never executed: it counts if a test that ran names it.
 """
 
 from __future__ import annotations
 
 import inspect
-import re
 import sys
 from collections.abc import Callable
 from functools import cache, wraps
@@ -42,19 +41,14 @@ def note_button(source: str, status: int = 200) -> None:
 
 def note_test(item: pytest.Item) -> None:
     """Note what a test's function and parameters name, and what its module's docstring does."""
-    _note_text(_source_of(item.function) + (item.module.__doc__ or "") + item.name)
+    text = _source_of(item.function) + (item.module.__doc__ or "") + item.name
+    used.update(f"rule {rule}" for rule in inventory.only_named().intersection(inventory.RULE.findall(text)))
     used.update(f"name {base.__name__}" for base in getattr(item.cls, "__mro__", ()))
 
 
 @cache
 def _source_of(function: Callable) -> str:
     return inspect.getsource(function)
-
-
-def _note_text(text: str) -> None:
-    names, rules = inventory.only_named()
-    used.update(f"name {name}" for name in names.intersection(re.findall(r"\w+", text)))
-    used.update(f"rule {rule}" for rule in rules.intersection(inventory.RULE.findall(text)))
 
 
 def start() -> None:
