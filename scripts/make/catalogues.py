@@ -90,10 +90,10 @@ def without_values(template: str) -> str:
         return template  # a literal without values may hold braces
 
 
-def takers_of(tree: ast.AST) -> dict[str, Taker]:
+def takers_of(nodes: list[ast.AST]) -> dict[str, Taker]:
     """Return the functions and classes of a module that take a text: name -> how."""
     found: dict[str, Taker] = {}
-    for node in ast.walk(tree):
+    for node in nodes:
         if isinstance(node, ast.ClassDef):
             for part in node.body:
                 if isinstance(part, ast.FunctionDef) and part.name == "__init__" and (taker := _taker(part)):
@@ -136,9 +136,9 @@ def _is_text(annotation: ast.expr | None) -> bool:
     return "LiteralString" in words
 
 
-def _subclasses(trees: Mapping[str, ast.AST], takers: dict[str, Taker]) -> None:
+def _subclasses(modules: Mapping[str, list[ast.AST]], takers: dict[str, Taker]) -> None:
     """Let a class without a constructor of its own take what its base takes."""
-    classes = [node for tree in trees.values() for node in ast.walk(tree) if isinstance(node, ast.ClassDef)]
+    classes = [node for nodes in modules.values() for node in nodes if isinstance(node, ast.ClassDef)]
     for _ in classes:
         before = len(takers)
         for node in classes:
@@ -153,23 +153,23 @@ def _subclasses(trees: Mapping[str, ast.AST], takers: dict[str, Taker]) -> None:
 
 def extract() -> Texts:
     """Return every text of the sources."""
-    trees: dict[str, ast.AST] = {
-        path.relative_to(ROOT).as_posix(): ast.parse(path.read_text(encoding="utf-8"))
+    modules = {
+        path.relative_to(ROOT).as_posix(): list(ast.walk(ast.parse(path.read_text(encoding="utf-8"))))
         for path in sorted(SOURCES.rglob("*.py"))
         if path.parent != SOURCES / "testing"  # speaks to programmers
     }
-    local = {path: takers_of(tree) for path, tree in trees.items()}
+    local = {path: takers_of(nodes) for path, nodes in modules.items()}
     public: dict[str, Taker] = {}
     for found in local.values():
         public |= {name: taker for name, taker in found.items() if not name.startswith("_")}
-    _subclasses(trees, public)
+    _subclasses(modules, public)
     texts = Texts()
-    for path, tree in trees.items():
-        own = {node.name for node in ast.walk(tree) if isinstance(node, ast.FunctionDef | ast.ClassDef)}
+    for path, nodes in modules.items():
+        own = {node.name for node in nodes if isinstance(node, ast.FunctionDef | ast.ClassDef)}
         takers = {name: taker for name, taker in public.items() if name not in own} | local[path]
-        bare = _bare_texts(tree)
-        _subclasses({path: tree}, takers)
-        for node in ast.walk(tree):
+        bare = _bare_texts(nodes)
+        _subclasses({path: nodes}, takers)
+        for node in nodes:
             if isinstance(node, ast.Call):
                 _read_call(texts, path, node, takers, bare)
             elif isinstance(node, ast.FunctionDef) and _is_command(node):
@@ -207,10 +207,10 @@ def _literals(node: ast.expr) -> list[str] | None:
     return []  # a phrase, an error, or a parameter that is a literal itself
 
 
-def _bare_texts(tree: ast.AST) -> set[str]:
+def _bare_texts(nodes: list[ast.AST]) -> set[str]:
     """Return the names to which a module assigns texts, or containers of texts, that are no phrases."""
     found = set()
-    for node in ast.walk(tree):
+    for node in nodes:
         if (
             isinstance(node, ast.Assign | ast.AnnAssign)
             and node.value is not None

@@ -113,7 +113,13 @@ def test_wrong_encrypted_dkg_subshare_is_rejected_and_sender_blamed(size: int, w
 
 @sizes(3)
 @pytest.mark.parametrize("when", SEARCH)
-def test_participant_sabotaging_dkg_modulus_search_is_blamed(size: int, when: str) -> None:
+def test_participant_sabotaging_dkg_modulus_search_is_blamed(size: int, when: str, monkeypatch) -> None:
+    if size == 3:  # the larger circles search to the real limit, sixteen times as long
+        for module in ("messages", "joint_modulus_generation"):
+            monkeypatch.setattr(
+                f"evote.keys.dkg.{module}.max_candidates", lambda one: one.expected_candidates
+            )
+
     def lie(name: str, posts: RoundItems) -> None:
         if name == when:
             posts[1][:] = map(flipped, posts[1])

@@ -18,8 +18,8 @@ from evote.cli import main
 from fault_injection.interruptions import SENTENCE, interrupt
 from fault_injection.scenario import STEPS, step_index, working_in
 from fault_injection.sweep import ACCUSING, PASSED, Trials, errors_at, memoising
+from support.sources import SOURCES, nodes_where
 
-SOURCES = Path(__file__).parents[2] / "src" / "evote"
 EXISTENCE_CHECKS = {"exists", "lexists", "is_file", "isfile", "is_dir", "isdir", "is_symlink", "islink", "glob", "rglob", "iterdir", "listdir", "scandir"}  # fmt: skip
 BROAD_EXCEPTION = re.compile(r"\b(OSError|StorageError|EvoteError|Exception|BaseException|MemoryError)\b")
 PASSES_ON = re.compile(
@@ -178,35 +178,30 @@ def test_sources_check_file_existence_only_through_one_module() -> None:
     """`pathlib` answers False when the machine fails. `verify/specification_rule_lookup.py` reads only the package's own pages."""
     found = [
         f"{path.name}:{node.lineno}"
-        for path in SOURCES.rglob("*.py")
+        for path, node in nodes_where(rf"\b({'|'.join(EXISTENCE_CHECKS)}|ignore_errors)\s*[(=]")
         if path
         not in (SOURCES / "storage" / "folder.py", SOURCES / "verify" / "specification_rule_lookup.py")
-        for node in ast.walk(ast.parse(path.read_text()))
-        if isinstance(node, ast.Call)
-        and ast.unparse(node.func) != "sa.exists"  # SQL
+        and isinstance(node, ast.Call)
         and (
             getattr(node.func, "attr", "") in EXISTENCE_CHECKS
             or "ignore_errors" in [keyword.arg for keyword in node.keywords]
         )
+        and ast.unparse(node.func) != "sa.exists"  # SQL
     ]
     assert found == []
 
 
 def test_broad_exception_handlers_propagate_inconclusive_errors_or_have_a_comment() -> None:
     found = []
-    for path in SOURCES.rglob("*.py"):
-        lines = path.read_text().split("\n")
-        for node in ast.walk(ast.parse("\n".join(lines))):
-            if isinstance(node, ast.ExceptHandler):
-                caught = (
-                    ""
-                    if any(map(PASSES_ON.search, ast.unparse(node).split("\n")))
-                    else ast.unparse(node.type)
-                )
-            elif isinstance(node, ast.Call) and getattr(node.func, "id", "") == "suppress":
-                caught = ast.unparse(node)
-            else:
-                continue
-            if BROAD_EXCEPTION.search(caught) and "  # " not in lines[node.lineno - 1]:
-                found.append(f"{path.relative_to(SOURCES)}:{node.lineno}")
+    for path, node in nodes_where(rf"(?s)\b(except|suppress)\b.*{BROAD_EXCEPTION.pattern}"):
+        if isinstance(node, ast.ExceptHandler):
+            caught = (
+                "" if any(map(PASSES_ON.search, ast.unparse(node).split("\n"))) else ast.unparse(node.type)
+            )
+        elif isinstance(node, ast.Call) and getattr(node.func, "id", "") == "suppress":
+            caught = ast.unparse(node)
+        else:
+            continue
+        if BROAD_EXCEPTION.search(caught) and "  # " not in path.read_text().split("\n")[node.lineno - 1]:
+            found.append(f"{path.relative_to(SOURCES)}:{node.lineno}")
     assert not found, " ".join(found)

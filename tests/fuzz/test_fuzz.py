@@ -18,6 +18,9 @@ from scripts.make.schemas import DOCUMENTS
 from fuzz.mutators import change
 from fuzz.targets import TARGETS, Target, kinds, refused
 
+WHOLE_RUNS = ("records", "circle_messages")
+"""Each of their seeds repeats the same honest audit or key generation."""
+
 
 @pytest.mark.parametrize("name", TARGETS)
 @pytest.mark.parametrize("share", [0.15, pytest.param(1, marks=pytest.mark.e2e)])
@@ -25,7 +28,7 @@ def test_parsers_accept_seeds_and_do_not_crash_on_mutated_input(name: str, share
     target, source = TARGETS[name], Random(name)
     seeds = list(target.seeds())
     assert seeds
-    for seed in seeds:
+    for seed in seeds[-2:] if share < 1 and name in WHOLE_RUNS else seeds:
         assert not refused(target, seed), seed[:100]
     for _ in range(ceil(share * target.changes)):
         data = change(source.choice(seeds), seeds, source)

@@ -36,7 +36,7 @@ from evote.credentials import Credential
 from evote.crypto.big_integer_arithmetic import mpz, power
 from evote.crypto.paillier_public_key import verification_base
 from evote.documents import read_contest_result, render_candidate_lists
-from evote.errors import VerificationError
+from evote.errors import EvoteError, VerificationError
 from evote.manifest import Contest, Manifest, toy_draft
 from evote.protocol.sum_verification import opening_statement
 from evote.record import (
@@ -350,7 +350,25 @@ def test_honest_election_passes_every_loader_and_use() -> None:
         assert refusing_rule(use, LOADERS["pickle"](honest().election), honest()) == "none", name
 
 
-def test_no_way_to_load_and_use_a_forged_election_gives_a_ballot_a_share_or_a_result() -> None:
+def judging_once(check: Callable) -> Callable:
+    """Cache the verdict of a pure check of one document, even a refusal. The library's own caches stay above it."""
+    refusals: dict[bytes, EvoteError] = {}
+
+    def judge(document) -> None:
+        if (digest := document.digest()) in refusals:
+            raise copy.copy(refusals[digest])
+        try:
+            check(document)
+        except EvoteError as error:
+            refusals[digest] = copy.copy(error)
+            raise
+
+    return judge
+
+
+def test_no_way_to_load_and_use_a_forged_election_gives_a_ballot_a_share_or_a_result(monkeypatch) -> None:
+    for module, check in ((key_verification, "_verify_key"), (setup_verification, "verify_manifest")):
+        monkeypatch.setattr(module, check, judging_once(getattr(module, check)))
     assert {"prime-power", "moved-lists", "key-of-another-mode", "service-as-issuer"} < forgeries().keys()
     for forgery, (forged, rules) in forgeries().items():
         is_proposal = rules == ["ACT-8"]

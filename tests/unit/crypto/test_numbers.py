@@ -5,14 +5,12 @@ from __future__ import annotations
 
 import ast
 import hashlib
-from pathlib import Path
 
 import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 from phe.paillier import EncryptedNumber, PaillierPublicKey
 
-import evote
 from evote.crypto import fixed_base_exponentiation
 from evote.crypto.big_integer_arithmetic import (
     decode_number,
@@ -45,6 +43,7 @@ from evote.crypto.safe_prime_generation import safe_prime_pair, small_primes
 from evote.crypto.shamir import evaluate, lagrange_at_zero, random_polynomial
 from evote.errors import EncodingError, ParameterError
 from evote.params import parameter_set
+from support.sources import nodes_where
 from support.toy_keys import TOY, factored_key
 
 naturals = st.integers(0, 2**600).map(mpz)
@@ -335,25 +334,22 @@ def test_a34_phe_rerandomises_ciphertexts_and_only_wrapper_imports_it() -> None:
     ciphertext = encrypt_integer(key, mpz(5), mpz(3))
     theirs = EncryptedNumber(PaillierPublicKey(int(key.n)), int(ciphertext), 0)
     assert theirs.ciphertext() != ciphertext
-    sources = Path(evote.__file__).parent.rglob("*.py")
-    users = {path.name for path in sources if "phe" in imported(path)}
-    assert users == {"paillier_phe_wrapper.py"}
+    assert importing("phe") == {"paillier_phe_wrapper.py"}
 
 
-def imported(path: Path) -> set[str]:
-    """Return the top-level names of the packages that a source imports."""
+def importing(package: str) -> set[str]:
+    """Return the file names of the sources that import a package or one of its modules."""
     found = set()
-    for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+    for path, node in nodes_where(rf"\b(import|from)\b.*\b{package}\b"):
         if isinstance(node, ast.Import):
-            found |= {alias.name.split(".")[0] for alias in node.names}
-        elif isinstance(node, ast.ImportFrom) and node.module:
-            found.add(node.module.split(".")[0])
+            found |= {path.name for alias in node.names if alias.name.split(".")[0] == package}
+        elif isinstance(node, ast.ImportFrom) and (node.module or "").split(".")[0] == package:
+            found.add(path.name)
     return found
 
 
 def test_a33_only_demo_imports_non_cryptographic_randomness() -> None:
-    sources = Path(evote.__file__).parent.rglob("*.py")
-    assert {path.name for path in sources if imported(path) & {"random", "numpy"}} == {"demo.py"}
+    assert importing("random") | importing("numpy") == {"demo.py"}
 
 
 def test_fixed_base_exponentiation_table_is_built_only_after_repeated_use(monkeypatch) -> None:

@@ -29,6 +29,7 @@ def _singular(message) -> str:
 
 
 def test_translatable_messages_are_literals_with_all_placeholders_supplied(texts) -> None:
+    """LNG-1: no f-string or computed string is given where a text for people is due."""
     assert texts.faults == []
     assert len(texts.places) > 1000
 

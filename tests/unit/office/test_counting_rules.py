@@ -8,7 +8,10 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from evote import BallotBox, Choice, Draft, KeyPolicy, Office, Trustee, encrypt_ballot
+from evote.board.unsealed_key_record_reader import ceremony_folder
+from evote.crypto.password_encryption import TOY_COST
 from evote.errors import StateError
+from evote.keys.share_encryption import seal_key_share
 from evote.manifest import (
     AnswerRule,
     Contest,
@@ -21,9 +24,10 @@ from evote.manifest import (
 )
 from evote.manifest.candidate_checks import without_candidates
 from evote.office.archive.purge import read_purge, unknown_files
-from evote.storage import MemoryStorage, copy_files
+from evote.storage import MemoryStorage, StoragePath, copy_files
 from evote.verify import audit_record
 from support.second_verifier import SECOND
+from support.simulator import dealt
 
 CODE = "a long activation code for the tests"
 FAR = 4_000_000_000
@@ -43,12 +47,16 @@ def decrypted(contests, ballots, voters=12, *, accept_small=True):
     office = Office.create(MemoryStorage(), draft)
     everywhere = ";".join(one.id for one in contests)
     office.import_roll({"voter_id": n, "name": f"Voter {n}", "contests": everywhere} for n in range(voters))
-    return voted(office, ballots)
+    deal, _, drill = dealt(draft.parameters, draft.policy)
+    share = seal_key_share(deal.record, "chair", deal.secrets["chair"], CODE, TOY_COST)
+    copy_files(
+        {"keys.json": deal.record.to_bytes(), "drill.json": drill.to_bytes()}, ceremony_folder(office.folder)
+    )
+    file = StoragePath(MemoryStorage({"chair.share": share.to_bytes()})) / "chair.share"
+    return voted(office, Trustee.open(office.folder, file, CODE), ballots)
 
 
-def voted(office, ballots):
-    chair = Trustee.open(office.folder, office.deal_keys({"chair": CODE}, MemoryStorage())["chair"], CODE)
-    office.drill([chair])
+def voted(office, chair, ballots):
     office.seal()
     office.open_vote()
     with BallotBox.open(office.folder) as box:
@@ -161,7 +169,9 @@ def test_renamed_second_round_keeps_lists_and_leaves_no_stray_file() -> None:
     second = first.second_round(MemoryStorage())
     second.revise(second.draft.replace(origin="vote.example.org/again", title="Again"))
     assert second.import_lists("contest,list,candidate\ncouncil,B,Two\n").kept == {"council": ("A",)}
-    voted(second, {})
+    chair = Trustee.open(second.folder, second.deal_keys({"chair": CODE}, MemoryStorage())["chair"], CODE)
+    second.drill([chair])
+    voted(second, chair, {})
     assert unknown_files(second.folder, read_purge(second.folder)) == []
 
 

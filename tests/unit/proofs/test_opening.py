@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import dataclasses
-import itertools
 
 import gmpy2
 import pytest
@@ -105,17 +104,13 @@ def test_a41_tally_decryption_rejects_ballot_forged_modulo_small_factor() -> Non
     assert plaintext % p == 6
     nonce = random_bits(TOY.nonce_bits)
     statement = statement_of(key, encrypt_option(key, plaintext, nonce, powers), options=2)
-    for _ in itertools.repeat(None):  # about p tries: the challenge of the true branch must vanish modulo p
-        masks = [random_bits(TOY.response_bits - 1) for _ in range(2)]
-        e1 = random_bits(256)
-        m1 = mpz(1) << BITS
-        commitments = (
-            powers(masks[0]),
-            powers(masks[1]) * key.message_power((m1 - plaintext) * e1) % key.square,
-        )
-        e0 = (selection_challenge(statement, commitments) - e1) % (mpz(1) << 256)
-        if e0 % p == 0:
-            break
+    masks, e1 = [random_bits(TOY.response_bits - 1) for _ in range(2)], random_bits(256)
+    false_branch = powers(masks[1]) * key.message_power(((mpz(1) << BITS) - plaintext) * e1) % key.square
+    commitments, step = (powers(masks[0]), false_branch), powers(mpz(1))
+    # about p tries: the challenge of the true branch must vanish modulo p
+    while (e0 := (selection_challenge(statement, commitments) - e1) % (mpz(1) << 256)) % p:
+        masks[0] += 1
+        commitments = (commitments[0] * step % key.square, false_branch)
     forged = SelectionProof(commitments, (e0, e1), (masks[0] + e0 * nonce, masks[1] + e1 * nonce))
     verify_selection(statement, forged)
     root = power(key.root_base, nonce, key.n)

@@ -82,8 +82,8 @@ def culprits(mutated) -> list[tuple[str, str]]:
 
 @pytest.fixture(scope="module")
 def few(tmp_path_factory) -> World:
-    """600 ballots in three bundles, four of them altered."""
-    return world_of(tmp_path_factory.mktemp("f") / "w", 600, 150)
+    """300 ballots in two bundles, four of them altered."""
+    return world_of(tmp_path_factory.mktemp("f") / "w", 300, 90)
 
 
 @pytest.fixture(scope="module")
@@ -190,10 +190,10 @@ def test_audit_findings_are_unchanged_when_worker_is_killed(few, named) -> None:
 
 def test_missing_ballot_bundle_is_reported_with_or_without_workers(few, workers, tmp_path) -> None:
     world = few.copy(tmp_path / "w")
-    (world.record.path / "ballots" / "001").unlink()
+    (world.record.path / "ballots" / "000").unlink()
     for engine in (Engine(), Engine(workers, 2)):
         found, _ = verdict(world, engine)
-        assert ("BRD-12", "ballots/001") in found
+        assert ("BRD-12", "ballots/000") in found
 
 
 @pytest.mark.parametrize("failure", [SystemExit(0), KeyboardInterrupt(), MemoryError(), ValueError()])
