@@ -18,6 +18,9 @@ from evote.manifest import QUESTION_TEMPLATES, Draft, Drawing, Question
 from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.verify import audit
 
+from .conftest import write_codes
+from .test_questions import hold_ceremony
+
 SMALL = ("--parameters", "toy-512", "--workers", "1", "--seed", "1")
 LISTS = [option.id for option in demonstration_draft(0, "toy-512", 10).contests[0].lists]
 
@@ -33,6 +36,17 @@ def short_paths(tmp_path, monkeypatch) -> None:
 @pytest.fixture
 def without_typst(monkeypatch) -> None:
     monkeypatch.setitem(sys.modules, "typst", None)
+
+
+@pytest.fixture
+def shared_key(monkeypatch) -> None:
+    """Replace the demonstration's ceremony by the key that all tests share."""
+
+    def install(folder: Path, _: Draft) -> None:
+        hold_ceremony(folder)
+        write_codes(folder / "shares" / "codes.tsv")
+
+    monkeypatch.setattr(demo, "hold_ceremony", install)
 
 
 def run_demo(*arguments: str) -> Result:
@@ -91,7 +105,7 @@ def test_demo_ends_with_winners_verdict_minutes_and_working_verify_command(monke
     assert CliRunner().invoke(main, [*arguments, "--workers", "1"]).stdout.endswith("\nVERIFIED\n")
 
 
-@pytest.mark.usefixtures("without_typst")
+@pytest.mark.usefixtures("without_typst", "shared_key")
 def test_longest_french_demo_summary_fits_80_by_24_screen(monkeypatch) -> None:
     monkeypatch.setenv("LANGUAGE", "fr")
     plan_votes(
@@ -105,7 +119,7 @@ def test_longest_french_demo_summary_fits_80_by_24_screen(monkeypatch) -> None:
     assert 'lang="fr"' in Path("my vote/minutes-fr.html").read_text(encoding="utf-8")
 
 
-@pytest.mark.usefixtures("without_typst")
+@pytest.mark.usefixtures("without_typst", "shared_key")
 def test_demo_verifies_final_record_once_without_cache(monkeypatch) -> None:
     audits, examine = [], audit.run_audit
 
@@ -119,6 +133,7 @@ def test_demo_verifies_final_record_once_without_cache(monkeypatch) -> None:
     assert any(line.startswith("    Median grade: ") for line in last_screen(result))
 
 
+@pytest.mark.usefixtures("shared_key")
 def test_demo_with_damaged_record_shows_no_winners_or_minutes(monkeypatch) -> None:
     monkeypatch.setattr(
         demo, "show_results", lambda *_: Path("my vote/record/results/stray.json").write_text("{}")
@@ -131,6 +146,7 @@ def test_demo_with_damaged_record_shows_no_winners_or_minutes(monkeypatch) -> No
     assert not list(Path("my vote").glob("minutes-*"))
 
 
+@pytest.mark.usefixtures("shared_key")
 def test_demo_fails_when_counts_differ_from_simulated_votes(monkeypatch) -> None:
     votes = VotingPlan.votes
     monkeypatch.setattr(
@@ -160,9 +176,11 @@ def test_demo_prints_full_executable_path_under_uvx(monkeypatch) -> None:
     assert demo._own_command() == "/cache/bin/evote"
 
 
-def test_demo_with_one_voter_uses_singular_forms(monkeypatch, without_typst) -> None:
-    plan_votes(monkeypatch, {one.id: [LISTS[0]] for one in demonstration_draft(0, "toy-512", 10).contests})
-    said = run_demo().stdout
+@pytest.mark.usefixtures("without_typst", "shared_key")
+def test_demo_with_one_voter_uses_singular_forms(monkeypatch) -> None:
+    contests = demonstration_draft(0, "toy-512", 3).contests
+    plan_votes(monkeypatch, {one.id: [one.lists[0].id] for one in contests})
+    said = run_demo("--lists", "3").stdout
     assert "A roll of 1 elector\n" in said
     assert "1 voter casts " in said
     assert "1 elector, 1 voter, " in said
@@ -187,7 +205,7 @@ def tied_plan(draft: Draft, *_: object) -> VotingPlan:
     )
 
 
-@pytest.mark.usefixtures("without_typst")
+@pytest.mark.usefixtures("without_typst", "shared_key")
 @pytest.mark.parametrize(
     "template",
     [pytest.param(name, marks=() if name == "ranking" else pytest.mark.e2e) for name in QUESTION_TEMPLATES],

@@ -8,6 +8,8 @@ import sys
 import tracemalloc
 from pathlib import Path
 
+import pytest
+
 from evote import BallotBox, Choice, encrypt_ballot
 from evote.ballot import base_table
 from evote.board.ballot_lookup import _nth_ballot
@@ -26,6 +28,7 @@ from .test_second_round import opened
 LIMIT = 1 << 20  # stands for 64 MiB, which 190 rankings of ten options exceed
 
 
+@pytest.mark.e2e
 def test_large_bundle_is_served_exported_packed_and_archived(tmp_path: Path, monkeypatch) -> None:
     for name, module in list(sys.modules.items()):
         if name.startswith("evote.") and vars(module).get("MAX_FILE_BYTES") == MAX_FILE_BYTES:

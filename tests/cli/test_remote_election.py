@@ -158,6 +158,7 @@ def sync(call: Call, name: str, *options: str) -> list[list[str]]:
     return [shlex.split(line) for line in re.findall(r"(?m)^    evote (.*)$", terminal.text)]
 
 
+@pytest.mark.e2e
 def test_commands_that_sync_prints_lead_through_the_whole_election(call: Call) -> None:
     hosted, used = call.hosted, list[str]()
     (code_file := call.root / "code").write_text(CODE)

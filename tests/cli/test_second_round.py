@@ -149,14 +149,6 @@ def test_second_round_flags_already_elected_candidates(rounds: Path, tmp_path: P
     assert "Dan was elected substitute" in succeed("seal", folder)
 
 
-def test_contest_without_candidates_can_be_filled_in_second_round(second: Office) -> None:
-    second.import_lists(HEAD + "suppleants-c,Libre,Hal,1\n")
-    second.declare_no_candidates("suppleants-b")
-    opened(second)
-    counted(second, {"suppleants-c": "libre"})
-    assert '"Hal"' in succeed("results", second.folder)
-
-
 def test_lists_import_asks_before_removing_candidates(terminal, tmp_path: Path) -> None:
     office = prepared(tmp_path / "e", {"titulaires-a": {"Nord": "Ada Bea"}})
     (tmp_path / "new.csv").write_text(HEAD + "titulaires-a,Libre,Cyd,1\n")
@@ -232,7 +224,9 @@ def test_status_and_checklist_report_contest_awaiting_candidates(second: Office)
     assert str(wrong.failure).startswith("suppleants-b has no candidates yet")
 
 
-def test_no_further_round_is_suggested_after_second_round(second: Office, tmp_path: Path) -> None:
+def test_second_round_fills_contest_without_candidates_and_no_further_round_is_suggested(
+    second: Office, tmp_path: Path
+) -> None:
     first = tmp_path / "first"
     said = succeed("tally", "finish", first)
     assert (f"--second-round {first}\n" in said, f"evote council sheets {first} --out" in said) == (
@@ -243,6 +237,7 @@ def test_no_further_round_is_suggested_after_second_round(second: Office, tmp_pa
     second.declare_no_candidates("suppleants-b")
     opened(second)
     counted(second, {"suppleants-a": "nord", "titulaires-b": "nord", "suppleants-c": "libre"})
+    assert '"Hal"' in succeed("results", second.folder)
     said = succeed("tally", "finish", second.folder)
     assert ("--second-round" in said, "the law provides no further round" in said) == (False, True)
     said = run("new", tmp_path / "third", "--second-round", second.folder).output

@@ -158,11 +158,12 @@ def test_lists_import_rejects_xlsx_zip_bomb(at) -> None:
     assert "unpacked, the workbook has more than" in load(at("ready"), "lists", file.getvalue()).stderr
 
 
-def test_fuzzed_xlsx_roll_parses_or_raises_parameter_error() -> None:
+@pytest.mark.parametrize("rounds", [30, pytest.param(150, marks=pytest.mark.exhaustive)])
+def test_fuzzed_xlsx_roll_parses_or_raises_parameter_error(rounds: int) -> None:
     dice, draft, refused = random.Random(1), present_draft(), 0
     with zipfile.ZipFile(io.BytesIO(as_xlsx(ROLL))) as book:
         parts = {name: book.read(name) for name in book.namelist()}
-    for _ in range(150):
+    for _ in range(rounds):
         name = dice.choice(sorted(parts))
         value = dice.choice(list(re.finditer(rb'(?<==")[^"]*|(?<=>)[^<]+', parts[name])))
         damaged = (
@@ -177,7 +178,7 @@ def test_fuzzed_xlsx_roll_parses_or_raises_parameter_error() -> None:
             parse_roll(file.getvalue(), draft)
         except ParameterError:
             refused += 1
-    assert refused > 20
+    assert refused > rounds * 2 // 15
 
 
 @pytest.mark.parametrize("spelling", [*SPELLINGS, "xlsx"])

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every check of docs/spec/duties.md, through every front end. Their details are tested on the vectors."""
+"""Every check of docs/spec/duties.md, through every front end. Their details are tested on the vectors.
+
+The default tier has each row through one front end, and `e2e` has the other pairs.
+"""
 
 from __future__ import annotations
 
@@ -7,6 +10,7 @@ from collections.abc import Callable
 from contextlib import nullcontext
 from dataclasses import dataclass, field
 from email.message import EmailMessage
+from itertools import cycle, product
 from pathlib import Path
 
 import pytest
@@ -97,12 +101,26 @@ ROWS = [
 ]
 
 
-def test_every_check_has_a_row() -> None:
-    assert {row.check for row in ROWS} == set(range(1, len(duties.CHECKS) + 1))
+SAMPLE = list(zip(ROWS, cycle(FRONT_ENDS)))
 
 
-@pytest.mark.parametrize("front_end", FRONT_ENDS)
-@pytest.mark.parametrize("row", ROWS, ids=lambda row: f"{row.check}-{row.stage}")
+def test_every_check_has_a_row_that_makes_it_in_the_default_tier() -> None:
+    made = {row.check for row, front_end in SAMPLE if front_end not in row.exceptions}
+    assert made == set(range(1, len(duties.CHECKS) + 1))
+
+
+@pytest.mark.parametrize(
+    ("row", "front_end"),
+    [
+        pytest.param(
+            row,
+            front_end,
+            id=f"{row.check}-{row.stage}-{front_end}",
+            marks=() if (row, front_end) in SAMPLE else pytest.mark.e2e,
+        )
+        for row, front_end in product(ROWS, FRONT_ENDS)
+    ],
+)
 def test_check_is_made_in_every_front_end(at, row: Row, front_end: str) -> None:
     hosted = at(row.stage)
     with row.situation(hosted) or nullcontext():
@@ -112,7 +130,10 @@ def test_check_is_made_in_every_front_end(at, row: Row, front_end: str) -> None:
     assert has_acted(hosted) != (is_made and row.stops), said
 
 
-@pytest.mark.parametrize("front_end", FRONT_ENDS)
+@pytest.mark.parametrize(
+    "front_end",
+    [pytest.param(one, marks=() if one in ("command", "office") else pytest.mark.e2e) for one in FRONT_ENDS],
+)
 def test_missing_ballot_is_remembered_until_the_minutes_have_the_decision(at, front_end: str) -> None:
     hosted = at("closed")
     TrusteeMemory(hosted.office.election, None).add_missing([Path("missing.txt").read_text()])
