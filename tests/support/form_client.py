@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import cached_property
 from typing import Self
 from urllib.parse import urljoin
 
@@ -29,7 +30,6 @@ class Tab:
     Attributes:
         http: For requests that no page leads to.
         response: The last answer that was shown.
-        page: That answer, parsed; what is typed is kept in it.
     """
 
     def __init__(
@@ -51,6 +51,12 @@ class Tab:
     def follow(self, text: str) -> Self:
         """Follow the first link whose text begins so."""
         return self.visit(self._address(self._named("a[href]", text)[0]["href"]))
+
+    @cached_property
+    def page(self) -> BeautifulSoup:
+        """The last answer, parsed on first use; what is typed is kept in it."""
+        is_page = self.response.headers.get("content-type", "").startswith("text/html")
+        return BeautifulSoup(self.response.text if is_page else "", "html.parser")
 
     @property
     def text(self) -> str:
@@ -117,9 +123,11 @@ class Tab:
         return self
 
     def _entries(self, form: Tag, button: Tag) -> Iterator[tuple[str, str]]:
-        for field in self.page.select(":is(input, select, textarea, button)[name]:not(:disabled)"):
+        for field in self.page.descendants:  # a selector takes several times as long
+            if field.name not in ("input", "select", "textarea", "button") or not field.has_attr("name"):
+                continue
             kind = field.get("type", "")
-            if self._form_of(field) is not form or kind == "file" or field.find_parent("template"):
+            if self._form_of(field) is not form or kind == "file" or _is_inert(field):
                 continue
             if field.name == "select":
                 option = field.select_one("option[selected]") or field.option
@@ -133,7 +141,9 @@ class Tab:
                 yield field["name"], field.get("value", "")
 
     def _form_of(self, field: Tag) -> Tag | None:
-        return self.page.find(id=field["form"]) if field.get("form") else field.find_parent("form")
+        if field.get("form"):
+            return self.page.find(id=field["form"])
+        return next((one for one in field.parents if one.name == "form"), None)
 
     def _named(self, selector: str, text: str) -> list[Tag]:
         elements = self.page.select(selector)
@@ -147,10 +157,18 @@ class Tab:
     def _show(self, answer: httpx.Response) -> Self:
         assert answer.status_code < 500, answer.text
         messages_sent()
-        is_page = answer.headers.get("content-type", "").startswith("text/html")
-        self.response, self.page = answer, BeautifulSoup(answer.text if is_page else "", "html.parser")
+        self.response = answer
+        vars(self).pop("page", None)
         self._files: list[tuple[Tag, object]] = []
         return self
+
+
+def _is_inert(field: Tag) -> bool:
+    """Tell whether a field is disabled, or only part of a template."""
+    return any(
+        one.name == "template" or (one.has_attr("disabled") and field.css.match(":disabled"))
+        for one in (field, *field.parents)
+    )
 
 
 def _choose(options: list[Tag], chosen: Tag | None, attribute: str) -> None:
