@@ -155,3 +155,15 @@ def seal_for_real(folder: Path) -> None:
 def at(stages: dict[str, Path], tmp_path: Path) -> Callable[[str], Path]:
     """Return a function that copies the folder of a stage."""
     return lambda name: copy(stages[name], tmp_path / "election")
+
+
+@pytest.fixture
+def drill_posted(stages: dict[str, Path], tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Path:
+    """A folder in which every trustee has contributed to the drill and posted shares."""
+
+    def build(base: Path) -> None:
+        folder = copy(stages["undrilled"], base / "election")
+        for trustee in (*TRUSTEES, *TRUSTEES):
+            succeed("ceremony", "check", folder, *share_options(folder, trustee))
+
+    return copy(built_once(tmp_path_factory, "cli-drill-posted", build) / "election", tmp_path / "election")

@@ -15,7 +15,7 @@ from evote.record.keys import DrillShares, KeyRecord
 from support.honest_server import copy, tree
 from support.simulator import dealt
 
-from .conftest import TRUSTEES, code_of, run, succeed
+from .conftest import TRUSTEES, code_of, run, share_options, succeed
 
 
 def codes(folder, text: str = "") -> object:
@@ -107,15 +107,8 @@ def test_key_drill_passes_after_all_trustees_contribute_and_post_decryption_shar
     assert dealt()[0].record.digest()
 
 
-def test_key_drill_names_trustee_with_invalid_decryption_share_and_passes_once_resent(at) -> None:
-    folder = at("undrilled")
-
-    def check(trustee: str) -> None:
-        share = folder / "shares" / trustee
-        succeed("ceremony", "check", folder, "--share", f"{share}.share", "--code-file", f"{share}.code")
-
-    for trustee in (*TRUSTEES, *TRUSTEES):
-        check(trustee)
+def test_key_drill_names_trustee_with_invalid_decryption_share_and_passes_once_resent(drill_posted) -> None:
+    folder = drill_posted
     path = folder / "inbox" / "petit" / "drill-shares.json"
     posted = DrillShares.from_bytes(path.read_bytes())
     lie = posted.replace(values=posted.values[::-1]).to_bytes()
@@ -124,7 +117,7 @@ def test_key_drill_names_trustee_with_invalid_decryption_share_and_passes_once_r
         result = run("ceremony", "drill", folder)
         refused(result, rule)
         assert "Claire Petit" in result.stderr
-    check("petit")
+    succeed("ceremony", "check", folder, *share_options(folder, "petit"))
     assert "with every required quorum" in succeed("ceremony", "drill", folder)
 
 

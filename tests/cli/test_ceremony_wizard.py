@@ -26,7 +26,6 @@ from .conftest import (
     on_both_terminals,
     present_draft,
     run,
-    succeed,
 )
 
 HOLDERS = ("lefevre", "garnier", "moreau", "noel", "petit", "roux", "fontaine")
@@ -303,12 +302,8 @@ def test_wizard_shows_sample_roll_after_failed_import_and_lets_user_quit(start, 
     assert person.end() == 1
 
 
-def test_wizard_names_trustee_with_invalid_key_drill_share_and_accepts_new_one(start, at) -> None:
-    folder = at("undrilled")
-    trustees = ("lefevre", "garnier", "moreau", "petit", "roux", "fontaine")
-    for trustee in (*trustees, *trustees):
-        share = folder / "shares" / trustee
-        succeed("ceremony", "check", folder, "--share", f"{share}.share", "--code-file", f"{share}.code")
+def test_wizard_names_trustee_with_invalid_key_drill_share_and_accepts_new_one(start, drill_posted) -> None:
+    folder = drill_posted
     path = folder / "inbox" / "roux" / "drill-shares.json"
     posted = DrillShares.from_bytes(path.read_bytes())
     values = (posted.values[1], posted.values[0], *posted.values[2:])

@@ -14,7 +14,8 @@ from evote.office.setup.candidate_list_editing import lists_to_draw
 from evote.office.setup.election_folder_creation import create_election_folder
 from evote.verify import audit_record
 from evote.wizard.lot_drawing_steps import run_drawings
-from support.honest_server import set_up
+from support.honest_server import copy, set_up
+from support.shared import built_once
 from support.simulator import contest, draft
 from support.terminal import BaseTerminal
 
@@ -72,9 +73,15 @@ def tied_draft() -> Draft:
 
 
 @pytest.fixture
-def tied(tmp_path: Path) -> Path:
+def tied(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Path:
     """An election whose shares are all in, with a tie."""
-    folder = set_up(tmp_path / "election", tied_draft())
+    return copy(
+        built_once(tmp_path_factory, "cli-tied-by-lot", make_tied) / "election", tmp_path / "election"
+    )
+
+
+def make_tied(base: Path) -> None:
+    folder = set_up(base / "election", tied_draft())
     write_shares(folder)
     for command in ("seal", "open"):
         succeed(command, folder)
@@ -85,7 +92,6 @@ def tied(tmp_path: Path) -> Path:
     for trustee in ("garnier", "moreau", "roux"):
         share = folder / "shares" / trustee
         succeed("tally", "decrypt", folder, "--share", f"{share}.share", "--code-file", f"{share}.code")
-    return folder
 
 
 def say_secret(person: BaseTerminal, words: str) -> None:
