@@ -23,12 +23,12 @@ from evote.record.ballot import Ballot, Slot
 from evote.record.keys import KeyRecord
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Seal
-from support.node import CLIENT, ROOT, npm, run
+from support.node import CLIENT, ROOT, SHORTCUTS, npm, run
 
 
-def run_tests(files: Iterable[Path]) -> Counter[str]:
+def run_tests(files: Iterable[Path], *options: str) -> Counter[str]:
     """Return how many tests passed, failed, were skipped or are still to do."""
-    told = run("node", "--test", "--test-reporter=tap", *sorted(files))
+    told = run("node", *options, "--test", "--test-reporter=tap", *sorted(files))
     counts = re.findall(r"^# (pass|fail|skipped|todo) (\d+)$", told, re.MULTILINE)
     return +Counter({outcome: int(count) for outcome, count in counts})
 
@@ -40,7 +40,7 @@ def test_js_client_passes_vector_and_client_unit_tests(monkeypatch) -> None:
         CLIENT / "test" / f"{name}.test.js"
         for name in ("vectors", "client", "audit", "credentials", "rankings")
     ]
-    counts = run_tests(files)
+    counts = run_tests(files, SHORTCUTS)
     assert counts.pop("pass") > 250
     assert counts == Counter(skipped=3)
 

@@ -16,6 +16,7 @@ import pytest
 
 ROOT = Path(__file__).parents[2]
 CLIENT = ROOT / "clients" / "js"
+SHORTCUTS = f"--import={(CLIENT / 'test' / 'shortcuts.js').as_uri()}"
 OLDEST = (20, 19)  # for Vite
 
 

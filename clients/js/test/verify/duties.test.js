@@ -24,6 +24,9 @@ const CASES = [
   ...FILE.accepted,
   ...FILE.rejected.map((one) => ({ name: `${one.change} (${one.from})`, given: changed(one), gives: { refused: one.check } })),
 ];
+// Only the last modulus is remembered as verified, so the few cases with another key run together.
+const isReal = ({ given }) => given.record.startsWith("real/");
+CASES.sort((one, other) => isReal(other) - isReal(one));
 
 /** Leaves out the proofs about a key, which take seconds at 2048 bits and have their own vectors. */
 class QuickPool extends WorkerPool {
