@@ -221,7 +221,7 @@ def _contest_with_lists(count: int) -> AnyContest:
         )
         for number in range(1, count + 1)
     ]
-    return contest.replace(lists=tuple(lists))
+    return contest.with_question(contest.questions[0].replace(options=lists))
 
 
 def _election(manifest: Manifest, keys: KeyRecord) -> PublicElection:

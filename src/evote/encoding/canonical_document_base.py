@@ -191,6 +191,7 @@ class Part(BaseModel):
     def __deepcopy__(self, memo: dict[int, Any] | None = None) -> Self:
         return _without_cached_properties(super().__deepcopy__(memo))
 
+    # The types that programs write by hand declare `make` and `replace` again, with a `TypedDict` of their fields.
     @classmethod
     def make(cls, **fields: Any) -> Self:
         """Build the object from its fields. Lists are accepted for tuples; fields that `usual` covers are optional.

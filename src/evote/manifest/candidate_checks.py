@@ -159,7 +159,8 @@ def without_candidates(contest: AnyContest) -> QuestionContest:
     if isinstance(contest, QuestionContest):
         return contest.replace(questions=[empty])
     shared = {name: value for name, value in contest if name in QuestionContest.model_fields}
-    return QuestionContest.make(**shared | {"ballot": "questions", "questions": [empty.replace(id="lists")]})
+    shared |= {"ballot": "questions", "questions": [empty.replace(id="lists")]}
+    return QuestionContest.make(**shared)
 
 
 def candidate_errors(

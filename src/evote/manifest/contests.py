@@ -8,7 +8,18 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from itertools import count
-from typing import Annotated, Any, ClassVar, Final, Literal, LiteralString, Self
+from typing import (
+    TYPE_CHECKING,
+    Annotated,
+    Any,
+    ClassVar,
+    Final,
+    Literal,
+    LiteralString,
+    Self,
+    TypedDict,
+    Unpack,
+)
 
 from evote.encoding import Field, Identifier, Part, Text
 from evote.errors import ParameterError
@@ -45,6 +56,26 @@ def _shared_defaults(fields: Mapping[str, Any]) -> dict[str, Any]:
     return named | {"sections": [{"id": "all", "name": fields.get("title")}], "accept_small": False}
 
 
+class _SharedFields(TypedDict, total=False):
+    id: str
+    title: str
+    body: str
+    college: str
+    sections: Sequence[Section]
+    accept_small: bool
+    substitutes_of: str | None
+
+
+class _ContestFields(_SharedFields, total=False):
+    ballot: Literal["list"]
+    lists: Sequence[CandidateList]
+    drawing: Sequence[Drawing]
+    seats: int
+    method: Method
+    tie_rule: Sequence[TieRule]
+    incomplete: Literal["vacant", "second"]
+
+
 class Contest(Part):
     """A list contest, in which each voter chooses one candidate list or votes blank (option 0).
 
@@ -69,6 +100,12 @@ class Contest(Part):
     sections: Annotated[tuple[Section, ...], Field(min_length=1, max_length=1000)]
     accept_small: bool
     substitutes_of: Identifier | None = None
+
+    if TYPE_CHECKING:
+
+        @classmethod
+        def make(cls, **fields: Unpack[_ContestFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
+        def replace(self, **changes: Unpack[_ContestFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -96,7 +133,7 @@ class Contest(Part):
             )
             for number, (name, people) in enumerate(lists.items(), 1)
         ]
-        rules = {"method": "highest-average", "tie_rule": ("most-votes", "lot"), "incomplete": "vacant"}
+        rules: Any = {"method": "highest-average", "tie_rule": ("most-votes", "lot"), "incomplete": "vacant"}
         return cls.make(id=id_of(title) or "contest", title=title, lists=made, seats=seats, **rules)
 
     @property
@@ -155,6 +192,11 @@ class Contest(Part):
         return ids.index(choice)
 
 
+class _QuestionContestFields(_SharedFields, total=False):
+    ballot: Literal["questions"]
+    questions: Sequence[Question]
+
+
 class QuestionContest(Part):
     """A contest whose ballot asks one or more questions.
 
@@ -172,6 +214,12 @@ class QuestionContest(Part):
     sections: Annotated[tuple[Section, ...], Field(min_length=1, max_length=1000)]
     accept_small: bool
     substitutes_of: Identifier | None = None
+
+    if TYPE_CHECKING:
+
+        @classmethod
+        def make(cls, **fields: Unpack[_QuestionContestFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
+        def replace(self, **changes: Unpack[_QuestionContestFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:

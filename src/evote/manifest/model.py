@@ -9,7 +9,8 @@ Spec: MAN-1
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Annotated, Any, ClassVar, Literal, Self
+from datetime import datetime
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, Self, TypedDict, Unpack
 
 from evote.crypto.cosignatures import WitnessKey
 from evote.encoding import Count, Digest, Document, Field, Identifier, Part, Remark, Text, Time
@@ -56,12 +57,24 @@ class CountingPlan(Part):
     units: Annotated[tuple[Unit, ...], Field(min_length=1, max_length=1000)]
 
 
+class _TimetableFields(TypedDict, total=False):
+    opens: int | datetime
+    closes: int | datetime
+    grace_ends: int | datetime
+
+
 class Timetable(Part):
     """Voting times in POSIX seconds; voters who were connected at `closes` may finish until `grace_ends`."""
 
     opens: Time
     closes: Time
     grace_ends: Time
+
+    if TYPE_CHECKING:
+
+        @classmethod
+        def make(cls, **fields: Unpack[_TimetableFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
+        def replace(self, **changes: Unpack[_TimetableFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -277,11 +290,36 @@ def _section_ids(contest: AnyContest) -> list[str]:
     return [section.id for section in contest.sections]
 
 
+class _DraftFields(TypedDict, total=False):
+    mode: Mode
+    parameters: str
+    origin: str
+    event: str
+    title: str
+    languages: Sequence[Literal["fr", "en"]]
+    timetable: Timetable
+    publication: Publication
+    eligibility: Literal["register", "letters"]
+    contests: Sequence[AnyContest]
+    policy: KeyPolicy
+    counting: CountingPlan
+    witnesses: Sequence[Witness]
+    witness_quorum: int
+    proxy_limit: int | None
+    issuer: str | None
+
+
 class Draft(Election):
     """An election's definition while it can still be edited, before it is sealed as a `Manifest`."""
 
     type: Literal["evote/draft"] = "evote/draft"
     version: Literal[1] = 1
+
+    if TYPE_CHECKING:
+
+        @classmethod
+        def make(cls, **fields: Unpack[_DraftFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
+        def replace(self, **changes: Unpack[_DraftFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:

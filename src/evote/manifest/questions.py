@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from fractions import Fraction
-from typing import Annotated, Any, ClassVar, Final, Literal, Self
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal, Self, TypedDict, Unpack
 
 from evote.encoding import Count, Field, Identifier, Part, Text, plain_words
 from evote.encoding.canonical_document_base import discriminated_by, tagged
@@ -158,6 +158,20 @@ ResultRule = Annotated[
 ]
 
 
+class _QuestionFields(TypedDict, total=False):
+    id: str
+    title: str
+    details: Sequence[str] | None
+    attachment: Profession | None
+    options: Sequence[Option]
+    drawing: Sequence[Drawing]
+    least: int
+    most: int
+    blank: bool
+    strike: bool
+    result: ResultRule
+
+
 class Question(Part):
     """A ballot question, on which a voter picks from `least` to `most` options, or none if `blank` is allowed.
 
@@ -179,6 +193,12 @@ class Question(Part):
     blank: bool
     strike: bool
     result: ResultRule
+
+    if TYPE_CHECKING:
+
+        @classmethod
+        def make(cls, **fields: Unpack[_QuestionFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
+        def replace(self, **changes: Unpack[_QuestionFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
 
     @classmethod
     def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:

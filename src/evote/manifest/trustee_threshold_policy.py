@@ -7,8 +7,19 @@ Spec: MAN-7 to MAN-9
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping
-from typing import Annotated, Any, Final, Literal, LiteralString, Protocol, Self
+from collections.abc import Mapping, Sequence
+from typing import (
+    TYPE_CHECKING,
+    Annotated,
+    Any,
+    Final,
+    Literal,
+    LiteralString,
+    Protocol,
+    Self,
+    TypedDict,
+    Unpack,
+)
 from unicodedata import ucd_3_2_0 as unicode
 
 from evote.encoding import Field, Identifier, Part, Text
@@ -55,12 +66,24 @@ class Group(Part):
         return len({member.index for member in self.members})
 
 
+class _KeyPolicyFields(TypedDict, total=False):
+    groups: Sequence[Group]
+    shape_rules: Sequence[ShapeRule]
+    accept_disjoint_quorums: bool
+
+
 class KeyPolicy(Part):
     """The trustees who hold key shares, in groups; decrypting needs the threshold of every group."""
 
     groups: Annotated[tuple[Group, ...], Field(min_length=1, max_length=10)]
     shape_rules: Annotated[tuple[ShapeRule, ...], Field(max_length=6)]
     accept_disjoint_quorums: bool
+
+    if TYPE_CHECKING:
+
+        @classmethod
+        def make(cls, **fields: Unpack[_KeyPolicyFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
+        def replace(self, **changes: Unpack[_KeyPolicyFields]) -> Self: ...  # type: ignore[override]  # noqa: D102
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -76,9 +99,7 @@ class KeyPolicy(Part):
             {"index": index, "id": trustee, "name": name, "role": "trustee"}
             for index, (trustee, name) in enumerate(trustees.items(), 1)
         ]
-        return cls.make(
-            groups=[{"id": "bureau", "name": "Bureau", "threshold": threshold, "members": members}]
-        )
+        return cls.make(groups=[Group.make(id="bureau", name="Bureau", threshold=threshold, members=members)])
 
     @classmethod
     def server_held(cls, name: str) -> Self:
@@ -89,7 +110,7 @@ class KeyPolicy(Part):
         Spec: RMT-21
         """
         member = {"index": 1, "id": SERVER, "name": name, "role": "technician"}
-        return cls.make(groups=[{"id": SERVER, "name": name, "threshold": 1, "members": [member]}])
+        return cls.make(groups=[Group.make(id=SERVER, name=name, threshold=1, members=[member])])
 
     @property
     def is_server_held(self) -> bool:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
@@ -24,6 +24,7 @@ from evote.manifest import (
     MostVotesRule,
     Option,
     Question,
+    Section,
 )
 from voting_site.desk.election_folders import claim_unique_name, slug
 from voting_site.desk.prepare import majority_quorum_fields, preference_form
@@ -91,7 +92,8 @@ def _as_new_contest(contest: AnyContest, name: str) -> AnyContest:
     """
     for question in contest.questions:
         contest = contest.with_question(question.replace(drawing=()))
-    return contest.replace(id=name, sections=[{"id": "all", "name": contest.college}], substitutes_of=None)
+    sections = [Section.make(id="all", name=contest.college)]
+    return contest.replace(id=name, sections=sections, substitutes_of=None)
 
 
 def _link_substitutes(
@@ -122,7 +124,7 @@ def _link_substitutes(
 
 def _default_question(question_form: QuestionForm) -> Question:
     """Return a placeholder question with the default rules, for a question that was added in the form."""
-    rule = {"names": MostVotesRule.make(seats=1), "grades": CountsRule.make(grades=True)}.get(
+    rule: Any = {"names": MostVotesRule.make(seats=1), "grades": CountsRule.make(grades=True)}.get(
         question_form.kind
     )
     if question_form.is_preferential:

@@ -19,6 +19,7 @@ from evote.manifest import (
     MostVotesRule,
     Option,
     SeatsRule,
+    Section,
     is_proportional,
     is_titled_substitutes,
     with_reserved_seats,
@@ -143,7 +144,7 @@ def _new_contest(draft: Draft, target: CandidateTarget, contest_id: str) -> AnyC
         id=PLACEHOLDER_OPTION_ID, name=waiting, candidates=[Candidate.make(name=waiting, age_rank=1)]
     )
     question = with_reserved_seats(model.questions[0].replace(title=title, options=[option], drawing=()), {})
-    sections = [{"id": "all", "name": target.college}]
+    sections = [Section.make(id="all", name=target.college)]
     return model.with_question(question).replace(
         id=contest_id, title=title, college=target.college, sections=sections, substitutes_of=None
     )

@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Final
+from typing import Any, Final
 
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
@@ -191,7 +191,7 @@ def second_draft(
     }
     if not contests:
         return None
-    changes = {
+    changes: dict[str, Any] = {
         "version": 1,  # of every draft; the sealing chooses that of the manifest
         "origin": sealed.origin[:198] + SECOND_ROUND_SUFFIX,
         **{
@@ -226,8 +226,8 @@ def _second_round_contest(
     again = [
         _second_round_question(filled[name], to_fill_in) for name in contest.by_name if filled[name].vacant
     ]
-    if again and isinstance(contest, Contest):
-        return contest.with_question(again[0]).replace(seats=again[0].seats)
+    if isinstance(contest, Contest):
+        return contest.with_question(again[0]).replace(seats=again[0].seats) if again else None
     return contest.replace(questions=again) if again else None
 
 
