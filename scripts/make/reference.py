@@ -261,7 +261,7 @@ def _class(kind: type, name: str) -> Iterator[str]:
     for one in {
         part.name: part for part in body if isinstance(part, ast.FunctionDef | ast.AsyncFunctionDef)
     }.values():
-        if one.name == "__init__" or not one.name.startswith(("_", "test_")):
+        if one.name in ("__init__", "__call__") or not one.name.startswith(("_", "test_")):
             yield f"#### {own.name}.{one.name}"
             yield from _function(one)
 

@@ -150,7 +150,7 @@ def test_js_client_installed_from_file_or_git_votes_with_each_bundler(
     """One test, so that parallel runs install the tools only once."""
     shutil.copytree(TOOLS, project, dirs_exist_ok=True)
     readme = (CLIENT / "README.md").read_text(encoding="utf-8")
-    (first,) = re.findall(r"```js\n(.+?)```", readme, re.DOTALL)
+    first, _ = re.findall(r"```js\n(.+?)```", readme, re.DOTALL)
     (project / "readme.ts").write_text(first + MISUSE, encoding="utf-8")
     (project / "worker.ts").write_text('import "@evote/client/worker";')
     esbuild, webpack = "esbuild vote.js --bundle --outdir=dist", "webpack ./vote.js --output-filename vote.js"

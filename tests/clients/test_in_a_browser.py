@@ -85,7 +85,7 @@ def page(box: BallotBox, tmp_path: Path) -> Iterator[Page]:
 
 
 def test_js_client_readme_example_casts_ballot_in_browser(page: Page, box: BallotBox) -> None:
-    (example,) = re.findall(r"```js\n(.+?)```", (CLIENT / "README.md").read_text(encoding="utf-8"), re.DOTALL)
+    example, _ = re.findall(r"```js\n(.+?)```", (CLIENT / "README.md").read_text(encoding="utf-8"), re.DOTALL)
     program = (
         example.replace("https://vote.example.org/v1", "/v1")
         .replace("ELECTION ID", box.public.id.hex())

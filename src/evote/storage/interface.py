@@ -26,7 +26,7 @@ class AcquireLock(Protocol):
     """A function that acquires a shared or exclusive file lock and tells whether it did; `Storage.lock` yields it."""
 
     def __call__(self, *, shared: bool = False, wait: bool = True) -> bool:
-        """Acquire the lock; without `wait`, return False at once if somebody else holds it."""
+        """Acquire the lock and return True; without `wait`, return False at once if another holder is in the way."""
 
 
 class Storage(ABC):
