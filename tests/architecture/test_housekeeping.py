@@ -125,7 +125,7 @@ def test_scripts_retry_installation_after_failure(clone: Clone) -> None:
 
 
 @pytest.mark.smoke
-@pytest.mark.parametrize("script", ["demo.sh", "desk.sh", "voting_site.sh"])
+@pytest.mark.parametrize("script", ["demo.sh", "desk.sh", "server.sh", "voting_site.sh"])
 def test_launcher_scripts_run_in_callers_working_directory(script: str, tmp_path: Path) -> None:
     (programs := tmp_path / "venv" / "bin").mkdir(parents=True)
     for name, text in {"python": "", "pip": "", "evote": "pwd", "evote-site": "pwd"}.items():

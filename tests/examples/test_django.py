@@ -249,7 +249,7 @@ def statements(page: str, name: str) -> str:
 def election_in_postgresql(servers, tmp_path, environment) -> tuple[Cluster, Path]:
     """Make an election whose register the site reads as the pages say; to be made before `site`."""
     server = servers.new("bare", bare=True)
-    server.psql(statements("postgresql.md", "databases"), f"{PASSWORD}\n" * 4)
+    server.psql(statements("deploy.md", "databases"), f"{PASSWORD}\n" * 4)
     urls = [url_of(role, role, server, password=PASSWORD) for role in ("evote_register", "evote_box")]
     folder = office.open_office(tmp_path / "in-postgresql", current_plan(), stores=(urls[0], urls[1]))
     server.psql(statements("django.md", "site"), f"{PASSWORD}\n" * 2)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every statement in docs/how-to/postgresql.md runs as printed on a default PostgreSQL server."""
+"""The SQL of docs/how-to/deploy.md and postgresql.md runs as printed on a default PostgreSQL server."""
 
 from __future__ import annotations
 
@@ -32,8 +32,8 @@ TYPED = f"{PASSWORD}\n{PASSWORD}\n"
 
 
 def printed() -> dict[str, str]:
-    """Return the page's statements by the name above them."""
-    text = PAGE.read_text(encoding="utf-8")
+    """Return the pages' statements by the name above them."""
+    text = "".join(page.read_text(encoding="utf-8") for page in (PAGE.with_name("deploy.md"), PAGE))
     found = re.findall(r"<!-- sql: ([a-z ]+) -->\n *```sql\n(.+?)\n *```", text, re.DOTALL)
     assert len(found) == text.count("```sql")
     return dict(found)
@@ -59,7 +59,7 @@ def run(url, statement, **values):
 
 def test_postgresql_guide_contains_expected_sql_blocks() -> None:
     assert list(printed()) == [
-        "databases", "settings", "replication", "wait for the standby", "take over", "check",
+        "databases", "accounts", "settings", "replication", "wait for the standby", "take over", "check",
     ]  # fmt: skip
 
 

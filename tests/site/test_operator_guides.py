@@ -1,0 +1,211 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The commands and files on the operator's path run as printed, except those that need root, Docker or a public host."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import tarfile
+import textwrap
+import tomllib
+from collections.abc import Iterator
+from contextlib import closing
+from pathlib import Path
+from unittest.mock import patch
+
+import httpx
+import pytest
+import time_machine
+
+from cli.conftest import run, succeed
+from cli.test_ceremony_wizard import come, deal, names, sign
+from evote.board import Phase
+from evote.box.election_phase import log_phase
+from evote.software import software
+from support.message_providers import providers
+from support.scripted_mail import scripted_smtp
+from support.scripted_terminal import ScriptedTerminal
+from support.site_commands import environment, evote_site, requests_answered_by
+from support.site_stages import NOW, stage
+from support.waiting import DEADLINE
+from voting_site.providers.settings import SITE_BACKEND
+
+ROOT = Path(__file__).parents[2]
+
+
+def blocks(page: str, language: str) -> list[str]:
+    text = (ROOT / "docs" / "how-to" / f"{page}.md").read_text(encoding="utf-8")
+    return [textwrap.dedent(one) for one in re.findall(rf"(?s)```{language}\n(.+?) *```", text)]
+
+
+def commands(page: str, *programs: str) -> list[list[str]]:
+    """Return the words of each command of a page that starts one of these programs."""
+    lines = "".join(blocks(page, "console")).replace("\\\n", "").splitlines()
+    return [words for line in lines if (words := shlex.split(line, comments=True))[0] in programs]
+
+
+def assert_shown(block: str, said: str) -> None:
+    """Assert that each line of an abridged output was printed."""
+    for line in block.splitlines():
+        assert re.search(".*".join(map(re.escape, line.split("…"))), said), f"{line}\n{said}"
+
+
+def site_command(words: list[str], **settings: str) -> str:
+    """Run `evote-site` up to where it would listen. A test site always lacks something, so `check` exits with 1."""
+    with patch("voting_site.serve.main"):
+        return evote_site(*words[1:], status=int(words[1] == "check"), **settings)
+
+
+@pytest.fixture(autouse=True)
+def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    monkeypatch.chdir(tmp_path)
+    return tmp_path
+
+
+@pytest.fixture
+def site_with_open_vote(home: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    shutil.copytree(stage(tmp_path_factory, "voted") / "election", home / "election")
+    with time_machine.travel(NOW):
+        evote_site(
+            "setup", "site", "--election", "election", "--host", "vote.example.org", "--organiser", "X"
+        )
+        yield
+
+
+def test_server_guide_trial_prints_set_up_address() -> None:
+    ((_, *arguments),) = commands("server", "./scripts/server.sh")
+    assert 'evote-site" serve "$@"' in (ROOT / "scripts" / "server.sh").read_text()
+    assert_shown(blocks("server", "text")[0], site_command(["evote-site", "serve", *arguments]))
+
+
+def test_server_guide_creates_site_its_officers_and_the_files_to_install(home: Path) -> None:
+    served, organiser, bureau, checked = map(site_command, commands("server", "evote-site"))
+    assert "https://vote.example.org/office/set-up/" in served
+    assert "otpauth://" in organiser
+    assert "otpauth://" in bureau
+    assert "The bureau has no account" not in checked
+    copied = [Path(words[1]).relative_to("/srv/evote") for words in commands("server", "cp")]
+    assert [(home / path).is_file() for path in copied] == [True, True]
+
+
+@pytest.mark.e2e
+@pytest.mark.usefixtures("site_with_open_vote")
+def test_server_guide_backup_leaves_out_slot_key(home: Path) -> None:
+    shutil.move("election", "site")
+    assert list(home.rglob("slot.key"))
+    subprocess.run(*commands("server", "tar"), check=True)
+    with tarfile.open("site.tar") as backup:
+        kept = {Path(name).name for name in backup.getnames()}
+    assert {"secret", "site.db", "box.db"} <= kept
+    assert "slot.key" not in kept
+
+
+@pytest.mark.exhaustive
+def test_install_command_of_server_and_upgrade_guides_installs_both_programs(home: Path) -> None:
+    (install,) = commands("server", "/opt/evote/bin/pip")
+    assert commands("upgrade", "/opt/evote/bin/pip") == [install]
+    subprocess.run([sys.executable, "-m", "venv", "opt"], check=True)
+    subprocess.run([home / "opt/bin/pip", *install[1:]], cwd=ROOT, env=environment(), check=True)
+    for program in ("evote", "evote-site"):
+        said = subprocess.check_output([f"opt/bin/{program}", "--version"], env=environment(), text=True)
+        assert software().digest.hex() in said.replace(" ", "")
+
+
+def test_providers_guide_settings_send_both_test_messages(home: Path) -> None:
+    evote_site("setup", "site", "--desk", "--host", "vote.example.org", "--organiser", "X")
+    file, (settings,) = home / "site" / "settings.toml", blocks("providers", "toml")
+    replaced = "|".join(tomllib.loads(settings))
+    file.write_text(re.sub(rf"(?m)^({replaced}) = .*", "", file.read_text()) + settings)
+    hosts = []
+
+    def brevo(request: httpx.Request) -> httpx.Response:
+        hosts.append(request.url.host)
+        return httpx.Response(201, json={"messageId": 1})
+
+    with scripted_smtp() as smtp, requests_answered_by(brevo):
+        said = site_command(*commands("providers", "evote-site"), EMAIL_BACKEND=SITE_BACKEND)
+    assert_shown(*blocks("providers", "text"), said)
+    assert smtp.connect.call_args.args[0] == ("smtp.example.org", 587)
+    assert hosts == ["api.brevo.com"]
+
+
+def hold_ceremony(home: Path, words: list[str]) -> None:
+    """Answer the guided session up to the seal, and decline to open the vote."""
+    manifest = home / "election" / "manifest.json"
+    manifest.write_bytes(manifest.read_bytes().replace(b"evote-3072", b"toy-512"))
+    called = names(home)
+    holders = [one for one in called if one != "noel"]  # a substitute
+    with closing(ScriptedTerminal(home, *words)) as person:
+        person.answer("Is all of this correct? (yes/no)", "yes")
+        person.answer("Electoral roll file", "voters.csv")
+        deal(person, holders=tuple(called))
+        for trustee in (*holders, *holders[:-1]):
+            come(person, trustee, called[trustee])
+        person.answer("Does the bureau agree to seal this? (yes/no)", "yes")
+        for trustee in holders[1:]:
+            sign(person, trustee, called[trustee])
+        person.answer("Open the vote now? (yes/no)", "no")
+        person.choose("Later")
+        person.end()
+
+
+@pytest.mark.e2e
+def test_deploy_guide_opens_election_in_postgresql(home: Path, servers, monkeypatch) -> None:
+    server = servers.new("bare", bare=True)
+    server.psql("".join(blocks("deploy", "sql")), "PASSWORD\n" * 6)
+    passwords, after_setup = blocks("deploy", "text")
+    files = {
+        ".pgpass": passwords,
+        ".pg_service.conf": blocks("deploy", "ini")[0],
+        "voters.csv": blocks("deploy", "csv")[0],
+    }
+    for name, text in files.items():
+        (home / name).write_text(text)
+        (home / name).chmod(0o600)
+    monkeypatch.setenv("PGPORT", str(server.port))
+    monkeypatch.setenv("PGPASSFILE", str(home / ".pgpass"))
+    monkeypatch.setenv("PGSERVICEFILE", str(home / ".pg_service.conf"))
+
+    said = {}
+    with providers() as (_, mails, settings):
+        file = home / "site" / "settings.toml"
+        for program, *words in commands("deploy", "evote", "evote-site"):
+            if words[0] == "ceremony":
+                hold_ceremony(home, words)
+            elif program == "evote":
+                succeed(*words)
+            elif words[0] != "compare":  # which needs the public host
+                done = subprocess.run(
+                    [sys.executable, "-m", "voting_site", *words],
+                    env=environment(), capture_output=True, text=True, check=False, timeout=DEADLINE,
+                )  # fmt: skip
+                assert done.returncode == (words[0] == "check"), done.stderr
+                said[words[0]] = done.stdout
+                port = f"EMAIL_PORT = {settings['EMAIL_PORT']}\n"
+                file.write_text(file.read_text().replace("EMAIL_PORT = 25\n", port))
+
+    assert_shown(after_setup, said["setup"])
+    assert "is a test election" in said["check"]
+    assert "without an account" not in said["check"]
+    assert [to for to, _ in mails.delivered] == ["you@example.org"]
+    assert "Ada Martin" in (home / "letters.csv").read_text(encoding="utf-8")
+    assert all((home / os.path.relpath(one[1], "/srv/evote")).is_file() for one in commands("deploy", "cp"))
+    assert log_phase(home / "election" / "private") == Phase.VOTING
+    assert not list(home.rglob("*.db"))
+
+
+@pytest.mark.usefixtures("site_with_open_vote")
+def test_upgrade_guide_approves_new_software(monkeypatch: pytest.MonkeyPatch) -> None:
+    newer = software().replace(digest=b"t" * 32)
+    for name in ("evote.box.election_integrity_check.software", "evote.office.organiser_api.software"):
+        monkeypatch.setattr(name, lambda: newer)
+    assert "software-changed" in run("integrity", "election").stdout
+    said = "".join(
+        succeed(*words[1:]) if words[0] == "evote" else site_command(words)
+        for words in commands("upgrade", "evote", "evote-site")
+    )
+    assert_shown("".join(blocks("upgrade", "text")), said)
