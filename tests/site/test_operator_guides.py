@@ -78,6 +78,7 @@ def site_with_open_vote(home: Path, tmp_path_factory: pytest.TempPathFactory) ->
 
 def test_server_guide_trial_prints_set_up_address() -> None:
     ((_, *arguments),) = commands("server", "./scripts/server.sh")
+    assert arguments != ["site"]  # which in a clone holds the sources
     assert 'evote-site" serve "$@"' in (ROOT / "scripts" / "server.sh").read_text()
     assert_shown(blocks("server", "text")[0], site_command(["evote-site", "serve", *arguments]))
 
@@ -203,9 +204,12 @@ def test_upgrade_guide_approves_new_software(monkeypatch: pytest.MonkeyPatch) ->
     newer = software().replace(digest=b"t" * 32)
     for name in ("evote.box.election_integrity_check.software", "evote.office.organiser_api.software"):
         monkeypatch.setattr(name, lambda: newer)
+    monkeypatch.setattr("voting_site.command.production_readiness_check.software", lambda: newer)
     assert "software-changed" in run("integrity", "election").stdout
     said = "".join(
         succeed(*words[1:]) if words[0] == "evote" else site_command(words)
         for words in commands("upgrade", "evote", "evote-site")
     )
     assert_shown("".join(blocks("upgrade", "text")), said)
+    assert "another version" in said
+    assert "another version" not in evote_site("check", "site", status=1)
