@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, settings
+from hypothesis.internal.conjecture import providers
 
 from evote.protocol import drill_verification
 from support import shortcuts
@@ -32,6 +33,8 @@ settings.register_profile(
     "evote", max_examples=25, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]
 )
 settings.load_profile("evote")
+# Hypothesis would parse every loaded module for constants to try: slow, and examples would depend on earlier tests.
+providers.is_local_module_file = lambda _: False
 
 
 def pytest_configure() -> None:

@@ -69,7 +69,7 @@ def test_default_tier_forbids_subprocesses_connections_and_sleeps(tmp_path: Path
     assert outcomes(run_pytest(tmp_path, GUARDED).stdout) == {"plain": "passed", "smoke": "passed", **refused}
 
 
-@pytest.mark.smoke
+@pytest.mark.e2e
 def test_closest_pytest_marker_selects_the_tier(tmp_path: Path) -> None:
     assert outcomes(run_pytest(tmp_path, GUARDED, "--tier", "e2e").stdout) == {"tier[0]": "passed"}
     assert {"plain", "tier[0]", "tier[1]"} <= set(

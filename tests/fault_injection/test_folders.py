@@ -158,7 +158,7 @@ def test_files_written_by_root_keep_election_folders_owner(before, first) -> Non
 
 
 @pytest.mark.parametrize(
-    "wrong", ["e/record", "stick", pytest.param("mistyped", marks=pytest.mark.resilience)]
+    "wrong", ["stick", *(pytest.param(one, marks=pytest.mark.resilience) for one in ("e/record", "mistyped"))]
 )
 def test_commands_given_wrong_folder_leave_it_unchanged(before, wrong) -> None:
     before("tally decrypt")

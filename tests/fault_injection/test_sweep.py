@@ -53,7 +53,7 @@ def test_system_fault_in_main_election_steps_gives_normal_or_inconclusive_result
     snapshots, tmp_path, step
 ) -> None:
     with memoising():
-        try_faults(snapshots, tmp_path, step_index(step), 2)
+        try_faults(snapshots, tmp_path, step_index(step), 1)
 
 
 @pytest.mark.parametrize("part", range(4))

@@ -113,7 +113,15 @@ def test_records_and_hosted_site_stored_by_release_22c658a1_still_work(
     assert python(THIRD / "stored.py", *parts, folder=unpack(THIRD / "stored.tar.xz", tmp_path)) == ""
 
 
-@pytest.mark.parametrize("part", ["record", "archive", "weights", "circle", "council"])
+@pytest.mark.parametrize(
+    "part",
+    [
+        "record",
+        "archive",
+        "circle",
+        *(pytest.param(one, marks=pytest.mark.e2e) for one in ("weights", "council")),
+    ],
+)
 def test_elections_stored_by_release_2c6b6981_still_work(
     part: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -33,7 +33,7 @@ def is_visible(text: str) -> bool:
 
     Spec: ENC-4
     """
-    return _HIDDEN.search(text) is None
+    return (text.isascii() and text.isprintable()) or _HIDDEN.search(text) is None  # the first is faster
 
 
 def is_one_word(text: str) -> bool:

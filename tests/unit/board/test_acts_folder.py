@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+import pytest
+
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, ActsFolder
 from evote.record.signed_acts import (
     BallotsHead,
@@ -16,6 +18,7 @@ from support.simulator import in_memory
 HOUR = 3600
 
 
+@pytest.mark.e2e
 def test_closing_proposal_over_one_megabyte_round_trips() -> None:
     """What the record may hold may wait: a thousand units, two hundred contests over a week of hours."""
     cells = tuple(TurnoutCell.make(start=one * HOUR, end=(one + 1) * HOUR, voters=40) for one in range(168))

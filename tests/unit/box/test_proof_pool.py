@@ -144,7 +144,7 @@ def test_proof_worker_with_unreadable_record_raises_storage_error(
         verify_proof(RecordFolder(tmp_path), box.public, ballot, pool)
 
 
-@pytest.mark.smoke
+@pytest.mark.resilience
 def test_killed_proof_worker_is_replaced() -> None:
     with ProofProcesses(1) as proofs:
         first = proofs.submit(os.getpid).result()

@@ -113,20 +113,16 @@ def test_minutes_contain_required_figures_and_elected_names(reading) -> None:
 
 
 @pytest.mark.parametrize("language", ["fr", "en"])
-def test_pdf_and_html_minutes_both_contain_all_text(reading, language) -> None:
+def test_pdf_and_html_minutes_both_contain_all_text_within_the_margins(reading, language) -> None:
     """DOC-1"""
     document = plain(reading, language)
-    pdf, pages = words_of(render_pdf(document))
+    verify_margins(rendered := render_pdf(document))
+    pdf, pages = words_of(rendered)
     page = squeezed("".join(Page(render_html(document)).parts))
     assert 12 <= pages <= 30
     for text in texts({name: document[name] for name in ("title", "event", "election", "lead", "chapters")}):
         assert squeezed(text) in page
         assert squeezed(text) in pdf
-
-
-@pytest.mark.parametrize("language", ["fr", "en"])
-def test_pdf_minutes_stay_within_page_margins(reading, language) -> None:
-    verify_margins(render_pdf(plain(reading, language)))
 
 
 def verify_margins(pdf: bytes) -> None:

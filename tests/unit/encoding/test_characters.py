@@ -17,6 +17,7 @@ from support.second_verifier import SECOND
 ROOT = Path(__file__).parents[3]
 
 
+@pytest.mark.e2e
 def test_character_tables_match_unicode_14() -> None:
     made = runpy.run_path(str(ROOT / "scripts" / "make" / "characters.py"))
     if unicodedata.unidata_version != made["VERSION"]:

@@ -342,6 +342,7 @@ class FlatStorage(Storage):
         yield lambda **_: True
 
 
+@pytest.mark.e2e
 def test_election_in_third_party_storage_writes_no_file_but_its_two_databases(tmp_path) -> None:
     databases = [str(tmp_path / name) for name in ("register.db", "box.db")]
     with closing(asyncio.new_event_loop()) as loop, without_io(*databases):

@@ -59,7 +59,8 @@ def dated(folder: Path) -> Iterator[tuple[str, int]]:
             yield document.get("operation", document["type"]), document["time"]
 
 
-@pytest.mark.parametrize("start", [YEAR_2001, pytest.param(YEAR_2090, marks=pytest.mark.e2e)])
+@pytest.mark.e2e
+@pytest.mark.parametrize("start", [YEAR_2001, YEAR_2090])
 def test_whole_election_takes_all_timestamps_from_injected_clock(tmp_path, start) -> None:
     clock = ManualClock(start)
     office = create_office(tmp_path / "election", clock)

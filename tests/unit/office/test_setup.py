@@ -48,6 +48,7 @@ def test_draft_with_unknown_json_key_is_rejected(tmp_path: Path) -> None:
     assert caught.value.check == "ENC-5"
 
 
+@pytest.mark.e2e
 def test_draft_too_large_to_seal_is_rejected_on_write_and_read(tmp_path: Path) -> None:
     draft = make_draft()
     one = draft.contests[0].lists[0]

@@ -73,7 +73,24 @@ def build(size: int) -> tuple[TileEdge, dict[str, bytes], list[bytes]]:
     return edge, store, leaves
 
 
-@pytest.mark.parametrize("size", [0, 1, 2, 3, 255, 256, 257, 511, 512, 513, 1000, 65536, 65536 + 256 + 3])
+@pytest.mark.parametrize(
+    "size",
+    [
+        0,
+        1,
+        2,
+        3,
+        255,
+        256,
+        257,
+        511,
+        512,
+        513,
+        1000,
+        pytest.param(65536, marks=pytest.mark.e2e),
+        65536 + 256 + 3,
+    ],
+)
 def test_incrementally_built_log_tiles_give_correct_merkle_root(size: int) -> None:
     edge, store, leaves = build(size)
     assert edge.root() == root_of(leaves)

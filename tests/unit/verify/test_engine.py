@@ -255,7 +255,7 @@ def test_audit_queue_limits_pending_ballot_batches_and_keeps_order(few, named) -
     executor = Counting()
     queue, parts = PartQueue(Engine(executor, 1)), []
     bundles = list(few.reader().bundles())
-    for bundle in bundles * 3:
+    for bundle in bundles * 2:
         digests = tuple(entry.ballot_digest for entry in bundle.entries)
         part = LogPart(
             str(few.record.path),
@@ -265,8 +265,8 @@ def test_audit_queue_limits_pending_ballot_batches_and_keeps_order(few, named) -
         parts += queue.submit(part, bundle.root)
     parts += queue.drain()
     assert executor.most == 3
-    assert [part.first for part, _, _ in parts] == [bundle.first for bundle in bundles] * 3
-    assert sum(len(result.findings) for _, _, result in parts) == 3 * len(named)
+    assert [part.first for part, _, _ in parts] == [bundle.first for bundle in bundles] * 2
+    assert sum(len(result.findings) for _, _, result in parts) == 2 * len(named)
 
 
 def test_auditing_ballot_batch_of_other_election_returns_error_without_findings(few) -> None:

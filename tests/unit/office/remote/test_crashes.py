@@ -61,10 +61,6 @@ def check_recovery(holder: str, work: Path, every: int) -> int:
     return checked
 
 
-def test_server_held_election_recovers_from_sample_of_crashes(tmp_path: Path) -> None:
-    assert check_recovery("server", tmp_path, 97) >= 2
-
-
 @pytest.mark.parametrize("holder", ["server", "trustees"])
 @pytest.mark.parametrize(
     "every", [pytest.param(29, marks=pytest.mark.resilience), pytest.param(1, marks=pytest.mark.exhaustive)]

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import shutil
 from dataclasses import replace
 from pathlib import Path
 
@@ -28,17 +29,31 @@ from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.storage import MemoryStorage, StoragePath
 from support.hosted import CODE, HostedElection
 from support.remote_in_process import answering_with
+from support.shared import built_once
 from support.trustee_front_ends import DECISION, DUTY_AT, at, link
 
 __all__ = ["at"]
 OTHER_BOX = "b" * 64
 
 
+def sync(hosted: HostedElection, copy: Path | str) -> None:
+    with answering_with(hosted.app):
+        RemoteElection(link(hosted, "alice")).sync(copy)
+
+
 def alice(hosted: HostedElection, **options) -> Trustee:
     """Return Alice with a copy from the server."""
-    with answering_with(hosted.app):
-        RemoteElection(link(hosted, "alice")).sync("copy")
+    sync(hosted, "copy")
     return Trustee.open("copy", hosted.share_file("alice"), CODE, **options)
+
+
+@pytest.fixture
+def trustee(at, tmp_path_factory) -> Trustee:
+    """Alice with a copy of the closed election, which is downloaded once for all tests."""
+    hosted = at("closed")
+    synced = built_once(tmp_path_factory, "alices-copy", lambda root: sync(hosted, root / "copy"))
+    shutil.copytree(synced / "copy", "copy")
+    return Trustee.open("copy", hosted.share_file("alice"), CODE)
 
 
 def decryption(trustee: Trustee) -> Task:
@@ -75,8 +90,8 @@ def test_office_checks_the_voting_codes_with_its_own_list(at) -> None:
 
 
 @pytest.mark.parametrize("finding", ["receipt", "fingerprint"])
-def test_finding_in_another_window_stops_a_task_that_was_ready(at, finding: str) -> None:
-    ready = settled(decryption(trustee := alice(at("closed"))))
+def test_finding_in_another_window_stops_a_task_that_was_ready(trustee, finding: str) -> None:
+    ready = settled(decryption(trustee))
     if finding == "receipt":
         decryption(trustee).with_receipts(Path("missing.txt").read_text())
     else:  # a text that is no fingerprint must not hide the difference
@@ -85,48 +100,47 @@ def test_finding_in_another_window_stops_a_task_that_was_ready(at, finding: str)
     assert refusal(trustee.perform, ready) == refusal(trustee.decrypt, ready.closing) == rule
 
 
-def test_memory_beside_a_share_counts_for_a_task_that_was_prepared_without_it(at) -> None:
-    file = StoragePath(MemoryStorage({"share": alice(at("closed")).file.read_bytes()})) / "share"
-    decryption(trustee := Trustee.open("copy", file, CODE)).with_receipts(Path("missing.txt").read_text())
-    assert refusal(trustee.perform, settled(prepare_duty("copy", "decrypt", None))) == "CKP-3"
+def test_memory_beside_a_share_counts_for_a_task_that_was_prepared_without_it(trustee) -> None:
+    file = StoragePath(MemoryStorage({"share": trustee.file.read_bytes()})) / "share"
+    decryption(in_memory := Trustee.open("copy", file, CODE)).with_receipts(Path("missing.txt").read_text())
+    assert refusal(in_memory.perform, settled(prepare_duty("copy", "decrypt", None))) == "CKP-3"
 
 
-def test_only_the_decision_with_which_the_share_is_used_is_kept(at) -> None:
-    task = decryption(trustee := alice(at("closed"))).with_fingerprints([])
+def test_only_the_decision_with_which_the_share_is_used_is_kept(trustee) -> None:
+    task = decryption(trustee).with_fingerprints([])
     task.with_decision("With a typo.")
     trustee.perform(task.with_decision(DECISION, language="en"))
     assert [line.rpartition(": ")[2] for line in read_decisions(trustee.folder, task.election)] == [DECISION]
 
 
-def test_receipts_may_be_given_as_objects(at) -> None:
-    task, reference = decryption(alice(at("closed"))), Reference.parse(Path("found.txt").read_text())
+def test_receipts_may_be_given_as_objects(trustee) -> None:
+    task, reference = decryption(trustee), Reference.parse(Path("found.txt").read_text())
     assert task.with_receipts(reference).with_receipts([Receipt(reference, "")]).receipts == (
         "found",
         "found",
     )
 
 
-def test_remembered_receipt_stops_the_count_even_if_it_no_longer_verifies(at) -> None:
-    task, reference = decryption(alice(at("closed"))), Reference.parse(Path("missing.txt").read_text())
+def test_remembered_receipt_stops_the_count_even_if_it_no_longer_verifies(trustee) -> None:
+    task, reference = decryption(trustee), Reference.parse(Path("missing.txt").read_text())
     TrusteeMemory(task.election, None).add_missing([str(replace(reference, key_id=bytes(4)))])
     assert task.needs[0] == "missing-ballots"
 
 
-def test_closing_root_is_no_fingerprint_on_a_copy_from_a_server(at) -> None:
-    task = decryption(alice(at("closed")))
+def test_closing_root_is_no_fingerprint_on_a_copy_from_a_server(trustee) -> None:
+    task = decryption(trustee)
     assert refusal(task.with_fingerprints, task.closing.root) == "RMT-11"
 
 
-def test_found_receipt_is_stored_nowhere(at, tmp_path: Path) -> None:
-    task, reference = decryption(alice(at("closed"))), Path("found.txt").read_text().split()[-1]
+def test_found_receipt_is_stored_nowhere(trustee, tmp_path: Path) -> None:
+    task, reference = decryption(trustee), Path("found.txt").read_text().split()[-1]
     before = {path: path.stat().st_mtime_ns for path in tmp_path.rglob("*")}
     task = task.with_receipts(f"{reference[:90]}\n{reference[:70]}\r\n> {reference[70:]}")
     assert task.receipts == task.with_receipts(" \n").receipts == ("invalid", "found")
     assert before == {path: path.stat().st_mtime_ns for path in tmp_path.rglob("*")}
 
 
-def test_unwritable_state_folder_is_reported_and_hides_nothing(at, tmp_path: Path, monkeypatch) -> None:
-    trustee = alice(at("closed"))
+def test_unwritable_state_folder_is_reported_and_hides_nothing(trustee, tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_STATE_HOME", str(tmp_path / "code"))  # a file
     task = decryption(trustee).with_receipts(Path("missing.txt").read_text())
     assert task.summary().count("will not be remembered") == 1
@@ -135,14 +149,14 @@ def test_unwritable_state_folder_is_reported_and_hides_nothing(at, tmp_path: Pat
 
 
 @pytest.mark.parametrize("suffix", ["", ".missing", ".differs"])
-def test_damaged_memory_gives_no_verdict(at, tmp_path: Path, suffix: str) -> None:
-    task = decryption(trustee := alice(at("closed")))
+def test_damaged_memory_gives_no_verdict(trustee, tmp_path: Path, suffix: str) -> None:
+    task = decryption(trustee)
     (tmp_path / "state/boxes" / f"{task.election.keys.digest().hex()}{suffix}").write_bytes(b"\xff")
     assert refusal(decryption, trustee, error=CouldNotCheck) == "RMT-11"
 
 
-def test_callers_mistakes_are_no_verdict(at) -> None:
-    task = decryption(trustee := alice(at("closed")))
+def test_callers_mistakes_are_no_verdict(trustee) -> None:
+    task = decryption(trustee)
     both = task.with_receipts(Path("missing.txt").read_text())
     for action, argument in (
         (both.with_decision, "Which of the two?"),
@@ -210,8 +224,8 @@ def test_released_methods_give_notice_of_each_skipped_check_until_version_4(
     assert ("only one ballot" in "".join(noticed.sentences)) == (stage == "closed")
 
 
-def test_released_decrypt_remembers_a_difference_only_in_version_4(at, monkeypatch) -> None:
-    closing = decryption(trustee := alice(at("closed"))).closing
+def test_released_decrypt_remembers_a_difference_only_in_version_4(trustee, monkeypatch) -> None:
+    closing = decryption(trustee).closing
     assert refusal(trustee.decrypt, closing, fingerprints=[OTHER_BOX]) == "RMT-11"
     assert "difference" not in decryption(trustee).needs
     monkeypatch.setattr(Manifest, "allows_skipped_checks", False)
