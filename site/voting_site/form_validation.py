@@ -11,8 +11,10 @@ from typing import Any, Final
 from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext as _
 
+from evote.errors import EvoteError
 from evote.frontend.tables import BadLine, Faults
 from evote.frontend.text import Phrase, is_visible, strip_invisible_marks, translate
+from evote.languages import describe_error
 from voting_site.time_formatting import language
 
 _MAX_TEXT_LENGTH: Final = 200
@@ -127,3 +129,8 @@ class FaultsByLine(Faults):
         """Record the error found in a line of the imported table."""
         self.lines.setdefault(line, fault)
         Faults.add(self, line, fault)
+
+
+def as_form_error(error: Exception) -> FormError:
+    """Convert a library or file error into a translated FormError; return a FormError unchanged."""
+    return FormError(translated(describe_error(error))) if isinstance(error, EvoteError | OSError) else error  # type: ignore[return-value]

@@ -23,7 +23,8 @@ SITE_SETTINGS_FILE = page_settings if config.folder and page_settings.exists() e
 
 # Elections, host and support contacts
 DESK = config.path(config.text("DESK")).absolute() if config.text("DESK") else None
-DESK_IS_LOCAL = False
+DESK_BACKEND = "voting_site.desk.hosted.backend.HostedBackend"
+DESK_IS_READY = "voting_site.desk.hosted.election.is_ready_for_voters"  # mailings ask it before inviting
 ELECTIONS = [config.path(one) for one in config.texts("ELECTIONS", os.pathsep)]  # the vote at the root
 if not (ELECTIONS or DESK):
     config.required("ELECTIONS")

@@ -22,6 +22,7 @@ from evote.manifest.templates import small_list_election
 from evote.storage.files import try_lock
 from support.desk_client import NOW, Laptop
 from voting_site.desk import election_folders, encrypted_election_transfer
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, DeskNotes
 from voting_site.desk.laptop import local_test_site, usb_drives
 from voting_site.desk.laptop.usb_drives import mounted_drives
@@ -29,6 +30,8 @@ from voting_site.form_validation import FormError
 
 pytestmark = pytest.mark.usefixtures("english")
 DRAFT = small_list_election(NOW).replace(parameters="toy-512")
+
+ON_SERVER = {"DESK_BACKEND": "voting_site.desk.hosted.backend.HostedBackend", "HOST": "vote.example.org"}
 
 
 def noted(at: Laptop, name: str, **notes: object) -> DeskElection:
@@ -74,8 +77,9 @@ def test_desk_lists_usb_drives_in_name_order_on_laptop_and_none_on_server(at: La
     at.plug_in("B", ".hidden", "A", "C")
     (at.sticks / "file").touch()
     assert [one.label for one in mounted_drives()] == ["A", "B", "C"]
-    with override_settings(DESK_IS_LOCAL=False):
-        assert mounted_drives() == []
+    assert backend().drives() == [at.sticks / name for name in "ABC"]
+    with override_settings(**ON_SERVER):
+        assert backend().drives() == []
 
 
 def test_desk_on_macos_offers_only_external_drives(at: Laptop, tmp_path: Path, monkeypatch) -> None:
@@ -138,7 +142,7 @@ def test_transfer_file_is_accepted_only_if_newer_than_every_local_copy(at: Lapto
         (False, False, []),
     ):
         known = [earlier, noted(at, "latest", journey=3, away=away)]
-        with override_settings(DESK_IS_LOCAL=local):
+        with override_settings(**({} if local else ON_SERVER)):
             assert [one for one in range(1, 6) if is_taken(known, one)] == taken, (local, away)
 
 

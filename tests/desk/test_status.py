@@ -15,7 +15,9 @@ from evote.office import ElectionStage
 from support.desk_client import NOW
 from voting_site.desk import status
 from voting_site.desk.election_folders import DeskNotes
-from voting_site.desk.laptop import next_step, wizard_views
+from voting_site.desk.hosted.status import HostedStatus
+from voting_site.desk.laptop import status as laptop_status
+from voting_site.desk.laptop import wizard_views
 
 DRAFT = small_list_election(NOW)
 STAGES = {
@@ -59,14 +61,14 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
                 connected_voters=lambda: int("voting" in words),
             ),
         )
-        monkeypatch.setattr(next_step, "running_wizard", lambda _: "running" in words)
-        monkeypatch.setattr(next_step, "is_published", lambda _: "published" in words)
+        monkeypatch.setattr(laptop_status, "running_wizard", lambda _: "running" in words)
+        monkeypatch.setattr(laptop_status, "is_published", lambda _: "published" in words)
         monkeypatch.setattr(status, "is_wholly_suspended", lambda _: False)
         with (
-            override_settings(DESK=Path("desk"), DESK_IS_LOCAL="server" not in words),
+            override_settings(DESK=Path("desk")),
             time_machine.travel(now, tick=False),
         ):
-            one = status.ElectionStatus(dossier)
+            one = (HostedStatus if "server" in words else laptop_status.LaptopStatus)(dossier)
             shown = SimpleNamespace(state=one.state, marks=[mark for mark, _ in one.stages])
             if "server" in words:
                 return shown

@@ -23,8 +23,8 @@ from support.form_client import Tab
 from support.scripted_mail import ScriptedSmtp, scripted_imap, scripted_smtp
 from support.site_commands import evote_site
 from voting_site.configuration import FOLDER
-from voting_site.providers.bounces import reads_bounces
-from voting_site.providers.mail import mail_limits
+from voting_site.outbox.bounces import reads_bounces
+from voting_site.outbox.mail import mail_limits
 from voting_site.providers.outcomes import NotAuthorised
 
 PASSWORD, MAIL_PASSWORD = "a long password, for the test", "secret of the mailbox"

@@ -21,8 +21,9 @@ from fuzz.mutators import change
 from support.provider_settings import provider_site
 from support.scripted_mail import ScriptedSmtp, bounce, scripted_imap, scripted_smtp
 from support.text_gateways import http_answer
-from voting_site.providers.bounces import parse_bounce, read_bounces
-from voting_site.providers.mail import MailConnection, mail_fingerprint, mail_limits
+from voting_site.command.provider_readiness_check import provider_problems
+from voting_site.outbox.bounces import parse_bounce, read_bounces
+from voting_site.outbox.mail import MailConnection, mail_fingerprint, mail_limits
 from voting_site.providers.oauth import uses_oauth
 from voting_site.providers.outcomes import (
     Deferred,
@@ -33,7 +34,6 @@ from voting_site.providers.outcomes import (
     Report,
     Unavailable,
 )
-from voting_site.providers.readiness import provider_problems
 
 REFERENCE = "0123456789abcdef" * 2
 OURS, UNREPORTED = (f"<{REFERENCE}.{mark}@vote.example.org>" for mark in ("evote", "evote-unreported"))

@@ -16,7 +16,7 @@ from support.django_in_process import configured, site_environment
 from support.ports import reserved_port
 from support.smtp_server import DROP_AFTER, DROP_BEFORE, STALL, SmtpServer, smtp_server
 from support.text_gateways import http_answer, text_gateway
-from voting_site.providers.mail import MailConnection
+from voting_site.outbox.mail import MailConnection
 from voting_site.providers.outcomes import Deferred, NotAuthorised, OutcomeUnknown, Rejected, Unavailable
 from voting_site.providers.texts import TextConnection
 

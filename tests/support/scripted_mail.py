@@ -79,7 +79,7 @@ def scripted_imap(found: list[bytes]) -> Iterator[MagicMock]:
     with (
         patch("imaplib.IMAP4_SSL") as connect,
         patch("ssl.SSLContext.load_default_certs"),
-        patch.dict("voting_site.providers.bounces._examined", clear=True),
+        patch.dict("voting_site.outbox.bounces._examined", clear=True),
     ):
         imap = connect.return_value
         imap.select.return_value = imap.response.return_value = "OK", [b"1"]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parses and validates email addresses and phone numbers from spreadsheet cells."""
+"""Parses and validates email addresses and phone numbers from spreadsheet cells, and masks them for display."""
 
 from __future__ import annotations
 
@@ -51,3 +51,14 @@ def phone_number(cell: str) -> str:
             "Some phone numbers begin with neither 0 nor +. If the spreadsheet dropped that, make the column text."
         )
     return cell if len(cell) <= 20 else digits
+
+
+def masked_phone(phone: str) -> str:
+    """Return a phone number with all digits hidden but the first and last few."""
+    return re.sub(r"(?<=...)\d(?=(\D*\d){2})", "•", phone)
+
+
+def masked_email(address: str) -> str:
+    """Return enough of an email address for its owner to recognise it."""
+    name, at, domain = address.rpartition("@")
+    return address and f"{name[: min(2, len(name) // 2)]}•••{at}{domain}"

@@ -16,19 +16,19 @@ from evote import Office, RecordFolder
 from evote.software import software
 from voting_site import site_settings
 from voting_site.accounts.models import voters_with_accounts
+from voting_site.command.provider_readiness_check import provider_problems
 from voting_site.elections.integrity_alert_emails import alert_recipients
 from voting_site.elections.registry import ELECTION_FAILURES
 from voting_site.mailings import reach
 from voting_site.management.vote_option import chosen_vote
-from voting_site.office.officer_sign_in import BUREAU, has_permission
 from voting_site.office.site_settings_forms import MAX_ORGANISER_LENGTH
+from voting_site.officer_permissions import BUREAU, has_permission
 from voting_site.outbox import status as outbox
 from voting_site.outbox.channels import interval, limits_of
+from voting_site.outbox.mail import MailConnection
 from voting_site.outbox.models import EMAIL, new_reference
 from voting_site.pages.custom_pages import TITLES, page_text
-from voting_site.providers.mail import MailConnection
 from voting_site.providers.outcomes import DeliveryError
-from voting_site.providers.readiness import provider_problems
 from voting_site.providers.texts import TextConnection
 from voting_site.sign_in.openid_check import openid_problems
 from voting_site.votes import Vote, all_votes, current_vote, using_vote

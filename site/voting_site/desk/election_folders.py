@@ -33,7 +33,7 @@ from evote.frontend.text import plain_words, printable
 from evote.manifest import Draft, Election
 from evote.office import Exchange
 from evote.record import paths
-from voting_site.desk.laptop.usb_drives import mounted_drives
+from voting_site.desk.backend import backend
 from voting_site.votes import all_votes, vote_of
 
 STEPS: Final = ("ballots", "hours", "electors", "bureau", "review")
@@ -266,7 +266,7 @@ def list_elections() -> list[DeskElection]:
     """Return the elections in the admin app's folder, followed by trustees' copies of elections on USB drives."""
     if (whole := DeskElection(settings.DESK)).exists:
         return [whole]
-    copies = (copy for drive in mounted_drives() for copy in _elections_in(drive.folder) if copy.is_copy)
+    copies = (copy for drive in backend().drives() for copy in _elections_in(drive) if copy.is_copy)
     return [*_elections_in(settings.DESK), *copies]
 
 

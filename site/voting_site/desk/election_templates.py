@@ -11,11 +11,11 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from django.conf import settings
 from django.utils.translation import gettext_lazy as _
 
 from evote.frontend.drafts import QUESTION_TEMPLATES, small_list_election
 from evote.manifest import DEFAULT_PARAMETERS, Draft, Election
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import slug
 from voting_site.desk.preference_limits import describe_limits
 from voting_site.time_formatting import language
@@ -127,7 +127,7 @@ def parameters_for_tests() -> str:
 
 def new_origin(title: str) -> str:
     """Return a unique name for a new election's public ballot log (its "origin"): host, title and a random suffix."""
-    host = "evote.local" if settings.DESK_IS_LOCAL else settings.HOST.partition(":")[0]
+    host = backend().host.partition(":")[0] or "evote.local"
     return f"{host}/{slug(title) or 'election'}-{secrets.token_hex(3)}"
 
 

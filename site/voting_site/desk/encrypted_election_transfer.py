@@ -25,7 +25,6 @@ from itertools import count
 from pathlib import Path
 from typing import IO, Any, Final
 
-from django.conf import settings
 from django.utils.translation import gettext as _
 
 from evote.errors import REFUSALS, EvoteError, StateError
@@ -48,9 +47,9 @@ from evote.frontend.files import (
     try_lock,
 )
 from evote.frontend.text import describe_error
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, desk_file, free_folder, list_elections
 from voting_site.form_validation import FormError, translated
-from voting_site.votes import vote_of
 
 MAGIC: Final = b"evote-site/parcel/1\n"
 _CHUNK_BYTES: Final = 1 << 20
@@ -100,7 +99,7 @@ def undo_transfer(desk_election: DeskElection) -> None:
 
 def _key_holder_on_server() -> dict[str, str]:
     """Return the note that makes a server wait for the bureau's laptop; none on the laptop itself."""
-    return {} if settings.DESK_IS_LOCAL else {"key_holder": "laptop"}
+    return {"key_holder": "laptop"} if backend().keeps_elections else {}
 
 
 def pack(desk_election: DeskElection) -> Iterator[bytes]:
@@ -199,7 +198,7 @@ def _take_over(arriving: DeskElection, latest: DeskElection | None) -> None:
         words = _("This file was refused, and nothing was changed. %(reason)s")
         raise FormError(words % {"reason": translated(describe_error(error))}, "parcel") from None
     arriving.update_notes(**_key_holder_on_server())
-    if not (settings.DESK_IS_LOCAL or arriving.is_sealed):
+    if backend().keeps_elections and not arriving.is_sealed:
         arriving.mark_step("review", done=False)  # where the organiser submits it to the bureau
 
 
@@ -252,7 +251,7 @@ def _verify_later(known: list[DeskElection], journey: int) -> None:
         (desk_election.notes for desk_election in known), key=lambda notes: notes.journey, default=None
     )
     if latest and not (
-        (latest.away or settings.DESK_IS_LOCAL) and journey > latest.journey + (not latest.away)
+        (latest.away or not backend().keeps_elections) and journey > latest.journey + (not latest.away)
     ):
         raise _already_here()
 
@@ -327,7 +326,7 @@ def remove_superseded_folders() -> None:
     found = _with_readable_notes()
     for old in superseded(found):
         with suppress(EvoteError, OSError):  # the newer copy lacks something, or another request was quicker
-            served = not settings.DESK_IS_LOCAL and vote_of(old.folder)
+            served = backend().vote_of(old.folder)
             if served or not old.notes.away or any(map(is_file, old.folder.rglob("*.share"))):
                 continue
             copies = (copy for copy in found if copy.notes.id == old.notes.id)

@@ -23,10 +23,11 @@ from evote.verify import Engine, Progress
 from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.election_templates import new_origin, parameters_for_tests
 from voting_site.desk.encrypted_election_transfer import discard
-from voting_site.desk.laptop.wizard_thread import WizardThread
 from voting_site.desk.roll import voter_import, voter_spreadsheet_parsing
 from voting_site.votes import Vote, all_votes
 
+Working = Callable[[object], AbstractContextManager[Progress]]
+"""Is entered with the title of each long step."""
 MANUAL_VOTERS: Final = 3
 """How many made-up voters are left for the organiser to try; they come first."""
 _SYNTHETIC_VOTERS: Final = 12
@@ -44,32 +45,29 @@ def server_rehearsal_of(real: DeskElection) -> Vote | None:
     return next((vote for vote in all_votes() if vote.rehearsal and vote.desk_id == wanted), None)
 
 
-def rehearse(wizard: WizardThread) -> DeskElection:
+def discard_rehearsal(real: DeskElection) -> None:
+    """Delete the rehearsal that a laptop made of an election, if there is one."""
+    if real.rehearsal.exists and real.rehearsal.notes.rehearsal:
+        discard(real.rehearsal.folder)
+
+
+def rehearse(real: DeskElection, working: Working) -> DeskElection:
     """Create an election's rehearsal (a test copy for practice), open its vote and return it.
 
     It replaces any earlier rehearsal of that election.
     """
-    real, rehearsal = wizard.desk_election, DeskElection(desk_file("rehearsing") / wizard.desk_election.name)
+    rehearsal = DeskElection(desk_file("rehearsing") / real.name)
     if rehearsal.folder.exists():
         remove_tree(rehearsal.folder)
     make_folder(rehearsal.folder.parent, mode=0o700)
-    build_rehearsal(real, rehearsal, wizard.working, parameters_for_tests())
-    if real.rehearsal.exists and real.rehearsal.notes.rehearsal:
-        discard(real.rehearsal.folder)
+    build_rehearsal(real, rehearsal, working, parameters_for_tests())
+    discard_rehearsal(real)
     rehearsal.folder.rename(real.rehearsal.folder)
     return real.rehearsal
 
 
-def build_rehearsal(
-    real: DeskElection,
-    rehearsal: DeskElection,
-    working: Callable[[object], AbstractContextManager[Progress]],
-    parameters: str,
-) -> None:
-    """Make a test copy of an election in a new folder, open its vote, and let most of its made-up voters vote.
-
-    `working` is entered with the title of each long step.
-    """
+def build_rehearsal(real: DeskElection, rehearsal: DeskElection, working: Working, parameters: str) -> None:
+    """Make a test copy of an election in a new folder, open its vote, and let most of its made-up voters vote."""
     draft, notes = _rehearsal_draft(real.office.draft, parameters), real.notes
     Office.create(rehearsal.folder, draft, attachments=real.office.attachments())
     number_name = voter_import.number_name(real) or notes.number_name  # made-up voters are no doctors
@@ -152,12 +150,6 @@ def _sample_voters(draft: Draft) -> voter_spreadsheet_parsing.VoterTable:
         row = {"voter_id": str(number), "first_name": first, "name": last, "contests": contests}
         rows[str(number)] = row | {"email": f"voter-{number}@example.org"}
     return voter_spreadsheet_parsing.VoterTable("", rows)
-
-
-def count_rehearsal(wizard: WizardThread) -> None:
-    """Close the vote of a rehearsal (a practice election) and count it, settling any tie at random."""
-    with wizard.working(_("Closing the vote and counting")) as progress:
-        close_and_count(wizard.desk_election, progress)
 
 
 def close_and_count(rehearsal: DeskElection, progress: Progress, workers: int | None = None) -> None:

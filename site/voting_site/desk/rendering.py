@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import Any, Final
 
 from django import template
-from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
@@ -20,15 +19,14 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
 from evote.errors import EvoteError
-from evote.frontend.text import council_contests, describe_error, display_zone, using_zone
+from evote.frontend.text import council_contests, display_zone, using_zone
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, find_election
 from voting_site.desk.ids_to_titles_in_messages import with_names
-from voting_site.desk.laptop.wizard_thread import running_wizard, wizards
 from voting_site.desk.rehearsal import server_rehearsal_of
 from voting_site.desk.second_round import complete_if_needed
-from voting_site.desk.status import ElectionStatus
 from voting_site.desk.tie_rule_text import ties_in_words
-from voting_site.form_validation import FormError, translated
+from voting_site.form_validation import FormError, as_form_error, translated
 from voting_site.middleware import TEXT_SIZES
 
 View = Callable[..., HttpResponseBase]
@@ -76,22 +74,9 @@ def page_of(desk_election: DeskElection, name: str, *more: str) -> str:
 def render_page(request: HttpRequest, name: str, status: int = 200, /, **context: Any) -> HttpResponse:
     """Render the template `desk/<name>.html` with the context that all pages of the admin app share."""
     size = request.COOKIES.get("text")
-    shared = {
-        "local": settings.DESK_IS_LOCAL,
-        "posted": request.method == "POST",
-        "text_size": size if size in TEXT_SIZES else "1",
-    }
-    if not settings.DESK_IS_LOCAL:
-        shared |= {
-            "site_notice": request.session.pop("site_notice", ""),
-            "has_settings": bool(settings.SITE_SETTINGS_FILE),
-        }
-    return render(request, f"desk/{name}.html", shared | context, status=status)
-
-
-def as_form_error(error: Exception) -> FormError:
-    """Convert a library or file error into a translated FormError; return a FormError unchanged."""
-    return FormError(translated(describe_error(error))) if isinstance(error, EvoteError | OSError) else error  # type: ignore[return-value]
+    shared = {"posted": request.method == "POST", "text_size": size if size in TEXT_SIZES else "1"}
+    context = shared | backend().page_context(request) | context
+    return render(request, f"desk/{name}.html", context, status=status)
 
 
 def election_view(view: View) -> View:
@@ -104,13 +89,11 @@ def election_view(view: View) -> View:
     def wrapper(request: HttpRequest, name: str, **more: str) -> HttpResponseBase:
         desk_election = None
         try:
-            desk_election = next(
-                (active for active in list(wizards) if active.name == name and running_wizard(active)), None
-            )
+            desk_election = next((active for active in backend().in_session() if active.name == name), None)
             if desk_election is None:
                 complete_if_needed(desk_election := find_election(name))
             with using_zone(desk_election.notes.zone), override(display_zone()):
-                return view(request, ElectionStatus(desk_election), **more)
+                return view(request, backend().status(desk_election), **more)
         except Http404:
             return render_page(
                 request,
@@ -125,13 +108,6 @@ def election_view(view: View) -> View:
             return render_page(request, "error", 409, form_error=as_form_error(error), back=back)
 
     return wrapper
-
-
-def download(data: bytes, name: str, kind: str = "application/octet-stream") -> HttpResponse:
-    """Return a response that downloads `data` as a file; `name` must be ASCII."""
-    return HttpResponse(
-        data, content_type=kind, headers={"Content-Disposition": f'attachment; filename="{name}"'}
-    )
 
 
 @require_GET

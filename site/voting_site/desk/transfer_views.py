@@ -1,47 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The desk's views for sending an election from the laptop, receiving one, and undoing a hand-over."""
+"""The desk's views for receiving an election from another machine, and undoing a hand-over."""
 
 from __future__ import annotations
 
 from typing import Any, cast
 
-from django.conf import settings
-from django.http import Http404, HttpRequest, HttpResponse, StreamingHttpResponse
-from django.http.response import HttpResponseBase
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
-from django.views.decorators.http import require_GET, require_http_methods
+from django.views.decorators.http import require_http_methods
 
 from voting_site.desk import encrypted_election_transfer
-from voting_site.desk.election_folders import slug
-from voting_site.desk.rendering import (
-    DISPLAYED_ERRORS,
-    as_form_error,
-    election_view,
-    render_page,
-)
+from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError
-
-
-@require_GET
-@election_view
-def send(request: HttpRequest, status: ElectionStatus) -> HttpResponseBase:
-    """Download the encrypted file that carries a handed-over election from the laptop to the server.
-
-    On a server this released address only leads to the election's page: its private folder never leaves.
-    """
-    if not settings.DESK_IS_LOCAL:
-        return redirect(status.desk_election.url)
-    if status.desk_election.is_copy or not status.notes.away:
-        raise Http404
-    name = f"{slug(status.election.event) or 'election'}-{status.notes.journey}.evote"
-    headers = {"Content-Disposition": f'attachment; filename="{name}"'}
-    return StreamingHttpResponse(
-        encrypted_election_transfer.pack(status.desk_election),
-        content_type="application/octet-stream",
-        headers=headers,
-    )
+from voting_site.form_validation import FormError, as_form_error
 
 
 @require_http_methods(["GET", "POST"])

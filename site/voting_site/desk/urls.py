@@ -41,7 +41,6 @@ COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("elections/<slug:name>/council/cerfa.<slug:form>", council_page.sheets, "council-sheets"),
     ("elections/<slug:name>/delete/", views.delete, "delete"),
     ("elections/<slug:name>/files/<str:file>", views.file, "file"),
-    ("elections/<slug:name>/send/", transfer_views.send, "send"),
     ("elections/<slug:name>/receive/", transfer_views.receive, "receive"),
     ("elections/<slug:name>/take-back/", transfer_views.take_back, "take-back"),
 ]

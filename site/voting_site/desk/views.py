@@ -15,10 +15,9 @@ from django.views.decorators.http import require_GET, require_http_methods
 from evote.box import BallotBox
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, is_file, open_plain
 from voting_site.desk import encrypted_election_transfer, second_round
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, list_elections
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.laptop import local_test_site
-from voting_site.desk.laptop.wizard_thread import running_wizard
 from voting_site.desk.rendering import election_view, render_page
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus
@@ -49,7 +48,7 @@ def index(request: HttpRequest) -> HttpResponse:
     found = list_elections()
     if [desk_election.folder for desk_election in found] == [settings.DESK]:
         return redirect(found[0].url)
-    readable = [status for status in map(ElectionStatus, found) if not status.load_error]
+    readable = [status for status in map(backend().status, found) if not status.load_error]
     superseded = encrypted_election_transfer.superseded([status.desk_election for status in readable])
     listed = [
         status for status in readable if status.desk_election not in superseded and not status.notes.rehearsal
@@ -70,7 +69,7 @@ def index(request: HttpRequest) -> HttpResponse:
         return redirect(only[0].desk_election.url)
     unreadable = [
         status
-        for status in map(ElectionStatus, set(found) - {status.desk_election for status in readable})
+        for status in map(backend().status, set(found) - {status.desk_election for status in readable})
         if status.load_error
     ]
     encrypted_election_transfer.remove_superseded_folders()
@@ -130,17 +129,9 @@ def file(request: HttpRequest, status: ElectionStatus, file: str) -> FileRespons
 def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Ask for confirmation, then delete a draft or a server's test election, together with its rehearsal."""
     desk_election = status.desk_election
-    if not status.may_be_deleted or running_wizard(desk_election):
+    if not status.may_be_deleted or desk_election in backend().in_session():
         return redirect(desk_election.url)
     if request.method == "GET":
         return render_page(request, "delete", status=status)
-    if desk_election.rehearsal.exists and desk_election.rehearsal.notes.rehearsal:
-        local_test_site.stop(desk_election.rehearsal)
-        encrypted_election_transfer.discard(desk_election.rehearsal.folder)
-    if settings.DESK_IS_LOCAL:
-        encrypted_election_transfer.discard(desk_election.folder)
-    else:
-        from voting_site.desk.hosted.deletion import delete_from_server  # needs the site's database
-
-        delete_from_server(desk_election)
+    backend().delete(desk_election)
     return redirect("desk:index")

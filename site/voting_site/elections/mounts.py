@@ -10,12 +10,7 @@ from starlette.responses import JSONResponse
 from starlette.routing import Mount
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from voting_site.elections.registry import (
-    ELECTION_FAILURES,
-    ServedElection,
-    log_failure,
-    served_elections,
-)
+from voting_site.elections.registry import ELECTION_FAILURES, ServedElection, log_failure, served_elections
 from voting_site.security_headers import HEADERS
 from voting_site.votes import find_vote, root_vote
 

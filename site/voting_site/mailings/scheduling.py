@@ -7,15 +7,15 @@ from collections.abc import Iterator, Sequence
 from datetime import timedelta
 from typing import Final, Literal
 
+from django.conf import settings
 from django.db import transaction
 from django.db.models import Q
 from django.utils import timezone
 from django.utils.crypto import salted_hmac
+from django.utils.module_loading import import_string
 from django.utils.translation import gettext as _
 
 from voting_site.accounts.models import Account, active_accounts, getting_texts
-from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.hosted.election import HostedElection
 from voting_site.elections.registry import ELECTION_FAILURES, log_failure, served_elections
 from voting_site.mailings import control
 from voting_site.mailings.reach import channel_of, provider_of
@@ -40,7 +40,7 @@ def when_allowed(kind: str) -> Literal["now", "later", "never"]:
         return "never"
     if kind == Mailing.Kind.REMINDER:
         return "now" if status.phase == "open" and not status.suspended else "later"
-    is_settled = not vote.desk_id or HostedElection(DeskElection(vote.folders[0])).is_ready_for_voters
+    is_settled = not vote.desk_id or import_string(settings.DESK_IS_READY)(vote.folders[0])
     return "now" if is_settled and not status.missed else "later"
 
 

@@ -27,9 +27,7 @@ from voting_site.accounts.identifier_normalisation import normal_identifier, num
 from voting_site.accounts.models import read_number
 from voting_site.accounts.voter_usernames import voter_id, voter_users
 from voting_site.office.account_import import CLEARED_FIELDS, Fields, account_of, stored_fields
-from voting_site.office.corrections import (
-    new_identifier,
-)
+from voting_site.office.corrections import new_identifier
 from voting_site.votes import current_vote
 
 COLUMNS = (

@@ -30,7 +30,8 @@ from voting_site.integrity_check_subprocess import NOTICE, UNCHECKED
 from voting_site.mailings import reach
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
 from voting_site.office import turnout
-from voting_site.office.officer_sign_in import BUREAU, bureau_or_organiser, has_permission
+from voting_site.office.officer_sign_in import bureau_or_organiser
+from voting_site.officer_permissions import BUREAU, has_permission
 from voting_site.outbox import status as outbox
 from voting_site.page_context import overall_phase, vote_status_of
 from voting_site.time_formatting import day_and_time, from_timestamp, language

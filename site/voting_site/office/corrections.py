@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import re
 import secrets
 from collections.abc import Mapping
 from typing import Any, Final
@@ -81,14 +80,3 @@ def describe_changes(before: Mapping[str, Any], after: Mapping[str, Any]) -> str
     """Return the contact details that differ, one to a line, for the bureau's log."""
     pairs = ((before[name], after[name]) for name in CONTACT_FIELDS if before[name] != after[name])
     return "\n".join(f"{old or '–'} → {new or '–'}".replace("\n", ", ") for old, new in pairs)
-
-
-def masked_phone(phone: str) -> str:
-    """Return a phone number with all digits hidden but the first and last few."""
-    return re.sub(r"(?<=...)\d(?=(\D*\d){2})", "•", phone)
-
-
-def masked_email(address: str) -> str:
-    """Return enough of an email address for its owner to recognise it."""
-    name, at, domain = address.rpartition("@")
-    return address and f"{name[: min(2, len(name) // 2)]}•••{at}{domain}"

@@ -14,7 +14,7 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
-from voting_site.office.officer_sign_in import BUREAU, HELP_DESK, ORGANISER, has_permission
+from voting_site.officer_permissions import BUREAU, HELP_DESK, ORGANISER, has_permission
 from voting_site.pages.vote_list import listed_votes
 
 

@@ -19,22 +19,10 @@ from django.views.decorators.http import require_http_methods
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from voting_site.accounts.rate_limits import within_limit
-from voting_site.models import OfficerVote
-from voting_site.votes import Vote, current_vote
+from voting_site.officer_permissions import BUREAU, HELP_DESK, ORGANISER, has_permission
+from voting_site.votes import current_vote
 
 MAX_FAILED_SIGN_INS = 30
-BUREAU, HELP_DESK, ORGANISER = (
-    "voting_site.see_turnout",
-    "voting_site.help_voters",
-    "voting_site.prepare_elections",
-)
-
-
-def has_permission(user: object, permission: str, vote: Vote) -> bool:
-    """Tell whether a user is an officer with this permission, and is not limited to another vote."""
-    if not isinstance(user, User) or not user.has_perm(permission):
-        return False
-    return not OfficerVote.objects.filter(officer=user).exclude(vote=vote.key).exists()
 
 
 def officer_required(

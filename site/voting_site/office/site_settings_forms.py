@@ -22,8 +22,8 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from evote.frontend.files import write_durably
 from voting_site import site_settings
+from voting_site.outbox.bounces import open_inbox
 from voting_site.pages.custom_pages import TITLES, page_text
-from voting_site.providers.bounces import open_inbox
 from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.smtp import MailServer
 from voting_site.site_settings import Mailbox, SiteSettings

@@ -15,8 +15,7 @@ from evote.errors import EvoteError
 from evote.frontend.tables import EMAIL, PHONE, VOTER_ID, Faults, TableReader
 from voting_site.accounts.models import Account, accounts_with, read_number, sends_texts, voters_with_accounts
 from voting_site.accounts.voter_usernames import voter_id
-from voting_site.desk.rendering import as_form_error
-from voting_site.form_validation import FormError, verify_no_codes
+from voting_site.form_validation import FormError, as_form_error, verify_no_codes
 from voting_site.mailings import control, reach
 from voting_site.models import HelpDeskAction
 from voting_site.office.corrections import as_imported, contacts_of

@@ -14,11 +14,12 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_POST
 
 from voting_site.accounts.models import Account
-from voting_site.desk.rendering import download
+from voting_site.downloads import download
 from voting_site.mailings import individual
 from voting_site.models import HelpDeskAction
-from voting_site.office.officer_sign_in import ORGANISER, help_desk_or_organiser, officer_required
+from voting_site.office.officer_sign_in import help_desk_or_organiser, officer_required
 from voting_site.office.voter_page import account_at, log_action
+from voting_site.officer_permissions import ORGANISER
 from voting_site.time_formatting import from_timestamp
 
 BATCH_SIZE: Final = 500

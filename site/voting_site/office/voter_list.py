@@ -20,15 +20,15 @@ from evote.frontend.tables import write_table
 from evote.frontend.text import name_key
 from voting_site.accounts.models import accounts_with, active_accounts, getting_texts, read_number
 from voting_site.accounts.voter_usernames import username_of
-from voting_site.desk.rendering import download
+from voting_site.downloads import download
 from voting_site.form_validation import FormError
 from voting_site.mailings import control, reach
 from voting_site.office import voter_letters, voter_page
 from voting_site.office.officer_sign_in import help_desk_or_organiser
 from voting_site.office.voter_corrections_upload import correct_from_upload
 from voting_site.outbox import status as outbox
+from voting_site.outbox.bounces import reads_bounces
 from voting_site.outbox.models import CodeReports
-from voting_site.providers.bounces import reads_bounces
 from voting_site.providers.texts import phone_country
 from voting_site.votes import current_vote
 

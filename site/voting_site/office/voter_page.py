@@ -13,14 +13,15 @@ from django.shortcuts import render
 from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 
+from voting_site.accounts.contact_validation import masked_email, masked_phone
 from voting_site.accounts.models import Account, active_accounts, sign_out_everywhere
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.mailings import control, individual, reach, wording
 from voting_site.mailings.wording import uses_voting_codes
 from voting_site.models import HelpDeskAction
 from voting_site.office import corrections
-from voting_site.office.officer_sign_in import ORGANISER, has_permission
 from voting_site.office.voter_correction_form import CorrectionForm
+from voting_site.officer_permissions import ORGANISER, has_permission
 from voting_site.outbox import messaging, queue
 from voting_site.outbox import status as outbox
 from voting_site.outbox.models import Mailing, Message, Priority, State
@@ -48,10 +49,8 @@ def describe(account: Any, *, in_full: bool) -> dict[str, Any]:
         "key": account.pk,
         "name": account.user.get_full_name() or voter_id(account.user),
         "number": voter_id(account.user),
-        "email": email if in_full or has_bounced else corrections.masked_email(email),
-        "phone": account.phone
-        if in_full or (has_bounced and not email)
-        else corrections.masked_phone(account.phone),
+        "email": email if in_full or has_bounced else masked_email(email),
+        "phone": account.phone if in_full or (has_bounced and not email) else masked_phone(account.phone),
         "status": account.status,
         "label": reach.LABELS[account.status],
         "needs_fixing": account.status in reach.TO_FIX,

@@ -12,8 +12,8 @@ from django.db import transaction
 from django.utils import timezone
 
 from voting_site.accounts.rate_limits import this_hour
+from voting_site.outbox.mail import mail_fingerprint, mail_limits
 from voting_site.outbox.models import EMAIL, Channel, Priority
-from voting_site.providers.mail import mail_fingerprint, mail_limits
 from voting_site.providers.outcomes import Limits
 from voting_site.providers.texts import text_fingerprint, text_limits
 

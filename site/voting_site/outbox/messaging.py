@@ -16,8 +16,8 @@ from voting_site import site_settings
 from voting_site.accounts.models import Account, SignInCode
 from voting_site.outbox import queue
 from voting_site.outbox.content import Route
+from voting_site.outbox.mail import MailConnection
 from voting_site.outbox.models import TEXT, Priority, State, new_reference
-from voting_site.providers.mail import MailConnection
 from voting_site.providers.outcomes import DeliveryError
 from voting_site.setting_dependent_phrases import organiser_name, support_contact
 from voting_site.votes import current_vote

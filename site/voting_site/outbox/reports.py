@@ -14,8 +14,8 @@ from django.views.decorators.http import require_POST
 
 from voting_site.accounts.models import SignInCode
 from voting_site.outbox import channels
+from voting_site.outbox.bounces import read_bounces, reads_bounces
 from voting_site.outbox.models import CodeReports, Message, State
-from voting_site.providers.bounces import read_bounces, reads_bounces
 from voting_site.providers.outcomes import DeliveryError, NotAuthorised, Report
 from voting_site.providers.texts import parse_report, phone_country
 

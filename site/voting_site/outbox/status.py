@@ -11,9 +11,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from voting_site.outbox import channels
+from voting_site.outbox.bounces import reads_bounces
 from voting_site.outbox.models import EMAIL, NOT_WRITTEN, TEXT, Message, Priority, State
 from voting_site.outbox.reports import BOUNCE_MAILBOX
-from voting_site.providers.bounces import reads_bounces
 from voting_site.votes import current_vote
 
 

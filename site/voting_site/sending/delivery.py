@@ -17,8 +17,8 @@ from evote.box import log_for_operator
 from voting_site.mailings.recipients import Skipped, route_when_due
 from voting_site.outbox import channels, outcomes
 from voting_site.outbox.content import Route
+from voting_site.outbox.mail import MailConnection
 from voting_site.outbox.models import EMAIL, NOT_WRITTEN, Message, Priority, State
-from voting_site.providers.mail import MailConnection
 from voting_site.providers.outcomes import Deferred, DeliveryError, NotAuthorised, Rejected, Unavailable
 from voting_site.providers.texts import TextConnection
 

@@ -19,6 +19,7 @@ from django.utils.translation import gettext as _
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 from django.views.decorators.http import require_GET, require_http_methods, require_POST
 
+from voting_site.accounts.contact_validation import masked_phone
 from voting_site.accounts.models import Account, SignInCode, accounts_with, sign_out_everywhere
 from voting_site.accounts.rate_limits import (
     MAX_CODES,
@@ -28,7 +29,6 @@ from voting_site.accounts.rate_limits import (
     refund_attempt,
     within_limit,
 )
-from voting_site.office.corrections import masked_phone
 from voting_site.outbox.messaging import send_code, send_identifier, send_notice
 from voting_site.outbox.status import code_wait_minutes, duration
 from voting_site.page_context import has_voting_codes, messages_go_to_desk

@@ -12,6 +12,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Final
 
 from django.conf import settings
@@ -24,6 +25,7 @@ from evote.office import Exchange
 from voting_site.desk.election_folders import LAPTOP, SERVER, DeskElection, read_json, write_json
 from voting_site.desk.hosted import trustee_mail, voter_invitations
 from voting_site.desk.hosted.amendment_text import pending_amendment
+from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError
@@ -64,7 +66,7 @@ class HostedElection:
     @contextmanager
     def _in_its_language(self) -> Iterator[ElectionStatus]:
         """Yield the present status; messages are written in the organiser's language and the election's time zone."""
-        status = ElectionStatus(self.desk_election)
+        status = HostedStatus(self.desk_election)
         with (
             translation.override(status.notes.language or settings.LANGUAGE_CODE),
             using_zone(status.notes.zone or settings.TIME_ZONE),
@@ -171,11 +173,6 @@ class HostedElection:
                 self._notify_trustees(status)
 
     @property
-    def is_ready_for_voters(self) -> bool:
-        """Whether invitations may leave: the election is not being changed, and its voters can sign in."""
-        return self.has_accounts and self.desk_election.exchange.status().stage in INVITING_STAGES
-
-    @property
     def has_accounts(self) -> bool:
         """Whether the accounts of the election as it is now sealed have been loaded."""
         loaded: object = read_json(self.desk_election.desk_path(ACCOUNTS_FILE))
@@ -207,3 +204,9 @@ class HostedElection:
             return
         subject = amendment.signed_bytes() if amendment else self.desk_election.office.election.id
         trustee_mail.notify(status, trustees, kind, f"{kind} {subject.hex()}")
+
+
+def is_ready_for_voters(folder: Path) -> bool:
+    """Tell whether invitations may leave: the election is not being changed, and its voters can sign in."""
+    hosted = HostedElection(DeskElection(folder))
+    return hosted.has_accounts and hosted.desk_election.exchange.status().stage in INVITING_STAGES

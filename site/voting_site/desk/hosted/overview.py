@@ -25,20 +25,16 @@ from voting_site.desk.hosted.actions import ACTIONS, awaited_trustees, offered_a
 from voting_site.desk.hosted.amendment_text import describe_pending_amendment
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.scheduler import failures_of, last_change
+from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.ids_to_titles_in_messages import with_names
 from voting_site.desk.prepare import timetable_form
 from voting_site.desk.prepare.key_policy_form import role_label
 from voting_site.desk.prepare.optimistic_locking import digest_of
-from voting_site.desk.rendering import (
-    DISPLAYED_ERRORS,
-    as_form_error,
-    download,
-    election_view,
-    render_page,
-)
+from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError, as_sentence
+from voting_site.downloads import download
+from voting_site.form_validation import FormError, as_form_error, as_sentence
 from voting_site.models import HelpDeskAction
 from voting_site.office.voter_page import log_action
 from voting_site.outbox import status as outbox
@@ -99,7 +95,7 @@ def _revision(status: ElectionStatus) -> str:
 def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpResponse:
     desk_election, notes = status.desk_election, status.notes
     context: dict[str, Any] = {"revision": _revision(status)}  # first, so that no later change goes unnoticed
-    status = ElectionStatus(desk_election)
+    status = HostedStatus(desk_election)
     progress, offered = status.progress, offered_actions(status)
     context |= views.results_context(desk_election) | {
         "offered": offered,
@@ -257,7 +253,14 @@ def begin_second_round(request: HttpRequest, status: ElectionStatus) -> HttpResp
     second = second_round.existing_or_new(status.desk_election)
     if second is None:
         return redirect(status.desk_election.url)
-    if "meeting" in request.POST and "key-meeting" in offered_actions(ElectionStatus(second)):
+    if "meeting" in request.POST and "key-meeting" in offered_actions(HostedStatus(second)):
         HostedElection(second).open_key_meeting()
         return redirect(second.url)
     return redirect(second.page("ballots") if "ballots" in second.notes.to_do else second.url)
+
+
+@require_GET
+@election_view
+def send(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Lead from this released address to the election's page: its private folder never leaves the server."""
+    return redirect(status.desk_election.url)

@@ -23,8 +23,7 @@ from voting_site.desk.election_folders import DeskElection, read_json, write_jso
 from voting_site.desk.hosted.alert_mail import send_due_alerts
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
 from voting_site.desk.hosted.late_roll_change import finish_interrupted
-from voting_site.desk.rendering import as_form_error
-from voting_site.form_validation import FormError
+from voting_site.form_validation import FormError, as_form_error
 from voting_site.time_formatting import language
 
 POLL_SECONDS: Final = 2

@@ -44,6 +44,7 @@ _SERVER_ROUTES = [
     ("elections/<slug:name>/identifiers.csv", overview.letters, "letters"),
     ("elections/<slug:name>/sealed-roll.csv", overview.sealed_roll, "sealed-roll"),
     ("elections/<slug:name>/invite/", overview.invite, "invite"),
+    ("elections/<slug:name>/send/", overview.send, "send"),
 ]
 _ROUTES = {
     route: (view, name) for route, view, name in (*COMMON_ROUTES, *_SERVER_ROUTES, *REHEARSAL_ROUTES)

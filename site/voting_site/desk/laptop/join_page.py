@@ -9,8 +9,8 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_http_methods
 
 from voting_site.desk.laptop import station_link
-from voting_site.desk.rendering import DISPLAYED_ERRORS, as_form_error, render_page
-from voting_site.form_validation import FormError
+from voting_site.desk.rendering import DISPLAYED_ERRORS, render_page
+from voting_site.form_validation import FormError, as_form_error
 
 
 @require_http_methods(["GET", "POST"])

@@ -1,19 +1,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The laptop desk's overview of one election, with the messages of its trial site."""
+"""The laptop desk's overview of one election, with the messages of its trial site and its hand-over file."""
 
 from __future__ import annotations
 
 from typing import Any, Final
 
-from django.http import HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse, StreamingHttpResponse
+from django.http.response import HttpResponseBase
 from django.views.decorators.http import require_GET
 
 from voting_site.desk import encrypted_election_transfer
+from voting_site.desk.election_folders import slug
 from voting_site.desk.laptop import local_test_site, station_link
+from voting_site.desk.laptop.status import LaptopStatus
 from voting_site.desk.rehearsal import MANUAL_VOTERS
 from voting_site.desk.rendering import election_view, render_page
 from voting_site.desk.roll import voter_import
-from voting_site.desk.status import ElectionStatus
 from voting_site.desk.views import results_context, turnout
 from voting_site.time_formatting import in_language
 
@@ -22,7 +24,7 @@ _VOTERS_SHOWN: Final = 200
 
 @require_GET
 @election_view
-def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+def election(request: HttpRequest, status: LaptopStatus) -> HttpResponse:
     """Show an election's overview: its stage, next step, turnout and results."""
     desk_election = status.desk_election
     if desk_election.is_copy:
@@ -42,7 +44,7 @@ def election(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     return render_page(request, "election", status=status, **context)
 
 
-def _trial_site_context(status: ElectionStatus) -> dict[str, Any]:
+def _trial_site_context(status: LaptopStatus) -> dict[str, Any]:
     """Return the voting site that runs on this laptop for the election, and voters to sign in as; {} if none runs."""
     desk_election = status.desk_election
     if not (site := local_test_site.site_of(desk_election)):
@@ -57,6 +59,21 @@ def _trial_site_context(status: ElectionStatus) -> dict[str, Any]:
 
 @require_GET
 @election_view
-def messages(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+def messages(request: HttpRequest, status: LaptopStatus) -> HttpResponse:
     """Render the emails and SMS that the local test voting site would have sent; the overview page polls this."""
     return render_page(request, "parts/messages", site=local_test_site.site_of(status.desk_election))
+
+
+@require_GET
+@election_view
+def send(request: HttpRequest, status: LaptopStatus) -> HttpResponseBase:
+    """Download the encrypted file that carries a handed-over election from the laptop to the server."""
+    if status.desk_election.is_copy or not status.notes.away:
+        raise Http404
+    name = f"{slug(status.election.event) or 'election'}-{status.notes.journey}.evote"
+    headers = {"Content-Disposition": f'attachment; filename="{name}"'}
+    return StreamingHttpResponse(
+        encrypted_election_transfer.pack(status.desk_election),
+        content_type="application/octet-stream",
+        headers=headers,
+    )

@@ -13,7 +13,7 @@ from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a settin
 
 HERE = Path(__file__).parents[2]
 DESK = Path(os.environ["EVOTE_DESK"])
-DESK_IS_LOCAL = True
+DESK_BACKEND = "voting_site.desk.laptop.backend.LaptopBackend"
 USB_DRIVES_FOLDER = Path(_drives_folder) if (_drives_folder := os.environ.get("EVOTE_STICKS")) else None
 ACCENT = theme_colour_contrast.DEFAULT
 

@@ -19,6 +19,7 @@ _LAPTOP_ROUTES = [
     ("elections/<slug:name>/session/progress", wizard_views.progress, "progress"),
     ("elections/<slug:name>/session/share", wizard_views.share, "share"),
     ("elections/<slug:name>/messages", overview.messages, "messages"),
+    ("elections/<slug:name>/send/", overview.send, "send"),
 ]
 urlpatterns = [
     path(

@@ -33,9 +33,7 @@ class UsbDrive:
 
 
 def mounted_drives() -> list[UsbDrive]:
-    """Return the mounted USB drives, sorted by path; an empty list when running on a server rather than a laptop."""
-    if not settings.DESK_IS_LOCAL:
-        return []
+    """Return the mounted USB drives, sorted by path."""
     if settings.USB_DRIVES_FOLDER:
         found = [path for path in settings.USB_DRIVES_FOLDER.glob("[!.]*") if path.is_dir()]
     else:

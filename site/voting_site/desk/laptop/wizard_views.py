@@ -24,10 +24,11 @@ from voting_site.desk.laptop import local_test_site, station_link
 from voting_site.desk.laptop.usb_drives import mounted_drives
 from voting_site.desk.laptop.wizard_thread import WizardThread, running_wizard, wizards
 from voting_site.desk.laptop.wizard_ui import WebWizardUI
-from voting_site.desk.rehearsal import count_rehearsal, rehearse
-from voting_site.desk.rendering import download, election_view, render_page
+from voting_site.desk.rehearsal import close_and_count, rehearse
+from voting_site.desk.rendering import election_view, render_page
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
+from voting_site.downloads import download
 from voting_site.form_validation import translated
 from voting_site.result_publishing import publish
 from voting_site.time_formatting import language
@@ -67,13 +68,14 @@ def _station(wizard: WizardThread) -> None:
 
 def _rehearse(wizard: WizardThread) -> None:
     local_test_site.stop(wizard.desk_election.rehearsal)
-    rehearsal = rehearse(wizard)
+    rehearsal = rehearse(wizard.desk_election, wizard.working)
     wizard.onward = rehearsal, "election"
     _serve(wizard, rehearsal)
 
 
 def _count_rehearsal(wizard: WizardThread) -> None:
-    count_rehearsal(wizard)
+    with wizard.working(_("Closing the vote and counting")) as progress:
+        close_and_count(wizard.desk_election, progress)
     _minutes(wizard)
 
 

@@ -18,16 +18,11 @@ from evote.manifest import AnyContest
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.prepare.optimistic_locking import digest_of, revision, verify_current
 from voting_site.desk.prepare.setup_step_decorator import get_or_post
-from voting_site.desk.rendering import (
-    DISPLAYED_ERRORS,
-    as_form_error,
-    download,
-    election_view,
-    render_page,
-)
+from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.second_round import other_round_of
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError, collect_errors, translated
+from voting_site.downloads import download
+from voting_site.form_validation import FormError, as_form_error, collect_errors, translated
 from voting_site.result_publishing import is_published
 from voting_site.security_headers import CSP_HEADER, PUBLISHED_POLICY
 

@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Any
 
-from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
@@ -17,8 +16,8 @@ from evote.frontend.drafts import MAX_PROFESSION_BYTES
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, read_bounded
 from evote.frontend.text import decode_text_file, describe_quorum, using_zone
 from evote.manifest import Draft, verify_election
-from voting_site import site_settings
 from voting_site.desk import second_round
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection, create, list_elections
 from voting_site.desk.election_templates import TEMPLATES, as_real, first_draft, new_origin, titles_of
 from voting_site.desk.encrypted_election_transfer import discard
@@ -26,16 +25,18 @@ from voting_site.desk.prepare import candidates_table, key_policy_form, timetabl
 from voting_site.desk.prepare.ballot_editor_page import initial_form
 from voting_site.desk.prepare.optimistic_locking import StaleFormError, revision, verify_current
 from voting_site.desk.prepare.setup_step_decorator import TITLES, get_or_post, setup_step, verify_no_session
-from voting_site.desk.rendering import (
-    DISPLAYED_ERRORS,
-    as_form_error,
-    download,
-    election_view,
-    render_page,
-)
+from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.roll import voter_spreadsheet_parsing
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError, clean_line, collect_errors, parse_text, read_upload
+from voting_site.downloads import download
+from voting_site.form_validation import (
+    FormError,
+    as_form_error,
+    clean_line,
+    collect_errors,
+    parse_text,
+    read_upload,
+)
 
 
 @get_or_post
@@ -54,7 +55,7 @@ def new(request: HttpRequest) -> HttpResponse:
 
 def _create_from_form(request: HttpRequest) -> DeskElection:
     form = request.POST
-    zone = "" if settings.DESK_IS_LOCAL else settings.TIME_ZONE
+    zone = backend().zone
     if "open" in form:
         data = read_upload(request.FILES.get("manifest"), Draft.max_bytes, "manifest")
         draft = Draft.from_edited_text(decode_text_file(data, DRAFT_FILE, "ENC-5").encode())
@@ -63,7 +64,7 @@ def _create_from_form(request: HttpRequest) -> DeskElection:
     (title, organiser), kind = collect_errors(partial(_names, form), partial(_chosen_template, form))
     template = TEMPLATES[kind]
     draft = first_draft(template, title, real="trial" not in form).replace(title=organiser or title)
-    for status in map(ElectionStatus, list_elections()):  # left behind by the browser's Back button
+    for status in map(backend().status, list_elections()):  # left behind by the browser's Back button
         if not status.load_error and status.notes.to_do == list(STEPS) and status.election.event == title:
             discard(status.desk_election.folder)
     names = {"organiser": organiser, "number_name": template.number_name}
@@ -72,7 +73,7 @@ def _create_from_form(request: HttpRequest) -> DeskElection:
 
 def _without_shared_issuer(draft: Draft) -> Draft:
     """Give a copy of one of this desk's elections no voting codes and its own origin, so that no letter fits both."""
-    readable = (status for status in map(ElectionStatus, list_elections()) if not status.load_error)
+    readable = (status for status in map(backend().status, list_elections()) if not status.load_error)
     if draft.issuer and any(status.election.origin == draft.origin for status in readable):
         return draft.with_issuer(None).replace(origin=new_origin(draft.event))
     return draft
@@ -83,7 +84,7 @@ def _organiser(form: Mapping[str, Any]) -> str:
 
     The minutes print it beside the election's name.
     """
-    typed = form.get("organiser", "") if settings.DESK_IS_LOCAL else site_settings.current().organiser
+    typed = backend().organiser(form)
     return parse_text(typed, "organiser", missing="") if clean_line(typed) else ""
 
 
@@ -187,7 +188,7 @@ def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
             (title, organiser), own = _names(form), draft.title not in (draft.event, status.notes.organiser)
             changed = draft.replace(event=title, title=draft.title if own else organiser or title)
             if ("trial" in form) != status.is_test:
-                if status.has_key or (not settings.DESK_IS_LOCAL and status.progress.meeting):
+                if status.has_begun_key:
                     raise FormError(_("The key has been created, so this can no longer change."), "trial")
                 if draft.issuer:
                     words = _(

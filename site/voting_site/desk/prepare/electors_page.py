@@ -7,7 +7,6 @@ from collections import Counter
 from itertools import islice
 from typing import Any, Final
 
-from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse, JsonResponse, QueryDict
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
@@ -20,11 +19,12 @@ from evote.frontend.files import hold_lock, is_file, make_folder
 from evote.frontend.tables import MAX_RULES_BYTES, Exclusion, PreparedRoll, write_table
 from evote.frontend.text import is_visible
 from evote.manifest import Election
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.prepare.optimistic_locking import verify_current
 from voting_site.desk.prepare.setup_step_decorator import setup_step
-from voting_site.desk.rendering import download, election_view
+from voting_site.desk.rendering import election_view
 from voting_site.desk.roll import voter_import, voter_upload
 from voting_site.desk.roll.voter_spreadsheet_parsing import (
     MAX_TABLE_BYTES,
@@ -36,6 +36,7 @@ from voting_site.desk.roll.voter_spreadsheet_parsing import (
     table_warnings,
 )
 from voting_site.desk.status import ElectionStatus
+from voting_site.downloads import download
 from voting_site.form_validation import FormError, read_upload, translated
 from voting_site.time_formatting import language
 
@@ -124,7 +125,7 @@ def _chosen_colleges(form: QueryDict, election: Election) -> dict[str, str | Non
 def _announce_roll(request: HttpRequest, context: dict[str, Any]) -> bool:
     """On a server, report a roll with nothing to check on the next page, to spare one; return whether it does."""
     preview, table = context["preview"], context["table"]
-    if settings.DESK_IS_LOCAL or not context.get("voters") or table.rules or len(context["colleges"]) > 1:
+    if not context.get("voters") or table.rules or len(context["colleges"]) > 1:
         return False
     if (
         preview.unread
@@ -138,10 +139,8 @@ def _announce_roll(request: HttpRequest, context: dict[str, Any]) -> bool:
         "%(count)s electors were read from “%(file)s”. You can check the names in the review.",
         context["voters"],
     )
-    request.session["site_notice"] = (
-        words % {"count": context["voters"], "file": table.file} + " " + context["columns_read"]
-    )
-    return True
+    read = words % {"count": context["voters"], "file": table.file}
+    return backend().announce(request, f"{read} {context['columns_read']}")
 
 
 def _context(desk_election: DeskElection) -> dict[str, Any]:

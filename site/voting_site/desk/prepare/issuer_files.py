@@ -7,7 +7,6 @@ import shlex
 from collections.abc import Sequence
 from typing import Final
 
-from django.conf import settings
 from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext as _
 
@@ -18,6 +17,7 @@ from evote.errors import REFUSALS
 from evote.frontend.drafts import SECOND_ROUND_SUFFIX
 from evote.frontend.tables import postal_address, write_table
 from evote.manifest import Election
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll import issued_numbers, voter_import
 from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable, abbreviated
@@ -30,7 +30,7 @@ def commands(desk_election: DeskElection) -> dict[str, str]:
     """Return the issuer's commands by name. In a second round, only notes name that round's origin (ELG-2)."""
     election = desk_election.election
     # The site's home page leads to every round. The laptop does not know it.
-    site = "ADDRESS" if settings.DESK_IS_LOCAL else settings.HOST
+    site = backend().host or "ADDRESS"
     common = ("--origin", election.origin, "--out", "letters")
     printing = ("--print", "--title", election.event, "--site", site)
     first = _origin_of(election.issuer) if election.issuer else election.origin

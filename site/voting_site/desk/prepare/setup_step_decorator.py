@@ -7,7 +7,6 @@ from collections.abc import Callable
 from functools import wraps
 from typing import Any, Final
 
-from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
@@ -15,18 +14,12 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from evote.frontend.text import collect_notices
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection
-from voting_site.desk.laptop.wizard_thread import running_wizard
 from voting_site.desk.prepare.optimistic_locking import StaleFormError, revision
-from voting_site.desk.rendering import (
-    DISPLAYED_ERRORS,
-    View,
-    as_form_error,
-    election_view,
-    render_page,
-)
+from voting_site.desk.rendering import DISPLAYED_ERRORS, View, election_view, render_page
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError, translated
+from voting_site.form_validation import FormError, as_form_error, translated
 
 TITLES: Final = {
     "ballots": gettext_lazy("Ballots and candidates"),
@@ -40,7 +33,7 @@ get_or_post = require_http_methods(["GET", "POST"])
 
 def verify_no_session(desk_election: DeskElection) -> None:
     """Raise a FormError if a guided session, such as the key ceremony or the count, is running for the election."""
-    if running_wizard(desk_election):
+    if desk_election in backend().in_session():
         raise FormError(_("A session is under way. Pause it before you change the election."))
 
 
@@ -65,12 +58,10 @@ def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], boo
             try:
                 if view(request, status, context):
                     desk_election.mark_step(name, done=True)
-                    if noticed.sentences and not settings.DESK_IS_LOCAL and name == "electors":
+                    if noticed.sentences and name == "electors":
                         notices = map(translated, noticed.sentences.values())
-                        request.session["site_notice"] = " ".join(
-                            (request.session.get("site_notice", ""), *notices)
-                        )
-                    unfinished = ElectionStatus(desk_election).to_do
+                        backend().announce(request, " ".join(notices))
+                    unfinished = backend().status(desk_election).to_do
                     return redirect(
                         desk_election.url
                         if name == "review" or context.get("to_overview")
@@ -78,7 +69,7 @@ def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], boo
                     )
             except DISPLAYED_ERRORS as error:
                 context["form_error"] = as_form_error(error)
-        unfinished = ElectionStatus(desk_election).to_do
+        unfinished = backend().status(desk_election).to_do
         steps = [(step_name, title, step_name not in unfinished) for step_name, title in TITLES.items()]
         frame = {
             "steps": steps,

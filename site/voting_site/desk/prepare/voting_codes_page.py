@@ -13,19 +13,15 @@ from django.views.decorators.http import require_GET
 from evote.box import BallotBox
 from evote.frontend.files import ElectionFolder, hold_lock, make_folder
 from evote.record import paths
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.prepare import issuer_files
 from voting_site.desk.prepare.setup_step_decorator import get_or_post, verify_no_session
-from voting_site.desk.rendering import (
-    DISPLAYED_ERRORS,
-    as_form_error,
-    download,
-    election_view,
-    render_page,
-)
+from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.roll import issued_numbers, voter_import
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError, as_sentence
+from voting_site.downloads import download
+from voting_site.form_validation import FormError, as_form_error, as_sentence
 from voting_site.office.bureau_files import bureau_zip
 from voting_site.result_publishing import is_published
 
@@ -48,7 +44,7 @@ def voting_codes_page(request: HttpRequest, status: ElectionStatus) -> HttpRespo
             context = outcome
         except DISPLAYED_ERRORS as error:
             context["form_error"] = as_form_error(error)
-    status = ElectionStatus(desk_election)
+    status = backend().status(desk_election)
     return render_page(
         request,
         "voting-codes",

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from django.conf import settings
 from django.utils.module_loading import import_string
 
-from voting_site.providers.mail import mail_preset, mail_server, uses_smtp
+from voting_site.outbox.mail import mail_preset, mail_server, uses_smtp
 from voting_site.providers.oauth import uses_oauth
 from voting_site.providers.presets import PRESETS
 from voting_site.providers.settings import is_loopback

@@ -1,23 +1,54 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What must be done next in an election on the bureau's laptop."""
+"""The status of an election on the bureau's laptop: what may be done, and what must be done next."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from functools import cached_property
 
 from django.utils.translation import gettext as _
 
 from voting_site.desk.laptop.wizard_thread import running_wizard
-from voting_site.desk.next_step import NextStep, add_missing_keys
 from voting_site.desk.stage import DeskStage
+from voting_site.desk.status import ElectionStatus, NextStep, add_missing_keys
 from voting_site.result_publishing import is_published
 
-if TYPE_CHECKING:
-    from voting_site.desk.status import ElectionStatus
+
+class LaptopStatus(ElectionStatus):
+    """The status of an election on the laptop."""
+
+    @property
+    def may_undo_transfer(self) -> bool:
+        """Whether a hand-over may be undone: never once real votes may exist elsewhere, as they would go uncounted."""
+        return super().may_undo_transfer and (self.is_test or not self.desk_election.was_opened)
+
+    @property
+    def needs_rehearsal(self) -> bool:
+        """Whether the election is ready for the key ceremony but has never been rehearsed."""
+        if not (self.may_change and self.stage is DeskStage.SEALING):
+            return False
+        return not (self.has_key or self.desk_election.rehearsal.exists)
+
+    @property
+    def may_be_handed_over(self) -> bool:
+        """Whether the laptop offers to hand the election over; not during the count, which it should finish."""
+        is_here = not (self.notes.away or self.notes.rehearsal)
+        return is_here and self.stage not in (DeskStage.PREPARATION, DeskStage.COUNT)
+
+    @property
+    def may_be_sealed_here(self) -> bool:
+        """Whether the laptop may hold the whole ceremony: for a trial, or if an earlier release sealed it here.
+
+        A new real election is sealed on the server, so that the laptop never has the service's keys.
+        """
+        return self.is_test or self.desk_election.is_sealed
+
+    @cached_property
+    def next(self) -> NextStep:
+        """What the organiser or the bureau must do next, with the button for it."""
+        return _next_step(self)
 
 
-def next_on_laptop(status: ElectionStatus) -> NextStep:
-    """Return what the organiser or the bureau must do next on the laptop, with the button for it."""
+def _next_step(status: LaptopStatus) -> NextStep:
     if running_wizard(status.desk_election):
         return NextStep(_("A session is under way."), _("Return to the session"), page="session")
     if status.desk_election.is_station:
@@ -53,7 +84,7 @@ def next_on_laptop(status: ElectionStatus) -> NextStep:
     return _next_by_stage(status)
 
 
-def _next_by_stage(status: ElectionStatus) -> NextStep:
+def _next_by_stage(status: LaptopStatus) -> NextStep:
     hand_over = _("Hand over to the voting site")
     match status.stage:
         case DeskStage.SEALING if not status.may_be_sealed_here:

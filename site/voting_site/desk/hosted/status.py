@@ -1,23 +1,84 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What must be done next in an election on the server, and by whom."""
+"""The status of an election on the server: what may be done, what must be done next, and by whom."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from functools import cached_property
 
+from django.conf import settings
 from django.utils.translation import gettext as _
 
 from evote.office import ElectionStage
-from voting_site.desk.election_folders import LAPTOP
-from voting_site.desk.next_step import NextStep, add_missing_keys
+from voting_site.desk.election_folders import LAPTOP, STEPS
+from voting_site.desk.stage import DeskStage
+from voting_site.desk.status import ElectionStatus, NextStep, add_missing_keys
 from voting_site.result_publishing import is_published
 
-if TYPE_CHECKING:
-    from voting_site.desk.status import ElectionStatus
+
+class HostedStatus(ElectionStatus):
+    """The status of an election on the server, where the `Exchange` knows its progress."""
+
+    def _read_progress(self) -> object:
+        return self.progress
+
+    @property
+    def has_key(self) -> bool:
+        """Whether a key was made for the election's present trustees."""
+        return self.progress.has_key
+
+    @property
+    def has_begun_key(self) -> bool:
+        """Whether a key was made, or its meeting is open."""
+        return self.has_key or bool(self.progress.meeting)
+
+    @property
+    def to_do(self) -> list[str]:
+        """The unfinished setup steps. A draft from elsewhere must still say who holds its key."""
+        must_choose = not (self.notes.key_holder or self.desk_election.is_sealed)
+        return [step for step in STEPS if step in self.notes.to_do or (must_choose and step == "bureau")]
+
+    @property
+    def may_change(self) -> bool:
+        """Whether the draft may be edited; submitting it freezes it."""
+        return super().may_change and not self.progress.frozen
+
+    @property
+    def may_be_deleted(self) -> bool:
+        """Whether the election is a draft without a key, or a test election."""
+        return self.is_deletable_test or super().may_be_deleted
+
+    @property
+    def is_deletable_test(self) -> bool:
+        """Whether this is a test election that the server's desk runs, and so may delete at any stage."""
+        desk_election, vote = self.desk_election, self.vote
+        if not self.is_test or desk_election.is_copy or self.notes.away:
+            return False
+        # The root's accounts are also those of the setting ELECTIONS.
+        is_shared = bool(vote and not vote.name and settings.ELECTIONS)
+        if is_shared or desk_election.folder in (settings.DESK, *settings.ELECTIONS):
+            return False
+        # Before the opening, `is_test` reads the draft, which may differ from what was sealed.
+        return not desk_election.is_sealed or desk_election.office.election.manifest.mode == "TEST"
+
+    @cached_property
+    def stage(self) -> DeskStage:
+        """The election's place in the progress bar; it is in preparation until it is submitted."""
+        if self.desk_election.is_copy:
+            return super().stage
+        return DeskStage.PREPARATION if self.may_change else self._stage_reached
+
+    @property
+    def state(self) -> str:
+        """A short label for the election's current stage."""
+        return _("Submitted") if self.stage is DeskStage.SEALING else super().state
+
+    @cached_property
+    def next(self) -> NextStep:
+        """What the organiser or the trustees must do next, with the organiser's button if any."""
+        return _next_step(self)
 
 
-def next_on_server(status: ElectionStatus) -> NextStep:
-    """Return what the organiser or the trustees must do next on the server, with the organiser's button if any."""
+def _next_step(status: ElectionStatus) -> NextStep:
     if status.desk_election.is_copy:
         return NextStep(_("This folder is a trustee’s copy. Open it on that trustee’s own computer."))
     if status.notes.away:

@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The backend of the desk on a server."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from django.conf import settings
+from django.http import HttpRequest
+
+from voting_site import site_settings
+from voting_site.desk.backend import DeskBackend
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.encrypted_election_transfer import discard
+from voting_site.desk.hosted.status import HostedStatus
+from voting_site.desk.rehearsal import discard_rehearsal
+from voting_site.votes import Vote, vote_of
+
+
+class HostedBackend(DeskBackend):
+    """The desk as a part of the voting site, with its settings, sessions and votes."""
+
+    status, keeps_elections = HostedStatus, True
+
+    def __init__(self) -> None:
+        self.host, self.zone = settings.HOST, settings.TIME_ZONE
+
+    def page_context(self, request: HttpRequest) -> dict[str, Any]:
+        """Return the pending notice, and whether the site has a page of settings."""
+        notice = request.session.pop("site_notice", "")
+        return {"local": False, "site_notice": notice, "has_settings": bool(settings.SITE_SETTINGS_FILE)}
+
+    def organiser(self, form: Mapping[str, str]) -> str:
+        """Return the configured name."""
+        return site_settings.current().organiser
+
+    def delete(self, desk_election: DeskElection) -> None:
+        """Delete an election with its rehearsal, its address and its voters' accounts.
+
+        The folder goes last, so that after a kill the election is still on the desk, and can be deleted again.
+        """
+        from voting_site.desk.hosted.rehearsal import remove_server_rehearsal  # these need the database
+        from voting_site.desk.hosted.scheduler import jobs_paused
+        from voting_site.vote_removal import take_offline
+
+        discard_rehearsal(desk_election)
+        remove_server_rehearsal(desk_election)
+        with jobs_paused(desk_election):  # or the scheduler could put it online again
+            if vote := vote_of(desk_election.folder):
+                take_offline(vote)
+            discard(desk_election.folder)
+
+    def announce(self, request: HttpRequest, notice: str) -> bool:
+        """Add the notice to those that wait in the session."""
+        request.session["site_notice"] = f"{request.session.get('site_notice', '')} {notice}".strip()
+        return True
+
+    def vote_of(self, folder: Path) -> Vote | None:
+        """Look the folder up among the site's votes."""
+        return vote_of(folder)
