@@ -5,14 +5,17 @@ from __future__ import annotations
 
 from argparse import ArgumentParser
 
-from django.core.management.base import CommandError
+from django.core.management.base import BaseCommand, CommandError
 
 from voting_site.votes import Vote, all_votes, find_vote, root_vote
 
 
-def add_vote_option(parser: ArgumentParser) -> None:
-    """Declare `--vote`."""
-    parser.add_argument("--vote", default="", metavar="NAME", help="the vote at /e/NAME/")
+class VoteCommand(BaseCommand):
+    """A command that acts on one vote."""
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        """Declare `--vote`."""
+        parser.add_argument("--vote", default="", metavar="NAME", help="the vote at /e/NAME/")
 
 
 def chosen_vote(name: str) -> Vote:

@@ -20,6 +20,7 @@ from evote.errors import NotEligible, StateError
 from voting_site.accounts.models import accounts_with, read_number
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_LOOKUPS, within_limit
 from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
+from voting_site.downloads import download
 from voting_site.elections.registry import ServedElection, served_elections
 from voting_site.form_validation import translated
 from voting_site.models import AttendanceLookup
@@ -83,8 +84,7 @@ def _export(served: ServedElection) -> HttpResponse:
     """Download what the bureau needs for ELG-5 and ELG-11. The box refuses during the vote."""
     reason = str(_("For the bureau to check the voting codes."))
     data = bureau_zip(served.record, served.box.export_attendance(actor="bureau", reason=reason))
-    headers = {"Content-Disposition": 'attachment; filename="attendance.zip"'}
-    return HttpResponse(data, content_type="application/zip", headers=headers)
+    return download(data, "attendance.zip", "application/zip")
 
 
 def _matching_voters(typed: str) -> list[tuple[str, str]]:

@@ -29,6 +29,7 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import REFUSALS
 from evote.record import ATTENDANCE_NOTE_HEADER, AttendanceNote
+from voting_site import downloads
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
 from voting_site.asset_digests import PACKAGE, grouped_hex
@@ -150,8 +151,7 @@ def download(request: HttpRequest, election: str, contest: str) -> HttpResponse:
     proof = _voter_attendance(request, election, contest)
     if not within_limit(current_vote().scoped(f"downloads of {proof.note.voter}"), MAX_ATTENDANCE_PROOFS):
         return _outcome_page(request, "limit")
-    headers = {"Content-Disposition": f'attachment; filename="{_file_name(proof)}"'}
-    return HttpResponse(as_pdf(proof), content_type="application/pdf", headers=headers)
+    return downloads.download(as_pdf(proof), _file_name(proof), "application/pdf")
 
 
 @require_POST

@@ -23,7 +23,8 @@ from voting_site.desk.election_folders import DeskElection, read_json, write_jso
 from voting_site.desk.hosted.alert_mail import send_due_alerts
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
 from voting_site.desk.hosted.late_roll_change import finish_interrupted
-from voting_site.form_validation import FormError, as_form_error
+from voting_site.desk.rendering import DISPLAYED_ERRORS
+from voting_site.form_validation import as_form_error
 from voting_site.time_formatting import language
 
 POLL_SECONDS: Final = 2
@@ -153,11 +154,10 @@ def _in_both_languages(error: Exception) -> dict[str, str]:
     found = {}
     for code, _name in settings.LANGUAGES:
         with override(code):
-            is_known = isinstance(error, FormError | EvoteError | OSError)
             unknown = _("The site could not take the next step (%(error)s).") % {
                 "error": type(error).__name__
             }
-            found[code] = str(as_form_error(error)) if is_known else unknown
+            found[code] = str(as_form_error(error)) if isinstance(error, DISPLAYED_ERRORS) else unknown
     return found
 
 

@@ -21,17 +21,8 @@ _LAPTOP_ROUTES = [
     ("elections/<slug:name>/messages", overview.messages, "messages"),
     ("elections/<slug:name>/send/", overview.send, "send"),
 ]
-urlpatterns = [
-    path(
-        "",
-        include(
-            (
-                [path(route, view, name=name) for route, view, name in (*COMMON_ROUTES, *_LAPTOP_ROUTES)],
-                "desk",
-            )
-        ),
-    )
-]
+_PATTERNS = [path(route, view, name=name) for route, view, name in (*COMMON_ROUTES, *_LAPTOP_ROUTES)]
+urlpatterns = [path("", include((_PATTERNS, "desk")))]
 
 
 def handler404(request: HttpRequest, exception: Exception) -> HttpResponse:

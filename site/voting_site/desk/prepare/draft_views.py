@@ -174,12 +174,8 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
 @election_view
 def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Edit the election's name, its organiser, and whether it is a test."""
-    desk_election, draft, form, form_error = (
-        status.desk_election,
-        status.desk_election.office.draft,
-        request.POST,
-        None,
-    )
+    desk_election, draft = status.desk_election, status.desk_election.office.draft
+    form, form_error = request.POST, None
     if not status.may_change:
         return redirect(desk_election.url)
     verify_no_session(desk_election)

@@ -3,28 +3,21 @@
 
 from __future__ import annotations
 
-from argparse import ArgumentParser
-
 from django.contrib.sessions.models import Session
-from django.core.management.base import BaseCommand
 from django.db import connection, transaction
 
 from voting_site.accounts.models import Account, RateLimitCounter, SignInCode
-from voting_site.management.vote_option import add_vote_option, chosen_vote
+from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.vote_removal import delete_vote_data
 
 
-class Command(BaseCommand):
+class Command(VoteCommand):
     """Deletes a vote's accounts, sessions and audit logs from the site's database."""
 
     help = (
         "Once everything is destroyed: delete the accounts of a vote's voters, their codes and sessions. "
         "Officers stay."
     )
-
-    def add_arguments(self, parser: ArgumentParser) -> None:
-        """Declare the option `--vote`."""
-        add_vote_option(parser)
 
     def handle(self, *, vote: str, **_: object) -> None:
         """Delete the rows, then vacuum the database so that nothing remains in its free pages."""

@@ -7,7 +7,7 @@ from argparse import ArgumentParser
 from pathlib import Path
 from typing import Any
 
-from django.core.management.base import BaseCommand, CommandError
+from django.core.management.base import CommandError
 
 from evote import Office
 from evote.errors import EvoteError
@@ -15,13 +15,13 @@ from evote.frontend.files import read_bounded
 from evote.frontend.tables import TableReader
 from evote.frontend.text import collect_notices
 from voting_site.accounts.models import voters_with_accounts
-from voting_site.management.vote_option import add_vote_option, chosen_vote
+from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.office.account_import import ImportRefused, sync_accounts
 from voting_site.office.account_table import MAX_BYTES, RollIndex, read_table
 from voting_site.votes import current_vote, using_vote
 
 
-class Command(BaseCommand):
+class Command(VoteCommand):
     """Creates, updates and removes voter accounts to match a spreadsheet."""
 
     requires_system_checks = ()  # they would load the whole site
@@ -33,7 +33,7 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Declare the file argument and the options."""
-        add_vote_option(parser)
+        super().add_arguments(parser)
         parser.add_argument("file", type=Path)
         parser.add_argument(
             "--column", action="append", default=[], metavar="NAME=HEADING", help="read that column as NAME"

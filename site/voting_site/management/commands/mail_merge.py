@@ -6,19 +6,19 @@ from __future__ import annotations
 from argparse import ArgumentParser
 from pathlib import Path
 
-from django.core.management.base import BaseCommand, CommandError
+from django.core.management.base import CommandError
 
 from evote.errors import StorageError
 from evote.frontend.files import write_durably
 from evote.frontend.tables import write_table
 from voting_site.accounts.models import Account
 from voting_site.accounts.voter_usernames import voter_id
-from voting_site.management.vote_option import add_vote_option, chosen_vote
+from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.models import HelpDeskAction
 from voting_site.sign_in.codes import letter_password
 
 
-class Command(BaseCommand):
+class Command(VoteCommand):
     """Writes the identifiers for the letters to voters."""
 
     requires_system_checks = ()  # they would load the whole site
@@ -28,7 +28,7 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Declare the output file and the CSV format options."""
-        add_vote_option(parser)
+        super().add_arguments(parser)
         parser.add_argument("file", type=Path)
         parser.add_argument(
             "--excel", action="store_true", help="with semicolons and --mark, for a spreadsheet in French"

@@ -9,11 +9,11 @@ from argparse import ArgumentParser
 
 import segno
 from django.contrib.auth.models import Permission, User
-from django.core.management.base import BaseCommand, CommandError
+from django.core.management.base import CommandError
 from django.db import transaction
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from voting_site.management.vote_option import add_vote_option, chosen_vote
+from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.models import OfficerVote
 
 ROLE_PERMISSIONS = {
@@ -24,7 +24,7 @@ ROLE_PERMISSIONS = {
 }
 
 
-class Command(BaseCommand):
+class Command(VoteCommand):
     """Makes an officer's account, or gives an officer a new password."""
 
     requires_system_checks = ()  # they would load the whole site
@@ -33,7 +33,7 @@ class Command(BaseCommand):
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Declare the officer's name and the options."""
         parser.add_argument("name")
-        add_vote_option(parser)
+        super().add_arguments(parser)
         parser.add_argument("--role", choices=ROLE_PERMISSIONS, required=True)
         parser.add_argument(
             "--password-alone", action="store_true", help="no authenticator: for demonstrations"

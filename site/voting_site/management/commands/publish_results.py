@@ -3,27 +3,21 @@
 
 from __future__ import annotations
 
-from argparse import ArgumentParser
-
-from django.core.management.base import BaseCommand, CommandError
+from django.core.management.base import CommandError
 
 from voting_site.elections.registry import served_elections
-from voting_site.management.vote_option import add_vote_option, chosen_vote
+from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.page_context import overall_phase
 from voting_site.result_publishing import publish
 from voting_site.votes import using_vote
 
 
-class Command(BaseCommand):
+class Command(VoteCommand):
     """Writes the minutes, tables and record archive that the results page offers."""
 
     help = (
         "After the count: verify every record, and make minutes, tables and an archive of it for everybody."
     )
-
-    def add_arguments(self, parser: ArgumentParser) -> None:
-        """Declare the option `--vote`."""
-        add_vote_option(parser)
 
     def handle(self, *, vote: str, **_: object) -> None:
         """Verify the record of each of a vote's elections, and write its result files."""
