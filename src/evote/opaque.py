@@ -4,8 +4,6 @@
 Their names are public, for annotations. Pass the objects on unchanged: their members may change in any release.
 """
 
-from __future__ import annotations
-
 from evote.board.log_reader import Bundle, LogPrefix
 from evote.box.shared_box_resources import BoxContext
 from evote.crypto.cosignatures import WitnessKey

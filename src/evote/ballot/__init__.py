@@ -12,8 +12,6 @@
 Spec: BAL, CHK, REF
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from evote._internal.lazy_imports import lazy_exports

@@ -6,8 +6,6 @@ Names that a reader of the log does not need are imported on first use.
 Spec: BRD
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from evote._internal.lazy_imports import lazy_exports

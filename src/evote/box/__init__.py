@@ -4,8 +4,6 @@
 Spec: BOX
 """
 
-from __future__ import annotations
-
 from evote.box.attendance_and_turnout import VoterStatus
 from evote.box.election_phase import Phase
 from evote.box.integrity_problem_types import Alert, AlertKind, IntegrityReport, log_alert

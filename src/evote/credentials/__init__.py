@@ -4,8 +4,6 @@
 Spec: ELG
 """
 
-from __future__ import annotations
-
 from evote.credentials.credential import Credential, new_voting_code
 from evote.credentials.files import (
     MAX_FILE_BYTES,

@@ -4,8 +4,6 @@
 Nothing here verifies a Paillier key; `verify_key_record` does.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from evote._internal.lazy_imports import lazy_exports

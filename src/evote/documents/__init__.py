@@ -6,8 +6,6 @@ each question, its outcome and `registered` to the `describe_` functions. These 
 `evote.languages` translates; escape them like any other text.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from evote._internal.lazy_imports import lazy_exports

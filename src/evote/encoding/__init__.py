@@ -4,8 +4,6 @@
 Spec: ENC
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from pydantic import Field

@@ -6,8 +6,6 @@ It runs on a machine of the bureau, never on the server, which must not know a v
 Spec: ELG
 """
 
-from __future__ import annotations
-
 from evote.issuer.issuer_api import Issuer
 from evote.issuer.letter_text import LetterText
 from evote.issuer.state import Batch

@@ -16,8 +16,6 @@ A real election starts from `real_draft`, and is sealed by `propose_seal`, `sign
 Spec: KEY, DRL
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from evote._internal.lazy_imports import lazy_exports

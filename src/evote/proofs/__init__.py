@@ -7,8 +7,6 @@ be readable, and a false proof can pass. `evote.ballot` and `evote.tally` make t
 Spec: SEL, DEC
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from evote._internal.lazy_imports import lazy_exports

@@ -13,8 +13,6 @@ A checkpoint commits to all entries so far. Short proofs show that an entry is i
 The service publishes `latest.sign(service_keys.log)`, and `Checkpoint.from_note` checks that signature.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from evote._internal.lazy_imports import lazy_exports

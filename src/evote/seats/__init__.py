@@ -4,8 +4,6 @@
 Spec: SEA
 """
 
-from __future__ import annotations
-
 from evote.seats.allocation import (
     HIGHEST_AVERAGE,
     INCOMPLETE_RULES,

@@ -4,8 +4,6 @@
 Spec: STO
 """
 
-from __future__ import annotations
-
 from evote.storage.file_location_type import Location, LocationLike, RecordSource, StoragePath
 from evote.storage.file_lock import require_posix
 from evote.storage.files import (

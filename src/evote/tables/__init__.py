@@ -4,8 +4,6 @@
 Spec: BOX-1, MAN-16
 """
 
-from __future__ import annotations
-
 from evote.tables.birth_date_parsing import contains_date, parse_birth_date
 from evote.tables.cell_text_cleaning import clean_cell, read_id, verify_not_rounded, whole_number
 from evote.tables.common_columns import EMAIL, FIRST_NAME, LAST_NAME, PHONE, SEX, VOTER_ID, read_sex

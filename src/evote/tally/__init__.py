@@ -15,8 +15,6 @@
 Spec: SUM, SHR, RES
 """
 
-from __future__ import annotations
-
 from evote.protocol.tally import TallyResult, VerifiedSums, add_ballots
 from evote.tally.combine import open_sums
 from evote.tally.decrypt import MemoryUsageLog, ShareUsageLog, decrypt_sums

@@ -18,8 +18,6 @@
 Spec: BOX-2, BOX-3, BOX-4, STO-1
 """
 
-from __future__ import annotations
-
 from evote.testing.box_store_conformance import BoxStoreSuite
 from evote.testing.register_store_conformance import RegisterStoreSuite
 from evote.testing.storage_conformance import StorageSuite

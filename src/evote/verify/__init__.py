@@ -16,8 +16,6 @@
 Spec: the catalogue of checks in checks.md
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from evote._internal.lazy_imports import lazy_exports

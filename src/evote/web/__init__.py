@@ -4,8 +4,6 @@
 Spec: WEB
 """
 
-from __future__ import annotations
-
 try:
     import fastapi  # noqa: F401
 except ModuleNotFoundError as error:

@@ -6,8 +6,6 @@ The library decides the steps, their order and their wording. Subclass `WizardUI
 them in a thread.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from evote._internal.lazy_imports import lazy_exports

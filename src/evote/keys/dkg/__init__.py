@@ -6,8 +6,6 @@ No outside cryptographer has reviewed this protocol. To read it, start at `proto
 Spec: DKG
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from evote._internal.lazy_imports import lazy_exports
