@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Annotated, ClassVar, Final, Literal
 
+from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
 from evote.encoding import Count, Digest, Document, Field, Remark, Text, Time
 from evote.errors import VerificationError
 from evote.phrases import Phrase
@@ -107,11 +108,6 @@ TimeFormat = Callable[[int], object]
 _Translator = Callable[[re.Match[str], TimeFormat], Phrase]
 
 
-def _ballots(number: str) -> Phrase:
-    """Return the translatable phrase "N ballots"."""
-    return Phrase("{number} ballot", "{number} ballots", int(number))
-
-
 def _format_time(text: str, hour: TimeFormat) -> object:
     """Reformat an ISO 8601 time, taken from a logged operation's description, for display."""
     return hour(int(datetime.fromisoformat(text).timestamp()))
@@ -121,14 +117,14 @@ _TIME: Final = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
 _TRANSLATIONS: Final[dict[str, _Translator]] = {
     r"(\d+) voters, (\d+) ballots to cast\.": lambda found, _: Phrase(
         "{voters}, {ballots} to cast.",
-        voters=Phrase("{number} voter", "{number} voters", int(found[1])),
-        ballots=_ballots(found[2]),
+        voters=voters_in_words(int(found[1])),
+        ballots=ballots_in_words(int(found[2])),
     ),
     rf"(\d+) ballots, due ({_TIME})\.": lambda found, hour: Phrase(
-        "{ballots}, due {time}.", ballots=_ballots(found[1]), time=_format_time(found[2], hour)
+        "{ballots}, due {time}.", ballots=ballots_in_words(int(found[1])), time=_format_time(found[2], hour)
     ),
     r"(\d+) ballots, before the sealed time \(mode TEST\)\.": lambda found, _: Phrase(
-        "{ballots}, before the sealed time (mode TEST).", ballots=_ballots(found[1])
+        "{ballots}, before the sealed time (mode TEST).", ballots=ballots_in_words(int(found[1]))
     ),
     r"Proxies in force: (\d+)\.": lambda found, _: Phrase("Proxies in force: {count}.", count=found[1]),
     r"Election ([0-9a-f]{16})\.": lambda found, _: Phrase("Election {id}.", id=found[1]),
