@@ -183,7 +183,10 @@ def test_reference_generator_fails_unless_each_name_has_one_tier(
 
 @pytest.mark.parametrize("package", ["keys", "ballot", "tally", "verify", "protocol"])
 def test_example_in_package_help_runs(package: str) -> None:
-    text = import_module(f"evote.{package}").__doc__
+    module = import_module(f"evote.{package}")
+    text = module.__doc__
+    shown = pydoc.plaintext.document(module)
+    assert all(line in shown for line in text.splitlines() if line.startswith(">>>"))
     result = doctest.DocTestRunner().run(doctest.DocTestParser().get_doctest(text, {}, package, None, 0))
     assert result.attempted
     assert not result.failed
