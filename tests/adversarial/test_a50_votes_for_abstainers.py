@@ -32,7 +32,7 @@ from evote.verify.claims.attendance_proof_checks import (
     verify_roll,
 )
 from support.honest_server import ROLL, close_office, encrypt, enter, open_office
-from support.sealed_roll import SALT, close, crowd, held, line, marked, seal
+from support.sealed_roll import SALT, attendance_proof, close, crowd, held, line, marked, seal
 from support.simulator import OPENS
 
 ABSTAINER, VOTERS = "cyd", ("ada", "bea")
@@ -117,9 +117,9 @@ def test_server_cannot_forge_absence_proof_for_marked_abstainer(crooked: Path) -
 
     denied = [replace(one, minute=0) if one.voter == ABSTAINER else one for one in lines]
     trees = unit_trees(election.manifest, denied)["one-all"]
-    refused("ATT-6", verify_attendance, election, closing, trees.prove(election.id, ABSTAINER))
+    refused("ATT-6", verify_attendance, election, closing, attendance_proof(trees, election.id, ABSTAINER))
     for other in {one.voter for one in lines if one.contest == "one"} - {ABSTAINER}:
-        theirs = trees.prove(election.id, other)
+        theirs = attendance_proof(trees, election.id, other)
         refused("ATT-5", verify_attendance, election, closing, theirs.replace(voter=ABSTAINER, present=False))
         mixed = absent.replace(place=theirs.place, attendance_path=theirs.attendance_path)
         refused("ATT-5", verify_attendance, election, closing, mixed)
@@ -177,7 +177,7 @@ def test_closing_that_counts_one_extra_voter_fails_against_every_attendance_list
     verify_attendance_list(election, honest_closing, truth)
     crooked_closing = close(election, truth, one_all=Counter({1: 4}))  # as many as ballots: ACT-4 holds
     for number in range(20):
-        proof = trees["one-all"].prove(election.id, f"v{number}")
+        proof = attendance_proof(trees["one-all"], election.id, f"v{number}")
         verify_attendance(election, crooked_closing, proof)
         assert proof.present == (number in {1, 2, 3})
     refused("ATT-9", verify_attendance_list, election, crooked_closing, truth)
@@ -194,7 +194,7 @@ def test_roll_check_detects_voter_listed_twice_in_sealed_roll() -> None:
     tree, answers = trees["one-all"], set()
     for place, one in enumerate(tree.lines):
         if one.voter == "v5":
-            proof = tree.prove(election.id, "v5").replace(
+            proof = attendance_proof(tree, election.id, "v5").replace(
                 place=place,
                 salt=one.salt,
                 present=one.voted,
@@ -225,7 +225,7 @@ def test_attendance_merkle_proof_does_not_reveal_whether_adjacent_voters_voted()
     seen = set()
     for voted in (set(), {1}, {2}, {1, 2}):
         election, closing, trees = held(crowd(3, voted))
-        proof = trees["one-all"].prove(election.id, "v0")
+        proof = attendance_proof(trees["one-all"], election.id, "v0")
         verify_attendance(election, closing, proof)
         guesses = [replace(one, salt=proof.salt, minute=minute) for one in crowd(3) for minute in (0, OPENS)]
         known = unit_trees(election.manifest, guesses)["one-all"].attendance_leaves(election.id)

@@ -7,10 +7,10 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from evote.crypto.merkle import EMPTY_ROOT
+from evote.crypto.merkle import EMPTY_ROOT, inclusion_proof
 from evote.crypto.signed_notes import NoteSigner
 from evote.manifest import Draft, RollCommitment
-from evote.record.attendance import AttendanceLine, UnitTrees, unit_trees
+from evote.record.attendance import AttendanceLine, AttendanceProof, UnitTrees, credential_fields, unit_trees
 from evote.record.roll import voter_salt
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import BallotsHead, Closing, Seal, UnitMarks, turnout_span
@@ -106,3 +106,22 @@ def held(lines: Sequence[AttendanceLine]) -> tuple[PublicElection, Closing, dict
 def marked(lines: Sequence[AttendanceLine], voter: str, minute: int) -> list[AttendanceLine]:
     """Return the list with a voter marked at another minute, in every contest of theirs."""
     return [replace(one, minute=minute) if one.voter == voter else one for one in lines]
+
+
+def attendance_proof(trees: UnitTrees, election: bytes, voter: str) -> AttendanceProof:
+    """Return the Merkle proof that a voter has voted, or that they have not, without a ballot box."""
+    place = [one.voter for one in trees.lines].index(voter)
+    found = trees.lines[place]
+    return AttendanceProof.make(
+        election=election,
+        contest=found.contest,
+        section=found.section,
+        voter=found.voter,
+        weight=found.weight,
+        present=found.voted,
+        salt=found.salt,
+        place=place,
+        roll_path=tuple(inclusion_proof(trees.roll_leaves, place)),
+        attendance_path=tuple(inclusion_proof(trees.attendance_leaves(election), place)),
+        **credential_fields(found.key, b"", found.signature),
+    )

@@ -17,7 +17,7 @@ from operator import itemgetter
 from typing import Annotated, ClassVar, Final, Literal, Self
 
 from evote.crypto.fiat_shamir_transcript import framed_digest, u64
-from evote.crypto.merkle import inclusion_proof, leaf_hash, root_of
+from evote.crypto.merkle import leaf_hash, root_of
 from evote.crypto.signed_notes import NoteKey, NoteSigner, open_note, sign_note
 from evote.crypto.signing import is_public_key, verify_signature
 from evote.encoding import (
@@ -34,7 +34,7 @@ from evote.encoding import (
     Time,
     encode_base64url,
 )
-from evote.errors import InvalidSignature, NotEligible, VerificationError
+from evote.errors import InvalidSignature, VerificationError
 from evote.manifest import Election
 from evote.record.sealed_election_data import PublicElection, verify_usable
 
@@ -216,32 +216,6 @@ class UnitTrees:
     def attendance_root(self, election: bytes) -> bytes:
         """Return the Merkle root that commits to who has voted."""
         return root_of(self.attendance_leaves(election))
-
-    def prove(self, election: bytes, voter: str, letter: bytes = b"") -> AttendanceProof:
-        """Return the Merkle proof that a voter has voted, or that they have not; `letter` is the note in force.
-
-        Raises:
-            NotEligible: Not on the roll of this unit (BOX-7).
-
-        Spec: ATT-4 to ATT-6
-        """
-        place = next((place for place, line in enumerate(self.lines) if line.voter == voter), -1)
-        if place < 0:
-            raise NotEligible("This voter is not on the roll of this unit.", check="BOX-7", subject=self.unit)
-        line = self.lines[place]
-        return AttendanceProof.make(
-            election=election,
-            contest=line.contest,
-            section=line.section,
-            voter=line.voter,
-            weight=line.weight,
-            present=line.voted,
-            salt=line.salt,
-            place=place,
-            roll_path=tuple(inclusion_proof(self.roll_leaves, place)),
-            attendance_path=tuple(inclusion_proof(self.attendance_leaves(election), place)),
-            **credential_fields(line.key, letter, line.signature),
-        )
 
 
 def credential_fields(key: bytes, letter: bytes, signature: bytes) -> dict[str, object]:

@@ -12,11 +12,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from evote.crypto.merkle import EMPTY_ROOT
-from evote.errors import EncodingError, NotEligible, VerificationError
+from evote.errors import EncodingError, VerificationError
 from evote.record.attendance import AttendanceLine, AttendanceProof, attendance_mark, roll_entry, unit_trees
 from evote.record.attendance_list import read_attendance_list, write_attendance_list
 from evote.record.roll import voter_salt
-from support.sealed_roll import SALT, crowd, held, line, plan
+from support.sealed_roll import SALT, attendance_proof, crowd, held, line, plan
 from support.simulator import OPENS
 
 ADA = AttendanceLine("ada", "Ada", "council", "north", 2, 1718090040, voter_salt(bytes(32), "council", "ada"))
@@ -71,15 +71,9 @@ def test_roll_line_without_counting_unit_is_rejected() -> None:
         assert caught.value.check == "ATT-8"
 
 
-def test_attendance_proof_for_voter_not_on_roll_raises_not_eligible() -> None:
-    with pytest.raises(NotEligible) as caught:
-        unit_trees(plan(), crowd(2))["one-all"].prove(SALT, "zoe")
-    assert caught.value.check == "BOX-7"
-
-
 def test_attendance_proof_round_trips_and_repr_hides_salt() -> None:
     election, _, trees = held(crowd(5, {1}))
-    proof = trees["one-all"].prove(election.id, "v1")
+    proof = attendance_proof(trees["one-all"], election.id, "v1")
     assert AttendanceProof.from_bytes(proof.to_bytes()) == proof
     assert proof.present
     salt = voter_salt(SALT, "one", "v1")
@@ -109,7 +103,7 @@ def test_attendance_proof_round_trips_and_repr_hides_salt() -> None:
 )
 def test_malformed_attendance_proof_is_rejected(change: dict[str, object]) -> None:
     election, _, trees = held(crowd(5, {1}))
-    proof = trees["one-all"].prove(election.id, "v1")
+    proof = attendance_proof(trees["one-all"], election.id, "v1")
     with pytest.raises(EncodingError) as caught:
         AttendanceProof.make(**{**dict(proof), **change})
     assert caught.value.check == "ENC-5"

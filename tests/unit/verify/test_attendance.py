@@ -18,7 +18,7 @@ from evote.record.attendance import AttendanceLine, AttendanceProof
 from evote.record.roll import voter_salt
 from evote.record.signed_acts import Closing
 from evote.verify.claims.attendance_proof_checks import verify_attendance, verify_attendance_list, verify_roll
-from support.sealed_roll import SALT, crowd, held, line, marked, seal
+from support.sealed_roll import SALT, attendance_proof, crowd, held, line, marked, seal
 from support.simulator import OPENS
 
 ROLL = [
@@ -41,7 +41,7 @@ def test_attendance_proof_verifies_for_every_voter_at_any_roll_size(size: int) -
     voted = {number for number in range(size) if random.Random(size).getrandbits(size) >> number & 1}
     election, closing, trees = held(crowd(size, voted))
     for number in range(size):
-        proof = trees["one-all"].prove(election.id, f"v{number}")
+        proof = attendance_proof(trees["one-all"], election.id, f"v{number}")
         verify_attendance(election, closing, proof)
         assert proof.present == (number in voted)
     verify_attendance_list(election, closing, crowd(size, voted))
@@ -52,8 +52,8 @@ def test_attendance_proof_with_flipped_status_or_other_voter_data_is_rejected(
     voted: set[int], own: int, other: int
 ) -> None:
     election, closing, trees = held(crowd(12, voted))
-    proof = trees["one-all"].prove(election.id, f"v{own}")
-    neighbour = trees["one-all"].prove(election.id, f"v{other}")
+    proof = attendance_proof(trees["one-all"], election.id, f"v{own}")
+    neighbour = attendance_proof(trees["one-all"], election.id, f"v{other}")
     forgeries = [
         (proof.replace(present=not proof.present), "ATT-6"),
         (proof.replace(place=neighbour.place), "ATT-5"),
@@ -102,7 +102,7 @@ CHANGES = {
 
 @pytest.mark.parametrize("change", CHANGES)
 def test_attendance_proof_with_any_altered_field_is_rejected(change: str) -> None:
-    proof = TREES["two-x"].prove(ELECTION.id, "v0")
+    proof = attendance_proof(TREES["two-x"], ELECTION.id, "v0")
     verify_attendance(ELECTION, CLOSING, proof)
     value, check = CHANGES[change]
     field = next(
@@ -117,7 +117,7 @@ def test_attendance_proof_tamper_cases_cover_every_field() -> None:
 
 
 def test_attendance_proof_is_rejected_against_different_closing() -> None:
-    proof = TREES["two-x"].prove(ELECTION.id, "v0")
+    proof = attendance_proof(TREES["two-x"], ELECTION.id, "v0")
     refused("ATT-4", proof, CLOSING.replace(election=SALT))
     refused("ATT-6", proof, CLOSING.replace(marks=CLOSING.marks[:1]))
     spoilt = [one.replace(root=SALT) if one.unit == "two-x" else one for one in CLOSING.marks]
@@ -128,7 +128,7 @@ def test_attendance_mark_of_other_election_is_rejected() -> None:
     twin = seal(ROLL)
     assert twin.manifest == ELECTION.manifest
     assert twin.id != ELECTION.id
-    other = TREES["one-all"].prove(twin.id, "v1")
+    other = attendance_proof(TREES["one-all"], twin.id, "v1")
     refused("ATT-6", other.replace(election=ELECTION.id))
 
 

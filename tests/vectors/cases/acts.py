@@ -21,6 +21,7 @@ from evote.record.attendance_list import write_attendance_list
 from evote.record.ballot import Slot
 from evote.record.operations_audit_log import Event
 from evote.record.signed_acts import ContestMinutes, MinutesAct
+from support.sealed_roll import attendance_proof
 from vectors.cases.elections import CLOSES, OPENS, ORIGIN, ROLL_SALT, TOY
 from vectors.cases.file import VectorFile
 from vectors.cases.seeded_random import SOURCE
@@ -232,7 +233,7 @@ def attendance_proofs() -> VectorFile:
     election, closing = TOY.election, TOY.log[1]
     trees = unit_trees(election.manifest, TOY.lines)["mainland"]
     for voter, name in (("ada", "marked"), ("eve", "not marked")):
-        proof = trees.prove(election.id, voter)
+        proof = attendance_proof(trees, election.id, voter)
         file.accept(name, election="toy-512", closing=plain(closing), proof=plain(proof))
         file.reject("ATT-4", "of another election", ["proof", "election"], text_of(bytes(32)))
         file.reject("ATT-4", "a section of another contest", ["proof", "section"], "all")
@@ -257,7 +258,7 @@ def places() -> VectorFile:
     )
     trees = unit_trees(TOY.manifest, TOY.lines)
     for voter, unit in (("ada", "mainland"), ("eve", "mainland")):
-        proof = trees[unit].prove(TOY.election.id, voter)
+        proof = attendance_proof(trees[unit], TOY.election.id, voter)
         slot = Slot(
             proof.contest,
             proof.section,
