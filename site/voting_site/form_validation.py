@@ -13,8 +13,7 @@ from django.utils.translation import gettext as _
 
 from evote.errors import EvoteError
 from evote.frontend.tables import BadLine, Faults
-from evote.frontend.text import Phrase, is_visible, strip_invisible_marks, translate
-from evote.languages import describe_error
+from evote.frontend.text import Phrase, describe_error, is_visible, strip_invisible_marks, translate
 from voting_site.time_formatting import language
 
 _MAX_TEXT_LENGTH: Final = 200
