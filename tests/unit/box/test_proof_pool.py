@@ -154,7 +154,7 @@ def test_killed_proof_worker_is_replaced() -> None:
         assert proofs.submit(os.getpid).result() not in (first, os.getpid())
 
 
-@pytest.mark.smoke
+@pytest.mark.resilience
 def test_proof_worker_is_not_killed_during_startup(
     world: World, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:

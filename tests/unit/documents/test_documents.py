@@ -219,6 +219,7 @@ def test_minutes_use_consistent_terminology(reading) -> None:
     assert "Paris time" in said
 
 
+@pytest.mark.e2e
 def test_minutes_render_to_a4_png_pages(reading) -> None:
     pages = render_png(plain(reading, contests=["ph"], operations=False), 50)
     sizes = {Image.open(io.BytesIO(page)).size for page in pages}

@@ -84,6 +84,7 @@ def test_chunked_parse_error_names_location_in_draft(monkeypatch, old: bytes, ne
         Draft.from_edited_text(DRAFT.replace(old, new, 1))
 
 
+@pytest.mark.e2e
 def test_documents_with_very_long_lists_parse() -> None:
     data = FILES["well-formed"]("manifest", 1 << 17)
     assert len(Manifest.from_bytes(data).contests[0].sections) == 1000

@@ -46,6 +46,7 @@ COUNCIL = Contest.of_lists("Council", {"X": ["One"], "Y": ["Two"]}, seats=1)
 HOUR = 3600
 
 
+@pytest.mark.e2e
 def test_example_runs_without_io_in_40_lines_and_both_verifiers_accept_its_record(capsys, tmp_path) -> None:
     assert len(EXAMPLE.read_text(encoding="utf-8").splitlines()) <= 40
     with without_io():

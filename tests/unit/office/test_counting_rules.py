@@ -163,6 +163,7 @@ def test_audit_reports_tie_breaks_in_contest_order() -> None:
     assert [contest for one in told for contest in tied if contest in one] == list(tied)
 
 
+@pytest.mark.e2e
 def test_renamed_second_round_keeps_lists_and_leaves_no_stray_file() -> None:
     first = decrypted([Contest.of_lists("Council", {"A": ["One"]}, seats=2)], {})
     first.count()

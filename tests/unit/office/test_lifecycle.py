@@ -196,6 +196,7 @@ def in_words(duties) -> str:
     return ",".join(f"{duty.step}:{duty.act}".rstrip(":") for duty in duties) or "-"
 
 
+@pytest.mark.e2e
 def test_local_election_shows_each_stage_in_agenda_and_duties_also_on_a_copy() -> None:
     walk = Walk()
     for action, *expected in rows(LOCAL):

@@ -36,6 +36,7 @@ def office(monkeypatch) -> Office:
     return Office.create(MemoryStorage(), plan, workers=2, clock=lambda: OPENS)
 
 
+@pytest.mark.e2e
 def test_trustees_complete_election_in_memory_without_touching_state_folder(office, tmp_path) -> None:
     drive, copy = MemoryStorage(), MemoryStorage()
     files = office.deal_keys(CODES, drive)

@@ -136,6 +136,7 @@ def test_refused_or_repeated_posts_do_not_take_the_lock_of_advance(
             refused()
 
 
+@pytest.mark.e2e
 def test_tie_waits_for_lots_and_keeps_early_remarks(hosted_at: HostedAt) -> None:
     hosted = hosted_at("voting")
     hosted.cast(("together", "renewal"))

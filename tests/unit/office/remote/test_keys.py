@@ -97,6 +97,7 @@ def test_meeting_needs_three_participants_and_notices_changed_trustees() -> None
     assert [alert.kind for alert in hosted.exchange.status().alerts] == ["meeting"]
 
 
+@pytest.mark.e2e
 def test_new_key_is_kept_only_once_all_have_signed_and_election_is_sealed_again(
     hosted_at: HostedAt, monkeypatch: pytest.MonkeyPatch
 ) -> None:

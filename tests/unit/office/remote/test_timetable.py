@@ -144,6 +144,7 @@ def test_edit_after_sealing_raises_alert_within_an_hour(hosted_at: HostedAt, dam
     assert alerts(hosted) == []
 
 
+@pytest.mark.e2e
 def test_upgrade_raises_alert_and_vote_opens_once_trustees_accept_it(
     hosted_at: HostedAt, monkeypatch: pytest.MonkeyPatch
 ) -> None:
