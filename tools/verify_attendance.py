@@ -269,9 +269,10 @@ def main() -> int:
     parser.add_argument(
         "issuer", metavar="ISSUER", help="folder with keys.csv and notes.csv, from the issuer"
     )
-    parser.add_argument("--election", metavar="HEX", default="", help="election id that the record must have")
+    parser.add_argument("--election", metavar="HEX", help="election id that the record must have")
     options = parser.parse_args()
-    if not re.fullmatch("([0-9a-fA-F]{64})?", election := "".join(options.election.split())):
+    election = "".join((options.election or "").split())
+    if options.election is not None and not re.fullmatch("[0-9a-fA-F]{64}", election):
         parser.error("an election id has 64 hexadecimal digits")
     try:
         with ProcessPoolExecutor() as pool:

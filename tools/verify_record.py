@@ -2128,11 +2128,11 @@ def main() -> int:
     parser = argparse.ArgumentParser(description="Verify an election record of format evote/1, slowly.")
     parser.add_argument("record", metavar="RECORD", help="folder of the record, or its http(s) address")
     parser.add_argument("--until", choices=STAGES, default="end", help="stage up to which it is verified")
-    parser.add_argument("--election", metavar="HEX", default="", help="election id that the record must have")
+    parser.add_argument("--election", metavar="HEX", help="election id that the record must have")
     parser.add_argument("--json", action="store_true", help="print verdict and findings as JSON")
     options = parser.parse_args()
-    record, election = Record(options.record), "".join(options.election.split())
-    if not re.fullmatch("([0-9a-fA-F]{64})?", election):
+    record, election = Record(options.record), "".join((options.election or "").split())
+    if options.election is not None and not re.fullmatch("[0-9a-fA-F]{64}", election):
         parser.error("an election id has 64 hexadecimal digits")
     try:
         found = record.online or {"seal.json", "keys.json", "checkpoint"} & {*os.listdir(record.root)}

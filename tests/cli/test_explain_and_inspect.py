@@ -56,7 +56,7 @@ def test_verify_explain_without_record_prints_rule() -> None:
     assert (
         run("verify", "--explain", "SEL-4", "--election", "00" * 32).exit_code == 2
     )  # it would not be compared
-    assert run("verify", "--explain", "SEL-99").exit_code == 1
+    assert run("verify", "--explain", "SEL-99").exit_code == 2
 
 
 def test_inspect_recognises_every_record_file(world) -> None:

@@ -71,6 +71,18 @@ def test_forged_list_is_refused_by_both_programs_though_its_record_verifies(name
         LIST_CHECK.verify(record, listed, issuer)
 
 
+@pytest.mark.parametrize("given", ["", " ", "abc"])
+@pytest.mark.parametrize(("tool", "count"), [(SECOND, 1), (LIST_CHECK, 3)], ids=["record", "list"])
+def test_second_programs_refuse_an_empty_or_short_election_id(
+    tool, count, given, monkeypatch, capsys
+) -> None:
+    paths = map(str, arguments(packed("signed-list"))[:count])
+    monkeypatch.setattr(sys, "argv", ["tool", *paths, "--election", given])
+    with pytest.raises(SystemExit, match="2"):
+        tool.main()
+    assert "64 hexadecimal digits" in capsys.readouterr().err
+
+
 @pytest.mark.e2e
 @pytest.mark.parametrize(
     ("name", "options", "status", "said"),

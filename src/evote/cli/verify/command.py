@@ -19,10 +19,10 @@ from typing import Any, Final, LiteralString, TypeVar, cast
 import click
 
 from evote.cli.terminal.console import console, progress_bar, say, say_json
-from evote.cli.terminal.i18n import Refusal, escape_controls, translated
+from evote.cli.terminal.i18n import Misuse, Refusal, escape_controls, translated
 from evote.cli.terminal.options import json_option, open_record_argument, verify_exist, workers_option
 from evote.cli.terminal.report_format import print_finding, print_report, report_data
-from evote.errors import REFUSALS, CouldNotCheck
+from evote.errors import REFUSALS, CouldNotCheck, ParameterError
 from evote.notices import notice
 from evote.phrases import Phrase, printable
 from evote.verify import Engine, VerificationCache, VerifyOptions, audit_record, audit_since, local_engine
@@ -149,7 +149,10 @@ def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *
     Spec: REC-6
     """
     rule = rule.upper()
-    text, values, report = rule_text(rule), [], Report(until)
+    try:
+        text, values, report = rule_text(rule), [], Report(until)
+    except ParameterError as error:
+        raise Misuse(error) from None
     if record is not None:
         with local_engine(workers) as engine, progress_bar("Verifying") as progress:
             report, state = run_audit(record, until, VerifyOptions(engine), progress)
