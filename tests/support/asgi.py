@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import asyncio
+
 import httpx
 from anyio.from_thread import start_blocking_portal
 from starlette.types import ASGIApp
@@ -16,12 +18,21 @@ class AsgiTransport(httpx.BaseTransport):
 
     def handle_request(self, request: httpx.Request) -> httpx.Response:
         request.read()
-        with (
-            start_blocking_portal() as portal
-        ):  # a thread of its own: Playwright may be running a loop in this one
-            return portal.call(self._answer, request)
+        if _is_loop_running():  # Playwright's: the application then needs a thread of its own
+            with start_blocking_portal() as portal:
+                return portal.call(self._answer, request)
+        with asyncio.Runner(loop_factory=asyncio.new_event_loop) as runner:
+            return runner.run(self._answer(request))
 
     async def _answer(self, request: httpx.Request) -> httpx.Response:
         answer = await self._transport.handle_async_request(request)
         body = b"".join([part async for part in answer.aiter_raw()])
         return httpx.Response(answer.status_code, headers=answer.headers, stream=httpx.ByteStream(body))
+
+
+def _is_loop_running() -> bool:
+    try:
+        asyncio.get_running_loop()
+    except RuntimeError:
+        return False
+    return True

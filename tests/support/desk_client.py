@@ -207,4 +207,7 @@ def server(folder: Path, role: str = "organiser") -> Iterator[Desk]:
             officer.last_login = timezone.now()
             officer.save()
         desk = Desk(site_application(), f"https://{HOST}", "/office/desk")
-        yield desk.go().fill(username=role, password="chosen at the first sign-in").press("Sign in").go()
+        desk.visit("/office/sign-in/").fill(username=role, password="chosen at the first sign-in")
+        with patch.object(desk.http, "follow_redirects", False):  # they end at a page that no test reads
+            desk.press("Sign in")
+        yield desk.go()
