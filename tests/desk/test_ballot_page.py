@@ -25,6 +25,8 @@ EXAMPLES = {
     "association": [["answer", "most-votes"]],
 }
 """The result rules of each ballot of a new election."""
+SAMPLED = ("works-council", "lists", "association")
+"""The kinds whose buttons the default tier presses; the others have no further button."""
 ADDED = {
     "answers": "answer",
     "names": "most-votes",
@@ -100,7 +102,9 @@ def do(at: Laptop, order: str) -> Laptop:
 
 @pytest.mark.parametrize("parts", ["last", pytest.param("all", marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize("state", ["new", pytest.param("saved", marks=pytest.mark.exhaustive)])
-@pytest.mark.parametrize("kind", EXAMPLES)
+@pytest.mark.parametrize(
+    "kind", [pytest.param(one, marks=() if one in SAMPLED else pytest.mark.exhaustive) for one in EXAMPLES]
+)
 def test_every_ballot_form_button_leads_to_a_savable_draft(
     at: Laptop, kind: str, state: str, parts: str
 ) -> None:

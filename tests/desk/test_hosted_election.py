@@ -246,6 +246,7 @@ def test_real_election_records_order_of_lists_on_review_and_opens_meeting_early(
     assert desk.step("hours/").path == desk.step().path
 
 
+@pytest.mark.e2e
 def test_key_meeting_opens_before_candidates_are_known_and_ends_when_bureau_changes(site: Site) -> None:
     desk = site.desk.begin("works-council").follow("Make the key first").save(BUREAU)
     assert "The key meeting is open." in next_step(desk.press("Open the key meeting now"))
@@ -470,6 +471,7 @@ def test_invitation_includes_generated_number_and_page_counts_postal_voters(seal
     assert all(words in sent.body for words in (": 1\n", "https://vote.example.org/e/club/", "Club"))
 
 
+@pytest.mark.e2e
 def test_corrections_on_the_page_and_by_command_outlast_a_new_sealing(sealed: Site, tmp_path: Path) -> None:
     desk = sealed.desk.press("Send the invitations")
     sealed.look().follow("Help a voter").follow("M1")
@@ -484,6 +486,7 @@ def test_corrections_on_the_page_and_by_command_outlast_a_new_sealing(sealed: Si
     assert [message.to[0][:-12] for message in invitations()] == ["one", "two", "m3", "m4", "m5", "m6", "m7"]
 
 
+@pytest.mark.e2e
 def test_second_round_takes_over_the_corrections_of_the_first(sealed: Site) -> None:
     desk = sealed.desk.follow("Help a voter").follow("M1")
     desk.fill(email="one@example.org", identity_check="records").press("Save, with a new voter ID")
@@ -495,6 +498,7 @@ def test_second_round_takes_over_the_corrections_of_the_first(sealed: Site) -> N
     assert [message.to[0][:-12] for message in invitations()][:2] == ["one", "m2"]
 
 
+@pytest.mark.e2e
 def test_link_or_notice_that_timed_out_is_reported_as_unknown(
     site: Site, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -630,6 +634,7 @@ def public_page(desk: Desk, path: str = "/e/club/") -> str:
     return Tab(desk.application).visit(path).text
 
 
+@pytest.mark.e2e
 def test_voters_and_organiser_are_told_of_a_hold_a_suspension_and_the_grace_period(sealed: Site) -> None:
     desk = sealed.desk.press("Put it on hold")
     for page in (public_page(desk), public_page(desk, "/e/")):
@@ -716,6 +721,7 @@ def test_present_key_can_be_kept_unless_another_holder_was_chosen(site: Site, tm
     assert "no longer possible" in desk.post("do/keep-key/").alert
 
 
+@pytest.mark.e2e
 def test_rules_are_published_without_names_and_letter_lets_a_voter_sign_in(site: Site) -> None:
     rules = b"Nom;Cotisation;Scrutins;Motif\nM8;;aucun;Exclu\n;due;aucun;<b>Due</b>\n;ok;tous\n"
     members = "Licence;Nom;Mail;Cotisation\n" + "".join(f"{number};M{number};;ok\n" for number in range(1, 9))

@@ -90,6 +90,7 @@ def test_additions_take_effect_once_the_trustees_have_signed(site: Site, bureau:
     assert "Add an elector" not in desk.step().text
 
 
+@pytest.mark.e2e
 def test_withdrawing_every_addition_restores_the_signed_seal(site: Site, bureau: Bureau) -> None:
     desk, sealed = site.desk, site.desk.office.election.id
     add(add(desk, ZOE), YVES)
@@ -167,7 +168,8 @@ def test_seal_signed_during_a_withdrawal_stands(site: Site, bureau: Bureau) -> N
     assert (bureau.stage, roll(desk), len(accounts())) == ("scheduled", "12345678", 8)
 
 
-@pytest.mark.parametrize("small", ["publish", pytest.param("withhold", marks=pytest.mark.e2e)])
+@pytest.mark.e2e
+@pytest.mark.parametrize("small", ["publish", "withhold"])
 def test_server_seals_at_once_with_rules_weights_and_assigned_numbers(tmp_path: Path, small: str) -> None:
     rows = "".join(f"M{number};m{number}@example.org;2;actif\n" for number in range(20))
     with hosting(tmp_path / "site") as site:
@@ -193,6 +195,7 @@ def test_server_seals_at_once_with_rules_weights_and_assigned_numbers(tmp_path: 
         assert (len(accounts()), len(desk.office.eligibility_rules().rules)) == (21, 2)
 
 
+@pytest.mark.e2e
 def test_college_and_sex_are_asked_and_no_reason_before_the_first_seal(tmp_path: Path) -> None:
     with hosting(tmp_path / "site") as site:
         desk = site.desk.begin("works-council", "CSE")

@@ -81,6 +81,7 @@ def test_abstention_checkbox_adds_and_removes_extra_abstention_option(at: Laptop
     assert (question.abstentions, question.ids) == ((), ("yes", "no"))
 
 
+@pytest.mark.e2e
 def test_motion_with_two_abstention_options_is_saved_and_counted(at: Laptop) -> None:
     question = motion(at, lines=f"Pour\nContre\nAbstention\n{ABSENT}")
     assert sorted(question.abstentions) == ["abstention", "ne-prend-pas-part-au-vote"]

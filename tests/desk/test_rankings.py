@@ -161,6 +161,7 @@ def test_rule_survives_a_time_without_candidates(at: Laptop) -> None:
     assert saved(at).result == JudgmentRule.make(grades=["A", "B"], seats=2)
 
 
+@pytest.mark.e2e
 def test_hosted_election_warns_of_few_voters_and_draws_lots_for_both_kinds(tmp_path: Path) -> None:
     with hosting(tmp_path) as site:
         desk = (

@@ -69,6 +69,7 @@ def test_organiser_signs_in_as_a_made_up_voter_counts_reads_the_minutes_and_leav
     assert desk.http.get(address).status_code == 404
 
 
+@pytest.mark.e2e
 def test_rehearsal_is_removed_after_a_week_or_with_its_draft(desk: Desk) -> None:
     from voting_site.desk.hosted.rehearsal import LIFETIME_SECONDS, remove_old_rehearsals
 

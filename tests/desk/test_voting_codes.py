@@ -143,6 +143,7 @@ def test_bureau_downloads_its_list_except_during_the_vote(site: Site) -> None:
     assert "while the vote is open" in desk.press("Download attendance.zip").alert
 
 
+@pytest.mark.e2e
 def test_electors_are_invited_again_when_codes_are_switched_off(site: Site) -> None:
     desk = site.desk.press(SUBMIT)
     site.look().post("do/unfreeze/").step(PAGE).press("Switch voting codes off")
@@ -172,6 +173,7 @@ def test_wrong_files_are_refused_and_letters_are_not_kept(site: Site, tmp_path: 
     assert desk.press("Switch voting codes off").office.draft == before.with_issuer(None)
 
 
+@pytest.mark.e2e
 def test_edits_keep_the_issuer_and_a_new_elector_blocks_the_submission(site: Site) -> None:
     desk, before = site.desk, site.desk.office.draft
     assert "Switch voting codes off first" in desk.step("name/").fill(trial=False).press("Save").alert

@@ -97,6 +97,7 @@ def test_wizard_resumes_after_desk_restart_at_every_step(stage) -> None:
     assert general_meeting.votes_in(at.office) == general_meeting.VOTES
 
 
+@pytest.mark.e2e
 def test_remarks_for_minutes_are_autosaved_and_survive_desk_restart(stage) -> None:
     with laptop(machine := stage("open")) as at:
         general_meeting.cast(at.go(general_meeting.PAGE).office.folder)

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from desk import works_council
 from evote import Office
 from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID
@@ -74,6 +76,7 @@ def test_unrelated_election_with_second_round_style_origin_is_not_treated_as_sec
         assert "Go to the second round" not in at.go(works_council.PAGE).text
 
 
+@pytest.mark.e2e
 def test_rehearsal_completes_with_contest_without_candidates(at: Laptop) -> None:
     works_council.prepare(at, {"b3-0-nobody": True})
     assert "The rehearsal is over" in at.press("Start a rehearsal").press("Close and count").text

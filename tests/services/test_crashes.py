@@ -44,12 +44,12 @@ SAMPLED = {  # of these every n-th step in `resilience`, all of them in `exhaust
     ("postgresql", "publish"): 19,
 }
 SIMULATED = {
-    "cast": 1,
+    "cast": 3,
     "copy": 3,
     "after-cast": 7,
     "after-publish": 9,
-    "close": 3,
-    "publish": 23,
+    "close": 7,
+    "publish": 35,
 }  # in the default tier
 
 
@@ -98,7 +98,8 @@ def test_box_recovers_from_process_kill_at_sampled_steps(request, tmp_path, stor
 
 def test_mark_and_signature_stay_together_after_simulated_kill(tmp_path) -> None:
     folder = polling_place(tmp_path / "e", 20, credentials=True)
-    assert len(list(crashes("cast", folder, die=simulate_death_in))) >= FEWEST["sqlite", "cast"]
+    every = SIMULATED["cast"]
+    assert len(list(crashes("cast", folder, every, die=simulate_death_in))) >= kills(every, "sqlite", "cast")
 
 
 @pytest.mark.resilience

@@ -150,6 +150,7 @@ def test_organiser_sees_totals_and_help_desk_but_no_attendance(start_votes: Call
     assert votes.sign_in(vote, organiser).visit("/office/").path == "/office/desk/elections/a/"
 
 
+@pytest.mark.e2e
 def test_commands_work_on_the_named_vote_and_refuse_to_guess(votes: ManyVotes, capsys) -> None:
     from voting_site.command.production_readiness_check import report
 

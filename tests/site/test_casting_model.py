@@ -232,7 +232,7 @@ def play(sites: Sites, steps: list[Step], minutes_left: int = 50) -> Casting:
 
 @pytest.mark.parametrize(
     ("runs", "number"),
-    [(6, 1), pytest.param(40, 2, marks=pytest.mark.e2e), pytest.param(1000, 3, marks=pytest.mark.exhaustive)],
+    [(3, 1), pytest.param(40, 2, marks=pytest.mark.e2e), pytest.param(1000, 3, marks=pytest.mark.exhaustive)],
 )
 def test_page_status_matches_ballot_box_in_random_casting_scenarios(
     start: Callable[..., Sites], runs: int, number: int

@@ -172,6 +172,7 @@ def test_reminder_needs_a_date_within_the_vote_and_can_be_cancelled(start_site) 
     assert "Cancelled" in page.fill(text="").press(SEND).press("Stop sending").text
 
 
+@pytest.mark.e2e
 def test_reminder_is_not_sent_after_the_closing_and_results_wait_for_the_count(start_site) -> None:
     site = start_site("voted")
     assert "Waiting for the results" in writing(site, "results").press(SEND).text

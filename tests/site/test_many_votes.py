@@ -209,6 +209,7 @@ def test_alert_goes_to_its_own_votes_recipients_and_bureau_page(votes: ManyVotes
     assert ["A finding" in member.visit(f"/e/{name}/bureau/").text for name in "ab"] == [True, False]
 
 
+@pytest.mark.e2e
 def test_election_that_a_released_desk_put_online_stays_at_the_root_with_its_accounts(
     votes: ManyVotes,
 ) -> None:
