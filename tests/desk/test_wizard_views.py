@@ -18,13 +18,13 @@ from support.desk_data import ABSENT, FORGETFUL, HOLDERS, OBSERVATION, STICKS, t
 from support.desk_disk_checks import achieved, verify_nothing_in_clear
 from support.real_mode_drafts import renamed
 from support.waiting import DEADLINE
-from voting_site.desk.status import ElectionStatus
+from voting_site.desk.laptop.status import LaptopStatus
 
 
 @pytest.fixture
 def sealed_here_before(monkeypatch: pytest.MonkeyPatch) -> None:
     """Only real elections draw their lists' order, and the laptop reseals one that an earlier release sealed there."""
-    monkeypatch.setattr(ElectionStatus, "may_be_sealed_here", True)
+    monkeypatch.setattr(LaptopStatus, "may_be_sealed_here", True)
 
 
 def start_ceremony(at: Laptop, **changed: str) -> Office:
