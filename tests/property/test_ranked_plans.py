@@ -40,9 +40,7 @@ def ranked(ranks) -> Answer:
 
 
 @pytest.mark.parametrize("bits", [1, 5, 13, 17])
-@pytest.mark.parametrize(
-    ("size", "weak_orders"), [(2, 3), (3, 13), pytest.param(4, 75, marks=pytest.mark.e2e)]
-)
+@pytest.mark.parametrize(("size", "weak_orders"), [(2, 3), (3, 13), (4, 75)])
 def test_ranking_plan_admits_exactly_the_weak_orders(size: int, weak_orders: int, bits: int) -> None:
     plan = plan_ballot(contest(ranking(size)), bits, 254)
     lawful = set(map(cells, product(range(1, size + 1), repeat=size)))
