@@ -111,6 +111,7 @@ class RespawningPool(Executor):
                 inner = self._pool.submit(call)
             except BrokenProcessPool:
                 self._lost()
+                self.kill()  # a worker that started as the pool broke would wait for ever, and block our exit
                 self._pool = self._start()
                 inner = self._pool.submit(call)
         inner.add_done_callback(partial(self._forward_outcome, outer, attempts - 1, call))
