@@ -69,7 +69,7 @@ def computing_once(pytestconfig: pytest.Config) -> Iterator[None]:
 
 @pytest.fixture(autouse=True)
 def caches(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Start with the product's cache empty, as a new process would. Only the default tier caches documents."""
+    """Start with the product's cache empty, as a new process would, and choose what `shortcuts` caches."""
     drill_verification._valid.clear()
     is_uncached = request.node.nodeid.removeprefix("tests/").startswith(_UNCACHED)
     with shortcuts.bypassed() if is_uncached or tier_of(request.node) != DEFAULT else nullcontext():

@@ -52,7 +52,7 @@ def computing_once() -> Iterator[None]:
 
 @contextmanager
 def bypassed() -> Iterator[None]:
-    """Parse and encode anew at each call, for the tests of those very functions."""
+    """Parse and encode every document anew, except keys and drills: for the tests of parsing, and the other tiers."""
     global _is_bypassed  # noqa: PLW0603
     before, _is_bypassed = _is_bypassed, True
     try:
