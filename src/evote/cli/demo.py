@@ -26,10 +26,11 @@ from evote.cli.terminal.options import FOLDER_PATH
 from evote.cli.terminal.report_format import print_steps
 from evote.demo import VotingPlan, cast_all, plan_2024, scripted_bureau
 from evote.demo.scripted_bureau import plan_answers, plan_voters
+from evote.documents.minutes import minutes_printout
 from evote.documents.outcome_text import describe_verdict
 from evote.documents.question_text import contest_name, elects_pairs, seats_in_words
 from evote.documents.record_reader import read_record
-from evote.documents.render import render_minutes
+from evote.documents.render import render_printout
 from evote.documents.works_council_results_text import describe_double_mandates, describe_passed_over
 from evote.errors import StateError, TallyMismatch
 from evote.manifest import AnyContest, Draft, Manifest, Question
@@ -208,11 +209,11 @@ def _set_up_election(folder: Path, draft: Draft, plan: VotingPlan, electors: Phr
 
 def _write_minutes(office: Office, report: Report) -> Path:
     """Write the minutes of a verified record, as PDF if typst is installed or else as HTML; return the path."""
-    reading, language = read_record(office.record, report), language_in_use()
+    paper, language = minutes_printout(read_record(office.record, report)), language_in_use()
     try:
-        form, data = "pdf", render_minutes(reading, "pdf", language)
+        form, data = "pdf", render_printout(paper, language, pdf=True)
     except StateError:
-        form, data = "html", render_minutes(reading, "html", language)
+        form, data = "html", render_printout(paper, language, pdf=False)
     write_durably(path := office.folder / f"minutes-{language}.{form}", data)
     return path
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 
 from evote.documents.building_blocks import (
-    Caution,
     Cell,
     Chapter,
     Column,
@@ -17,6 +16,7 @@ from evote.documents.building_blocks import (
     Signatures,
     Table,
     ZoneName,
+    mode_cautions,
     number_columns,
     prose,
 )
@@ -48,12 +48,10 @@ def attendance_printout(
             for contest, own in by_contest.items()
         ],
     )
-    test = Caution(Phrase("TEST"), Phrase("This is a test election: it binds nobody."))
     return Printout(
         title=Phrase("Attendance list"),
-        event=manifest.event,
-        election=manifest.title,
-        cautions=(test,) if manifest.mode == "TEST" else (),
+        election=election,
+        cautions=mode_cautions(election),
         lead=(
             Paragraph(Phrase("Confidential: this list shows who voted. It is not published."), kind="strong"),
             prose(
@@ -67,7 +65,6 @@ def attendance_printout(
             _chapter(manifest, manifest.contest(contest), own, holder_of)
             for contest, own in by_contest.items()
         ],
-        fingerprint=election.id,
     )
 
 

@@ -12,17 +12,8 @@ from dataclasses import dataclass
 from typing import Literal, LiteralString, TypeAlias
 
 from evote.phrases import Phrase
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import TurnoutCell
-
-
-@dataclass(frozen=True, slots=True)
-class Ratio:
-    """A non-negative fraction shown both exactly and as a decimal or percentage; a dash if the denominator is 0."""
-
-    numerator: int
-    denominator: int
-    percent: bool = False
-    thresholds: tuple[fractions.Fraction, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,6 +35,11 @@ class Approximation:
     denominator: int
     percent: bool = False
     thresholds: tuple[fractions.Fraction, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Ratio(Approximation):
+    """A non-negative fraction shown both exactly and as a decimal or percentage; a dash if the denominator is 0."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,19 +76,7 @@ class Lines:
     lines: tuple[Phrase | str, ...]
 
 
-Value = (
-    Phrase
-    | str
-    | int
-    | Ratio
-    | Fraction
-    | Approximation
-    | DateTime
-    | TimeRange
-    | ZoneName
-    | Fingerprint
-    | Lines
-)
+Value = Phrase | str | int | Fraction | Approximation | DateTime | TimeRange | ZoneName | Fingerprint | Lines
 """A value in a table or text. A `str` is shown as it is; a `Phrase` is translated."""
 
 
@@ -254,19 +238,21 @@ class Printout:
     """A whole printable document, before translation and layout.
 
     Attributes:
-        election: The election's title.
         cautions: Why it is not valid, if it is not.
         lead: The contents of the first page.
-        fingerprint: The election id.
     """
 
     title: Phrase
-    event: str
-    election: str
+    election: PublicElection
     cautions: tuple[Caution, ...]
     lead: Sequence[Block]
     chapters: Sequence[Chapter]
-    fingerprint: bytes
+
+
+def mode_cautions(election: PublicElection) -> tuple[Caution, ...]:
+    """Return the caution that every document of a test election carries; none for a real election."""
+    test = Caution(Phrase("TEST"), Phrase("This is a test election: it binds nobody."))
+    return (test,) if election.manifest.mode == "TEST" else ()
 
 
 def prose(sentence: LiteralString, /, **values: object) -> Paragraph:

@@ -10,7 +10,6 @@ from collections.abc import Iterator, Sequence
 
 from evote.documents.building_blocks import (
     Block,
-    Caution,
     Cell,
     Chapter,
     Column,
@@ -24,6 +23,7 @@ from evote.documents.building_blocks import (
     Section,
     Table,
     ZoneName,
+    mode_cautions,
     number_columns,
     prose,
 )
@@ -53,15 +53,12 @@ def lists_printout(election: PublicElection, contests: Sequence[str] | None = No
     """
     manifest = election.manifest
     chosen = manifest.contests if contests is None else [manifest.contest(contest) for contest in contests]
-    test = Caution(Phrase("TEST"), Phrase("This is a test election: it binds nobody."))
     return Printout(
         title=_title(chosen),
-        event=manifest.event,
-        election=manifest.title,
-        cautions=(test,) if manifest.mode == "TEST" else (),
+        election=election,
+        cautions=mode_cautions(election),
         lead=tuple(_first_page(election, chosen)),
         chapters=tuple(_chapter(contest) for contest in chosen),
-        fingerprint=election.id,
     )
 
 

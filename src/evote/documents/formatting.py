@@ -61,7 +61,7 @@ class LocaleFormatter:
         return _FORMATS[self.language]
 
     def write(self, value: object) -> str:
-        """Format a phrase, a number or a value of `documents.blocks` as text in this language and time zone.
+        """Format a phrase, a number or a value of `building_blocks` as text in this language and time zone.
 
         Spec: DOC-2
         """
@@ -78,10 +78,7 @@ class LocaleFormatter:
                 return "–"
             case Ratio():
                 fraction = self.write(Fraction(value.numerator, value.denominator))
-                approximation = self.write(
-                    Approximation(value.numerator, value.denominator, value.percent, value.thresholds)
-                )
-                return f"{fraction}\u00a0{approximation}"
+                return f"{fraction}\u00a0{self._approximation(value)}"
             case Fraction():
                 return f"{self.write(value.numerator)}/{self.write(value.denominator)}"
             case Approximation():

@@ -26,6 +26,7 @@ from evote.documents.building_blocks import (
     Table,
     exact_votes,
     fingerprint_table,
+    mode_cautions,
     number_columns,
     prose,
 )
@@ -67,7 +68,6 @@ def minutes_printout(
 
     Spec: DOC-4
     """
-    manifest = reading.election.manifest
     chosen = reading.contests if contests is None else [reading.contest(contest) for contest in contests]
     chapters: list[Chapter] = [contest_chapter(reading, counted) for counted in chosen]
     if operations:
@@ -75,12 +75,10 @@ def minutes_printout(
     chapters.append(proof_chapter(reading))
     return Printout(
         title=Phrase("Minutes of the election"),
-        event=manifest.event,
-        election=manifest.title,
+        election=reading.election,
         cautions=tuple(cautions(reading)),
         lead=tuple(_first_page(reading)),
         chapters=tuple(chapters),
-        fingerprint=reading.election.id,
     )
 
 
@@ -89,8 +87,7 @@ def cautions(reading: RecordContents) -> Iterator[Caution]:
 
     Spec: DOC-4
     """
-    if reading.election.manifest.mode == "TEST":
-        yield Caution(Phrase("TEST"), Phrase("This is a test election: it binds nobody."))
+    yield from mode_cautions(reading.election)
     if not reading.ended:
         yield Caution(Phrase("DRAFT"), Phrase("The election record is not final yet."))
     if reading.act is None or not reading.act.signatures:

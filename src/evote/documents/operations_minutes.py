@@ -336,8 +336,7 @@ def _observation_blocks(reading: RecordContents) -> Iterator[Block]:
         yield BlankLines(_LINES)
         return
     lines = [line for line in reading.act.remarks.splitlines() if line.strip()]
-    for line in lines:
-        yield Paragraph(line)
+    yield from map(Paragraph, lines)
     if not lines:
         yield prose(
             "The record holds no observation." if reading.is_server_held else "The bureau has added nothing."

@@ -14,6 +14,7 @@ from pathlib import Path
 from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
 from evote.board.record_folder import ElectionFolder
+from evote.documents.building_blocks import Printout
 from evote.documents.candidate_lists import lists_printout
 from evote.documents.formatting import LocaleFormatter
 from evote.documents.minutes import minutes_printout
@@ -103,7 +104,13 @@ def render_candidate_lists(
         StateError: PDF is asked for, and typst is not installed (DOC-3).
     """
     verify_setup(election, signed=False)  # the bureau proofreads them before it signs
-    document = compose(lists_printout(election, contests), LocaleFormatter(language, display_zone()))
+    return render_printout(lists_printout(election, contests), language, pdf=pdf)
+
+
+def render_printout(paper: Printout, language: Language | None, *, pdf: bool) -> bytes:
+    """Return a document as one PDF or HTML file, by default in the election's first language."""
+    language = language or paper.election.manifest.languages[0]
+    document = compose(paper, LocaleFormatter(language, display_zone()))
     return render_pdf(document) if pdf else render_html(document)
 
 
@@ -128,7 +135,7 @@ def write_minutes(
     if form not in ("html", "pdf"):
         raise ParameterError("The file name must end in .html or .pdf.")
     reading = read_verified(folder, workers, progress)
-    data, report = render_minutes(reading, form, language), reading.report
+    data, report = render_printout(minutes_printout(reading), language, pdf=form == "pdf"), reading.report
     if would_replace(report, [file]):
         file = as_unverified(file)
         report.note("The earlier minutes are kept; these are in {path}.", path=printable(file))
@@ -151,12 +158,6 @@ def as_unverified(file: Location) -> Location:
     """Insert `.unverified` before a file's extension, so that an unverified document does not replace an older one."""
     suffix = suffix_of(file)
     return file.with_name(f"{file.name.removesuffix(suffix)}.unverified{suffix}")
-
-
-def render_minutes(reading: RecordContents, form: str, language: Language | None) -> bytes:
-    """Return the bytes of the election's minutes as «html» or «pdf», by default in the election's first language."""
-    wording = LocaleFormatter(language or reading.election.manifest.languages[0], display_zone())
-    return render(compose(minutes_printout(reading), wording), form, "minutes")[0][1]
 
 
 @cache

@@ -124,17 +124,7 @@ def _contest_fields(counted: ContestResult) -> dict[str, Any]:
     if isinstance(counted.contest, Contest):
         return head | _vote_fields(counted.questions[0])
     opened = not counted.outcome.withheld
-    return head | {
-        "questions": [
-            _question_fields(result) | (_motion_fields(result) if opened else {})
-            for result in counted.questions
-        ]
-    }
-
-
-def _motion_fields(result: QuestionResult) -> dict[str, Any]:
-    motion = motion_result(result.question, result.outcome, result.registered)
-    return {} if motion is None else {"motion": asdict(motion)}
+    return head | {"questions": [_question_fields(result, opened=opened) for result in counted.questions]}
 
 
 def _audience_fields(reading: RecordContents) -> dict[str, Any]:
@@ -149,7 +139,7 @@ def _audience_fields(reading: RecordContents) -> dict[str, Any]:
     return {"audience": asdict(audience) | {"unions": unions}}
 
 
-def _question_fields(result: QuestionResult) -> dict[str, Any]:
+def _question_fields(result: QuestionResult, *, opened: bool) -> dict[str, Any]:
     outcome, found = result.outcome, _vote_fields(result)
     for index, fields in enumerate(found["lists"]):
         fields["wins"] = fields["list"] in winning_options(result.question, outcome) or bool(
@@ -159,6 +149,8 @@ def _question_fields(result: QuestionResult) -> dict[str, Any]:
         fields["struck"] = list(outcome.struck[index]) if outcome.struck else []
     if result.question.preferential:
         found |= _preference_fields(result, found["lists"])
+    if opened and (motion := motion_result(result.question, outcome, result.registered)) is not None:
+        found["motion"] = asdict(motion)
     return found | {
         "question": outcome.question,
         "question_title": result.question.title,

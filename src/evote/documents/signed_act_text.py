@@ -9,6 +9,7 @@ from typing import Final
 
 from evote._internal.translatable_count_phrases import ballots_in_words
 from evote.board.record_folder import RecordFolder
+from evote.documents.building_blocks import mode_cautions
 from evote.documents.bureau_members_text import describe_members
 from evote.documents.credential_text import describe_credentials
 from evote.documents.outcome_text import describe_outcome
@@ -94,18 +95,13 @@ def describe_act(
 
 def describe_election_id(election: PublicElection) -> Lines:
     """Yield a sealed election's name and id, after a notice if it is a test."""
-    yield from _test_election_notice(election.manifest)
+    yield from (caution.sentence for caution in mode_cautions(election))
     yield Phrase("{election}. Election id:", election=_election_name(election.manifest))
     yield election.id
 
 
 def _election_name(manifest: Manifest) -> str:
     return ", ".join(dict.fromkeys((manifest.event, manifest.title)))
-
-
-def _test_election_notice(manifest: Manifest) -> Lines:
-    if manifest.mode == "TEST":
-        yield Phrase("This is a test election: it binds nobody.")
 
 
 def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | None) -> Lines:
@@ -115,7 +111,7 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
         election=_election_name(manifest),
         bits=parameter_set(manifest.parameters).modulus_bits,
     )
-    yield from _test_election_notice(manifest)
+    yield from (caution.sentence for caution in mode_cautions(election))
     if act.supersedes:
         yield Phrase(
             "It replaces the seal {id}. Reason: {reason}",

@@ -54,15 +54,15 @@ class _Composer:
         return {
             "language": self._wording.language,
             "title": self.write(paper.title),
-            "event": paper.event,
+            "event": paper.election.manifest.event,
             "colours": {"accent": _ACCENT, "track": "#dbd8cf"},
-            "election": paper.election,
+            "election": paper.election.manifest.title,
             "stamp": self.write(Joined(" – ", (caution.stamp for caution in paper.cautions))),
             "cautions": [self.write(caution.sentence) for caution in paper.cautions],
             "cautionTitle": self.write(Phrase("Not valid")),
             "page": place.split("\n"),
             "electionLabel": self.write(Phrase("Election")),
-            "fingerprint": self.write(building_blocks.Fingerprint(paper.fingerprint)),
+            "fingerprint": self.write(building_blocks.Fingerprint(paper.election.id)),
             "lead": self.blocks(paper.lead),
             "chapters": [self.chapter(chapter) for chapter in paper.chapters],
         }

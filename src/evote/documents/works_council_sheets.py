@@ -89,12 +89,10 @@ class CouncilSheets:
             )
         return Printout(
             title=_french(f"Fiches de report sur les Cerfa, {self._round}"),
-            event=manifest.event,
-            election=manifest.title,
+            election=self.reading.election,
             cautions=tuple(cautions(self.reading)),
             lead=tuple(self._first_page(contests)),
             chapters=tuple(map(self._sheet, contests)),
-            fingerprint=self.reading.election.id,
         )
 
     @property
@@ -182,21 +180,11 @@ class CouncilSheets:
     def _lists(self, contest: AnyContest, result: QuestionResult) -> Iterator[Block]:
         people, lists, elected = list[Sequence[Cell]](), list[Sequence[Cell]](), list[str]()
         for index, (party, won) in enumerate(result.lists):
-            votes, places = (
-                [won.votes - struck for struck in result.struck(index)],
-                result.elected_places(index),
-            )
+            votes = [won.votes - struck for struck in result.struck(index)]
+            places = result.elected_places(index)
             mean = form_decimal(Fraction(sum(votes), len(votes)))
-            lists.append(
-                (
-                    party.name,
-                    affiliation_cell(party).replace("%), ", "%)\n") or "–",
-                    won.votes,
-                    sum(votes),
-                    len(votes),
-                    mean,
-                )
-            )
+            affiliation = affiliation_cell(party).replace("%), ", "%)\n") or "–"
+            lists.append((party.name, affiliation, won.votes, sum(votes), len(votes), mean))
             for place, person in enumerate(party.candidates):
                 sex = _SEXES.get(self.details.sexes.get((contest.id, person.name), ""), _BLANK)
                 mark: Cell = Strong("oui") if place in places else "non"

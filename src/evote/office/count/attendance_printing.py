@@ -11,12 +11,9 @@ from evote.box.proxies import count_represented, holder_of, read_proxies
 from evote.box.roll_proofs import is_closed
 from evote.box.shared_box_resources import BoxContext
 from evote.documents.attendance_list import attendance_printout
-from evote.documents.formatting import LocaleFormatter
-from evote.documents.pdf import render_pdf
-from evote.documents.render import render_html
-from evote.documents.template_context import compose
+from evote.documents.render import render_printout
 from evote.errors import StateError
-from evote.languages import Language, display_zone
+from evote.languages import Language
 from evote.record.attendance_list import read_attendance_list
 from evote.verify.claims.attendance_proof_checks import read_closing, verify_attendance_list
 
@@ -34,5 +31,4 @@ def print_attendance(
     if any(by_proxy[turnout.contest] != (turnout.represented or 0) for turnout in closing.turnout):
         raise StateError("The proxies in this folder are not those of the closing.", check="PRX-4")
     printout = attendance_printout(election, lines, lambda line: holder_of(proxies, line.voter, line.contest))
-    document = compose(printout, LocaleFormatter(language or election.manifest.languages[0], display_zone()))
-    return render_pdf(document) if pdf else render_html(document)
+    return render_printout(printout, language, pdf=pdf)

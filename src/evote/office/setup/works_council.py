@@ -24,7 +24,6 @@ from evote.documents.works_council_details import (
 )
 from evote.encoding import Document, Part
 from evote.errors import ParameterError
-from evote.languages import display_zone
 from evote.manifest import Election
 from evote.manifest.candidate_checks import is_stand_in
 from evote.office.setup.election_folder_creation import read_voters
@@ -185,17 +184,13 @@ class WorksCouncil:
                     option.name in details.union_lists or option.unions or option.affiliation != option.name
                 )
                 if second and is_free_list(option):
-                    answer, reason = (
-                        "right",
-                        Phrase("it does not apply to a list without a union in the second round"),
-                    )
+                    answer = "right"
+                    reason = Phrase("it does not apply to a list without a union in the second round")
                 elif second and answer == "wrong" and not of_union:
-                    answer, reason = (
-                        "unknown",
-                        Phrase(
-                            "if a union presents it, {reason}; if not, give it the affiliation 'Sans étiquette'",
-                            reason=reason,
-                        ),
+                    answer = "unknown"
+                    reason = Phrase(
+                        "if a union presents it, {reason}; if not, give it the affiliation 'Sans étiquette'",
+                        reason=reason,
                     )
                 yield ListBalance(contest_name(draft, contest.id), option.name, answer, reason)
 
@@ -205,21 +200,15 @@ class WorksCouncil:
         Raises:
             StateError: The count is not finished (DOC-4), this is no works council (DOC-9), or typst is absent (DOC-3).
         """
-        from evote.documents.formatting import LocaleFormatter
-        from evote.documents.render import read_verified, render
-        from evote.documents.template_context import compose
+        from evote.documents.render import read_verified, render_printout
 
         paper = sheets_printout(self._directory, read_verified(self._directory, 1))
-        return render(compose(paper, LocaleFormatter("fr", display_zone())), "pdf" if pdf else "html", "")[0][
-            1
-        ]
+        return render_printout(paper, "fr", pdf=pdf)
 
 
 def sheets_printout(directory: Location, reading: RecordContents) -> Printout:
     """Return the sheets of an election's folder, given the contents of its record."""
-    from evote.documents.works_council_sheets import (
-        CouncilSheets,  # slow to load, and not needed before the count
-    )
+    from evote.documents.works_council_sheets import CouncilSheets  # slow to load; unused before the count
 
     council, second = WorksCouncil(directory), follows_first_round(directory, reading.election.manifest)
     return CouncilSheets(reading, council.details(), council.electors(), second).printout()
