@@ -26,6 +26,11 @@ SECOND_ROUND_SUFFIX: Final = "/2"
 """The end of a second round's origin."""
 
 
+def placeholder_option(name: str) -> Option:
+    """Return the option that stands in for candidates who are not known yet."""
+    return Option.make(id=PLACEHOLDER_OPTION_ID, name=name, candidates=[{"name": name, "age_rank": 1}])
+
+
 def is_second_round(election: Election) -> bool:
     """Tell whether an election is a second round: its origin ends in `/2` and seats need no quorum (BOX-21)."""
     rules = (question.result for question in election.questions.values())

@@ -128,6 +128,11 @@ class InboxValidator:
         except REFUSALS:
             return None
 
+    def read_contributions(self, directory: Location) -> dict[str, DrillContribution]:
+        """Return the valid contributions to the test decryption that are posted, by trustee id."""
+        posted = {owner: self.read_valid(directory, owner, DRILL_CONTRIBUTION) for owner in self.trustees}
+        return {owner: found for owner, found in posted.items() if isinstance(found, DrillContribution)}
+
     def sealed_election(self) -> PublicElection:
         """Return the sealed election, or raise `StateError` (ACT-1)."""
         if self.election is None:
@@ -206,10 +211,8 @@ def read_share_availability(directory: Location) -> tuple[PublicElection, Availa
     election = validator.sealed_election()
     checked, destroyed = {}, set()
     for trustee in election.keys.trustees:
-        for name in (CHECKED, DESTROYED):
-            found = validator.read_valid(directory, trustee.id, name)
-            if isinstance(found, ShareCheck):
-                checked[trustee.id] = found.time
-            elif isinstance(found, ShareDestruction):
-                destroyed.add(trustee.id)
+        if isinstance(check := validator.read_valid(directory, trustee.id, CHECKED), ShareCheck):
+            checked[trustee.id] = check.time
+        if isinstance(validator.read_valid(directory, trustee.id, DESTROYED), ShareDestruction):
+            destroyed.add(trustee.id)
     return election, share_availability(election.keys, checked, destroyed)

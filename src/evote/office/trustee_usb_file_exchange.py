@@ -335,11 +335,7 @@ def _find_new_posts(
     Whether each file is imported, skipped or refused is recorded in `collected`.
     """
     validator = InboxValidator.of(directory)
-    contributions: dict[str, DrillContribution] = {}
-    for trustee in validator.trustees:
-        posted = validator.read_valid(directory, trustee, DRILL_CONTRIBUTION)
-        if isinstance(posted, DrillContribution):
-            contributions[trustee] = posted
+    contributions = validator.read_contributions(directory)
     for trustee, name in _list_posts(validator, folder, collected):
         shown, path = f"{INBOX}/{trustee}/{name}", inbox_folder(directory, trustee) / name
         kind = validator.document_type(name)

@@ -14,7 +14,7 @@ from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.errors import EvoteError, ParameterError, StateError, StorageError
 from evote.manifest import Contest, Partner, drawn_by_hand
 from evote.office.setup import election_folder_creation as setup
-from evote.office.setup.candidate_list_editing import bind_profession, put_in_drawn_order
+from evote.office.setup.candidate_list_editing import apply_drawing, bind_profession
 from evote.office.setup.list_import import import_lists
 from evote.storage import MemoryStorage, StoragePath, read_files
 from support.forgery import refused
@@ -210,7 +210,7 @@ def test_list_import_accepts_semicolon_and_tab_separators(folder: StoragePath, s
 def test_list_import_keeps_drawn_order_unless_set_of_lists_changes(folder: StoragePath) -> None:
     one = imported(folder, GOOD)
     drawing = drawn_by_hand(one.list_drawing(read_draft(folder).origin), ("south", "north"), ("Ada",), "")
-    put_in_drawn_order(folder, drawing)
+    apply_drawing(folder, drawing)
     found = import_lists(folder, GOOD.replace("Dan Dumas", "Dan Durand").encode())
     one = read_draft(folder).contest("one")
     assert ([entry.id for entry in one.lists], one.drawing) == (["south", "north"], (drawing,))

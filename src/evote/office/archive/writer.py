@@ -25,7 +25,6 @@ from evote.box.attendance_and_turnout import export_attendance
 from evote.box.election_phase import Phase
 from evote.box.service_keys import REGISTER_KEY, load_service_key
 from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.database_locations import StoreLocations
 from evote.crypto.password_encryption import PasswordCost, encrypt_with_key, encrypt_with_password
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, ParameterError, StateError, WrongFile, storage_error
@@ -108,9 +107,7 @@ class ArchiveSettings:
     documents: Mapping[str, bytes]
 
 
-def make_archive(
-    directory: Location, out: Location, settings: ArchiveSettings, *, places: StoreLocations | None = None
-) -> Archive:
+def make_archive(directory: Location, out: Location, settings: ArchiveSettings) -> Archive:
     """Write the archive of an ended election, and return its list of contents.
 
     `out` is a new folder or `.tar` file. The only change to the election is an event in its log of operations.
@@ -127,7 +124,7 @@ def make_archive(
         raise ParameterError("Specify who can open the sealed roll.", check="ARC-2")
     with _writing():
         make_folder(out.parent)
-    with BoxContext.open(directory, places, lambda: settings.now) as context:
+    with BoxContext.open(directory, clock=lambda: settings.now) as context:
         if not context.record.has(paths.SEAL) or context.phase != Phase.TALLIED:
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
         sealed = _encrypt_roll(context, settings)

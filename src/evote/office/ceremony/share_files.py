@@ -94,7 +94,9 @@ def verify_can_destroy(path: Location) -> None:
         if not os.access(path.parent, os.W_OK):
             raise PermissionError(errno.EACCES, os.strerror(errno.EACCES))
     except OSError as error:
-        if error.errno != errno.EROFS and (not isinstance(error, PermissionError) or _is_writable(path)):
+        # Where the permissions allow writing, a failed write is a fault of the machine.
+        is_writable = os.access(path, os.W_OK) and os.access(path.parent, os.W_OK)
+        if error.errno != errno.EROFS and (not isinstance(error, PermissionError) or is_writable):
             raise _write_error(path, error) from None
         raise WrongFile(
             "{path} cannot be overwritten ({reason}). Insert a writable medium, or destroy this one by hand "
@@ -103,14 +105,6 @@ def verify_can_destroy(path: Location) -> None:
             path=printable(path),
             check="KEY-12",
         ) from None
-
-
-def _is_writable(path: Path) -> bool:
-    """Tell whether permissions allow writing both a file and its folder.
-
-    If they do, a failed write is a fault of the machine.
-    """
-    return os.access(path, os.W_OK) and os.access(path.parent, os.W_OK)
 
 
 def destroy_share_file(path: Location) -> int:

@@ -335,12 +335,7 @@ def _count_outside_record(
 
 
 def adopt_minutes(
-    directory: Location,
-    closing: VerifiedClosing,
-    now: float,
-    *,
-    signed: bool = False,
-    remarks: str | None = None,
+    directory: Location, closing: VerifiedClosing, now: float, *, signed: bool, remarks: str | None
 ) -> MinutesAct:
     """Propose that the bureau adopt the published minutes; return that act once a lawful quorum has signed it.
 
@@ -372,10 +367,8 @@ def adopt_minutes(
     act = acts.first_not_withdrawn(MINUTES, lambda time: act.replace(time=time), act.time)
     if not acts.needs_signatures(MINUTES, election.manifest.mode, requested=signed):
         return act
-    if pending is None:
-        acts.propose(MINUTES, act)
-    elif pending.replace(time=act.time, signatures=()) != act:
-        if acts.is_signed(MINUTES, election.keys):
+    if pending is None or pending.replace(time=act.time, signatures=()) != act:
+        if pending is not None and acts.is_signed(MINUTES, election.keys):
             raise StateError(
                 "Somebody has signed the minutes with different observations or figures. To change them, "
                 "withdraw them first: evote withdraw {directory} minutes",

@@ -77,8 +77,7 @@ class DrawingTable:
         Spec: LOT-2, LOT-6
         """
         name = tidy_name(name)
-        with self._files.lock():
-            number = self._files.attempt()
+        with self._files.lock() as number:
             self._verify_open(number, name)
             salt = self._ensure_salt(number, name)
             secret = DrawingSecret.make(salt=salt, phrase=phrase)
@@ -102,9 +101,8 @@ class DrawingTable:
 
         Spec: LOT-6, LOT-7
         """
-        with self._files.lock():
+        with self._files.lock() as number:
             self._verify_not_drawn()
-            number = self._files.attempt()
             made = self._files.announcement(number) or self._gather_commitments(number)
             self._files.keep_announcement(made)
             return made, self._files.announce(made)
@@ -124,8 +122,7 @@ class DrawingTable:
         Spec: LOT-3, LOT-6, LOT-7
         """
         name = tidy_name(name)
-        with self._files.lock():
-            number = self._files.attempt()
+        with self._files.lock() as number:
             kept = self._saved_salt(number, name)
             if kept is None:
                 raise StateError(
@@ -160,8 +157,7 @@ class DrawingTable:
         Spec: LOT-6
         """
         step = parse_step(data)
-        with self._files.lock():
-            number = self._files.attempt()
+        with self._files.lock() as number:
             if (step.subject, step.attempt) != (self.subject, number):
                 raise ParameterError("This file is from another drawing or attempt.", check="LOT-6")
             if isinstance(step, Announcement):
@@ -186,10 +182,9 @@ class DrawingTable:
 
         Spec: LOT-4, LOT-6
         """
-        with self._files.lock():
+        with self._files.lock() as number:
             if drawing := self.drawn():
                 return drawing
-            number = self._files.attempt()
             attempt = self._attempt_so_far(number)
             if missing := _not_revealed(attempt):
                 names = ", ".join(missing)
@@ -221,9 +216,8 @@ class DrawingTable:
 
         Spec: LOT-3, LOT-6
         """
-        with self._files.lock():
+        with self._files.lock() as number:
             self._verify_not_drawn()
-            number = self._files.attempt()
             attempt = self._attempt_so_far(number)
             missing = _not_revealed(attempt)
             if not missing:
@@ -242,13 +236,13 @@ class DrawingTable:
         Spec: LOT-5, LOT-6
         """
         names = [tidy_name(name) for name in witnesses]
-        with self._files.lock():
+        with self._files.lock() as number:
             void = tuple(self._files.void_attempts())
             made = drawn_by_hand(self.subject, order, names, remark, void)
             if self.drawn() == made:
                 return made
             self._verify_not_drawn()
-            if self._files.announcement(self._files.attempt()):
+            if self._files.announcement(number):
                 raise StateError(
                     "A drawing by secrets is announced: finish it, or declare it void.", check="LOT-6"
                 )

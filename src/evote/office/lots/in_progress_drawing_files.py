@@ -138,8 +138,8 @@ class DrawingFiles:
         self._private_folder = (own or ElectionFolder(directory).private / FOLDER) / name
 
     @contextmanager
-    def lock(self) -> Iterator[None]:
-        """Hold the exclusive lock on this drawing of lots, creating its folder if needed."""
+    def lock(self) -> Iterator[int]:
+        """Lock this drawing of lots, creating its folder if needed, and yield the current attempt's number."""
         try:
             make_folder(self._folder)
         except OSError as error:
@@ -147,7 +147,7 @@ class DrawingFiles:
                 error, "{folder} cannot be created: {reason}.", folder=printable(self._folder)
             ) from None
         with hold_lock(self._folder / "lock"):
-            yield
+            yield self.attempt()
 
     def attempt(self) -> int:
         """Return the number of the current attempt at drawing lots; all earlier attempts were cancelled."""

@@ -42,10 +42,7 @@ from evote.storage.files import (
 )
 
 OPENINGS: Final = str(OPENING_ROUND)
-_COMPARISON_ROUNDS: Final = (
-    "commit",
-    "reveal",
-)  # of RMT-3, between rounds 1 and 2 and outside the hash chain
+_COMPARISON_ROUNDS: Final = ("commit", "reveal")  # of RMT-3, between rounds 1 and 2, outside the hash chain
 _COMPARISON_BYTES: Final = 32
 _ROUND: Final = re.compile(r"0|[1-9][0-9]{0,5}|commit|reveal")
 _MESSAGE: Final = re.compile(rf"({_ROUND.pattern})-([1-9])\.message")

@@ -26,9 +26,7 @@ from evote.storage.file_location_type import Location
 from evote.storage.files import remove_file
 
 MAX_CHARACTERS: Final = 10_000  # for one participant, as published, so that nobody can fill the minutes alone
-MAX_CHANGES: Final = (
-    10  # to proposed minutes: each voids the signatures, so without a limit one trustee has a veto
-)
+MAX_CHANGES: Final = 10  # to proposed minutes: each voids the signatures, so no limit would mean a veto
 
 
 def combined_remarks(snapshot: Snapshot, entries: Sequence[TrusteeRemarks]) -> str:

@@ -15,7 +15,7 @@ from hashlib import sha256
 from typing import Any, BinaryIO, Final
 
 from evote.board.acts_awaiting_signatures import act_of_signature
-from evote.board.trustee_inbox import DESTROYED, DRILL_CONTRIBUTION, inbox_folder, post
+from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
 from evote.box.election_phase import Phase, voting_phase
 from evote.languages import Language, translate
 from evote.office.lifecycle import ElectionStage
@@ -30,7 +30,6 @@ from evote.office.remote.used_keys import UsedKeys
 from evote.office.trustee_file_checks import InboxValidator
 from evote.record import DecryptionShare, paths
 from evote.record.key_share import KeyShareFile, ShareCheck
-from evote.record.keys import DrillContribution
 from evote.storage.file_location_type import Location
 from evote.storage.files import hold_lock, holds, is_file, read_bounded, storing
 
@@ -185,18 +184,11 @@ class Seat:
             # It would stand for every later check.
             raise ExchangeRefusal("This device's clock is ahead; correct it and try again.", check="KEY-10")
         old = validator.read_valid(self._directory, trustee, name)
-        if old is None or validator.should_replace(new, old, self._contributions(validator)):
+        if old is None or validator.should_replace(new, old, validator.read_contributions(self._directory)):
             post(self._directory, trustee, name, new)
         if name == DESTROYED:
             with state_lock(self._directory):
                 stored_shares.erase_shares(self._directory, trustee)
-
-    def _contributions(self, validator: InboxValidator) -> dict[str, DrillContribution]:
-        posted = {
-            trustee: validator.read_valid(self._directory, trustee, DRILL_CONTRIBUTION)
-            for trustee in validator.trustees
-        }
-        return {trustee: found for trustee, found in posted.items() if isinstance(found, DrillContribution)}
 
     def post_key(self, files: Mapping[str, bytes]) -> None:
         """Bring the station's key (EXC-5): `keys.json` and the files of its circle, by name. It closes the meeting."""

@@ -51,10 +51,9 @@ def deal_server_key(office: Office[Location], draft: Draft) -> None:
     with dealing_lock(directory, again=True):
         dealt = deal_keys(draft)
         make_private_folder(server_key_folder(directory))
-        if not is_file(
-            server_key_folder(directory) / "code"
-        ):  # a key that this one replaces may still be the sealed one
-            write_durably(server_key_folder(directory) / "code", random_code().encode(), mode=0o600)
+        code = server_key_folder(directory) / "code"
+        if not is_file(code):  # a key that this one replaces may still be the sealed one
+            write_durably(code, random_code().encode(), mode=0o600)
         # The lowest cost, since a slow hash cannot protect a code that lies beside the file.
         file = seal_key_share(dealt.record, SERVER, dealt.secrets[SERVER], _read_code(directory), TOY_COST)
         write_durably(server_share_path(directory, dealt.record), file.to_bytes(), mode=0o600)

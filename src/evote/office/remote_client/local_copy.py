@@ -269,7 +269,11 @@ class LocalCopy:
             # One proposal gives several election ids, by who signs it; so seals are compared without their signatures.
             replaced = (*index.replaced, Seal.from_bytes(index.seal).signed_bytes())
             if index.is_opened or not seal.supersedes or seal.signed_bytes() in replaced:
-                raise _seal_replaced()
+                raise BoardInconsistency(
+                    "The server shows an election that cannot follow the sealed one in this copy. The copy was left "
+                    "as it is; keep it, and tell the other trustees.",
+                    check="RMT-15",
+                )
             index = index.replace(replaced=replaced)
         self._index = index.replace(
             seal=files[paths.SEAL],
@@ -328,11 +332,3 @@ def _names_below(folder: Location, top: str) -> list[str]:
     """Return the names of the files at or below `top` that an export may hold; others are never touched."""
     found = [name_below(folder, entry.path) for entry in walk_files(folder / top, leftovers=True)]
     return list(filter(is_exported_name, [top] if is_file(folder / top) else found))
-
-
-def _seal_replaced() -> BoardInconsistency:
-    return BoardInconsistency(
-        "The server shows an election that cannot follow the sealed one in this copy. The copy was left as it is; "
-        "keep it, and tell the other trustees.",
-        check="RMT-15",
-    )

@@ -85,16 +85,21 @@ class RemoteElection:
     def __exit__(self, *_: object) -> None:
         self._api.channel.close()
 
-    def state(self) -> RemoteState:
-        """Ask the server for the election's stage and for what is due."""
+    def _get(self, route: str, limit: int) -> bytes | None:
+        """Return the untrusted answer to `GET route`; None if the server has nothing there."""
         try:
-            data = self._api.request("GET", "state", limit=MAX_STATE_BYTES)
+            return self._api.request("GET", route, limit=limit)
         except ServerRefusal as refusal:
             if refusal.status != HTTPStatus.NOT_FOUND:
                 raise
+            return None
+
+    def state(self) -> RemoteState:
+        """Ask the server for the election's stage and for what is due."""
+        if (data := self._get("state", MAX_STATE_BYTES)) is None:
             raise StateError(
                 "There is no election at {url}. Check the link.", url=self.address, check="RMT-20"
-            ) from None
+            )
         state = parse_state(data, self._api.shown)
         # A trustee who was taken for another would not be asked for that one's fingerprint of the box (RMT-11).
         owner = state.you.id, state.you.role
@@ -127,13 +132,10 @@ class RemoteElection:
 
     def fetch_share(self, keys: bytes) -> KeyShareFile | None:
         """Return this trustee's encrypted share file for the key with this digest, or None if the server has none."""
+        if (data := self._get(f"share?keys={keys.hex()}", KeyShareFile.max_bytes)) is None:
+            return None
         try:
-            data = self._api.request("GET", f"share?keys={keys.hex()}", limit=KeyShareFile.max_bytes)
             file = KeyShareFile.from_bytes(data)
-        except ServerRefusal as refusal:
-            if refusal.status == HTTPStatus.NOT_FOUND:
-                return None
-            raise
         except EncodingError:
             raise unusable_answer("share") from None
         if file.header.keys != keys:
@@ -239,13 +241,8 @@ class RemoteElection:
 
     def _file(self, name: str, listed: ListedFile) -> bytes | None:
         """Download a file; None if it is no longer as listed."""
-        try:
-            data = self._api.request("GET", f"files/{name}", limit=listed.size)
-        except ServerRefusal as refusal:
-            if refusal.status == HTTPStatus.NOT_FOUND:
-                return None
-            raise
-        return data if len(data) == listed.size else None
+        data = self._get(f"files/{name}", listed.size)
+        return data if data is not None and len(data) == listed.size else None
 
     def _download(self, local: LocalCopy, progress: Progress) -> dict[str, ListedFile]:
         """Download until the copy has every file of one listing, and return that.

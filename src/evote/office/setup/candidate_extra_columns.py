@@ -17,7 +17,7 @@ from evote.errors import ParameterError
 from evote.manifest import Draft
 from evote.notices import collect_notices, notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
-from evote.office.setup.candidate_table import LIST_COLUMNS, MAX_LISTS_BYTES, read_candidates
+from evote.office.setup.candidate_table import LIST_COLUMNS, MAX_LISTS_BYTES, TableContest, read_candidates
 from evote.office.setup.candidate_targets import CandidateTarget, college_in, seat_kind
 from evote.office.setup.contest_names import find_college, id_from_cell, name_words
 from evote.office.setup.contests_from_table import targets_of, with_contests
@@ -59,7 +59,7 @@ def columns_to_ignore(reader: TableReader, draft: Draft, *, second_round: bool, 
         ignored |= extra & {*_OF_A_COUNCIL, "affiliation", "unions"}
 
     def fault_without(names: Collection[str]) -> Phrase | None:
-        return _fault(probe, draft, names, second_round=second_round, clock=clock)
+        return _fault(probe, draft, names, may_add=not second_round, clock=clock)
 
     if extra == ignored or fault_without(ignored) is None or fault_without(extra) is not None:
         return ignored
@@ -98,27 +98,31 @@ def _telling_apart(
     return [name for name in differs if differs[name]]
 
 
+def read_with_ages(
+    reader: TableReader,
+    draft: Draft,
+    faults: Faults,
+    ignored: Collection[str],
+    clock: Clock,
+    *,
+    may_add: bool,
+) -> tuple[dict[CandidateTarget, TableContest], AgeColumn]:
+    """Read a table's candidates and their ages without these columns, or refuse its bad lines."""
+    table = read_candidates(reader, targets_of(draft), faults, may_add=may_add, ignored=ignored, clock=clock)
+    cells = {person.line: person.age for contest in table.values() for person in contest.candidates}
+    ages = AgeColumn(cells, faults, clock)
+    faults.refuse_if_any()
+    return table, ages
+
+
 def _fault(
-    reader: TableReader, draft: Draft, ignored: Collection[str], *, second_round: bool, clock: Clock
+    reader: TableReader, draft: Draft, ignored: Collection[str], *, may_add: bool, clock: Clock
 ) -> Phrase | None:
     """Return why the table is refused without these columns, if it is."""
     faults = Faults("{reason}", "", "")
     try:
         with collect_notices():
-            table = read_candidates(
-                replace(reader),
-                targets_of(draft),
-                faults,
-                may_add=not second_round,
-                ignored=ignored,
-                clock=clock,
-            )
-            AgeColumn(
-                {person.line: person.age for each in table.values() for person in each.candidates},
-                faults,
-                clock,
-            )
-            faults.refuse_if_any()
+            table, _ = read_with_ages(replace(reader), draft, faults, ignored, clock, may_add=may_add)
             with_contests(draft, table)
     except BadLine as fault:
         return fault.phrase

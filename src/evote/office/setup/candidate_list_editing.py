@@ -14,7 +14,7 @@ from typing import Final
 from evote.board.manifest_draft_file import read_draft, verify_not_frozen, write_draft
 from evote.board.record_folder import ElectionFolder
 from evote.errors import ParameterError, StateError
-from evote.manifest import AnyContest, Draft, Drawing, DrawingSubject, Profession, Question, verify_election
+from evote.manifest import Draft, Drawing, DrawingSubject, Profession, Question, verify_election
 from evote.office.count.tie_break_drawing_lookup import tie_subjects
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.record import paths
@@ -62,10 +62,10 @@ def lists_to_draw(directory: Location, contests: Sequence[str]) -> list[DrawingS
     return [question.order_drawing(draft.origin, name) for name, question in chosen.items()]
 
 
-def put_in_drawn_order(directory: Location, drawing: Drawing) -> AnyContest:
-    """Put a contest's candidate lists in the order drawn by lot, save the draft manifest, and return the contest.
+def apply_drawing(directory: Location, drawing: Drawing) -> None:
+    """Put a contest's candidate lists in the order drawn by lot, and save them and the drawing in the draft.
 
-    The drawing is saved in the draft too.
+    It does nothing for a tie-break, which the count reads itself.
 
     Raises:
         StateError: The vote was opened (BOX-3).
@@ -73,22 +73,14 @@ def put_in_drawn_order(directory: Location, drawing: Drawing) -> AnyContest:
 
     Spec: MAN-14
     """
+    if drawing.subject.purpose != "lists":
+        return
     verify_lists_editable(directory)
     draft = read_draft(directory)
     name, question = draft.question(drawing.subject.contest)
     changed = draft.with_question(name, in_drawn_order(question, drawing))
     verify_election(changed)
     write_draft(directory, changed)
-    return changed.contest(name.partition(".")[0])
-
-
-def apply_drawing(directory: Location, drawing: Drawing) -> None:
-    """Reorder the candidate lists in the draft manifest as drawn by lot; do nothing for a tie-break drawing.
-
-    The count reads a tie-break itself.
-    """
-    if drawing.subject.purpose == "lists":
-        put_in_drawn_order(directory, drawing)
 
 
 def in_drawn_order(question: Question, drawing: Drawing) -> Question:

@@ -11,20 +11,17 @@ from itertools import chain, count
 
 from evote.languages import translate
 from evote.manifest import (
-    PLACEHOLDER_OPTION_ID,
     AnyContest,
-    Candidate,
     Contest,
     Draft,
     MostVotesRule,
-    Option,
     SeatsRule,
     Section,
     is_proportional,
     is_titled_substitutes,
     with_reserved_seats,
 )
-from evote.manifest.candidate_checks import is_stand_in
+from evote.manifest.candidate_checks import is_stand_in, placeholder_option
 from evote.manifest.questions import id_of
 from evote.office.setup.candidate_cells import parse_seats
 from evote.office.setup.candidate_table import TableContest
@@ -140,9 +137,7 @@ def _new_contest(draft: Draft, target: CandidateTarget, contest_id: str) -> AnyC
     title, waiting = (
         translate(draft.languages[0], words) for words in (target.new_title, Phrase("To be filled in"))
     )
-    option = Option.make(
-        id=PLACEHOLDER_OPTION_ID, name=waiting, candidates=[Candidate.make(name=waiting, age_rank=1)]
-    )
+    option = placeholder_option(waiting)
     question = with_reserved_seats(model.questions[0].replace(title=title, options=[option], drawing=()), {})
     sections = [Section.make(id="all", name=target.college)]
     return model.with_question(question).replace(

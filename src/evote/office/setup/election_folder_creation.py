@@ -179,9 +179,7 @@ def read_voters(directory: Location) -> list[RegisteredVoter]:
         return list(context.register.voters())
 
 
-def roll_commitments(
-    directory: Location, *, places: StoreLocations | None = None
-) -> tuple[RollCommitment, ...]:
+def roll_commitments(directory: Location) -> tuple[RollCommitment, ...]:
     """Return the commitments to the electoral roll, one per group of voters counted together (counting unit).
 
     Each gives the number of voters, their total weight and a Merkle root.
@@ -192,7 +190,7 @@ def roll_commitments(
 
     Spec: ATT-2
     """
-    with BoxContext.open(directory, places) as context:
+    with BoxContext.open(directory) as context:
         if phase_of(directory) in (Phase.DRAFT, Phase.SEALED):  # it can still be sealed again
             return plan_with_roll(context)[1]
         manifest = context.manifest

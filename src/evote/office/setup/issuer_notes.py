@@ -193,9 +193,8 @@ def update_proxies(context: BoxContext, voters: Mapping[str, RegisteredVoter]) -
         if held:
             proxy, is_whole = _proxy(voters, next(iter(held.values()))), len(held) == len(voter.slots)
             if voter.id in stored and stored[voter.id].holder == proxy.holder:
-                proxy = proxy.replace(
-                    names=stored[voter.id].names
-                )  # a new roll may give the ids to others (PRX-2)
+                # A new roll may give the ids to others (PRX-2).
+                proxy = proxy.replace(names=stored[voter.id].names)
             proxies[voter.id] = proxy if is_whole else proxy.replace(revoked=True, used=list(held))
     if proxies != stored:
         write_proxies(context, list(proxies.values()), None)

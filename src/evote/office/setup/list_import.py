@@ -42,11 +42,10 @@ from evote.manifest.questions import id_of
 from evote.manifest.reserved_seats import reserved_seat_warnings, with_reserved_seats
 from evote.notices import notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together
-from evote.office.setup.candidate_extra_columns import columns_to_ignore
+from evote.office.setup.candidate_extra_columns import columns_to_ignore, read_with_ages
 from evote.office.setup.candidate_list_editing import in_drawn_order, verify_lists_editable
-from evote.office.setup.candidate_table import TableContest, TableList, read_candidates
-from evote.office.setup.candidate_targets import CandidateTarget
-from evote.office.setup.contests_from_table import set_seats, targets_of, with_contests
+from evote.office.setup.candidate_table import TableContest, TableList
+from evote.office.setup.contests_from_table import set_seats, with_contests
 from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
 from evote.office.setup.list_balance import ListBalance
 from evote.office.setup.works_council import WorksCouncil
@@ -96,14 +95,10 @@ def import_lists(
 
     Args:
         data: A table with the columns of `LIST_COLUMNS`, at most 16 MiB; untrusted.
-        two_people: Called for a name that appears twice in a contest; returns whether these are different people.
-        removing: Called with a sentence that names who would be taken off a ballot; returns whether to go on. Without
-            it they are taken off, and named in a notice.
+        two_people: The `namesakes` of `Office.import_lists`, which also describes `removing`, `seats` and `reserved`.
         add: Whether the lists that the file does not have stay. By default they do in a second round only, where the
             first round's lists are deemed maintained. A template's invented lists never stay in a first round.
             When adding, lines for an existing list are appended to it, unless they repeat one of its names.
-        seats: College or contest id -> its seats. A contest that is made needs them, here or in the table.
-        reserved: College or contest id -> category of staff -> the seats reserved for it.
         clock: Dates of birth lie before its time.
 
     Raises:
@@ -119,7 +114,11 @@ def import_lists(
     faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
     second_round = follows_first_round(directory, draft)
     add = second_round if add is None else add
-    table, ages = _read_table(data, draft, faults, clock, second_round, has_seats=bool(seats or reserved))
+    reader = data if isinstance(data, TableReader) else TableReader(data)
+    ignored = {"seats", "reserved"} if second_round else set()  # these follow from the first round
+    if not (seats or reserved):
+        ignored |= columns_to_ignore(reader, draft, second_round=second_round, clock=clock)
+    table, ages = read_with_ages(reader, draft, faults, ignored, clock, may_add=not second_round)
     try:
         set_seats(table, seats or {}, reserved or {})
         changed, entered = with_contests(draft, table)
@@ -142,22 +141,6 @@ def import_lists(
     undrawn = (name for name, question in contests.items() if question.needs_drawing and not question.drawing)
     balance = WorksCouncil(directory).balance(changed)
     return ImportedLists(options, tuple(undrawn), removed, kept, tuple(balance))
-
-
-def _read_table(
-    data: bytes | TableReader, draft: Draft, faults: Faults, clock: Clock, second_round: bool, has_seats: bool
-) -> tuple[dict[CandidateTarget, TableContest], AgeColumn]:
-    """Read the candidates and their ages, or refuse the bad lines. `has_seats` says that the caller gives seats."""
-    reader = data if isinstance(data, TableReader) else TableReader(data)
-    ignored = {"seats", "reserved"} if second_round else set()  # these follow from the first round
-    if not has_seats:
-        ignored |= columns_to_ignore(reader, draft, second_round=second_round, clock=clock)
-    targets = targets_of(draft)
-    table = read_candidates(reader, targets, faults, may_add=not second_round, ignored=ignored, clock=clock)
-    cells = {person.line: person.age for contest in table.values() for person in contest.candidates}
-    ages = AgeColumn(cells, faults, clock)
-    faults.refuse_if_any()
-    return table, ages
 
 
 def _merge_questions(
@@ -217,10 +200,7 @@ def _merge_lists(
 def declare_no_candidates(
     directory: LocationLike, contest: str, *, removing: Removing | None = None
 ) -> tuple[str, ...]:
-    """Record that a contest has no candidates (carence), and return the names removed from its ballot.
-
-    The contest keeps its roll and takes no ballot; its seats stay vacant. Importing lists undoes this. `removing` is
-    as for `import_lists`.
+    """Record that a contest has no candidates (carence); see `Office.declare_no_candidates`.
 
     Raises:
         ParameterError: The contest is unknown (MAN-1); it has several questions or no seats, or `removing` said no

@@ -17,7 +17,6 @@ from evote.board.manifest_draft_file import odd_hours, read_draft
 from evote.board.unsealed_key_record_reader import DRILL_FILE, KEYS_FILE
 from evote.box import locks
 from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.database_locations import StoreLocations
 from evote.errors import REFUSALS, EvoteError, ParameterError, StateError
 from evote.languages import hour_in_words
 from evote.manifest import Draft, SeatsRule, complete_draft, reserved_seat_warnings, roll_digest, verify_drawn
@@ -98,9 +97,7 @@ class CheckList(tuple[CheckItem, ...]):
         return len(self) > 0 and all(item.right for item in self)
 
 
-def check_set_up(
-    directory: Location, places: StoreLocations | None = None, *, clock: Clock = system_clock
-) -> CheckList:
+def check_set_up(directory: Location, *, clock: Clock = system_clock) -> CheckList:
     """Check that an election is ready to be sealed, changing nothing; return each check's result in display order.
 
     Raises:
@@ -114,7 +111,7 @@ def check_set_up(
         raise
     except REFUSALS as error:
         return CheckList([CheckItem(Phrase("Manifest"), failure=error)])
-    with BoxContext.open(directory, places, clock) as context, locks.all_locks(context.private):
+    with BoxContext.open(directory, clock=clock) as context, locks.all_locks(context.private):
         return CheckList(_run_checks(context, draft))
 
 

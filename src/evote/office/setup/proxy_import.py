@@ -86,9 +86,8 @@ def _add(checker: ProxyChecker, index: VoterIndex, giver: str, holder: str) -> P
     proxy = Proxy.make(
         giver=giver, holder=holder, names=[checker.voters[voter].name for voter in (giver, holder)]
     )
-    if checker.accepted.get(proxy.giver) != proxy and (
-        fault := checker.add(proxy)
-    ):  # a repetition is harmless
+    is_repeated = checker.accepted.get(proxy.giver) == proxy  # which is harmless
+    if not is_repeated and (fault := checker.add(proxy)):
         raise BadLine("{fault}", fault=fault)
     return proxy
 

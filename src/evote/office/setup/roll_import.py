@@ -277,9 +277,7 @@ def read_roll(
         try:
             builder.add(line, {"voter_id": str(number), **row}, exact_id=verbatim)
         except BadLine as fault:
-            if (
-                fault.unknown is None or (fault.column, fault.unknown) not in unknown
-            ):  # each value is named once
+            if fault.unknown is None or (fault.column, fault.unknown) not in unknown:  # name each value once
                 unknown.add((fault.column, fault.unknown))
                 faults.add(line, fault)
     faults.refuse_if_any()

@@ -116,16 +116,17 @@ def set_aside_record(directory: Location, election: bytes) -> None:
         raise storage_error(error, "The old record cannot be set aside: {reason}.", check="BOX-12") from None
 
 
-def install_proposed_keys(private: Location) -> None:
-    """Put the new signing keys in place when an election is sealed again. Safe to repeat after an interruption.
+def _supersede_record(context: BoxContext, resealing: Resealing) -> None:
+    """Move a resealed election's old record and signing keys aside, and install the new keys. Safe to repeat.
 
     Spec: BOX-12
     """
-    proposed = private / PROPOSED_KEYS
+    set_aside_record(context.directory, resealing.election)
+    proposed = context.private / PROPOSED_KEYS
     try:
         for name in KEY_FILES:
             if exists(proposed / name):
-                move(proposed / name, private / name)
+                move(proposed / name, context.private / name)
         if is_folder(proposed):
             remove_empty_folder(proposed)
     except OSError as error:
@@ -258,12 +259,6 @@ def _seal(context: BoxContext, reason: str, actor: str, *, signed: bool) -> Publ
     remove_file(private / RESEALING_FILE)
     folder.clear(SEAL)
     return record.election()
-
-
-def _supersede_record(context: BoxContext, resealing: Resealing) -> None:
-    """When an election is sealed again, move its old record and signing keys aside, and install the new keys."""
-    set_aside_record(context.directory, resealing.election)
-    install_proposed_keys(context.private)
 
 
 def _finish_interrupted_sealing(context: BoxContext) -> None:

@@ -22,7 +22,6 @@ from evote.errors import StateError
 from evote.languages import display_zone, translate
 from evote.manifest import (
     AnyContest,
-    Candidate,
     Contest,
     Draft,
     Election,
@@ -32,7 +31,7 @@ from evote.manifest import (
     Timetable,
     verify_election,
 )
-from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID, SECOND_ROUND_SUFFIX, with_options
+from evote.manifest.candidate_checks import SECOND_ROUND_SUFFIX, placeholder_option, with_options
 from evote.manifest.questions import NOTHING
 from evote.manifest.reserved_seats import with_reserved_seats
 from evote.notices import notice
@@ -99,8 +98,7 @@ def plan_second_round(first: Location) -> SecondRound:
     options = VerifyOptions(certificates=VerificationCache.of_user(), trusting=True)
     reading = read_record(record, verify_so_far(record, no_progress, options))
     raise_first_finding(reading.report)
-    sealed = reading.election.manifest
-    outcomes = {counted.contest.id: counted.outcome for counted in reading.contests}
+    sealed, outcomes = reading.election.manifest, reading.outcomes
     filled = fill_seats(sealed, outcomes)
     remarks = tuple(double_seat_warnings(sealed, outcomes, filled))
     further = follows_first_round(first, sealed)
@@ -239,13 +237,7 @@ def _two_weeks_later(time: int) -> int:
 def _second_round_question(first: FilledSeats, to_fill_in: str) -> Question:
     """Return the second-round question for the vacant seats, with a placeholder option if no candidate is left."""
     question = first.question
-    options = tuple(_remaining_options(first)) or (
-        Option.make(
-            id=PLACEHOLDER_OPTION_ID,
-            name=to_fill_in,
-            candidates=[Candidate.make(name=to_fill_in, age_rank=1)],
-        ),
-    )
+    options = tuple(_remaining_options(first)) or (placeholder_option(to_fill_in),)
     freed = {name: NOTHING for name, _ in question.result if name in ("quorum", "majority")}
     result = question.result.replace(seats=first.vacant, **freed)
     again = with_options(question.replace(result=result, most=min(question.most, first.vacant)), options)

@@ -275,9 +275,7 @@ class Trustee(Generic[LocationT_co]):
         else:
             task = make_task(self.folder, closing, self.file, self.person.id, clock=self.clock)
             facts = facts_of(task.with_fingerprints(received) if received else task)
-        if received or (
-            is_announced and facts.place == "exported"
-        ):  # a server's announcement is no comparison
+        if received or (is_announced and facts.place == "exported"):  # a server's word is no comparison
             facts = replace(facts, met=facts.met | {"fingerprints"})
         verify_ready(facts, released_method="Trustee.decrypt")
         return len(self._decrypt(closing, common=common_machine))

@@ -102,14 +102,11 @@ def gather_facts(
         name, closing = subject.name, subject.act if isinstance(subject.act, Closing) else None
     election = subject if isinstance(subject, PublicElection) else subject.election
     place: Literal["office", "exported", "server"] = "exported"
-    if is_copy_from_server(
-        folder
-    ):  # first, so that no folder that a server has filled passes for the office's
+    if is_copy_from_server(folder):  # first, so that no folder that a server has filled passes as the office
         place = "server"
     elif ElectionFolder(folder).is_office and (share_file is None or election.manifest.mode == "TEST"):
-        place = (
-            "office"  # anybody can add `private/` to a copy, so a real election also needs the caller's word
-        )
+        # Anybody can add `private/` to a copy, so a real election also needs the caller's word.
+        place = "office"
     box = ClosedBox(folder, election, closing.ballots) if closing else None
     usage = (
         FileShareUsageLog.of_share_file(share_file, trustee, election.keys.digest()) if share_file else None

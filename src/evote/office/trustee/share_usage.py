@@ -64,19 +64,23 @@ class FileShareUsageLog:
 
         Spec: SHR-5
         """
-        wanted = ShareUsage.make(keys=keys, election=election, closing_root=closing_root)
+        data = ShareUsage.make(keys=keys, election=election, closing_root=closing_root).to_bytes()
         with ExitStack() as locks:
             for path in self._files:  # two concurrent runs must not decrypt two sets of ballots
                 with suppress(OSError):  # one of the folders may be read-only
                     make_folder(path.parent)
                     locks.enter_context(hold_lock(path.with_name(f"{path.name}.lock")))
-            self._bind(wanted)
+            self.verify_allows(keys, election, closing_root)
+            if not [path for path in self._files if _try_write(path, data)]:
+                raise CouldNotCheck(
+                    "Neither the state folder nor the share's folder is writable, so the share cannot be bound; "
+                    "nothing was computed. Make one of them writable.",
+                    check="SHR-5",
+                )
 
     def verify_allows(self, keys: bytes, election: bytes, closing_root: bytes) -> None:
         """Raise `StateError` if `bind` would refuse this set of ballots; write nothing."""
-        self._verify_allows(ShareUsage.make(keys=keys, election=election, closing_root=closing_root))
-
-    def _verify_allows(self, wanted: ShareUsage) -> None:
+        wanted = ShareUsage.make(keys=keys, election=election, closing_root=closing_root)
         for path in self._files:
             known = _read_usage(path)
             if known is not None and known != wanted:
@@ -86,23 +90,6 @@ class FileShareUsageLog:
                     place=path,
                     check="SHR-5",
                 )
-        self._verify_readable()
-
-    def _bind(self, wanted: ShareUsage) -> None:
-        """Record which ballots a key share decrypts, or raise `StateError` if its history shows another set.
-
-        The caller holds the locks.
-        """
-        self._verify_allows(wanted)
-        if not [path for path in self._files if _try_write(path, wanted.to_bytes())]:
-            raise CouldNotCheck(
-                "Neither the state folder nor the share's folder is writable, so the share cannot be bound; "
-                "nothing was computed. Make one of them writable.",
-                check="SHR-5",
-            )
-
-    def _verify_readable(self) -> None:
-        """Raise `StateError` if files of a key share's usage history exist but all are damaged."""
         existing = [path for path in self._files if exists(path)]
         if existing and not any(map(_read_usage, existing)):
             raise StateError(

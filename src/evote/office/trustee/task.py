@@ -245,7 +245,7 @@ class Task:
             )
             facts = replace(facts, accepted=missing)
         else:
-            found, facts = _unverified_codes(facts), facts_of(meet_need(self, "voting-codes"))
+            found, facts = _unverified_codes(self), facts_of(meet_need(self, "voting-codes"))
         remark = Phrase("{found} The bureau's decision: {text}", found=found, text=" ".join(text.split()))
         line = publishable_remarks(translate(language or facts.election.manifest.languages[0], remark))
         if not facts.trustee:  # the shares may be used elsewhere
@@ -287,16 +287,14 @@ def following(task: Task, earlier: Task) -> Task:
 
 def may_decide_on_codes(task: Task) -> bool:
     """Tell whether the bureau may go on without a passed check. Keys refused before the opening need a new seal."""
-    return _may_decide_on_codes(facts_of(task))
-
-
-def _may_decide_on_codes(facts: DutyFacts) -> bool:
+    facts = facts_of(task)
     return facts.name == DECRYPT or not facts.memory.refusal
 
 
-def _unverified_codes(facts: DutyFacts) -> Phrase:
+def _unverified_codes(task: Task) -> Phrase:
     """Say for the minutes what became of the check. A refusal may name a voter, so only its rule is given."""
-    if not _may_decide_on_codes(facts):
+    facts = facts_of(task)
+    if not may_decide_on_codes(task):
         raise StateError(
             "The voters' keys have failed their check on this machine, so no decision can open this vote. Check them "
             "again with the issuer's newest files, or have the election sealed again.",
