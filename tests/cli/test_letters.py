@@ -264,7 +264,7 @@ def test_bad_rows_and_options_change_nothing(monkeypatch: pytest.MonkeyPatch) ->
 
 def test_new_passphrase_is_hidden_and_typed_twice(monkeypatch: pytest.MonkeyPatch) -> None:
     answers = [PASSPHRASE, "mistyped", PASSPHRASE, PASSPHRASE]
-    monkeypatch.setattr("evote.cli.letters.ask_without_echo", lambda *_: answers.pop(0))
+    monkeypatch.setattr("evote.cli.terminal.secret_input.ask_without_echo", lambda *_: answers.pop(0))
     assert "do not match" in evote(MAKE.replace("--out ", "--out="))
     with Issuer.open("issuer", PASSPHRASE) as issuer:
         [batch] = issuer.printable_batches()

@@ -33,7 +33,7 @@ WAYS = [Phrase("One"), Phrase("Two"), Phrase("Three")]
 @pytest.mark.parametrize("answer", ["y", "YES", "o", " Oui ", "n", "No", "non"])
 def test_confirmation_prompt_accepts_only_yes_or_no(answer: str) -> None:
     with answering("", "ye", "nope", "1", answer):
-        assert prompts.confirm("Sure?") is not answer.lower().startswith("n")
+        assert prompts.confirm(Phrase("Sure?")) is not answer.lower().startswith("n")
 
 
 @pytest.mark.parametrize(("answer", "index"), [("1", 0), ("2.", 1), ("3", 2)])
@@ -66,10 +66,10 @@ def test_new_activation_code_prompt_rejects_weak_or_mismatched_entries() -> None
 
 def test_path_prompt_supports_default_and_back_and_rejects_activation_code(tmp_path) -> None:
     with answering("", "", "some code words", "a.share", "0"):
-        assert prompts.ask_path("Where?", tmp_path) == tmp_path
-        assert prompts.ask_path("Where?", before_a_code=True) == Path("a.share")
+        assert prompts.ask_path(Phrase("Where?"), tmp_path) == tmp_path
+        assert prompts.ask_path(Phrase("Where?"), before_a_code=True) == Path("a.share")
         with pytest.raises(GoBack):
-            prompts.ask_path("Where?", tmp_path)
+            prompts.ask_path(Phrase("Where?"), tmp_path)
 
 
 @pytest.mark.parametrize(

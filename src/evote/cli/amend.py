@@ -75,7 +75,6 @@ def amend() -> None:
 
 
 def _say_proposed(directory: Path, act: Amendment) -> None:
-    """Print a proposed amendment and the command with which trustees sign it."""
     record = ElectionFolder(directory).record
     election = record.election()
     show_lines(describe_act(act, election, record))
@@ -172,7 +171,6 @@ def apply_(directory: Path, actor: str, *, signed: bool) -> None:
 
 
 def _say_change(election: PublicElection, change: Change) -> None:
-    """Print the effect of an amendment that has just come into force."""
     match change:
         case ReferenceKeyChange():
             say("References are signed by the new key from now on:")

@@ -13,7 +13,7 @@ import click
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_json
-from evote.cli.terminal.i18n import format_error, translated
+from evote.cli.terminal.i18n import format_error, translated, usage_error
 from evote.cli.terminal.prompts import ask_new_code, confirm
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
 from evote.errors import ParameterError
@@ -191,7 +191,7 @@ def purge(
     Example: evote purge election --look /srv/www --look /media/archive
     """
     if sum((bool(item), deleting, hold is not None, release)) > 1:
-        raise click.UsageError(translated("Use one of --done, --delete, --hold and --release."))
+        raise usage_error("Use one of --done, --delete, --hold and --release.")
     if item:
         found = record_destruction(folder, item, by=actor, now=time.time(), remark=remark)
     elif hold is not None:
@@ -204,7 +204,7 @@ def purge(
         verify_due(folder, time.time())
         if not yes:
             _say_purge_status(folder, read_purge(folder))
-            if not confirm("Delete permanently?"):
+            if not confirm(Phrase("Delete permanently?")):
                 raise click.Abort
         found = delete_due(folder, by=actor, now=time.time())
     else:
@@ -225,7 +225,6 @@ def purge(
 
 
 def _say_purge_status(folder: Path, found: Purge) -> None:
-    """Print when the election's data must be destroyed, which items already are, and which remain."""
     say(
         "Closed {closed}; to be destroyed on or after {due}.",
         closed=format_time(found.closed),
@@ -262,7 +261,6 @@ def _say_purge_status(folder: Path, found: Purge) -> None:
 
 
 def _say_search_results(places: tuple[Path, ...], seen: list[tuple[Path, bool]]) -> None:
-    """Print the files in which `evote purge --look` found ballots, and unreadable files that may hold some."""
     for path, has_ballots in seen:
         if has_ballots:
             say("  Ballots of this election are in {path}", path=printable(path))

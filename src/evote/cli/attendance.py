@@ -13,8 +13,8 @@ from evote.board.record_folder import ElectionFolder
 from evote.box.attendance_and_turnout import export_attendance, prove_attendance, verify_roll_file
 from evote.box.shared_box_resources import BoxContext
 from evote.cli.terminal import options
-from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_json
-from evote.cli.terminal.i18n import Misuse, language_chosen, translated
+from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_each, say_json
+from evote.cli.terminal.i18n import Misuse, language_chosen, usage_error
 from evote.credentials import MAX_FILE_BYTES, IssuerNote, VoterKeys, read_notes
 from evote.errors import REFUSALS, CouldNotCheck, ParameterError, TooEarly
 from evote.manifest import Manifest
@@ -163,7 +163,7 @@ def print_(directory: Path, out: Path, reason: str, actor: str) -> None:
     Example: evote attendance print election --out attendance.pdf --reason "for the bureau's signatures"
     """
     if (form := out.suffix.lower()) not in (".pdf", ".html"):
-        raise click.UsageError(translated("The file name must end in .html or .pdf."))
+        raise usage_error("The file name must end in .html or .pdf.")
     data = Office(directory, actor).attendance_list(
         reason=reason, language=language_chosen(), pdf=form == ".pdf"
     )
@@ -231,8 +231,7 @@ def check_list(
             voters=voters_in_words(len(marks)),
             marked=sum(marks),
         )
-    for sentence in report.describe() if report else ():
-        say(sentence)
+    say_each(report.describe() if report else ())
 
 
 def _read_issuer_files(
@@ -240,9 +239,7 @@ def _read_issuer_files(
 ) -> tuple[VoterKeys, Iterable[IssuerNote]]:
     """Read the issuer's keys and notes. A wrong file is the user's mistake, and no verdict on the list."""
     if (folder := folder or (keys_file and keys_file.parent)) is None:
-        raise click.UsageError(
-            translated("This election uses voting codes: name the issuer's folder with --letters.")
-        )
+        raise usage_error("This election uses voting codes: name the issuer's folder with --letters.")
     keys_file, notes_file = keys_file or folder / "keys.csv", folder / "notes.csv"
     options.verify_exist(keys_file, notes_file)
     try:

@@ -128,7 +128,6 @@ def _measure(bench: Bench, sizes: tuple[int, ...], rounds: int, progress: Progre
 
 
 def _print_results(results: _Results, parameters: str, lists: int) -> None:
-    """Print the benchmark's measurements as a table, followed by a description of the machine."""
     table = Table(
         title=translated(
             "{parameters}, {number} list and blank, one core",
@@ -169,7 +168,6 @@ def _format_number(value: float) -> str:
 
 
 def _as_dict(results: _Results, parameters: str, lists: int, rounds: int) -> dict[str, object]:
-    """Return the benchmark's measurements as the object that `--json` prints."""
     return {
         "parameters": parameters,
         "lists": lists,

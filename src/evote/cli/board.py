@@ -13,19 +13,13 @@ from evote.board.record_folder import ElectionFolder
 from evote.board.witness.quorum import count_cosignatures, import_cosignatures
 from evote.cli.terminal.console import say, say_digest, verify_not_a_record
 from evote.cli.terminal.error_to_exit_status import converting_errors
-from evote.cli.terminal.i18n import Refusal
+from evote.cli.terminal.i18n import Misuse, Refusal
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument
 from evote.crypto.signed_notes import MAX_NOTE_BYTES, NoteKey
 from evote.errors import StateError
 from evote.phrases import Joined
 from evote.record import paths
 from evote.storage.files import read_bounded
-
-
-class MonitorFailure(Refusal):
-    """The log monitor could not compare two checkpoints; exit status 2, since the log was not shown to be faulty."""
-
-    exit_code = 2
 
 
 @click.group(cls=OrderedGroup)
@@ -84,7 +78,8 @@ def monitor(place: str, saved: Path, pinned: str) -> None:
     except Refusal as answer:
         if getattr(answer.__cause__, "check", "") == "BRD-15":
             raise
-        raise MonitorFailure("{reason}", reason=answer.message) from answer
+        # Status 2: the log was not shown to be faulty.
+        raise Misuse("{reason}", reason=answer.message) from answer
     head, entries = found.current, entries_in_words(found.current.size)
     if found.saved is None:
         say(

@@ -17,8 +17,8 @@ from evote.board.closed_box import describe_found
 from evote.board.record_folder import RecordFolder
 from evote.cli.receipt_files import receipt_text
 from evote.cli.terminal import options
-from evote.cli.terminal.console import format_time, say, say_json
-from evote.cli.terminal.i18n import Misuse, Unchecked, translated
+from evote.cli.terminal.console import format_time, say, say_each, say_json
+from evote.cli.terminal.i18n import Misuse, Unchecked, usage_error
 from evote.errors import ParameterError
 from evote.notices import notice
 from evote.phrases import Phrase
@@ -96,8 +96,7 @@ def check(
     if as_json:
         say_json(answer)
     else:
-        for line in lines:
-            say(line)
+        say_each(lines)
     raise SystemExit(status)
 
 
@@ -107,7 +106,7 @@ def _ask_reference() -> str:
         return ask("Ballot reference or code:")
     data = sys.stdin.buffer.read(_MAX_RECEIPT_BYTES + 1)
     if not data.strip() or len(data) > _MAX_RECEIPT_BYTES:
-        raise click.UsageError(translated("Give a reference, a code, or --dispute FILE."))
+        raise usage_error("Give a reference, a code, or --dispute FILE.")
     return receipt_text(data)
 
 
@@ -143,7 +142,6 @@ def _look_up_code(folder: RecordFolder, election: PublicElection, text: str) -> 
 
 
 def _describe_ballot(election: PublicElection, found: FoundBallot) -> Phrase:
-    """Describe a ballot found in the log: its index, contest, college and section."""
     if not found.contest:
         return Phrase(
             "  Place {place}; this copy lacks the ballot itself, e.g. after the retention period.",
@@ -162,7 +160,6 @@ def _describe_ballot(election: PublicElection, found: FoundBallot) -> Phrase:
 
 
 def _check_reference(folder: RecordFolder, election: PublicElection, text: str) -> _CheckResult:
-    """Check a ballot reference's signature, and whether its ballot is in the published log."""
     verdict = check_reference_in(folder, election, text, time.time())
     lines = [verdict.signature_phrase, verdict.presence_phrase]
     if verdict.overdue:
@@ -205,7 +202,7 @@ def write_dispute(
     Spec: REF-9
     """
     if ballot_file is None:
-        raise click.UsageError(translated("--complain needs --ballot: the file saved when voting."))
+        raise usage_error("--complain needs --ballot: the file saved when voting.")
     dispute = Dispute.make(
         election=election.id,
         reference=str(Reference.parse(text)),
@@ -236,7 +233,6 @@ def judge_dispute(folder: RecordFolder, election: PublicElection, path: Path, *,
     if as_json:
         say_json({"finding": found.finding, "reasons": found.reasons, "reference": found.reference.to_dict()})
     else:
-        for reason in found.reasons:
-            say(reason)
+        say_each(found.reasons)
         say(SENTENCES[found.finding])
     return 0 if found else 1

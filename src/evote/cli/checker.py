@@ -15,7 +15,7 @@ import click
 from evote.board.record_folder import RecordFolder
 from evote.cli.terminal import options
 from evote.cli.terminal.console import say, say_digest
-from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.i18n import usage_error
 from evote.encoding import encode_base64url
 from evote.record import paths
 from evote.record.log_tiles import CHECKPOINT
@@ -53,12 +53,12 @@ def checker(folder: Path, out: Path, announced: str | None, phone: str, log: str
     Example: evote checker election --out checker
     """
     if announced == "":  # an unset variable in a script must not switch the comparison off
-        raise click.UsageError(translated("Give the election id as 32 bytes or as 64 hexadecimal digits."))
+        raise usage_error("Give the election id as 32 bytes or as 64 hexadecimal digits.")
     phone = " ".join(phone.split())
     if phone and not _PHONE.fullmatch(phone):
-        raise click.UsageError(translated("--phone takes a telephone number, such as +33 1 99 00 12 34."))
+        raise usage_error("--phone takes a telephone number, such as +33 1 99 00 12 34.")
     if log and not _ADDRESS.fullmatch(log):
-        raise click.UsageError(translated("--log takes the https address of the record's folder."))
+        raise usage_error("--log takes the https address of the record's folder.")
     record = options.open_record_argument(folder / "record" if is_folder(folder / "record") else folder)
     election = record.election()
     verify_usable(election)
@@ -89,13 +89,11 @@ def checker(folder: Path, out: Path, announced: str | None, phone: str, log: str
 def _verify_target(page: Path, record: RecordFolder, election: PublicElection) -> None:
     """Refuse to add files to the record, or to replace any page but this election's checker."""
     if page.resolve().is_relative_to(local_path(record.path).resolve()):
-        raise click.UsageError(translated("--out must be outside the record."))
+        raise usage_error("--out must be outside the record.")
     if exists(page) and f'"election": "{election.id.hex()}"'.encode() not in read_bounded(
         page, _MAX_FILE_BYTES
     ):
-        raise click.UsageError(
-            translated("{path} is not this election's checker; choose another folder.", path=page)
-        )
+        raise usage_error("{path} is not this election's checker; choose another folder.", path=page)
 
 
 def _log_files(record: RecordFolder) -> dict[str, bytes]:

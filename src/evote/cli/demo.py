@@ -21,7 +21,7 @@ from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.box import BallotBox
 from evote.cli.terminal.console import console, format_digest, format_time, progress_bar, say, spinner
-from evote.cli.terminal.i18n import Unchecked, language_in_use, translated
+from evote.cli.terminal.i18n import Unchecked, language_in_use, translated, usage_error
 from evote.cli.terminal.options import FOLDER_PATH
 from evote.cli.terminal.report_format import print_steps
 from evote.demo import VotingPlan, cast_all, plan_2024, scripted_bureau
@@ -108,9 +108,9 @@ def demo(
     Example: evote demo --voters 60
     """
     if replay and lists:
-        raise click.UsageError(translated("A replay uses its election's lists: omit --lists."))
+        raise usage_error("A replay uses its election's lists: omit --lists.")
     if template and (replay or lists):
-        raise click.UsageError(translated("A template has its own questions: omit --replay and --lists."))
+        raise usage_error("A template has its own questions: omit --replay and --lists.")
     if directory is not None and exists(directory / DRAFT_FILE):
         raise StateError("{directory} already holds an election; choose a new folder.", directory=directory)
     opens = int(time.time()) - 60
@@ -232,7 +232,6 @@ def _say_winners(manifest: Manifest, outcome: Outcome, *, replay: bool) -> bool:
 
 
 def _say_how_to_verify(record: Path) -> None:
-    """Print the command that verifies the demonstration's record again."""
     say("To verify the record again:")
     console.print(f"  {_own_command()} verify {shlex.quote(str(record.absolute()))}", markup=False)
 
@@ -325,7 +324,6 @@ def _print_replay(manifest: Manifest, outcome: Outcome) -> None:
 
 
 def _seats_line(seats: QuestionOutcome) -> Phrase:
-    """Summarise a question's valid votes, blank votes and seats per candidate list in one line."""
     won = ", ".join(f"{won.list} {won.seats}" for won in seats.lists if won.seats)
     return Phrase(
         "{contest}: valid votes {votes}, blank {blank}; seats: {seats}.",
@@ -390,7 +388,6 @@ def _result_paragraphs(question: Question, result: QuestionOutcome, registered: 
 
 
 def _words(sentence: Phrase) -> list[str]:
-    """Translate a sentence and split it into words."""
     return translated(sentence).split(" ")
 
 

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
@@ -13,7 +13,7 @@ import click
 from evote.board.record_folder import RecordFolder
 from evote.cli.terminal.console import progress_bar, say
 from evote.cli.terminal.i18n import language_chosen, translated
-from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, folder_argument, workers_option
+from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, combined, folder_argument, workers_option
 from evote.documents.building_blocks import Printout
 from evote.documents.candidate_lists import lists_printout
 from evote.documents.formatting import LocaleFormatter
@@ -40,19 +40,13 @@ _out_option = click.option(
 _contest_option = click.option(
     "--contest", "contests", multiple=True, metavar="CONTEST", help="Only this contest; can be repeated."
 )
-
-
-def _format_options(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the options `--html`, `--pdf`, `--png` and `--zone` to a click command."""
-    for option in (
-        click.option("--zone", default=DEFAULT_ZONE, show_default=True, envvar="EVOTE_ZONE",
-                     help="Time zone for displayed times."),
-        click.option("--png", "forms", multiple=True, flag_value="png", help="Page images; also needs typst."),
-        click.option("--pdf", "forms", multiple=True, flag_value="pdf", help="PDF; needs typst (documents extra)."),
-        click.option("--html", "forms", multiple=True, flag_value="html", help="One HTML file that can be printed."),
-    ):  # fmt: skip
-        command = option(command)
-    return command
+_format_options = combined(
+    click.option("--html", "forms", multiple=True, flag_value="html", help="One HTML file that can be printed."),
+    click.option("--pdf", "forms", multiple=True, flag_value="pdf", help="PDF; needs typst (documents extra)."),
+    click.option("--png", "forms", multiple=True, flag_value="png", help="Page images; also needs typst."),
+    click.option("--zone", default=DEFAULT_ZONE, show_default=True, envvar="EVOTE_ZONE",
+                 help="Time zone for displayed times."),
+)  # fmt: skip
 
 
 def _verify_and_read(folder: Path, workers: int | None) -> RecordContents:
@@ -62,7 +56,6 @@ def _verify_and_read(folder: Path, workers: int | None) -> RecordContents:
 
 
 def _exit_if_unverified(reading: RecordContents) -> None:
-    """Warn and exit with status 1 if the record is not verified."""
     if not reading.report.verified:
         click.echo(translated("The record is NOT fully verified; run: evote verify"), err=True)
         raise SystemExit(1)

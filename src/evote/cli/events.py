@@ -45,8 +45,7 @@ def events(folder: Path, *, as_json: bool) -> None:
     """
     found = list(_events_in(folder))
     if as_json:
-        rows = [event.model_dump(mode="json") for event in found]
-        say_json({"events": rows})
+        say_json({"events": [event.model_dump(mode="json") for event in found]})
         return
     for event in found:
         reason = translated(" Reason: {reason}", reason=event.reason) if event.reason else ""

@@ -3,26 +3,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from pathlib import Path
 from typing import Any, Final
 
 import click
 
-from evote.cli.terminal.console import format_digest, progress_bar, say
-from evote.cli.terminal.i18n import Misuse, Refusal, language_in_use, translated
+from evote.cli.terminal.console import format_digest, progress_bar, say, say_each
+from evote.cli.terminal.i18n import Misuse, Refusal, language_in_use
 from evote.cli.terminal.options import (
     FILE_PATH,
     FOLDER_PATH,
     OrderedGroup,
     actor_option,
+    combined,
     disable_echo,
     folder_argument,
     open_record_argument,
     verify_exist,
 )
-from evote.cli.terminal.secret_input import ask_without_echo, read_text
+from evote.cli.terminal.secret_input import ask_secret, read_text
 from evote.cli.terminal.table_options import reading_table, table_options
 from evote.credentials import MAX_FILE_BYTES
 from evote.errors import StateError
@@ -41,34 +42,22 @@ from evote.record.sealed_election_data import PublicElection
 from evote.storage import exists, read_bounded
 
 _TEXT_OPTIONS: Final = ("title", "site", "phone", "checker", "language")
-
-
-def _issuer_options(command: Callable[..., None]) -> Callable[..., None]:
-    options = (
-        click.option("--out", required=True, type=FOLDER_PATH, help="The issuer's folder."),
-        click.option("--origin", help="The election's origin; by default the one last used."),
-        click.option("--record", type=FOLDER_PATH, help="The sealed election's record, instead of --origin."),
-        click.option("--passphrase-file", type=FILE_PATH, callback=disable_echo,
-                     help="Read the issuer's passphrase from a file instead of asking."),
-    )  # fmt: skip
-    for option in reversed(options):
-        command = option(command)
-    return command
-
-
-def _print_options(command: Callable[..., None]) -> Callable[..., None]:
-    options = (
-        click.option("--print", "as_pdf", is_flag=True,
-                     help="Also write the letters as PDF. The next five options are remembered."),
-        click.option("--title", help="The election's name on the letters."),
-        click.option("--site", help="The voting site's address."),
-        click.option("--phone", help="The number to call for help."),
-        click.option("--checker", help="The checker's address; one letter in fifty then asks for an audit."),
-        click.option("--language", type=click.Choice(LANGUAGES), help="The language of the letters."),
-    )  # fmt: skip
-    for option in reversed(options):
-        command = option(command)
-    return command
+_issuer_options = combined(
+    click.option("--out", required=True, type=FOLDER_PATH, help="The issuer's folder."),
+    click.option("--origin", help="The election's origin; by default the one last used."),
+    click.option("--record", type=FOLDER_PATH, help="The sealed election's record, instead of --origin."),
+    click.option("--passphrase-file", type=FILE_PATH, callback=disable_echo,
+                 help="Read the issuer's passphrase from a file instead of asking."),
+)  # fmt: skip
+_print_options = combined(
+    click.option("--print", "as_pdf", is_flag=True,
+                 help="Also write the letters as PDF. The next five options are remembered."),
+    click.option("--title", help="The election's name on the letters."),
+    click.option("--site", help="The voting site's address."),
+    click.option("--phone", help="The number to call for help."),
+    click.option("--checker", help="The checker's address; one letter in fifty then asks for an audit."),
+    click.option("--language", type=click.Choice(LANGUAGES), help="The language of the letters."),
+)  # fmt: skip
 
 
 @click.group(cls=OrderedGroup)
@@ -215,8 +204,7 @@ def accept(directory: Path, file: Path, actor: str) -> None:
     """
     verify_exist(file)
     outcome = Office(directory, actor).accept_notes(read_bounded(file, MAX_FILE_BYTES))
-    for sentence in outcome.describe():
-        say(sentence)
+    say_each(outcome.describe())
     if outcome.refused:
         raise Refusal("Tell the bureau which notes were refused.")
 
@@ -257,11 +245,7 @@ def _ask_passphrase(*, is_new: bool) -> str:
         say(
             "Choose four unrelated words as passphrase, and write them down. Without them no letter can be replaced."
         )
-    while True:
-        passphrase = ask_without_echo(Phrase("Issuer's passphrase (hidden):"), "--passphrase-file")
-        if not is_new or ask_without_echo(Phrase("Type it again:"), "--passphrase-file") == passphrase:
-            return passphrase
-        click.echo(translated("The entries do not match; type both again."), err=True)
+    return ask_secret(Phrase("Issuer's passphrase (hidden):"), "--passphrase-file", twice=is_new)
 
 
 def _pop_text(options: dict[str, Any], issuer: Issuer, election: PublicElection | None) -> LetterText | None:
@@ -297,14 +281,12 @@ def _report_letters(
                 issuer.print_letters(batch, text, progress=progress)
         table = table_path(folder, batch)
         line = Phrase("{number} letter", "{number} letters", len(batch.voters))
-        if batch == new:
-            say("  {path}: {letters}", path=printable(table.parent if text else table), letters=line)
-        else:
-            say(
-                "  {path}: {letters}, made earlier",
-                path=printable(table.parent if text else table),
-                letters=line,
-            )
+        path = printable(table.parent if text else table)
+        say(
+            "  {path}: {letters}" if batch == new else "  {path}: {letters}, made earlier",
+            path=path,
+            letters=line,
+        )
     if exists(folder / PRINT):
         say(
             "{folder} holds the voting codes in clear, for the printer alone. Destroy it once the letters are sent.",

@@ -19,7 +19,7 @@ from evote.box import BallotBox, Phase
 from evote.cli.operator_commands import say_cosigned
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_digest
-from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.i18n import usage_error
 from evote.documents.question_text import describe_seats
 from evote.documents.signed_act_text import describe_act, describe_hours, describe_minimum, describe_warnings
 from evote.errors import StateError
@@ -65,7 +65,7 @@ def new(directory: Path, template: str, rehearsal: Path | None, first: Path | No
     """
     if first is not None:
         if rehearsal is not None:
-            raise click.UsageError(translated("Give --from or --second-round, not both."))
+            raise usage_error("Give --from or --second-round, not both.")
         _new_second_round(directory, first)
         return
     if rehearsal is not None:
@@ -101,7 +101,6 @@ def new(directory: Path, template: str, rehearsal: Path | None, first: Path | No
 
 
 def _new_second_round(directory: Path, first: Path) -> None:
-    """Create the election folder of a second round, and print the seats that it fills."""
     draft = create_second_round(directory, first)
     say("Created {directory}/manifest.json for the vacant seats, with the same roll:", directory=directory)
     empty = awaiting_candidates(draft)

@@ -9,8 +9,8 @@ from typing import Any
 import click
 
 from evote.cli.documents import print_lists
-from evote.cli.terminal.console import say, say_digest
-from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.console import say, say_digest, say_each
+from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument, parse_assignments
 from evote.cli.terminal.prompts import confirm
 from evote.cli.terminal.raw_keyboard_input import is_interactive
@@ -127,8 +127,7 @@ def import_(
                 lists=Phrase("{number} list", "{number} lists", len(entered)),
                 candidates=Phrase("{number} candidate", "{number} candidates", candidates),
             )
-        for sentence in describe_reservations(questions[contest]):
-            say(sentence)
+        say_each(describe_reservations(questions[contest]))
         for option in entered:
             for person in (person for person in option.candidates if person.category):
                 say("  {text}", text=candidate_label(person))
@@ -192,7 +191,7 @@ def text(directory: Path, question: str, file: Path | None, paragraphs: tuple[st
     Example: evote lists text election referendum.horaires agreement.pdf
     """
     if file is None and not paragraphs:
-        raise click.UsageError(translated("Give a file, or --paragraph."))
+        raise usage_error("Give a file, or --paragraph.")
     asked = Office(directory).attach_text(question, file, details=paragraphs or None)
     say("{text}", text=asked.title)
     for paragraph in asked.details or ():

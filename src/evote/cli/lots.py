@@ -10,7 +10,6 @@ import click
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import Refusal, language_in_use
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, OrderedGroup, actor_option, folder_argument
-from evote.cli.terminal.prompts import confirm
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.secret_input import ask_phrase
 from evote.errors import ParameterError, StateError
@@ -23,6 +22,7 @@ from evote.office.lots.same_order_across_contests import copy_drawn_order
 from evote.office.setup.candidate_list_editing import apply_drawing, drawing_tables
 from evote.storage.files import read_bounded
 from evote.wizard.manual_lots import confirm_order
+from evote.wizard.prompts import confirm
 
 _MAX_STEP_BYTES = 1 << 20
 
@@ -125,7 +125,6 @@ def _say_all_announced(announced: list[Announcement]) -> bytes:
 
 
 def _say_announced(announced: Announcement) -> None:
-    """Print each participant's commitment to their secret in one drawing of lots, and the digest of them all."""
     for participant in announced.participants:
         say_digest(participant.commitment, "Commitment of {name}:", name=participant.name)
     say(
@@ -198,7 +197,6 @@ def _confirm_announcement(announced: list[Announcement], heard: str | None) -> N
 
 
 def _say_next_step(directory: Path, tables: list[DrawingTable]) -> None:
-    """Print who has yet to reveal their secret in a drawing of lots, and the next command to type."""
     table = next((candidate for candidate in tables if candidate.state().missing), tables[0])
     if missing := table.state().missing:
         say("Not revealed yet: {names}.", names=", ".join(missing))
@@ -239,9 +237,7 @@ def finish(directory: Path, contests: tuple[str, ...], *, same_order: bool) -> N
     """
     tables = _drawings_in_progress(directory, contests)
     drawings = [table.finish() for table in tables]  # finish all before applying any
-    for drawing in (*drawings, *(copy_drawn_order(directory, drawings) if same_order else ())):
-        _record_drawing(directory, drawing)
-    _say_step_after_drawing(directory, drawings[0])
+    _record_drawings(directory, drawings, same_order=same_order)
 
 
 @draw.command(short_help="Declare an attempt void.")
@@ -304,22 +300,17 @@ def by_hand(
         )
     else:
         drawing = table.draw_by_hand(names, witnesses, remark)
-    for applied in (drawing, *(copy_drawn_order(directory, [drawing]) if same_order else ())):
-        _record_drawing(directory, applied)
-    _say_step_after_drawing(directory, drawing)
+    _record_drawings(directory, [drawing], same_order=same_order)
 
 
-def _record_drawing(directory: Path, drawing: Drawing) -> None:
-    """Apply a finished drawing of lots to the election, and print the order drawn."""
-    apply_drawing(directory, drawing)
-    say("The order drawn for {contest}:", contest=drawing.subject.contest)
-    for place, name in enumerate(drawing.order, 1):
-        say("{place}. {list}", place=place, list=name)
-
-
-def _say_step_after_drawing(directory: Path, drawing: Drawing) -> None:
-    """Print the command to type after a drawing of lots, which either ordered the candidate lists or broke a tie."""
-    if drawing.subject.purpose == "lists":
+def _record_drawings(directory: Path, drawings: list[Drawing], *, same_order: bool) -> None:
+    """Apply finished drawings of lots to the election, and print the orders drawn and the next command."""
+    for drawing in (*drawings, *(copy_drawn_order(directory, drawings) if same_order else ())):
+        apply_drawing(directory, drawing)
+        say("The order drawn for {contest}:", contest=drawing.subject.contest)
+        for place, name in enumerate(drawing.order, 1):
+            say("{place}. {list}", place=place, list=name)
+    if drawings[0].subject.purpose == "lists":
         say("manifest.json now holds the drawing, and the lists in the order drawn.")
         say("Next: evote status {directory}", directory=directory)
     else:

@@ -11,7 +11,7 @@ import click
 from evote.box import BallotBox, Phase
 from evote.box.stores.throttled_problem_logging import ClockJumpDetector
 from evote.cli.terminal.console import say, say_json
-from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.options import actor_option, folder_argument, json_option, verify_is_election
 from evote.errors import StateError, StorageError
 
@@ -30,7 +30,7 @@ def publish(directory: Path, *, watch: bool, forced: bool) -> None:
     Example: evote publish election --watch
     """
     if watch and forced:
-        raise click.UsageError(translated("Use --watch or --now, not both."))
+        raise usage_error("Use --watch or --now, not both.")
     with _open_box(directory, patient=watch) as box:
         if box.phase in (Phase.DRAFT, Phase.SEALED):
             raise StateError("The vote is not open yet; there is nothing to publish.", check="BOX-9")
@@ -84,7 +84,6 @@ def _publish_again(box: BallotBox, *, failed: bool) -> bool:
 
 
 def _say_unpublished(error: StorageError) -> None:
-    """Report that publishing ballots failed and will be retried."""
     say("Not published; retrying in {seconds} s: {error}", seconds=_POLL_SECONDS, error=error)
 
 

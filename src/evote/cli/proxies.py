@@ -9,7 +9,7 @@ from typing import Any
 import click
 
 from evote.board.record_folder import ElectionFolder
-from evote.cli.terminal.console import say
+from evote.cli.terminal.console import say, say_each
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument
 from evote.cli.terminal.table_options import reading_table, table_options
 from evote.documents.proxy_text import describe_proxies
@@ -89,7 +89,6 @@ def revoke(directory: Path, giver: str, actor: str) -> None:
 
 
 def _say_limit(office: Office[Path]) -> None:
-    for sentence in describe_proxies(office.draft):
-        say(sentence)
+    say_each(describe_proxies(office.draft))
     if not office.draft.proxy_limit:
         say("This election allows no proxies.")

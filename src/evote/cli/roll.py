@@ -12,8 +12,8 @@ from evote._internal.translatable_count_phrases import ballots_in_words, voters_
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import is_key_dealt
-from evote.cli.terminal.console import progress_bar, say, say_digest, say_json, spinner
-from evote.cli.terminal.i18n import language_in_use, translated
+from evote.cli.terminal.console import progress_bar, say, say_digest, say_each, say_json, spinner
+from evote.cli.terminal.i18n import language_in_use, usage_error
 from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, folder_argument, json_option
 from evote.cli.terminal.table_options import reading_table, table_options
 from evote.credentials import MAX_FILE_BYTES, VoterKeys
@@ -76,7 +76,7 @@ def import_(
     """
     inputs = {path.resolve() for path in (voters, rules_file, keys_file) if path}
     if any(path and path.resolve() in inputs for path in (excluded, save)):
-        raise click.UsageError(translated("--excluded and --save must not name a file that is read."))
+        raise usage_error("--excluded and --save must not name a file that is read.")
     sealed, draft = ElectionFolder(directory).is_sealed, read_draft(directory)
     keys = VoterKeys.from_csv(read_bounded(keys_file, MAX_FILE_BYTES)) if keys_file else None
     with (
@@ -121,8 +121,7 @@ def import_(
 
 def _report(prepared: PreparedRoll, draft: Draft, *, names_excluded: bool) -> None:
     """Print the effect of a table: electors by college, weights and exclusions."""
-    for sentence in (*prepared.describe_colleges(draft), *prepared.describe_exclusions()):
-        say(sentence)
+    say_each((*prepared.describe_colleges(draft), *prepared.describe_exclusions()))
     for person in prepared.excluded[:_MAX_EXCLUDED_SHOWN] if names_excluded else ():
         say(
             "  line {line}, {name}: {reason}",

@@ -179,7 +179,6 @@ def _recover_log(folder: ElectionFolder) -> None:
 
 
 def _say_state(state: dict[str, Any]) -> None:
-    """Print the election's mode, phase and status fields."""
     say_mode(state["mode"])
     tell(_PHASE_TEXTS[Phase(state["phase"])])
     for name, value in state.items():
@@ -192,7 +191,6 @@ def _say_state(state: dict[str, Any]) -> None:
 
 
 def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
-    """Print what the election is waiting for, and the next command to type."""
     for wait in agenda.waits:
         tell("Still missing: {what}", what=wait.text)
     voting = agenda.step == "vote"
@@ -204,7 +202,6 @@ def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
 
 
 def _say_turnout(turnout: dict[str, int], empty: list[str]) -> None:
-    """Print the turnout of each contest that has votes, and the number of contests that have no votes yet."""
     for contest, count in turnout.items():
         if count:
             _say_row(Phrase("turnout {contest}", contest=contest), count)
@@ -213,5 +210,4 @@ def _say_turnout(turnout: dict[str, int], empty: list[str]) -> None:
 
 
 def _say_row(name: Phrase, value: object) -> None:
-    """Print one row of `evote status`: a right-aligned label and its value."""
     say("{name:>30}  {value}", name=name, value=value)

@@ -21,7 +21,7 @@ from evote.cli.terminal.console import (
     spinner,
     verify_not_a_record,
 )
-from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.report_format import print_report
 from evote.cli.terminal.secret_input import read_text
 from evote.errors import StateError
@@ -69,7 +69,6 @@ def session(directory: Path, actor: str) -> None:
 
 
 def _say_closing(closing: VerifiedClosing) -> None:
-    """Print when the vote closed, which encrypted totals are to be decrypted, and the log's root hash at that time."""
     to_open = [unit for unit, total in closing.sums.items() if needs_opening(total)]
     sums = Phrase("{number} sum", "{number} sums", len(to_open))
     say(
@@ -203,7 +202,7 @@ def finish(
     Example: evote tally finish election
     """
     if remarks is not None and remarks_file is not None:
-        raise click.UsageError(translated("Use --remarks or --remarks-file, not both."))
+        raise usage_error("Use --remarks or --remarks-file, not both.")
     if remarks_file is not None:
         remarks = read_text(remarks_file).rstrip("\n")
     remarks = Remarks(directory).validated_change(with_decisions(directory, remarks))

@@ -17,6 +17,7 @@ from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, OrderedGroup
 from evote.crypto.signed_notes import NoteKey
 from evote.errors import EncodingError, ParameterError, WrongFile, reason_of
 from evote.phrases import printable
+from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import is_file, is_folder, write_durably
 
 _MAX_REQUESTS = 64
@@ -97,14 +98,14 @@ def _log_key(text: str) -> NoteKey:
                 text=printable(text),
                 check=error.check,
             ) from None
-    election = RecordFolder(text).election()
-    _say_election(election.id, log_key(election))
-    return log_key(election)
+    return _introduce_log(RecordFolder(text).election())
 
 
-def _say_election(election: bytes, key: NoteKey) -> None:
-    """Print the name of the public log that a witness will cosign, and the id of its election."""
-    say_digest(election, "Log {name}. Election id, to compare aloud with the bureau:", name=key.name)
+def _introduce_log(election: PublicElection) -> NoteKey:
+    """Print the name of the public log that a witness will cosign and the id of its election; return the log's key."""
+    key = log_key(election)
+    say_digest(election.id, "Log {name}. Election id, to compare aloud with the bureau:", name=key.name)
+    return key
 
 
 def _listening_socket(listen: str) -> socket.socket:
@@ -133,8 +134,7 @@ def cosign(folder: Path, record: Path, out: Path) -> None:
     _verify_is_witness(folder)
     files = RecordFolder(record)
     election = files.election()
-    key = log_key(election)
-    _say_election(election.id, key)
+    key = _introduce_log(election)
     note = cosign_record(Witness(folder, [key]), files, election)
     write_durably(out, note)
     say(note.decode().rstrip("\n"))

@@ -120,9 +120,7 @@ def require_terminal(*commands: Phrase) -> None:
     """Raise `Refusal`, suggesting the unattended `commands`, unless standard input is a terminal."""
     if not sys.stdin.isatty():
         lines = " " + "; ".join(translated(command) for command in commands)
-        raise Refusal(
-            translated("A guided session needs a terminal. In a script, use:{commands}", commands=lines)
-        )
+        raise Refusal("A guided session needs a terminal. In a script, use:{commands}", commands=lines)
 
 
 def _say_end_of_ceremony(office: Office) -> None:

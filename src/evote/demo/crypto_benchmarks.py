@@ -113,7 +113,6 @@ class NaiveMethod:
 
 
 def _random_exponent(bits: int) -> mpz:
-    """Return a random exponent of exactly `bits` bits."""
     return random_bits(bits - 1) | mpz(1) << (bits - 1)
 
 
@@ -188,7 +187,6 @@ class Bench:
 
 
 def _manifest(parameters: str, contest: AnyContest, voters: int) -> Manifest:
-    """Return the manifest of a benchmark election with a single contest."""
     draft = demonstration_draft(_OPENS, parameters, 3)
     unit = Unit.make(id=contest.id, contest=contest.id, sections=[contest.sections[0].id], merge_into="")
     weights = count_weights(Counter({1: voters}))
@@ -210,7 +208,6 @@ def _manifest(parameters: str, contest: AnyContest, voters: int) -> Manifest:
 
 
 def _contest_with_lists(count: int) -> AnyContest:
-    """Return a contest with `count` candidate lists, each of one candidate."""
     contest = demonstration_draft(_OPENS, DEFAULT_PARAMETERS, 3).contests[0]
     model = contest.questions[0].options[0]
     lists = [

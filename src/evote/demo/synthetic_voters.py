@@ -80,7 +80,6 @@ def _preferences(question: Question, answer: Answer) -> list[tuple[str, str]]:
 
 
 def _count_answers(question: Question, answers: Sequence[Answer]) -> QuestionCount:
-    """Count the plaintext answers to one question."""
     blank = answers.count(Answer()) if question.blank else 0
     if question.preferential:
         cells = Counter(

@@ -29,12 +29,16 @@ from evote.record.key_share import KeyShareFile
 from evote.record.keys import KeyRecord
 from evote.storage.files import make_folder, remove_file
 from evote.wizard.dkg_menus import host_dkg
-from evote.wizard.dkg_steps import DkgInterrupted, show_key_fingerprint
+from evote.wizard.dkg_steps import CANCEL_DEAL, HELP_WRITING, DkgInterrupted, show_key_fingerprint
 from evote.wizard.prompts import ask_folder, choose, confirm, tell, tell_in_terminal, waiting
 from evote.wizard.runner import LATER, QuitSession, run_with_retry
 from evote.wizard.share_operations import SharePrompt
 from evote.wizard.ui import GoBack, current_ui
 
+HANDOVER_DESCRIPTION: Final = Phrase(
+    "The share files are all in one folder, where one person could copy or lose them all. Each "
+    "is copied to its trustee's USB stick, then overwritten in that folder."
+)
 _NO_KEY: Final = Phrase("There is no key yet: every trustee will choose a code again.")
 _OLD_KEY: Final = Phrase(
     "No new key was created: the previous key remains valid, with its share files and codes."
@@ -132,11 +136,7 @@ class _GuidedDeal:
             self.visitors.folder, self.visitors.files[member.id] = folder, path
             current_ui().deliver_share(describe_member(member), path)
 
-        run_with_retry(
-            write,
-            help_text=Phrase("Use another stick, or choose a writable folder."),
-            later=Phrase("Quit now and cancel this deal"),
-        )
+        run_with_retry(write, help_text=HELP_WRITING, later=CANCEL_DEAL)
         return self.visitors.files[member.id]
 
     def close(self) -> None:

@@ -24,7 +24,7 @@ from evote.storage.files import is_folder, paths_in
 from evote.wizard import dkg_steps
 from evote.wizard.file_transfer import ask_usb_folder, export_to_usb_drive
 from evote.wizard.prompts import BACK, MenuEntry, ask, ask_folder, choose, choose_entry, confirm, tell
-from evote.wizard.runner import QUIT_ENTRY, run_with_retry
+from evote.wizard.runner import QUIT_ENTRY, result_with_retry, run_with_retry
 from evote.wizard.ui import GoBack, current_ui
 
 _HELP: Final = Phrase("Every attempt starts from nothing, so it is always safe to begin again.")
@@ -124,7 +124,6 @@ def trustee_dkg_menu(directory: Path, draft: Draft) -> list[MenuEntry]:
 
 
 def _ask_new_code(draft: Draft, member: Member) -> str:
-    """Ask a trustee to choose the activation code that will encrypt their key share."""
     current_ui().set_current_person(describe_member(member))
     return current_ui().ask_new_code(
         member.name, partial(verify_trustee_code, member, others={}, draft=draft)
@@ -132,7 +131,6 @@ def _ask_new_code(draft: Draft, member: Member) -> str:
 
 
 def _ask_share_folder(member: Member) -> Path:
-    """Ask a trustee for their USB drive, and for the folder in which to save their secret file."""
     current_ui().wait_for_usb_drive(describe_member(member))
     return ask_folder("Its folder:", "share")
 
@@ -153,18 +151,14 @@ def _join(directory: Path, draft: Draft, transport: Transport) -> None:
     code = _ask_new_code(draft, draft.policy.find(trustee)[1]) if trustee else ""
 
     def save(file: KeyShareFile) -> Path:
-        member, written = draft.policy.find(trustee)[1], list[Path]()
+        member = draft.policy.find(trustee)[1]
 
-        def write() -> None:
-            written.append(write_share(file, _ask_share_folder(member)))
-            current_ui().deliver_share(describe_member(member), written[-1])
+        def write() -> Path:
+            path = write_share(file, _ask_share_folder(member))
+            current_ui().deliver_share(describe_member(member), path)
+            return path
 
-        run_with_retry(
-            write,
-            help_text=Phrase("Use another stick, or choose a writable folder."),
-            later=Phrase("Quit now and cancel this deal"),
-        )
-        return written[-1]
+        return result_with_retry(write, dkg_steps.HELP_WRITING, dkg_steps.CANCEL_DEAL)
 
     participant = DkgParticipant(invitation, index)
     finished = dkg_steps.join_dkg(

@@ -38,6 +38,8 @@ from evote.wizard.ui import current_ui
 OPENED_FILE: Final = "opened.json"
 ABSENT_KEYS_FOLDER: Final = "expected"
 UNREVIEWED: Final = Phrase("No cryptographer from outside has reviewed the circle's protocol yet.")
+HELP_WRITING: Final = Phrase("Use another stick, or choose a writable folder.")
+CANCEL_DEAL: Final = Phrase("Quit now and cancel this deal")
 _ATTEMPT_OVER: Final = Phrase(
     "This attempt is over: the office begins a new one, and then everybody joins again."
 )
@@ -172,7 +174,6 @@ def _host(directory: Path, transport: Transport, invitation: Invitation, actor: 
 
 
 def _run_round(transport: Transport, party: TranscriptVerifier) -> None:
-    """Run one round of distributed key generation, showing whose messages are awaited."""
     with wait_indicator() as wait:
         RoundRunner(transport, party, wait).run_round()
 

@@ -40,7 +40,7 @@ from evote.wizard.prompts import (
     tell_each,
     wording_for_ui,
 )
-from evote.wizard.runner import LATER, QuitSession
+from evote.wizard.runner import LATER, QuitSession, choose_or_quit
 from evote.wizard.ui import GoBack, current_ui
 
 NONE_RECEIVED: Final = ("none", "aucune", "aucun")
@@ -99,10 +99,7 @@ class DutyDialogue:
             "issuer and never from the voting site."
         )
         while "voting-codes" in task.needs:
-            entries = [_CHECK, LATER, *([_DECIDE] if may_decide_on_codes(task) else [])]
-            chosen = entries[choose("What now?", entries)]
-            if chosen is LATER:
-                raise QuitSession
+            chosen = choose_or_quit([_CHECK, LATER, *([_DECIDE] if may_decide_on_codes(task) else [])])
             with suppress(GoBack):
                 if chosen is _CHECK:
                     task = self._ask_issuer_files(task)
@@ -203,9 +200,8 @@ def show_box_fingerprint(task: Task) -> None:
 def compare_fingerprints(task: Task) -> Task:
     """Have the box compared with the other trustees'; raise `StateError` if one differs (RMT-11)."""
     facts = facts_of(task)
-    if (
-        facts.place == "exported"
-    ):  # the bureau is in one room, and reads the act's digest or the closing root aloud
+    # The bureau is in one room, and reads the act's digest or the closing root aloud.
+    if facts.place == "exported":
         return meet_need(task, "fingerprints")
     show_box_fingerprint(task)
     if not facts.trustee:

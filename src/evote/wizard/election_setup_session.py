@@ -36,12 +36,13 @@ from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum_text import names_at
 from evote.wizard.dealer_key_generation_steps import (
+    HANDOVER_DESCRIPTION,
     current_keys,
     deal_guided,
     hand_over_guided,
     remind_of_handover,
 )
-from evote.wizard.dkg_steps import show_key_fingerprint
+from evote.wizard.dkg_steps import HELP_WRITING, show_key_fingerprint
 from evote.wizard.duty_dialogue import DutyDialogue
 from evote.wizard.lot_drawing_steps import run_drawings
 from evote.wizard.manual_lots import correction_menu
@@ -231,14 +232,11 @@ class CeremonySession:
         left = unclaimed_share_files(self.office.folder)
         return GuidedStep(
             title=Phrase("Each trustee takes their share"),
-            description=Phrase(
-                "The share files are all in one folder, where one person could copy or lose them all. Each "
-                "is copied to its trustee's USB stick, then overwritten in that folder."
-            ),
+            description=HANDOVER_DESCRIPTION,
             missing=", ".join(file.header.name for file in left.values()),
             done=not (left and self.handing_over),
             perform=hand_over,
-            help=Phrase("Use another stick, or choose a writable folder."),
+            help=HELP_WRITING,
         )
 
     def _drill_steps(self, draft: Draft, keys: KeyRecord | None, agenda: Agenda) -> Iterator[GuidedStep]:
@@ -275,9 +273,10 @@ class CeremonySession:
         due = [trustee for trustee in keys.trustees if trustee.id in missing]
         spare = [trustee for trustee in keys.trustees if trustee.role == "substitute" and trustee not in due]
         absent = wording_for_ui(terminal=_ABSENT, page=_ABSENT_ON_A_PAGE)
+        open_share = partial(self._open_share, keys)
         entries: list[MenuEntry] = [
-            *trustee_menu(AT_THIS_MACHINE, due, partial(self._take_part, keys), _HELP_DRILL),
-            *trustee_menu(_TO_CHECK, spare, partial(self._open_share, keys), _HELP_DRILL),
+            *trustee_menu(AT_THIS_MACHINE, due, lambda who: take_part_in_drill(open_share(who)), _HELP_DRILL),
+            *trustee_menu(_TO_CHECK, spare, open_share, _HELP_DRILL),
             usb_drive_entry(self.office.folder, Phrase("evote ceremony FOLDER"), _HELP_DRILL),
             (_NEW_KEY, partial(self._deal_anew, draft, keys)),
             (Phrase("A trustee is absent"), partial(tell, absent)),
@@ -288,9 +287,6 @@ class CeremonySession:
         except ConcurrentChange:
             tell("A key has been dealt in another window; the session continues with that one.")
             self.share_prompt.files.clear()
-
-    def _take_part(self, keys: KeyRecord, trustee: TrusteeRecord) -> None:
-        take_part_in_drill(self._open_share(keys, trustee))
 
     def _open_share(self, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
         def verify_same_key() -> None:

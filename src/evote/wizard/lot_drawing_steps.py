@@ -78,7 +78,8 @@ class _DrawingSession:
         entries: list[MenuEntry] = [(in_turn, partial(_commit_and_reveal_in_turn, tables))]
         if state.committed:
             tell("Committed so far: {names}.", names=", ".join(state.committed))
-            entries = [(Phrase("Somebody commits to secret words"), partial(_commit_another, tables))]
+            commits = Phrase("Somebody commits to secret words")
+            entries = [(commits, lambda: _commit(tables, tidy_name(ask("Participant's name:"))))]
         if len(state.committed) > 1:
             announce = Phrase("Everyone has committed: read the commitments aloud")
             entries.append((announce, partial(_announce, tables)))
@@ -117,10 +118,6 @@ def _commit_and_reveal_in_turn(tables: Sequence[DrawingTable]) -> None:
         for name in names:
             _reveal_secret(tables, name)
         _offer_reveals(tables, ())
-
-
-def _commit_another(tables: Sequence[DrawingTable]) -> None:
-    _commit(tables, tidy_name(ask("Participant's name:")))
 
 
 def _commit(tables: Sequence[DrawingTable], name: str) -> None:

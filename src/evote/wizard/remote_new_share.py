@@ -22,10 +22,10 @@ from evote.office.trustee.api import Trustee
 from evote.phrases import Phrase, printable
 from evote.record.key_share import KeyShareFile, KeyShareSecret
 from evote.record.keys import KeyRecord
-from evote.wizard import dkg_steps
+from evote.wizard.dkg_steps import CANCEL_DEAL, HELP_WRITING, argon2_cost
 from evote.wizard.prompts import tell
 from evote.wizard.remote_trustee_files import TrusteeFiles
-from evote.wizard.runner import run_with_retry
+from evote.wizard.runner import result_with_retry, run_with_retry
 from evote.wizard.ui import current_ui
 
 
@@ -48,23 +48,19 @@ class NewShareKeeper:
 
         The share is still in memory, so a miscopied code or a failed write costs no new key.
         """
-        code, written = self.chosen_code or random_code(), list[Path]()
-        file = seal_key_share(keys, trustee, secret, code, dkg_steps.argon2_cost(invitation.sizes))
+        code = self.chosen_code or random_code()
+        file = seal_key_share(keys, trustee, secret, code, argon2_cost(invitation.sizes))
         description = Phrase(
             "Your share of the key is encrypted under an activation code. Keep the code on paper, in a safe "
             "place: nobody can recover it."
         )
         current_ui().begin_step(Phrase("Keeping your share"), description, invitation.mode, ())
-        retry = partial(run_with_retry, help_text=NO_RELAY, later=Phrase("Quit now and cancel this deal"))
-        retry(
-            lambda: written.append(write_share(file, self.files.shares)),
-            help_text=Phrase("Use another stick, or choose a writable folder."),
-        )
-        tell("Your share file: {path}", path=printable(written[-1]))
-        retry(partial(self._store_on_server, file))
-        while not self.chosen_code and not _has_copied_code(keys, written[-1], code):
+        path = result_with_retry(partial(write_share, file, self.files.shares), HELP_WRITING, CANCEL_DEAL)
+        tell("Your share file: {path}", path=printable(path))
+        run_with_retry(partial(self._store_on_server, file), help_text=NO_RELAY, later=CANCEL_DEAL)
+        while not self.chosen_code and not _has_copied_code(keys, path, code):
             tell("This code does not open your share. Compare it with what you wrote down.")
-        return Trustee.open(self.files.copy, written[-1], code, keys=keys)
+        return Trustee.open(self.files.copy, path, code, keys=keys)
 
     def _store_on_server(self, file: KeyShareFile) -> None:
         # The server could try guesses at a code that a person chose.

@@ -9,7 +9,6 @@ Spec: RMT-20
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
@@ -25,12 +24,12 @@ from evote.office.remote_client.local_copy import is_trustees_own_copy
 from evote.phrases import Phrase
 from evote.storage.files import is_file
 from evote.wizard.dealer_key_generation_steps import remind_of_handover
-from evote.wizard.prompts import choose, progress_bar, show_failure, show_lines, tell, waiting
+from evote.wizard.prompts import progress_bar, show_failure, show_lines, tell, waiting
 from evote.wizard.remote_stage_text import describe_awaited, describe_refused
 from evote.wizard.remote_station_steps import ASK_AGAIN, StationStep, StationSteps
 from evote.wizard.remote_trustee_files import TrusteeFiles
 from evote.wizard.remote_trustee_session import RemoteTrusteeSession
-from evote.wizard.runner import LATER, QuitSession, run_with_retry
+from evote.wizard.runner import LATER, choose_or_quit, result_with_retry, run_with_retry
 from evote.wizard.sealing import show_election_id
 from evote.wizard.ui import WizardUI, current_ui, using_ui
 
@@ -69,12 +68,6 @@ def run_remote_session(election: RemoteElection, directory: Path, ui: WizardUI) 
             RemoteTrusteeSession(election, state, TrusteeFiles.of(election, state, directory)).run()
 
 
-def _with_retry(ask_server: Callable[[], RemoteState]) -> RemoteState:
-    found: list[RemoteState] = []
-    run_with_retry(lambda: found.append(ask_server()), help_text=_HELP_NETWORK)
-    return found[-1]
-
-
 @dataclass(slots=True)
 class _StationSession:
     """The bureau's loop, which synchronises the copy, and takes the next step or waits for one."""
@@ -90,7 +83,7 @@ class _StationSession:
 
     def run(self) -> None:
         while True:
-            state = _with_retry(self._sync)
+            state = result_with_retry(self._sync, _HELP_NETWORK)
             if step := self.steps.next_step(state):
                 self._take(step)
             elif state.stage in _SHORT_STAGES or state.duties == (("join", ""),):
@@ -108,12 +101,9 @@ class _StationSession:
             except CouldNotCheck as error:
                 show_failure(error)
             entries = (Phrase("The network is off on purpose: create the key now"), ASK_AGAIN, LATER)
-            chosen = entries[choose("What now?", entries)]
-            if chosen is LATER:
-                raise QuitSession
-            if chosen is not ASK_AGAIN:
+            if choose_or_quit(entries) is not ASK_AGAIN:
                 self._take(self.steps.deal_step())
-        return _with_retry(self.election.state)
+        return result_with_retry(self.election.state, _HELP_NETWORK)
 
     def _may_deal_offline(self) -> bool:
         has_draft = is_file(self.directory / DRAFT_FILE)

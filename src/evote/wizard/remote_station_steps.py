@@ -25,10 +25,8 @@ from evote.board.acts_awaiting_signatures import (
 )
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
-from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.documents.bureau_members_text import describe_member
-from evote.errors import StateError
 from evote.manifest import Mode
 from evote.office import RemoteElection, RemoteState
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
@@ -39,26 +37,24 @@ from evote.office.trustee.duties import DECRYPT
 from evote.office.trustee.task import Task
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
-from evote.storage.files import is_file
-from evote.wizard.dealer_key_generation_steps import current_keys, deal_guided, hand_over_guided
-from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
+from evote.wizard.dealer_key_generation_steps import (
+    HANDOVER_DESCRIPTION,
+    current_keys,
+    deal_guided,
+    hand_over_guided,
+)
+from evote.wizard.dkg_steps import HELP_WRITING, show_dkg_participants, show_key_fingerprint
 from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, check_receipts
 from evote.wizard.election_setup_session import show_draft
-from evote.wizard.prompts import (
-    MenuEntry,
-    confirm,
-    offer,
-    progress_bar,
-    show_lines,
-    tell,
-    waiting,
-)
+from evote.wizard.prompts import MenuEntry, confirm, offer, show_lines, tell, waiting
 from evote.wizard.remote_remarks import RemoteRemarks
+from evote.wizard.result_steps import DESTRUCTION_DESCRIPTION, undestroyed, verify_finished_record
 from evote.wizard.runner import QUIT_ENTRY, QuitSession
 from evote.wizard.share_operations import (
     SharePrompt,
     destroy_share,
     read_out_act,
+    sign_act,
     take_part_in_drill,
     verify_duty,
     warn_before_destroying,
@@ -152,12 +148,9 @@ class StationSteps:
 
         return StationStep(
             Phrase("Each trustee takes their share"),
-            Phrase(
-                "The share files are all in one folder, where one person could copy or lose them all. Each "
-                "is copied to its trustee's USB stick, then overwritten in that folder."
-            ),
+            HANDOVER_DESCRIPTION,
             hand_over,
-            Phrase("Use another stick, or choose a writable folder."),
+            HELP_WRITING,
             subject="key",
         )
 
@@ -223,10 +216,6 @@ class StationSteps:
         return not ActsFolder(self.directory).signatures_received(name, keys).need
 
     def _sign(self, state: RemoteState, task: Task, name: str, *, may_end: bool) -> None:
-        def sign(unlocked: Trustee) -> None:
-            unlocked.perform(task)
-            tell("Signed by {who}.", who=describe_member(unlocked.person))
-
         more: list[MenuEntry] = []
         if name == MINUTES and not state.remarks_closed:
             again = Phrase("Add or correct observations; anyone who has signed must sign again")
@@ -235,7 +224,7 @@ class StationSteps:
             more.append((Phrase("Nobody else will sign or add observations: end the log"), self._end_log))
         keys = task.election.keys
         unsigned = [trustee for trustee in _awaited(state, keys) if trustee.id not in state.signers]
-        self._offer_turns(keys, _SIGNS, unsigned, sign, more)
+        self._offer_turns(keys, _SIGNS, unsigned, partial(sign_act, task), more)
 
     def _enter_remarks(self, state: RemoteState) -> None:
         draft = RemoteRemarks.of(self.directory, state)
@@ -288,13 +277,10 @@ class StationSteps:
         self._offer_turns(keys, AT_THIS_MACHINE, _awaited(state, keys), decrypt, [(CHECK_RECEIPTS, check)])
 
     def _share_check_step(self, state: RemoteState) -> StationStep | None:
-        def check(unlocked: Trustee) -> None:
-            unlocked.check()
-
         def offer_checks() -> None:
             keys = ElectionFolder(self.directory).election().keys
             not_now = Phrase("Not now: continue and remind me later"), partial(self._done.add, "check")
-            self._offer_turns(keys, AT_THIS_MACHINE, _awaited(state, keys), check, [not_now])
+            self._offer_turns(keys, AT_THIS_MACHINE, _awaited(state, keys), Trustee.check, [not_now])
 
         if state.stage != "scheduled" or not state.awaited or "check" in self._done:
             return None
@@ -316,30 +302,17 @@ class StationSteps:
                 Phrase("The report lists the failed checks."),
             )
         keys = ElectionFolder(self.directory).election().keys
-        left = [
-            trustee
-            for trustee in keys.trustees
-            if not is_file(inbox_folder(self.directory, trustee.id) / DESTROYED)
-        ]
+        left = undestroyed(self.directory, keys)
         if not left or "shares-kept" in self._done:
             return None
         return StationStep(
             Phrase("The key shares are destroyed"),
-            Phrase(
-                "The result can be verified without the key. Each trustee destroys their share in front of the bureau "
-                "and signs a statement for the record. Any share not destroyed is kept under seal by its trustee."
-            ),
+            DESTRUCTION_DESCRIPTION,
             partial(self._offer_destruction, keys, left),
         )
 
     def _verify_record(self) -> None:
-        with progress_bar("Verifying the finished record") as progress:
-            report = Office(self.directory, workers=None).verify(progress=progress)
-        current_ui().show_report(report)
-        if not report.verified:
-            raise StateError(
-                "The record does not verify; keep it as it is and call the experts.", check="END-1"
-            )
+        verify_finished_record(Office(self.directory, workers=None))
         self._done.add("verified")
 
     def _offer_destruction(self, keys: KeyRecord, left: Sequence[TrusteeRecord]) -> None:
@@ -358,7 +331,7 @@ class StationSteps:
         keys: KeyRecord,
         line: Phrase,
         people: Sequence[TrusteeRecord],
-        work: Callable[[Trustee], None],
+        work: Callable[[Trustee], object],
         more: Sequence[MenuEntry] = (),
     ) -> None:
         """Let one of these trustees open their share for `work`, after which it is forgotten; or take another way."""
@@ -377,7 +350,6 @@ class StationSteps:
         return keys.digest() in self._opened_keys
 
     def _first_time(self, what: str) -> bool:
-        """Tell whether this session meets `what` for the first time."""
         first = what not in self._done
         self._done.add(what)
         return first

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, ActsFolder, act_name
 from evote.board.manifest_draft_file import read_draft
@@ -37,7 +37,6 @@ from evote.wizard.dkg_key_meeting import POLL_SECONDS, KeyMeetingDialogue
 from evote.wizard.duty_dialogue import DutyDialogue
 from evote.wizard.prompts import (
     BACK,
-    choose,
     confirm,
     progress_bar,
     show_lines,
@@ -54,12 +53,11 @@ from evote.wizard.remote_stage_text import (
     describe_task,
 )
 from evote.wizard.remote_trustee_files import TrusteeFiles
-from evote.wizard.runner import LATER, QuitSession, run_with_retry
+from evote.wizard.runner import LATER, QuitSession, Result, choose_or_quit, run_with_retry
 from evote.wizard.share_operations import SharePrompt, destroy_share, open_with_code, warn_before_destroying
 from evote.wizard.signing import HELP_SHARES
 from evote.wizard.ui import GoBack, current_ui
 
-Result = TypeVar("Result")
 _WAITING_STAGES: Final = ("key", "drill", "seal", "opening", "closing", "decryption", "minutes")
 """The stages that end within a meeting. After any other, the trustee comes back later."""
 _KEEP_TEXT: Final = Phrase(
@@ -269,9 +267,8 @@ class RemoteTrusteeSession:
             description = Phrase("Your share decrypts test values, which hold no vote.")
             self._begin(Phrase("Testing the key"), description, keys.mode)
         trustee = self._opened(keys)
-        if (
-            attempt := ("drill", self.state.revision)
-        ) in self._done:  # the server has refused it, and said why
+        attempt = ("drill", self.state.revision)
+        if attempt in self._done:  # the server has refused it, and said why
             return False
         self._done.add(attempt)
         with waiting("Computing the drill shares"):
@@ -316,10 +313,7 @@ class RemoteTrusteeSession:
         entries = [Phrase("Sign the minutes"), Phrase("Write or replace my remarks"), LATER]
         if self.state.remarks_closed:
             del entries[1]
-        chosen = entries[choose("What now?", entries)]
-        if chosen is LATER:
-            raise QuitSession
-        if chosen is entries[0]:
+        if choose_or_quit(entries) is entries[0]:
             return True
         draft = RemoteRemarks.of(self.files.copy, self.state)
         send = partial(self.election.send_remarks, current_ui().ask_remarks(draft))

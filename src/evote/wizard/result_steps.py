@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
+from pathlib import Path
 from typing import Final
 
 from evote.board.acts_awaiting_signatures import MINUTES, ActsFolder
@@ -19,7 +20,7 @@ from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties, tie_subjects
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
-from evote.record.keys import TrusteeRecord
+from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import is_file
 from evote.wizard.lot_drawing_steps import run_drawings
@@ -37,7 +38,27 @@ from evote.wizard.signing import (
 )
 from evote.wizard.ui import current_ui
 
+DESTRUCTION_DESCRIPTION: Final = Phrase(
+    "The result can be verified without the key. Each trustee destroys their share in front of the bureau "
+    "and signs a statement for the record. Any share not destroyed is kept under seal by its trustee."
+)
 _HELP_DESTROY: Final = Phrase("A read-only stick must be destroyed by hand: evote share destroy --help")
+
+
+def undestroyed(directory: Path, keys: KeyRecord) -> list[TrusteeRecord]:
+    """Return the trustees who have not yet submitted a statement that their key share is destroyed."""
+    return [
+        trustee for trustee in keys.trustees if not is_file(inbox_folder(directory, trustee.id) / DESTROYED)
+    ]
+
+
+def verify_finished_record(office: Office) -> None:
+    """Verify the whole record and show the report; raise `StateError` if it does not verify."""
+    with progress_bar("Verifying the finished record") as progress:
+        report = office.verify(progress=progress)
+    current_ui().show_report(report)
+    if not report.verified:
+        raise StateError("The record does not verify; keep it as it is and call the experts.", check="END-1")
 
 
 @dataclass(slots=True)
@@ -63,7 +84,8 @@ class ResultSteps:
 
     def steps(self, *, ended: bool) -> tuple[GuidedStep, ...]:
         """Return the tally's steps from showing the result to the last verification; `ended` if the log is complete."""
-        keeps = keeps_shares(self.election.manifest) and not self.expert_agrees and self._undestroyed()
+        may_keep = keeps_shares(self.election.manifest) and not self.expert_agrees
+        keeps = may_keep and undestroyed(self.office.folder, self.election.keys)
         return (
             self._result_step(),
             self._sign_step(ended=ended),
@@ -174,11 +196,6 @@ class ResultSteps:
                 file=file,
             )
 
-    def _undestroyed(self) -> list[TrusteeRecord]:
-        """Return the trustees who have not yet submitted a statement that their key share is destroyed."""
-        folder, trustees = self.office.folder, self.election.keys.trustees
-        return [trustee for trustee in trustees if not is_file(inbox_folder(folder, trustee.id) / DESTROYED)]
-
     def _keep_shares_step(self, *, ended: bool) -> GuidedStep:
         def keep() -> None:
             self.destroyed = confirm("The public log will now be ended for good. Continue?")
@@ -201,7 +218,7 @@ class ResultSteps:
 
     def _destroy_shares_step(self, *, ended: bool) -> GuidedStep:
         def destroy() -> None:
-            left = self._undestroyed()
+            left = undestroyed(self.office.folder, self.election.keys)
             enough = Phrase("Destroy no more shares now; later ones are entered in the archive")
             entries: list[MenuEntry] = [
                 *trustee_menu(AT_THIS_MACHINE, left, self._destroy_here, _HELP_DESTROY),
@@ -215,11 +232,8 @@ class ResultSteps:
 
         return GuidedStep(
             title=Phrase("The key shares are destroyed"),
-            description=Phrase(
-                "The result can be verified without the key. Each trustee destroys their share in front of the bureau "
-                "and signs a statement for the record. Any share not destroyed is kept under seal by its trustee."
-            ),
-            done=ended or self.destroyed or not self._undestroyed(),
+            description=DESTRUCTION_DESCRIPTION,
+            done=ended or self.destroyed or not undestroyed(self.office.folder, self.election.keys),
             perform=destroy,
             help=_HELP_DESTROY,
         )
@@ -254,13 +268,7 @@ class ResultSteps:
 
     def _verify_step(self) -> GuidedStep:
         def verify() -> None:
-            with progress_bar("Verifying the finished record") as progress:
-                report = self.office.verify(progress=progress)
-            current_ui().show_report(report)
-            if not report.verified:
-                raise StateError(
-                    "The record does not verify; keep it as it is and call the experts.", check="END-1"
-                )
+            verify_finished_record(self.office)
             self.verified = True
 
         return GuidedStep(

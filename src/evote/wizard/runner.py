@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import Final, NoReturn
+from typing import Final, NoReturn, TypeVar
 
 from evote.documents.bureau_members_text import describe_bureau
 from evote.errors import EvoteError
@@ -18,8 +18,10 @@ from evote.phrases import Phrase
 from evote.wizard.prompts import MenuEntry, choose, show_failure, tell, tell_in_terminal
 from evote.wizard.ui import GoBack, current_ui
 
+Result = TypeVar("Result")
 PROGRESS_SAVED: Final = Phrase("Nothing is lost: your progress is saved.")
 LATER: Final = Phrase("Later: quit now, keeping everything done so far")
+_HELP_FOLDER: Final = Phrase("The folder cannot be read as it is: fix the problem reported, then try again.")
 
 
 class QuitSession(KeyboardInterrupt):
@@ -64,7 +66,7 @@ def run_session(office: Office, plan: Callable[[Agenda], SessionPlan]) -> None:
     """Run a guided session's unfinished steps in order, recomputing the steps after each; may raise `QuitSession`."""
     shown = ""
     while True:
-        election, steps = _plan_with_retry(lambda: plan(office.agenda()))
+        election, steps = result_with_retry(lambda: plan(office.agenda()), _HELP_FOLDER)
         step = next((step for step in steps if not step.done), None)
         if step is None:
             return
@@ -79,16 +81,6 @@ def run_session(office: Office, plan: Callable[[Agenda], SessionPlan]) -> None:
         run_with_retry(step.perform, help_text=step.help)
 
 
-def _plan_with_retry(plan: Callable[[], SessionPlan]) -> SessionPlan:
-    """Compute the steps of a guided session, offering to retry if the election folder cannot be read."""
-    found: list[SessionPlan] = []
-    run_with_retry(
-        lambda: found.append(plan()),
-        help_text=Phrase("The folder cannot be read as it is: fix the problem reported, then try again."),
-    )
-    return found[-1]
-
-
 def quit_session(*_: object) -> NoReturn:
     """Raise `QuitSession`; serves as a menu action and as a signal handler."""
     raise QuitSession
@@ -96,6 +88,13 @@ def quit_session(*_: object) -> NoReturn:
 
 QUIT_ENTRY: Final[MenuEntry] = (LATER, quit_session)
 """The menu entry that quits the session."""
+
+
+def choose_or_quit(entries: Sequence[Phrase], later: Phrase = LATER) -> Phrase:
+    """Ask what to do now, and return the chosen entry; raise `QuitSession` if that is `later`."""
+    if (chosen := entries[choose("What now?", entries)]) is later:
+        raise QuitSession
+    return chosen
 
 
 def run_with_retry(
@@ -133,6 +132,13 @@ def run_with_retry(
             return False
 
 
+def result_with_retry(action: Callable[[], Result], help_text: Phrase, later: Phrase = LATER) -> Result:
+    """Like `run_with_retry`, for an action that cannot be skipped; return its result."""
+    found: list[Result] = []
+    run_with_retry(lambda: found.append(action()), help_text=help_text, later=later)
+    return found[-1]
+
+
 @contextmanager
 def _showing_notices() -> Iterator[None]:
     """Collect the notices issued during a guided step, and show them as soon as it ends, while they can be acted on."""
@@ -149,8 +155,6 @@ def _ask_after_failure(help_text: Phrase, another: Phrase | None, later: Phrase)
     """After a failed step, offer to retry, get help or quit; return True if the user picks the entry `another`."""
     try_again, help_me = Phrase("Try again"), Phrase("Help")
     entries = [try_again, *((another,) if another else ()), later, help_me]
-    while (chosen := entries[choose("What now?", entries)]) is help_me:
+    while (chosen := choose_or_quit(entries, later)) is help_me:
         tell(help_text)
-    if chosen is later:
-        raise QuitSession
-    return another is not None and chosen is another
+    return chosen is another

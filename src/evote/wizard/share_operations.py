@@ -58,6 +58,12 @@ def take_part_in_drill(trustee: Trustee) -> None:
         tell("{who} has posted the drill shares.", who=describe_member(trustee.person))
 
 
+def sign_act(task: Task, trustee: Trustee) -> None:
+    """Sign a verified act, and report it."""
+    trustee.perform(task)
+    tell("Signed by {who}.", who=describe_member(trustee.person))
+
+
 def destroy_share(trustee: Trustee, workers: int | None = None, *, by_hand: bool = False) -> None:
     """Destroy a trustee's key share, and advise them to destroy the USB drive and any copies."""
     with progress_bar("Verifying the record first") as progress:

@@ -20,7 +20,7 @@ from evote.record.quorum_text import advances_quorum
 from evote.wizard.file_transfer import USB_DRIVE_LABEL, exchange_files
 from evote.wizard.prompts import MenuEntry, choose_entry, tell
 from evote.wizard.runner import QUIT_ENTRY, run_with_retry
-from evote.wizard.share_operations import ConcurrentChange, SharePrompt, read_out_act
+from evote.wizard.share_operations import ConcurrentChange, SharePrompt, read_out_act, sign_act
 
 HELP_SHARES = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
@@ -53,7 +53,7 @@ def with_signatures(
 ) -> None:
     """Run an operation that the bureau must sign, such as sealing; if signatures are missing, collect them and retry.
 
-    Return the result of `act`, or None if the proposal changed before a quorum had signed it.
+    The operation is left undone if the proposal changes before a quorum has signed it.
     """
     while True:
         try:
@@ -107,8 +107,7 @@ def _signature_round(
         return [trustee for trustee in keys.trustees if advances_quorum(keys, trustee, collected.act.signers)]
 
     def sign(trustee: TrusteeRecord) -> None:
-        share_prompt.open_share(keys, trustee, verify_unchanged).perform(task)
-        tell("Signed by {who}.", who=describe_member(trustee))
+        sign_act(task, share_prompt.open_share(keys, trustee, verify_unchanged))
 
     while left := still_to_sign():
         signs = trustee_menu(Phrase("{who} signs, at this machine"), left, sign, HELP_SHARES)

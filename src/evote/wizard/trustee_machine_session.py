@@ -44,6 +44,7 @@ from evote.wizard.runner import QuitSession, run_with_retry
 from evote.wizard.share_operations import (
     destroy_share,
     open_with_code,
+    sign_act,
     take_part_in_drill,
     verify_duty,
     warn_before_destroying,
@@ -178,12 +179,7 @@ def _prepare_duty(directory: Path, share_file: Path, keys: KeyRecord, duty: Duty
     task = DutyDialogue().settle(task)
     if task.closing and facts_of(task).trustee in posted_trustees(directory, task.closing):
         tell("Your part was already posted; it will be redone.")
-    return partial(_decrypt if task.closing else _sign, task)
-
-
-def _sign(task: Task, unlocked: Trustee) -> None:
-    unlocked.perform(task)
-    tell("Signed by {who}.", who=describe_member(unlocked.person))
+    return partial(_decrypt if task.closing else sign_act, task)
 
 
 def _decrypt(task: Task, unlocked: Trustee) -> None:

@@ -19,8 +19,8 @@ from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.cli.remote.trustee_link import connecting, is_link, verify_not_a_link
 from evote.cli.terminal import options
-from evote.cli.terminal.console import progress_bar, say
-from evote.cli.terminal.i18n import Misuse, Refusal, translated
+from evote.cli.terminal.console import progress_bar, say, say_each
+from evote.cli.terminal.i18n import Misuse, Refusal, usage_error
 from evote.cli.terminal.prompts import show_command
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.secret_input import ask_code, read_text
@@ -82,11 +82,6 @@ def trustee(
             show_command(_command_line("trustee", *kept))
 
 
-def _verify_personal(state: RemoteState) -> None:
-    if state.you.role == "station":
-        raise Refusal("This is the link of the bureau's laptop, not a trustee's own. Type: evote trustee")
-
-
 def join_by_link(
     link: str | None, copy: Path | None, shares: Path | None, code_file: Path | None, *, again: bool
 ) -> None:
@@ -97,7 +92,8 @@ def join_by_link(
         "ceremony", "join", *([copy] if copy else []), "--relay", "-", *(("--out", shares) if shares else ())
     )
     with resumable_session(resume), connecting(link) as (election, state):
-        _verify_personal(state)
+        if state.you.role == "station":
+            raise Refusal("This is the link of the bureau's laptop, not a trustee's own. Type: evote trustee")
         if state.meeting != "online":
             raise Refusal("No key meeting is open. To do what is due, type: evote trustee")
         files, code = TrusteeFiles.of(election, state, copy, shares), ""
@@ -132,7 +128,7 @@ def sync(
     if copy is None and is_link(link):
         raise Misuse("Give the folder for the copy too: evote sync LINK COPY")
     if remarks is not None and remarks_file is not None:
-        raise click.UsageError(translated("Use --remarks or --remarks-file, not both."))
+        raise usage_error("Use --remarks or --remarks-file, not both.")
     verify_not_a_link(folder := copy or Path(link), remarks_file)
     remarks = read_text(remarks_file).rstrip("\n") if remarks_file else remarks
     with connecting(link if copy else None) as (election, _):
@@ -146,8 +142,7 @@ def sync(
             synced = election.sync(folder, progress)
         for name in synced.sent:
             say("Sent: {name}", name=name)
-        for sentence in describe_refused(synced):
-            say(sentence)
+        say_each(describe_refused(synced))
         say(
             "{folder} is up to date; {number} file was downloaded.",
             "{folder} is up to date; {number} files were downloaded.",
@@ -160,9 +155,7 @@ def sync(
 
 
 def _say_what_is_due(election: RemoteElection, state: RemoteState, files: TrusteeFiles) -> None:
-    """Print the election's stage, and the commands for this participant's duties."""
-    for sentence in describe_stage(state, files.copy):
-        say(sentence)
+    say_each(describe_stage(state, files.copy))
     if commands := list(_due_commands(election, state, files)):
         say("Due now:")
         for command in commands:

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, nullcontext
 from pathlib import Path
 from typing import LiteralString
@@ -36,6 +36,12 @@ def say(
 ) -> None:
     """Translate a message template with its values, and print it on one line without wrapping."""
     console.print(translated(text, plural, number, **values), markup=False)
+
+
+def say_each(sentences: Iterable[Phrase]) -> None:
+    """Print each sentence on its own line, as `say` does."""
+    for sentence in sentences:
+        say(sentence)
 
 
 def say_json(answer: Mapping[str, object]) -> None:

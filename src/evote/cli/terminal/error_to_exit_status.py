@@ -100,7 +100,6 @@ def _failure_as_json(answer: click.ClickException) -> dict[str, object]:
 
 
 def _print_notices(noticed: Notices) -> None:
-    """Print the notices collected during a command, and the names of the files it ignored, to standard error."""
     lines = [translated("Note: {note}", note=note) for note in noticed.sentences.values()]
     if names := sorted(noticed.left_alone):
         lines.append(translated("Ignored and not checked (system or editor leftovers, or copies):"))

@@ -73,6 +73,11 @@ class Unchecked(Refusal):
         self.reason = cause.reason
 
 
+def usage_error(text: LiteralString, **values: object) -> click.UsageError:
+    """Return a translated error that click prints below the command's usage line, with exit status 2."""
+    return click.UsageError(translated(text, **values))
+
+
 def format_error(error: EvoteError) -> str:
     """Format an error as one translated line, with the file or person concerned and the id of the broken rule."""
     text = translated(error)
@@ -113,13 +118,11 @@ def translated(
 
 
 def _on_lang_option(_context: click.Context, _option: click.Parameter, value: str | None) -> None:
-    """Set the output language when click parses `--lang`."""
     if value is not None:
         set_language(cast("Language", value))
 
 
 def _lang_option() -> click.Option:
-    """Return a new `--lang` option, which is added to every command."""
     return click.Option(
         [_OPTION],
         type=click.Choice(LANGUAGES),
@@ -183,7 +186,6 @@ def localised(command: click.Command) -> click.Command:
 
 
 def _translated_help(text: str | None) -> str | None:
-    """Translate a help text, if there is one."""
     return translated(inspect.cleandoc(text)) if text else text
 
 

@@ -79,13 +79,11 @@ def _add_typed(remarks: Remarks | RemoteRemarks) -> None:
 
 
 def _add_file(remarks: Remarks | RemoteRemarks) -> None:
-    """Ask for a text file and append its lines to the bureau's draft observations for the minutes."""
     lines = _saved_lines(remarks)
-    remarks.save_draft("\n".join([*lines, read_text(ask_path("Text file:"))]))
+    remarks.save_draft("\n".join([*lines, read_text(ask_path(Phrase("Text file:")))]))
 
 
 def _remove(remarks: Remarks | RemoteRemarks) -> None:
-    """Ask which line to remove from the bureau's draft observations for the minutes, and remove it once confirmed."""
     lines = _saved_lines(remarks)
     chosen = choose(
         "Which one?", [*(Phrase("{text}", text=shorten(line, 70, placeholder="…")) for line in lines), BACK]

@@ -9,6 +9,7 @@ Spec: ANS-7
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import reduce
 from getpass import getuser
 from pathlib import Path
 from typing import ClassVar
@@ -25,6 +26,12 @@ from evote.storage.files import exists
 
 FILE_PATH = click.Path(dir_okay=False, path_type=Path)
 FOLDER_PATH = click.Path(file_okay=False, path_type=Path)
+Decorator = Callable[[Callable[..., None]], Callable[..., None]]
+
+
+def combined(*parameters: Decorator) -> Decorator:
+    """Return one decorator that adds these arguments and options to a command, in this order."""
+    return lambda command: reduce(lambda inner, add: add(inner), reversed(parameters), command)
 
 
 def disable_echo(context: click.Context, _option: click.Parameter, code_file: Path | None) -> Path | None:
@@ -48,10 +55,12 @@ code_file_option = click.option(
 )
 
 
-def share_arguments(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the parameters of every command that unlocks a trustee's key share: DIR, `--share` and `--code-file`."""
-    share_option = click.option("--share", "share_file", required=True, type=FILE_PATH, help="Share file.")
-    return folder_argument(share_option(code_file_option(command)))
+share_arguments = combined(
+    folder_argument,
+    click.option("--share", "share_file", required=True, type=FILE_PATH, help="Share file."),
+    code_file_option,
+)
+"""The parameters of every command that unlocks a trustee's key share."""
 
 
 signed_option = click.option(
@@ -62,7 +71,6 @@ signed_option = click.option(
 
 
 def _login_name() -> str:
-    """Return the current user's login name."""
     try:
         return printable(getuser()) or "unknown"
     except (OSError, KeyError, ImportError):  # a user without a name, or no `pwd` module to look it up

@@ -53,10 +53,7 @@ def heading(title: LiteralString | Phrase, mode: Mode) -> None:
 
 def say_mode(mode: Mode) -> None:
     """Show prominently whether this is a rehearsal or a real election."""
-    if mode == "TEST":
-        line = translated("*** REHEARSAL / TEST: THIS DOES NOT COUNT ***")
-    else:
-        line = translated("REAL ELECTION")
+    line = translated("*** REHEARSAL / TEST: THIS DOES NOT COUNT ***" if mode == "TEST" else "REAL ELECTION")
     console.print(Text(line, style="bold"), markup=False)
 
 
@@ -107,27 +104,21 @@ def ask_text(question: Phrase) -> str:
 
 def _read(prompt: str, shown: Echo) -> str:
     """Read a line from the user, asking again if it cannot be decoded."""
+    prompt = "\n".join(_wrap(prompt)) + " "
     while True:
         with keyboard() as keys, suppress(UnicodeDecodeError):
-            found = keys.line(_format_prompt(prompt), shown) if keys else input(_format_prompt(prompt))
+            found = keys.line(prompt, shown) if keys else input(prompt)
             if "\ufffd" not in found:
                 return found
         tell("This cannot be read; type it again.")
 
 
-def _format_prompt(prompt: str) -> str:
-    """Wrap a prompt to the terminal's width and append a space."""
-    return "\n".join(_wrap(prompt)) + " "
-
-
-def ask_path(
-    question: LiteralString | Phrase, default: Path | None = None, *, before_a_code: bool = False
-) -> Path:
+def ask_path(question: Phrase, default: Path | None = None, *, before_a_code: bool = False) -> Path:
     """Ask for a path, typed or pasted from a file manager; raise `GoBack` if the user cancels.
 
     With `before_a_code`, input that does not look like a path is masked: it may be an activation code typed too early.
     """
-    prompt = translated("{question} (0 = back)", question=_phrase(question))
+    prompt = translated("{question} (0 = back)", question=question)
     prompt += f" [{printable(default)}]" if default else ""
     fits: Callable[[str], bool] = _looks_like_a_path if before_a_code else bool
     while (typed := ask_line(prompt, fits)) != _BACK:
@@ -170,10 +161,10 @@ def pasted_path(typed: str) -> Path:
     return next(filter(_may_exist, paths), paths[-1])
 
 
-def confirm(question: LiteralString | Phrase) -> bool:
+def confirm(question: Phrase) -> bool:
     """Ask a yes/no question, with no default."""
     while True:
-        prompt = translated("{question} (yes/no)", question=_phrase(question))
+        prompt = translated("{question} (yes/no)", question=question)
         found = ask_line(
             prompt, lambda typed: any(word.startswith(typed.lower()) for word in _YES + _NO)
         ).lower()
@@ -205,11 +196,6 @@ def ask_new_secret(question: LiteralString | Phrase) -> str:
     while (first := ask_hidden(question)) != ask_hidden("Type it again:"):
         tell("The entries do not match; type both again.")
     return first
-
-
-def _phrase(text: LiteralString | Phrase) -> Phrase:
-    """Wrap a message template in a `Phrase`, unless it is one already."""
-    return Phrase(text) if isinstance(text, str) else text
 
 
 def press_enter(what: LiteralString | Phrase) -> None:

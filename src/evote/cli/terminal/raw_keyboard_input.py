@@ -116,7 +116,6 @@ class Keyboard(ABC):
                 lines.append("")
 
     def _discard_input(self) -> None:
-        """Discard whatever was typed before a prompt."""
         self._reset(raw=True)
         self._keys.clear()
         self._resumed = False

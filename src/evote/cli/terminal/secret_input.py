@@ -45,6 +45,15 @@ def ask_without_echo(text: Phrase, option: str) -> str:
         ) from None
 
 
+def ask_secret(question: Phrase, option: str, *, twice: bool) -> str:
+    """Like `ask_without_echo`; with `twice`, ask until two entries match."""
+    while True:
+        secret = ask_without_echo(question, option)
+        if not twice or ask_without_echo(Phrase("Type it again:"), option) == secret:
+            return secret
+        click.echo(translated("The entries do not match; type both again."), err=True)
+
+
 def ask_phrase(name: str, phrase_file: Path | None, *, twice: bool) -> str:
     """Return a participant's secret words for a drawing of lots, from a file or a hidden prompt; may be ""."""
     if phrase_file is not None:
@@ -52,11 +61,7 @@ def ask_phrase(name: str, phrase_file: Path | None, *, twice: bool) -> str:
     question = Phrase(
         "Words of {name} for the drawing (hidden now, published later; may be empty):", name=name
     )
-    while True:
-        words = ask_without_echo(question, "--phrase-file")
-        if not twice or ask_without_echo(Phrase("Type it again:"), "--phrase-file") == words:
-            return words
-        click.echo(translated("The entries do not match; type both again."), err=True)
+    return ask_secret(question, "--phrase-file", twice=twice)
 
 
 def read_codes(path: Path) -> dict[str, str]:

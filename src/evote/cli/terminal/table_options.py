@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -12,6 +12,7 @@ import click
 
 from evote.cli.terminal.console import say
 from evote.cli.terminal.i18n import translated
+from evote.cli.terminal.options import combined
 from evote.errors import ParameterError
 from evote.notices import notice
 from evote.phrases import Joined, Phrase
@@ -25,21 +26,17 @@ def _parse_choices(_context: click.Context, _option: click.Parameter, given: Seq
     return {name.strip(): heading.strip() for name, _, heading in (choice.partition("=") for choice in given)}
 
 
-def table_options(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the options that `reading_table` takes as keyword arguments."""
-    options = (
-        click.option("--column", "choices", multiple=True, callback=_parse_choices, metavar="NAME=HEADING",
-                     help="Read the column with this heading or letter as NAME; NAME= reads none. May be repeated."),
-        click.option("--sheet", default="", help="The workbook's sheet to read."),
-        click.option("--header-line", type=click.IntRange(0, 100), default=0,
-                     help="The line of the headings; by default it is searched for."),
-        click.option("--skip-line", "skip_lines", type=int, multiple=True,
-                     help="Leave out this line, such as a total. May be repeated."),
-        click.option("--skip-hidden", is_flag=True, help="Leave out the rows that are hidden, as by a filter."),
-    )  # fmt: skip
-    for option in reversed(options):
-        command = option(command)
-    return command
+table_options = combined(
+    click.option("--column", "choices", multiple=True, callback=_parse_choices, metavar="NAME=HEADING",
+                 help="Read the column with this heading or letter as NAME; NAME= reads none. May be repeated."),
+    click.option("--sheet", default="", help="The workbook's sheet to read."),
+    click.option("--header-line", type=click.IntRange(0, 100), default=0,
+                 help="The line of the headings; by default it is searched for."),
+    click.option("--skip-line", "skip_lines", type=int, multiple=True,
+                 help="Leave out this line, such as a total. May be repeated."),
+    click.option("--skip-hidden", is_flag=True, help="Leave out the rows that are hidden, as by a filter."),
+)  # fmt: skip
+"""The options that `reading_table` takes as keyword arguments."""
 
 
 @contextmanager

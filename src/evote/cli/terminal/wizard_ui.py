@@ -25,14 +25,17 @@ class TerminalUI(WizardUI):
     """The terminal user interface of the guided sessions: plain text in reading order, and typed answers."""
 
     is_terminal = True
+    show_text = staticmethod(prompts.tell)
     show_digest = staticmethod(console.say_digest)
     waiting = staticmethod(console.spinner)
     progress = staticmethod(console.progress_bar)
     confirm = staticmethod(prompts.confirm)
     choose = staticmethod(prompts.choose)
+    ask_receipts = staticmethod(prompts.ask_text)
     ask_hidden = staticmethod(prompts.ask_hidden)
     ask_new_secret = staticmethod(prompts.ask_new_secret)
     ask_new_code = staticmethod(prompts.ask_new_code)
+    show_new_code = staticmethod(prompts.show_new_code)
 
     @property
     def language(self) -> Language:
@@ -47,9 +50,6 @@ class TerminalUI(WizardUI):
 
     def set_current_person(self, who: Phrase) -> None:
         """Do nothing: on a terminal, every prompt already names the trustee who is to answer."""
-
-    def show_text(self, text: Phrase) -> None:
-        prompts.tell(text)
 
     def show_command(self, command: Phrase) -> None:
         prompts.show_command(command)
@@ -79,21 +79,14 @@ class TerminalUI(WizardUI):
     def ask(self, question: Phrase) -> str:
         return prompts.ask_line(translated(question))
 
-    def ask_receipts(self, question: Phrase) -> str:
-        return prompts.ask_text(question)
-
-    def show_new_code(self, name: str, code: str) -> None:
-        prompts.show_new_code(name, code)
-
     def ask_remarks(self, remarks: RemarksDraft) -> str:
         from evote.cli.terminal.minutes_remarks_prompt import ask_own_remarks, write_observations
         from evote.wizard.remote_remarks import RemoteRemarks
 
         if isinstance(remarks, RemoteRemarks) and remarks.is_personal:
             return ask_own_remarks()
-        return write_observations(
-            cast("Remarks | RemoteRemarks", remarks)
-        )  # it also offers the file to an editor
+        # This also offers the file to an editor.
+        return write_observations(cast("Remarks | RemoteRemarks", remarks))
 
     def ask_path(self, question: Phrase, purpose: PathPurpose) -> Path:
         return prompts.ask_path(question)

@@ -14,12 +14,12 @@ from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
 from threading import Thread
-from typing import Any, Final, LiteralString, TypeVar, cast
+from typing import Any, Final, TypeVar, cast
 
 import click
 
 from evote.cli.terminal.console import console, progress_bar, say, say_json
-from evote.cli.terminal.i18n import Misuse, Refusal, escape_controls, translated
+from evote.cli.terminal.i18n import Misuse, Refusal, escape_controls, translated, usage_error
 from evote.cli.terminal.options import json_option, open_record_argument, verify_exist, workers_option
 from evote.cli.terminal.report_format import print_finding, print_report, report_data
 from evote.errors import REFUSALS, CouldNotCheck, ParameterError
@@ -33,11 +33,6 @@ from evote.verify.worked_equation_examples import equation_values
 
 ELECTION_ID_BYTES = 32
 _SHOWN_DIGITS = 24
-
-
-def _usage_error(sentence: LiteralString) -> click.UsageError:
-    """Return a click usage error (exit status 2) with a translated message."""
-    return click.UsageError(translated(sentence))
 
 
 @click.command()
@@ -93,21 +88,21 @@ def verify(
     """
     if rule is not None:
         if expected is not None or cluster or since is not None:
-            raise _usage_error("--explain only works with --until, --workers and --json.")
+            raise usage_error("--explain only works with --until, --workers and --json.")
         if record is not None:
             open_record_argument(record)
         raise SystemExit(explain(rule, record, until, workers, as_json=as_json))
     if record is None:
-        raise _usage_error("Specify the record folder.")
+        raise usage_error("Specify the record folder.")
     if str(record).startswith(("http:", "https:")):
-        raise _usage_error(
+        raise usage_error(
             "RECORD must be a folder. To verify a URL, use tools/verify_record.py from the sources."
         )
     election = _parse_election_id(expected)
     if cluster and since is not None:
-        raise _usage_error("--since relies on what this machine has verified itself: use it without --dask.")
+        raise usage_error("--since relies on what this machine has verified itself: use it without --dask.")
     if source and not cluster:
-        raise _usage_error("--bundles-from is for cluster workers: add --dask.")
+        raise usage_error("--bundles-from is for cluster workers: add --dask.")
     open_record_argument(record)
     verify_exist(since)
     chosen = cluster_engine(cluster, source or str(record.resolve())) if cluster else local_engine(workers)
@@ -135,7 +130,7 @@ def _parse_election_id(expected: str | None) -> bytes:
     except ValueError:
         election = b""
     if expected is not None and len(election) != ELECTION_ID_BYTES:
-        raise _usage_error("An election id is 64 hexadecimal digits.")
+        raise usage_error("An election id is 64 hexadecimal digits.")
     return election
 
 

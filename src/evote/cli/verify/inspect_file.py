@@ -79,7 +79,6 @@ _Formatter = Callable[[Path, bytes, int], Iterator[str]]
 
 
 def _formatter_for(file: Path) -> _Formatter:
-    """Choose the function that formats a file of the election record for `evote inspect`, from the file's path."""
     parts = file.absolute().parts
     if "ballots" in parts and file.suffix != ".json":
         return _format_ballot_bundle
@@ -91,7 +90,6 @@ def _formatter_for(file: Path) -> _Formatter:
 
 
 def _format_document(file: Path, data: bytes, most: int) -> Iterator[str]:
-    """Format a JSON document of a record: a sentence on its type, then its fields."""
     value = _parse_json(file, data)
     kind = _KINDS.get(str(value.get("type"))) if isinstance(value, dict) else None
     yield translated(kind or "A file of another kind.")
@@ -153,7 +151,6 @@ def _format_bytes(data: bytes) -> str:
 
 
 def _format_checkpoint(_file: Path, data: bytes, _most: int) -> Iterator[str]:
-    """Format a checkpoint of the log: its signed text and its signers."""
     text, signatures = split_note(data)
     yield translated(
         "A checkpoint of the log: its name, how many entries it has, their root, signatures (BRD-7)."
@@ -165,7 +162,6 @@ def _format_checkpoint(_file: Path, data: bytes, _most: int) -> Iterator[str]:
 
 
 def _format_hash_tile(file: Path, data: bytes, most: int) -> Iterator[str]:
-    """Format a tile of the log's Merkle tree, one hash per line."""
     level, number, width = parse_tile_path(file.as_posix())
     yield translated(
         "A tile: {number} hash of level {level} of the log's tree (BRD-10).",
@@ -179,7 +175,6 @@ def _format_hash_tile(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 
 def _format_entry_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
-    """Format a file of consecutive public log entries, with one entry's kind and digest per line."""
     _, number, width = parse_tile_path(file.as_posix())
     yield translated("A bundle of {entries} of the log (BRD-11).", entries=entries_in_words(width))
     for place, line in enumerate(unpack_entries(data, width)[:most], number * TILE_WIDTH):
@@ -189,7 +184,6 @@ def _format_entry_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
 
 
 def _format_ballot_bundle(file: Path, data: bytes, most: int) -> Iterator[str]:
-    """Format the first `most` ballots in one of the record's files of encrypted ballots."""
     _, number, width = parse_tile_path(file.as_posix())
     yield translated(
         "A bundle of the ballots named in {entries} of the log (BRD-12).", entries=entries_in_words(width)

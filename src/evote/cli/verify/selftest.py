@@ -212,13 +212,15 @@ def selftest(out: Path | None, verifier: str | None, *, as_json: bool) -> None:
                 _say_judgement(specimen, answer, rightly=rightly)
     if as_json:
         say_json({"passed": not wrong, "records": answers})
+    elif wrong:
+        say("FAILED: {wrong} of {records} records were judged wrongly. Do not rely on this verifier.",
+            wrong=wrong, records=len(answers))  # fmt: skip
     else:
-        _say_summary(len(answers), wrong)
+        say("PASSED: all {records} records were judged correctly.", records=len(answers))
     raise SystemExit(1 if wrong else 0)
 
 
 def _say_judgement(specimen: Specimen, answer: Judgement, *, rightly: bool) -> None:
-    """Print one test record's description and verdict, and the expected verdict if that differs."""
     named = [check for check in answer.checks if check in specimen.checks] or answer.checks
     verdict = {
         True: Phrase("Verified."),
@@ -242,17 +244,7 @@ def _say_judgement(specimen: Specimen, answer: Judgement, *, rightly: bool) -> N
     )
 
 
-def _say_summary(records: int, wrong: int) -> None:
-    """Print whether the self-test passed, and how many records were judged wrongly."""
-    if wrong:
-        say("FAILED: {wrong} of {records} records were judged wrongly. Do not rely on this verifier.",
-            wrong=wrong, records=records)  # fmt: skip
-    else:
-        say("PASSED: all {records} records were judged correctly.", records=records)
-
-
 def _as_dict(specimen: Specimen, answer: Judgement, *, rightly: bool) -> dict[str, object]:
-    """Return one test record's result as the object that `--json` prints."""
     return {
         "name": specimen.name,
         "right": specimen.right,
