@@ -10,7 +10,7 @@ from functools import cache
 from pathlib import Path
 
 from evote.frontend.files import client_folder
-from voting_site import theme_colour_contrast
+from voting_site.theme_colour_contrast import DEFAULT, TINTS, tint
 
 PACKAGE = Path(__file__).parent
 FOLDERS = {"site": PACKAGE / "static", "client": client_folder()}
@@ -25,12 +25,16 @@ def static_file(name: str) -> Path:
 
 
 @cache
+def static_names() -> frozenset[str]:
+    """Return the names of all files that are served under `/static/`."""
+    found = ((part, root, path) for part, root in FOLDERS.items() for path in root.rglob("*"))
+    return frozenset(f"{part}/{path.relative_to(root)}" for part, root, path in found if path.is_file())
+
+
+@cache
 def script_names() -> tuple[str, ...]:
     """Return the sorted names of all JavaScript files that a page can load."""
-    found = (
-        f"{part}/{path.relative_to(root)}" for part, root in FOLDERS.items() for path in root.rglob("*.js")
-    )
-    return tuple(sorted(found))
+    return tuple(sorted(name for name in static_names() if name.endswith(".js")))
 
 
 @cache
@@ -63,12 +67,9 @@ def style_sheet(accent: str) -> str:
         static_file(f"site/{name}.css").read_text(encoding="utf-8")
         for name in ("site", "questions", "results")
     )
-    sheet = "".join(parts).replace(theme_colour_contrast.DEFAULT, accent)
-    for name in theme_colour_contrast.TINTS:
-        sheet = sheet.replace(
-            theme_colour_contrast.tint(theme_colour_contrast.DEFAULT, name),
-            theme_colour_contrast.tint(accent, name),
-        )
+    sheet = "".join(parts).replace(DEFAULT, accent)
+    for name in TINTS:
+        sheet = sheet.replace(tint(DEFAULT, name), tint(accent, name))
     return re.sub(r"\s*\n\s*", "\n", re.sub(r"(?s)/\*.*?\*/", "", sheet)).strip()
 
 

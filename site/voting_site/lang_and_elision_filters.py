@@ -17,9 +17,8 @@ def as_written(title: str) -> str:
     """Wrap an untranslated title in `<span lang>` for screen readers if the election's language is not the page's."""
     if not title or not current_vote().folders:  # the desk shows ballots without an election
         return title
-    from voting_site.elections.registry import (
-        served_elections,  # needs the site's database, which a laptop lacks
-    )
+    # It needs the site's database, which a laptop lacks.
+    from voting_site.elections.registry import served_elections
 
     written_in = served_elections()[0].manifest.languages[0]
     return title if written_in == language() else format_html('<span lang="{}">{}</span>', written_in, title)

@@ -109,7 +109,7 @@ def _page(letter: Letter, url: str, number_name: str) -> dict[str, object]:
     return {
         "recipient": [_one_line(letter.name), *filter(None, _lines(letter.address))],
         "steps": _steps(letter, url, number_name),
-        "qr": _qr_code(letter.link),
+        "qr": qr_code(letter.link),
     }
 
 
@@ -134,7 +134,7 @@ def _steps(letter: Letter, url: str, number_name: str) -> list[tuple[str, str]]:
     ]
 
 
-def _qr_code(link: str) -> str:
+def qr_code(link: str) -> str:
     """Return a QR code as SVG."""
     picture = io.BytesIO()
     segno.make_qr(link, error="m").save(picture, kind="svg", border=0)

@@ -34,9 +34,8 @@ def headers_and_preferences(
             if (chosen := request.GET.get(name, "")) in values:
                 rest = request.GET.copy()
                 del rest[name]
-                here = escape_leading_slashes(
-                    request.get_full_path().partition("?")[0]
-                )  # //… is another site
+                # A path that begins with // would be another site.
+                here = escape_leading_slashes(request.get_full_path().partition("?")[0])
                 changed = HttpResponseRedirect(f"{here}?{rest.urlencode()}" if rest else here)
                 changed.set_cookie(cookie, chosen, samesite="Lax")
                 return changed

@@ -8,11 +8,9 @@ from django.contrib.auth.models import User
 from voting_site.models import OfficerVote
 from voting_site.votes import Vote
 
-BUREAU, HELP_DESK, ORGANISER = (
-    "voting_site.see_turnout",
-    "voting_site.help_voters",
-    "voting_site.prepare_elections",
-)
+BUREAU = "voting_site.see_turnout"
+HELP_DESK = "voting_site.help_voters"
+ORGANISER = "voting_site.prepare_elections"
 
 
 def has_permission(user: object, permission: str, vote: Vote) -> bool:

@@ -234,11 +234,8 @@ def event_topics() -> list[str]:
     titles: list[str] = []
     for contest in (contest for served in served_elections() for contest in served.manifest.contests):
         first, *others = contest.questions
-        titles += (
-            [contest.body]
-            if first.seats and not others
-            else [question.title for question in contest.questions]
-        )
+        elects_body = first.seats and not others
+        titles += [contest.body] if elects_body else [question.title for question in contest.questions]
     return list(dict.fromkeys(titles))
 
 

@@ -160,11 +160,9 @@ def candidate_names(option: Option) -> str:
 
 def subject_of(contests: Iterable[AnyContest]) -> Subject:
     """Return what some contests ask voters to choose: "lists", "candidates", "questions" or "both" (a mix)."""
-    questions = [text for contest in contests for text in question_texts(contest)]
-    if all(text.kind == "lists" for text in questions):
+    texts = [text for contest in contests for text in question_texts(contest)]
+    if all(text.kind == "lists" for text in texts):
         return "lists"
-    people = {
-        not path.question.options or any(option.candidates for option in path.question.options)
-        for path in questions
-    }
+    offers = (text.question.options for text in texts)
+    people = {not options or any(option.candidates for option in options) for options in offers}
     return "both" if len(people) > 1 else "candidates" if True in people else "questions"

@@ -80,7 +80,7 @@ def save(changed: SiteSettings) -> None:
     """Store the settings atomically, with the passwords encrypted under the site's secret key."""
     values = asdict(changed)
     for account in (values["mail"], values["bounces"]):
-        account["password"] = _password_cipher().encrypt(account["password"].encode()).decode()
+        account["password"] = cipher_for("mail password").encrypt(account["password"].encode()).decode()
     file: Path = settings.SITE_SETTINGS_FILE
     write_durably(file, json.dumps(values, indent=2).encode(), mode=0o600)
 
@@ -92,7 +92,7 @@ def _parse(data: bytes) -> SiteSettings | None:
         return None
     for account in filter(None, (values["mail"], values.get("bounces"))):
         try:
-            account["password"] = _password_cipher().decrypt(account["password"]).decode()
+            account["password"] = cipher_for("mail password").decrypt(account["password"]).decode()
         except InvalidToken:
             # The site's secret was replaced. The page must stay reachable, to type the password again.
             account["password"], values["mail_works"] = "", False
@@ -100,8 +100,9 @@ def _parse(data: bytes) -> SiteSettings | None:
     return SiteSettings(**values | accounts | {"alerts_to": tuple(values["alerts_to"])})
 
 
-def _password_cipher() -> Fernet:
-    return Fernet(base64.urlsafe_b64encode(salted_hmac("mail password", "", algorithm="sha256").digest()))
+def cipher_for(purpose: str) -> Fernet:
+    """Return a cipher for one kind of stored secret, under the site's secret key, which is not in the database."""
+    return Fernet(base64.urlsafe_b64encode(salted_hmac(purpose, "", algorithm="sha256").digest()))
 
 
 class EmailBackend(BaseEmailBackend):

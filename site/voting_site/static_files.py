@@ -11,7 +11,7 @@ from starlette.datastructures import Headers
 from starlette.responses import PlainTextResponse, Response
 from starlette.types import Receive, Scope, Send
 
-from voting_site.asset_digests import FOLDERS, sha256_of, static_file
+from voting_site.asset_digests import sha256_of, static_file, static_names
 from voting_site.security_headers import HEADERS
 
 
@@ -21,23 +21,13 @@ async def serve_static_file(scope: Scope, receive: Receive, send: Send) -> None:
     response: Response
     if scope["method"] not in ("GET", "HEAD"):
         response = PlainTextResponse("Method Not Allowed", 405, HEADERS)
-    elif name not in _names():
+    elif name not in static_names():
         response = PlainTextResponse("Not Found", 404, HEADERS)
     else:
         response = _response(name, compressed="gzip" in asked.get("accept-encoding", ""))
         if sha256_of(name) in asked.get("if-none-match", ""):
             response = Response(status_code=304, headers=_headers(name))
     await response(scope, receive, send)
-
-
-@cache
-def _names() -> frozenset[str]:
-    return frozenset(
-        f"{part}/{path.relative_to(root)}"
-        for part, root in FOLDERS.items()
-        for path in root.rglob("*")
-        if path.is_file()
-    )
 
 
 @cache

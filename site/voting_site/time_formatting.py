@@ -68,11 +68,8 @@ def _calendar_names(_language: Language) -> list[str]:
 def steady_offset(now: int) -> str:
     """Return the vote's UTC offset in seconds, or an empty string within a day of a daylight saving change."""
     before, after = (localtime(from_timestamp(now + days * 86_400)).strftime("%z") for days in (-1, 1))
-    return (
-        f"{(localtime(from_timestamp(now)).utcoffset() or timedelta()).total_seconds():.0f}"
-        if before == after
-        else ""
-    )
+    offset = localtime(from_timestamp(now)).utcoffset() or timedelta()
+    return f"{offset.total_seconds():.0f}" if before == after else ""
 
 
 @register.filter

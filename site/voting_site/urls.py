@@ -21,7 +21,6 @@ from voting_site.outbox.reports import delivery_report
 from voting_site.pages import (
     attendance_proof_views,
     ballot_counting_unit_lookup,
-    candidate_and_motion_downloads,
     custom_pages,
     offline_check_page,
     proxies,
@@ -30,36 +29,25 @@ from voting_site.pages import (
     views,
     vote_list,
 )
+from voting_site.pages.candidate_and_motion_downloads import printed_lists, profession
+
+_BALLOT = "scrutins/<slug:election>/<slug:contest>"
 
 urlpatterns = [
     path("", views.home, name="home"),
     path("e/", require_GET(vote_list.vote_list), name="votes"),
     path("", include("voting_site.sign_in.urls")),
     path("scrutins/", views.dashboard, name="dashboard"),
-    path("scrutins/<slug:election>/<slug:contest>/", views.vote, name="vote"),
-    path("scrutins/<slug:election>/<slug:contest>/proxy/<slug:proxy>/", views.vote, name="vote-by-proxy"),
+    path(f"{_BALLOT}/", views.vote, name="vote"),
+    path(f"{_BALLOT}/proxy/<slug:proxy>/", views.vote, name="vote-by-proxy"),
     path("proxy/<slug:election>/revoke/", proxies.revoke, name="revoke-proxy"),
-    path(
-        "scrutins/<slug:election>/<slug:contest>/attendance/",
-        attendance_proof_views.by_mail,
-        name="attendance",
-    ),
-    path(
-        "scrutins/<slug:election>/<slug:contest>/attendance.pdf",
-        attendance_proof_views.download,
-        name="attendance-pdf",
-    ),
+    path(f"{_BALLOT}/attendance/", attendance_proof_views.by_mail, name="attendance"),
+    path(f"{_BALLOT}/attendance.pdf", attendance_proof_views.download, name="attendance-pdf"),
     path("attendance/", attendance_proof_views.check, name="check-attendance"),
     path("lists/", views.lists, name="lists"),
     path("lists/<slug:election>/<slug:contest>/", views.contest_lists, name="contest-lists"),
-    path(
-        "lists/<slug:election>/<slug:contest>.pdf",
-        candidate_and_motion_downloads.printed_lists,
-        name="printed-lists",
-    ),
-    path(
-        "professions/<slug:election>/<str:file>", candidate_and_motion_downloads.profession, name="profession"
-    ),
+    path("lists/<slug:election>/<slug:contest>.pdf", printed_lists, name="printed-lists"),
+    path("professions/<slug:election>/<str:file>", profession, name="profession"),
     path("proof/", views.proof, name="proof"),
     path("proof/offline.html", offline_check_page.offline, name="offline"),
     path("proof/units.json", ballot_counting_unit_lookup.units),

@@ -231,10 +231,7 @@ def _read(file: Path, name: str) -> Vote | None:
         return _parse(file.read_bytes(), name, settings.DESK)
     except (FileNotFoundError, NotADirectoryError):
         return None
-    except (
-        PermissionError,
-        IsADirectoryError,
-    ):  # any other error is the disk's, and must not look like a 404
+    except (PermissionError, IsADirectoryError):  # any other is the disk's, and must not look like a 404
         return _parse(b"", name, settings.DESK)
 
 

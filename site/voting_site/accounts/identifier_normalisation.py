@@ -40,10 +40,8 @@ def begins_with_department(typed: str) -> bool:
 
     Such a text is not stored without its department: it may as well be a longer number that was mistyped.
     """
-    return (
-        re.fullmatch(rf"{_DEPARTMENT}[0-9]{{4,6}}[A-Z]?", normal_identifier(typed).replace(".", ""))
-        is not None
-    )
+    text = normal_identifier(typed).replace(".", "")
+    return re.fullmatch(rf"{_DEPARTMENT}[0-9]{{4,6}}[A-Z]?", text) is not None
 
 
 def plain_number(typed: str) -> str:

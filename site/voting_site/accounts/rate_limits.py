@@ -34,17 +34,13 @@ def within_limit(key: str, limit: int, *, count: int = 1) -> bool:
     """
     lookup = _counter_lookup(key)
     if count:
-        _add(count, **lookup)
+        with connection.cursor() as cursor:  # one atomic statement, where the ORM needs a transaction
+            cursor.execute(
+                "INSERT INTO accounts_trial (what, hour, count) VALUES (%s, %s, %s) "
+                "ON CONFLICT (what, hour) DO UPDATE SET count = accounts_trial.count + excluded.count",
+                [lookup["what"], lookup["hour"], count],
+            )
     return not RateLimitCounter.objects.filter(**lookup, count__gt=limit).exists()
-
-
-def _add(count: int, what: str, hour: int) -> None:
-    with connection.cursor() as cursor:  # one atomic statement, where the ORM needs a transaction
-        cursor.execute(
-            "INSERT INTO accounts_trial (what, hour, count) VALUES (%s, %s, %s) "
-            "ON CONFLICT (what, hour) DO UPDATE SET count = accounts_trial.count + excluded.count",
-            [what, hour, count],
-        )
 
 
 def refund_attempt(key: str) -> None:

@@ -35,12 +35,9 @@ def voter_id(user: object, vote: Vote | None = None) -> str:
 def voter_users() -> QuerySet[User]:
     """Return the users who are voters of the current vote."""
     voters = User.objects.filter(is_staff=False)
-    prefix = username_of("")
-    return (
-        voters.filter(username__startswith=prefix)
-        if prefix
-        else voters.exclude(username__contains=_SEPARATOR)
-    )
+    if prefix := username_of(""):
+        return voters.filter(username__startswith=prefix)
+    return voters.exclude(username__contains=_SEPARATOR)
 
 
 def full_name_of(voter: str) -> str:

@@ -247,9 +247,8 @@ def serve(folder: Path, template: str | None = None, *, credentials: bool = Fals
     from django.core.management import call_command, execute_from_command_line
 
     execute_from_command_line(["voting_site", "migrate", "--verbosity", "0"])
-    call_command(
-        "load_accounts", str(folder / "voters.csv"), stdout=io.StringIO(), stderr=io.StringIO()
-    )  # the crowd has no accounts
+    # The crowd has no accounts.
+    call_command("load_accounts", str(folder / "voters.csv"), stdout=io.StringIO(), stderr=io.StringIO())
     from voting_site.demo.openid_provider import serve_in_thread
 
     if os.environ["OPENID"]:

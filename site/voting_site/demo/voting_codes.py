@@ -39,10 +39,8 @@ class DemoIssuer:
         election, powers = box.public, base_table(box.public.key)
         for voter, choices in crowd.choices.items():
             for contest, text in choices.items():
-                slot, choice = (
-                    box.slot(voter, contest),
-                    Choice.from_text(text, election.plan(contest).contest),
-                )
+                slot = box.slot(voter, contest)
+                choice = Choice.from_text(text, election.plan(contest).contest)
                 ballot = encrypt_ballot(election, slot, choice, powers=powers)
                 box.cast(
                     voter, ballot.to_bytes(), signature=self._credentials[voter].sign_mark(election, slot)

@@ -62,9 +62,8 @@ def raise_alert(election: str, found: Finding, vote: Vote) -> None:
             if time.monotonic() < _last_raised.get(key, -math.inf) + DUPLICATE_ALERT_SECONDS:
                 return
             _last_raised[key] = time.monotonic()
-        minute = timezone.now().replace(
-            second=0, microsecond=0
-        )  # rounded like the register, since the time shows when somebody voted
+        # Rounded like the register, since the time shows when somebody voted.
+        minute = timezone.now().replace(second=0, microsecond=0)
         file_report(IntegrityReport(vote=vote.key, election=election, time=minute, findings=[found]))
 
     run_in_background(report_unless_duplicate)

@@ -73,9 +73,8 @@ def start_due_mailings() -> None:
                 if (allowed := when_allowed(mailing.kind)) == "never" or (latest and latest != mailing):
                     control.recall(mailing)
                 elif allowed == "now":
-                    (_queue_invitations if mailing.kind == Mailing.Kind.INVITATION else _queue_for_all)(
-                        mailing
-                    )
+                    is_invitation = mailing.kind == Mailing.Kind.INVITATION
+                    (_queue_invitations if is_invitation else _queue_for_all)(mailing)
         except ELECTION_FAILURES as error:
             log_failure(vote, error)
 

@@ -19,7 +19,7 @@ from voting_site.letters import Letter, letters_pdf
 from voting_site.outbox.content import Route
 from voting_site.outbox.messaging import by_mail, by_text
 from voting_site.outbox.models import Mailing
-from voting_site.page_context import overall_status
+from voting_site.page_context import has_voting_codes, overall_status
 from voting_site.sign_in.codes import letter_password
 from voting_site.time_formatting import day_and_time, in_language, time_with_zone, zone_words
 from voting_site.votes import current_vote
@@ -91,11 +91,8 @@ def _invitation(mailing: Mailing, account: Account, values: dict[str, str]) -> t
         number or _("To sign in, you will also need to fill in the field “%(name)s”.") % field,
         _voting_code_notice(),
     ]
-    return (
-        _("Your voter ID: %(event)s") % values,
-        lines,
-        "\n".join(filter(None, (*lines[1:3], number, lines[-1]))),
-    )
+    short = "\n".join(filter(None, (*lines[1:3], number, lines[-1])))
+    return _("Your voter ID: %(event)s") % values, lines, short
 
 
 def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
@@ -118,19 +115,13 @@ def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
             event=_event(),
             hours=_hours(),
             text=invitation.text,
-            needs_voting_code=uses_voting_codes(),
+            needs_voting_code=has_voting_codes(),
         )
 
 
-def uses_voting_codes() -> bool:
-    """Tell whether the current vote's electors need a voting code from the bureau (ELG-4)."""
-    return any(served.manifest.issuer for served in served_elections())
-
-
 def _voting_code_notice() -> str:
-    return (
-        _("You also need the voting code that the election committee sends by letter.") * uses_voting_codes()
-    )
+    notice = _("You also need the voting code that the election committee sends by letter.")
+    return notice if has_voting_codes() else ""
 
 
 def _event() -> str:

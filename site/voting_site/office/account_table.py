@@ -114,11 +114,8 @@ def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = Fa
             for old in (stored_fields(account.user), account.imported) if account else ():
                 if old.get("identifier") and all(old[name] == fields[name] for name in ("email", "phone")):
                     fields = {**fields, "identifier": old["identifier"]}
-            for column, value in (
-                ("voter", voter),
-                ("identifier", fields["identifier"]),
-                ("openid", row["openid"]),
-            ):
+            unique = {"voter": voter, "identifier": fields["identifier"], "openid": row["openid"]}
+            for column, value in unique.items():
                 if value and (first := lines.setdefault((column, value), line)) != line:
                     raise BadLine("it has the same {column} as line {first}", column=column, first=first)
             found[voter] = {**fields, "postal_address": addresses[line]}

@@ -97,9 +97,9 @@ def _election_context(request: HttpRequest, served: ServedElection) -> dict[str,
         "timeline": _timeline(served),
         "check": integrity_scheduler.last_check(served),
         "found": [
-            (counts.time, found[language()])
-            for counts in _with_findings(served)[:HISTORY_LENGTH]
-            for found in counts.findings
+            (report.time, found[language()])
+            for report in _with_findings(served)[:HISTORY_LENGTH]
+            for found in report.findings
         ],
         "checking": integrity_scheduler.is_checking(served),
         "next_check": from_timestamp(due) if due else None,
@@ -142,12 +142,10 @@ def _findings(served: ServedElection) -> Iterator[AttentionItem]:
     for text, (report, found) in latest.items():
         values = {"time": day_and_time(report.time), "text": text}
         if found["kind"] == UNCHECKED:
-            yield AttentionItem(
-                _(
-                    "The check of %(time)s could not be completed, which says nothing about the election. %(text)s"
-                )
-                % values
+            words = _(
+                "The check of %(time)s could not be completed, which says nothing about the election. %(text)s"
             )
+            yield AttentionItem(words % values)
         else:
             yield AttentionItem(_("Found on %(time)s: %(text)s") % values, grave=found["kind"] != NOTICE)
     if integrity_scheduler.is_scheduled(served):

@@ -44,11 +44,8 @@ def correct(account: Account, contacts: Mapping[str, str]) -> None:
     account.imported = as_imported(account)
     values = contacts_of(account) | dict(contacts)
     account.user.email, account.phone, account.postal_address = (values[name] for name in CONTACT_FIELDS)
-    account.identifier, account.is_landline, account.letter_made = (
-        new_identifier(),
-        is_landline(account.phone),
-        None,
-    )
+    account.identifier, account.letter_made = new_identifier(), None
+    account.is_landline = is_landline(account.phone)
     account.save()
     account.user.save(update_fields=["email"])
     sign_out_everywhere(account.user)
@@ -69,11 +66,8 @@ def with_corrections(row: Mapping[str, Any], account: Account, *, overrides: boo
     if row["identifier"] != before["identifier"] and not is_derived:
         return {**row, **merged}
     has_moved = any(merged[name] != present[name] for name in ("email", "phone"))
-    return {
-        **row,
-        **merged,
-        "identifier": new_identifier() if has_moved or not account.identifier else account.identifier,
-    }
+    identifier = new_identifier() if has_moved or not account.identifier else account.identifier
+    return {**row, **merged, "identifier": identifier}
 
 
 def describe_changes(before: Mapping[str, Any], after: Mapping[str, Any]) -> str:

@@ -60,14 +60,11 @@ def mailings(request: HttpRequest) -> HttpResponse:
 
 
 def _describe(mailing: Mailing) -> dict[str, Any]:
-    is_scheduled, pending = (
-        mailing.stage == Mailing.Stage.SCHEDULED,
-        mailing.messages.filter(state__in=PENDING),
-    )
+    is_scheduled = mailing.stage == Mailing.Stage.SCHEDULED
+    pending = mailing.messages.filter(state__in=PENDING)
     addressed, unconfirmed = mailing.addressed, mailing.unconfirmed
-    if (
-        mailing.is_confidential
-    ):  # staying unfinished for one known bad address would tell that its owner abstains
+    # Staying unfinished for one known bad address would tell that its owner abstains.
+    if mailing.is_confidential:
         retried = pending.filter(attempts__gt=0).exclude(status=NOT_WRITTEN)
         pending, count = pending.exclude(pk__in=retried), retried.count()
         addressed, unconfirmed = addressed + count, (unconfirmed + count) // SMALLEST_TOTAL * SMALLEST_TOTAL
@@ -89,10 +86,8 @@ def compose(request: HttpRequest, kind: str) -> HttpResponse:
         raise Http404
     mailing = control.draft(kind)
     unsaved = f"mailing {mailing.vote} {kind}"  # what was previewed outlasts a change of language
-    form, name = (
-        MailingForm(request.POST or request.session.get(unsaved), mailing),
-        request.user.get_username(),
-    )
+    form = MailingForm(request.POST or request.session.get(unsaved), mailing)
+    name = request.user.get_username()
     if form.is_valid():
         request.session[unsaved] = {field: form.data.get(field, "") for field in form.fields}
     recipient = request.POST.get("recipient", name if "@" in name else "").strip()[:254]

@@ -7,7 +7,6 @@ import re
 import smtplib
 import socket
 import ssl
-from dataclasses import replace
 from typing import Any, Final
 
 from django import forms
@@ -42,6 +41,20 @@ _HOST_NAME: Final = RegexValidator(
 def _password_input(autocomplete: str) -> forms.PasswordInput:
     """Return a password field that keeps what was typed when its form, which is never cached, is shown again."""
     return forms.PasswordInput({"autocomplete": autocomplete}, render_value=True)
+
+
+def _host_field(**texts: Any) -> forms.CharField:
+    return forms.CharField(required=False, max_length=253, validators=[_HOST_NAME], **texts)
+
+
+def _user_field(**texts: Any) -> forms.CharField:
+    widget = forms.TextInput({"autocomplete": "off"})
+    return forms.CharField(required=False, max_length=320, validators=[_ONE_LINE], widget=widget, **texts)
+
+
+def _password_field(**texts: Any) -> forms.CharField:
+    widget = _password_input("off")
+    return forms.CharField(required=False, strip=False, max_length=1000, widget=widget, **texts)
 
 
 class OrganiserForm(forms.Form):
@@ -125,12 +138,9 @@ class IdentityForm(forms.Form):
 class MailForm(forms.Form):
     """The mail server. It is tried with a test email before it is saved."""
 
-    mail_host = forms.CharField(
+    mail_host = _host_field(
         label=_("Outgoing mail server (SMTP)"),
         help_text=_("Your email provider’s help pages give it. For example: smtp.example.org"),
-        required=False,
-        max_length=253,
-        validators=[_HOST_NAME],
     )
     mail_port = forms.IntegerField(
         label=_("Port"),
@@ -139,21 +149,11 @@ class MailForm(forms.Form):
         max_value=65535,
         widget=forms.TextInput({"inputmode": "numeric", "class": "short"}),
     )
-    mail_user = forms.CharField(
+    mail_user = _user_field(
         label=_("User name on the mail server"),
         help_text=_("Often the mailbox’s address. Leave it empty if the server asks for none."),
-        required=False,
-        max_length=320,
-        validators=[_ONE_LINE],
-        widget=forms.TextInput({"autocomplete": "off"}),
     )
-    mail_password = forms.CharField(
-        label=_("Password on the mail server"),
-        required=False,
-        strip=False,
-        max_length=1000,
-        widget=_password_input("off"),
-    )
+    mail_password = _password_field(label=_("Password on the mail server"))
     mail_sender = forms.EmailField(
         label=_("Address that the emails come from"),
         help_text=_("If you leave it empty: the user name above, or else your own address."),
@@ -173,12 +173,9 @@ class MailForm(forms.Form):
         """Return the mail server that the valid form describes."""
         host, port, user, password, sender = (self.cleaned_data[name] for name in self.fields)
         # The saved password goes only where it went before; else an organiser could read it at a server of theirs.
-        if (
-            not password
-            and self._saved
-            and (host, port, user) == (self._saved.host, self._saved.port, self._saved.user)
-        ):
-            password = self._saved.password
+        saved = self._saved
+        if not password and saved and (host, port, user) == (saved.host, saved.port, saved.user):
+            password = saved.password
         return MailServer(host, port, user, password, sender or (user if "@" in user else own_address))
 
     def send_test(self, server: MailServer, recipient: str) -> bool:
@@ -248,29 +245,14 @@ class DeliveryForm(forms.Form):
         max_value=1_000_000,
         widget=forms.TextInput({"inputmode": "numeric", "class": "short"}),
     )
-    bounce_host = forms.CharField(
+    bounce_host = _host_field(
         label=_("Incoming mail server (IMAP)"),
         help_text=_(
             "With it, the site reads the undelivered emails in the sender’s mailbox and shows you the wrong addresses."
         ),
-        required=False,
-        max_length=253,
-        validators=[_HOST_NAME],
     )
-    bounce_user = forms.CharField(
-        label=_("User name of the mailbox"),
-        required=False,
-        max_length=320,
-        validators=[_ONE_LINE],
-        widget=forms.TextInput({"autocomplete": "off"}),
-    )
-    bounce_password = forms.CharField(
-        label=_("Password of the mailbox"),
-        required=False,
-        strip=False,
-        max_length=1000,
-        widget=_password_input("off"),
-    )
+    bounce_user = _user_field(label=_("User name of the mailbox"))
+    bounce_password = _password_field(label=_("Password of the mailbox"))
 
     def __init__(self, data: Any, saved: SiteSettings) -> None:
         self._saved = saved.bounces
@@ -338,17 +320,3 @@ class LegalPagesForm(forms.Form):
             if typed != text.source.strip():
                 # If only the other language was filled in, that text was shown, and is the one to change.
                 write_durably(settings.PAGES / text.file.name, f"{typed}\n".encode(), mode=0o644)
-
-
-def changed_settings(
-    identity: IdentityForm, delivery: DeliveryForm, server: MailServer, *, mail_works: bool
-) -> SiteSettings:
-    """Return the site's settings with the values of valid forms, and a mail server."""
-    return replace(
-        site_settings.current(),
-        **identity.cleaned_data,
-        mail=server,
-        mail_works=mail_works,
-        mail_per_minute=delivery.cleaned_data["mail_per_minute"],
-        bounces=delivery.mailbox(),
-    )

@@ -28,8 +28,8 @@ from voting_site.office.site_settings_forms import (
     LegalPagesForm,
     MailForm,
     OrganiserForm,
-    changed_settings,
 )
+from voting_site.officer_permissions import ORGANISER
 
 
 @require_http_methods(["GET", "POST"])
@@ -42,7 +42,7 @@ def set_up(request: HttpRequest, token: str) -> HttpResponse:
     device = TOTPDevice(name="authenticator", key=salted_hmac("first authenticator", token).hexdigest())
     account, identity = OrganiserForm(data, device), IdentityForm(data)
     del identity.fields["alerts_to"]
-    parts = _SettingsForms(request, identity, MailForm(data, None), LegalPagesForm(data))
+    parts = _SettingsForms(request, identity, MailForm(data, None))
     if account.is_valid() & parts.is_valid() and (changed := parts.tested(account.cleaned_data["email"])):
         with hold_lock(settings.SITE_SETTINGS_FILE.with_name("first-run.lock")):
             if not first_run.is_valid(token):  # a second tab was quicker
@@ -79,14 +79,14 @@ def _create_organiser(account: OrganiserForm) -> User:
 
 
 @require_http_methods(["GET", "POST"])
-@officer_required("voting_site.prepare_elections")
+@officer_required(ORGANISER)
 def change_settings(request: HttpRequest) -> HttpResponse:
     """Let an organiser change the site's name, mail server and legal pages; every worker uses them at once."""
     if not settings.SITE_SETTINGS_FILE:
         raise Http404
     data, saved = request.POST if request.method == "POST" else None, site_settings.current()
     identity = IdentityForm(data, initial=vars(saved) | {"alerts_to": ", ".join(saved.alerts_to)})
-    parts = _SettingsForms(request, identity, MailForm(data, saved.mail), LegalPagesForm(data))
+    parts = _SettingsForms(request, identity, MailForm(data, saved.mail))
     if parts.is_valid():
         recipient = cast("User", request.user).email or identity.cleaned_data["alerts_to"][0]
         if changed := parts.tested(recipient):
@@ -110,45 +110,35 @@ def _saved_notice(saved: site_settings.SiteSettings, recipient: str) -> str:
 class _SettingsForms:
     """The forms that both pages have."""
 
-    def __init__(
-        self, request: HttpRequest, identity: IdentityForm, mail: MailForm, pages: LegalPagesForm
-    ) -> None:
-        self._request, self._identity, self._mail, self._pages = request, identity, mail, pages
-        self._delivery = DeliveryForm(mail.data if mail.is_bound else None, site_settings.current())
+    def __init__(self, request: HttpRequest, identity: IdentityForm, mail: MailForm) -> None:
+        data = mail.data if mail.is_bound else None
+        self._request, self._identity, self._mail = request, identity, mail
+        self._delivery, self._pages = DeliveryForm(data, site_settings.current()), LegalPagesForm(data)
+        self._forms = {"identity": identity, "mail": mail, "delivery": self._delivery, "pages": self._pages}
 
     def is_valid(self) -> bool:
-        return (
-            self._identity.is_valid()
-            & self._mail.is_valid()
-            & self._delivery.is_valid()
-            & self._pages.is_valid()
-        )
+        return all(form.is_valid() for form in self._forms.values())
 
     def tested(self, recipient: str) -> site_settings.SiteSettings | None:
         """Send the test email, unless the organiser skips it; return the settings to save, or None if it failed."""
         server, saved = self._mail.server(recipient), site_settings.current()
-        if "untested" in self._request.POST:
-            return changed_settings(
-                self._identity, self._delivery, server, mail_works=saved.mail_works and server == saved.mail
-            )
-        works = self._delivery.try_mailbox() and self._mail.send_test(server, recipient)
-        return changed_settings(self._identity, self._delivery, server, mail_works=True) if works else None
+        is_tested = "untested" not in self._request.POST
+        if is_tested and not (self._delivery.try_mailbox() and self._mail.send_test(server, recipient)):
+            return None
+        return replace(
+            saved,
+            **self._identity.cleaned_data,
+            mail=server,
+            mail_works=is_tested or (saved.mail_works and server == saved.mail),
+            mail_per_minute=self._delivery.cleaned_data["mail_per_minute"],
+            bounces=self._delivery.mailbox(),
+        )
 
     def save(self, changed: site_settings.SiteSettings) -> None:
         self._pages.save()
         site_settings.save(changed)
 
     def render(self, **more: Any) -> HttpResponse:
-        forms = {
-            "identity": self._identity,
-            "mail": self._mail,
-            "delivery": self._delivery,
-            "pages": self._pages,
-        }
-        errors = [
-            field
-            for form in (*filter(None, [more.get("account")]), *forms.values())
-            for field in form
-            if field.errors
-        ]
-        return render(self._request, "office/site-settings.html", forms | more | {"errors": errors})
+        forms = (*filter(None, [more.get("account")]), *self._forms.values())
+        errors = [field for form in forms for field in form if field.errors]
+        return render(self._request, "office/site-settings.html", self._forms | more | {"errors": errors})

@@ -101,10 +101,7 @@ def _new_contacts(row: dict[str, str], account: Account) -> dict[str, str]:
     known, found = (contacts_of(account), as_imported(account)), {}
     for name in ("email", "phone") if sends_texts() else ("email",):
         cell, dropped = row[name].removeprefix("'"), "0+" if name == "phone" else ""
-        if (
-            cell
-            and "•" not in cell
-            and all(cell.lstrip(dropped) != one[name].lstrip(dropped) for one in known)
-        ):
+        is_new = all(cell.lstrip(dropped) != one[name].lstrip(dropped) for one in known)
+        if cell and "•" not in cell and is_new:
             found[name] = cell
     return found

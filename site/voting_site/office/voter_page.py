@@ -17,7 +17,6 @@ from voting_site.accounts.contact_validation import masked_email, masked_phone
 from voting_site.accounts.models import Account, active_accounts, sign_out_everywhere
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.mailings import control, individual, reach, wording
-from voting_site.mailings.wording import uses_voting_codes
 from voting_site.models import HelpDeskAction
 from voting_site.office import corrections
 from voting_site.office.voter_correction_form import CorrectionForm
@@ -78,7 +77,6 @@ def show(request: HttpRequest, key: int, **context: Any) -> HttpResponse:
         "version": _version(account),
         "helped": HelpDeskAction.objects.filter(account=account).select_related("officer")[:20],
         "next": others.filter(pk__gt=key).first() or others.first(),
-        "uses_voting_codes": uses_voting_codes(),
         "gives_number": control.invitation().gives_number,
         "problems": list(outbox.problems()),
     }

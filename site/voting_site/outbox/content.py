@@ -8,12 +8,11 @@ import json
 from dataclasses import asdict, dataclass, field
 from email.utils import formataddr
 
-from cryptography.fernet import Fernet
 from django.core.mail import EmailMessage
-from django.utils.crypto import salted_hmac
 
 from voting_site.outbox.models import EMAIL
 from voting_site.setting_dependent_phrases import organiser_name
+from voting_site.site_settings import cipher_for
 
 
 @dataclass(frozen=True, repr=False)
@@ -64,19 +63,15 @@ class Content:
 
     def encrypt(self) -> str:
         """Return the text to store."""
-        return _cipher().encrypt_at_time(json.dumps(asdict(self)).encode(), 0).decode()
+        return cipher_for("outbox").encrypt_at_time(json.dumps(asdict(self)).encode(), 0).decode()
 
     @classmethod
     def decrypt(cls, stored: str) -> Content:
         """Read a stored text; raise `InvalidToken` if the site's secret has changed."""
-        values = json.loads(_cipher().decrypt(stored))
+        values = json.loads(cipher_for("outbox").decrypt(stored))
         return cls(**values | {"routes": [Route(**route) for route in values["routes"]]})
 
 
 def one_line(text: str) -> str:
     """Return a text for a header: on one line, and without anything that a reader would decode (RFC 2047)."""
     return " ".join(text.splitlines()).replace("=?", "= ?")
-
-
-def _cipher() -> Fernet:
-    return Fernet(base64.urlsafe_b64encode(salted_hmac("outbox", "", algorithm="sha256").digest()))

@@ -12,7 +12,7 @@ from django.utils.translation import ngettext
 
 from voting_site.outbox import channels
 from voting_site.outbox.bounces import reads_bounces
-from voting_site.outbox.models import EMAIL, NOT_WRITTEN, TEXT, Message, Priority, State
+from voting_site.outbox.models import EMAIL, NOT_WRITTEN, TEXT, Channel, Message, Priority, State
 from voting_site.outbox.reports import BOUNCE_MAILBOX
 from voting_site.votes import current_vote
 
@@ -26,35 +26,32 @@ def problems() -> Iterator[str]:
     for name in _channels():
         health = channels.health_of(name)
         provider = _("The mail server") if name == EMAIL else _("The text message service")
-        values = {"provider": provider, "status": health.status}
-        if health.stopped_for:
-            yield (
-                _(
-                    "%(provider)s refuses the site’s account (%(status)s), so sending has stopped. It resumes when the "
-                    "site’s settings are corrected."
-                )
-                % values
-            )
-        elif health.failures and Message.objects.filter(state=State.QUEUED, channel=name).exists():
-            yield _("%(provider)s is not taking messages (%(status)s). The site keeps trying.") % values
-        elif channels.is_down(health) and health.failures:
-            yield _("%(provider)s failed a moment ago (%(status)s).") % values
-        if (allowed := channels.within_daily_limit(health)) == channels.NOTHING:
-            yield _("%(provider)s has reached its daily limit. Even sign-in codes must wait.") % values
-        elif allowed < Priority.BULK:
-            yield (
-                _("%(provider)s is near its daily limit. The rest is kept for sign-in codes; mailings wait.")
-                % values
-            )
+        for words in _channel_problems(health):
+            yield words % {"provider": provider, "status": health.status}
     retried = Message.objects.filter(vote=current_vote().key, state=State.QUEUED, attempts__gt=0)
     if retried.filter(status=NOT_WRITTEN).exists():
         yield _("The site could not write some messages, and keeps trying. Tell its administrator.")
     if reads_bounces() and (health := channels.health_of(BOUNCE_MAILBOX)).failures:
         yield _("The mailbox for returned emails cannot be read (%(status)s).") % {"status": health.status}
     if minutes := code_wait_minutes():
-        yield _("At the provider’s rate limit, a sign-in code now waits for %(time)s.") % {
-            "time": duration(minutes)
-        }
+        words = _("At the provider’s rate limit, a sign-in code now waits for %(time)s.")
+        yield words % {"time": duration(minutes)}
+
+
+def _channel_problems(health: Channel) -> Iterator[str]:
+    if health.stopped_for:
+        yield _(
+            "%(provider)s refuses the site’s account (%(status)s), so sending has stopped. It resumes when the "
+            "site’s settings are corrected."
+        )
+    elif health.failures and Message.objects.filter(state=State.QUEUED, channel=health.name).exists():
+        yield _("%(provider)s is not taking messages (%(status)s). The site keeps trying.")
+    elif channels.is_down(health) and health.failures:
+        yield _("%(provider)s failed a moment ago (%(status)s).")
+    if (allowed := channels.within_daily_limit(health)) == channels.NOTHING:
+        yield _("%(provider)s has reached its daily limit. Even sign-in codes must wait.")
+    elif allowed < Priority.BULK:
+        yield _("%(provider)s is near its daily limit. The rest is kept for sign-in codes; mailings wait.")
 
 
 def resume_all() -> None:

@@ -101,9 +101,8 @@ def place_in_queue(file: Path, ticket: int | None, *, busy: bool) -> Place | Non
             if busy:
                 counters.pause_left = PAUSE_SECONDS
             place = counters.place(ticket)
-            os.pwrite(
-                opened.fileno(), _FORMAT.pack(*astuple(counters)), 0
-            )  # one call, so a kill cannot tear it
+            # One call, so that a kill cannot tear it.
+            os.pwrite(opened.fileno(), _FORMAT.pack(*astuple(counters)), 0)
             return place
     except OSError:
         return None

@@ -65,11 +65,8 @@ class Visit:
     def waiting_page(self, place: Place | None = None) -> Response:
         """Return the page for a place in the queue or, without one, for an outage. It holds the posted form."""
         probe = "/proof/" if self.path in ANONYMOUS_PATHS else _PROBE_PATH
-        pause, size, site = (
-            place.pause if place else RETRY_SECONDS,
-            self.request.cookies.get("text"),
-            site_settings.current(),
-        )
+        pause = place.pause if place else RETRY_SECONDS
+        size, site = self.request.cookies.get("text"), site_settings.current()
         with translation.override(self._language):
             context = {
                 "place": place and {"seconds": place.seconds, **_in_words(place)},

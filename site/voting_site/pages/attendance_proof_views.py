@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import io
 import json
 import re
 from collections.abc import Iterator
@@ -11,7 +10,6 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Literal
 
-import segno
 import typst
 from django.conf import settings
 from django.contrib.auth.decorators import login_required
@@ -34,6 +32,7 @@ from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
 from voting_site.asset_digests import PACKAGE, grouped_hex
 from voting_site.elections.registry import ServedElection, election_or_404, served_elections
+from voting_site.letters import qr_code
 from voting_site.outbox.content import Route
 from voting_site.outbox.messaging import send_and_wait, with_signature
 from voting_site.outbox.models import PENDING, State
@@ -101,8 +100,6 @@ def as_pdf(proof: VerifiedAttendance) -> bytes:
 
     Texts are passed to Typst as data, never as markup.
     """
-    picture = io.BytesIO()
-    segno.make(proof.link, error="m").save(picture, kind="svg", border=0)
     data = {
         "language": language(),
         "accent": settings.ACCENT,
@@ -118,7 +115,7 @@ def as_pdf(proof: VerifiedAttendance) -> bytes:
         ),
         "page": proof.link.partition("?")[0],
         "link": proof.link,
-        "qr": picture.getvalue().decode(),
+        "qr": qr_code(proof.link),
         "election": [_("Election ID"), grouped_hex(proof.served.public.id)],
     }
     layout = (PACKAGE / "documents" / "attendance.typ").read_bytes()
@@ -218,11 +215,8 @@ def check(request: HttpRequest) -> HttpResponse:
 
 def _proofs_in(data: bytes) -> Iterator[VerifiedAttendance]:
     """Extract a proof of having voted from a link, PDF or signed text; yield it if a served election signed it."""
-    link = LINK.search(data)
+    link, start = LINK.search(data), max(0, data.find(ATTENDANCE_NOTE_HEADER.encode()))
+    bare = data[start:].replace(b"\r\n", b"\n").strip() + b"\n"
     for served in served_elections():
         with suppress(*REFUSALS):
-            bare = (
-                data[max(0, data.find(ATTENDANCE_NOTE_HEADER.encode())) :].replace(b"\r\n", b"\n").strip()
-                + b"\n"
-            )
             yield VerifiedAttendance.verified(served, decode_base64url(link[1].decode()) if link else bare)

@@ -47,10 +47,7 @@ def units_of(served: ServedElection) -> tuple[int, ...]:
 
 @lru_cache(maxsize=16)
 def _read_units(served: ServedElection, _head: bytes) -> tuple[int, ...]:
-    """Read, for each public log entry, the index of its ballot's counting unit (the ballots tallied together).
-
-    An entry that is not a ballot gives -1. `_head` is only the cache key, so the log is read again when it grows.
-    """
+    """Read `units_of`. `_head` is only the cache key, so the log is read again when it grows."""
     election = served.public
     indexes = {unit.id: index for index, unit in enumerate(election.manifest.counting.units)}
     ballots = (item.ballot for item in served.record.log(election).items())

@@ -48,9 +48,9 @@ def _withheld(served: ServedElection) -> list[str] | None:
     at_risk = (contest for contest in election.manifest.contests if not contest.accept_small)
     try:
         return [
-            sentence.id
-            for sentence in at_risk
-            if read_contest_result(served.record, election, sentence).is_withheld
+            contest.id
+            for contest in at_risk
+            if read_contest_result(served.record, election, contest).is_withheld
         ]
     except EvoteError:  # ballots can still be checked
         return None

@@ -51,7 +51,7 @@ SHADES = ("first", "second", "third", "fourth")
 
 
 def _translated(sentences: Iterable[Phrase]) -> list[str]:
-    return [translate(language(), candidate) for candidate in sentences]
+    return [translate(language(), sentence) for sentence in sentences]
 
 
 @dataclass(frozen=True)
@@ -85,7 +85,7 @@ class OptionResult:
     @property
     def mean(self) -> Fraction:
         """The mean number of votes per candidate of this candidate list (SEA-13)."""
-        return Fraction(sum(option.votes for option in self.names), len(self.names))
+        return Fraction(sum(candidate.votes for candidate in self.names), len(self.names))
 
 
 @dataclass(frozen=True)
@@ -195,10 +195,7 @@ class DisplayedResult:
         question = self.reading.question
         marked = (*winning_options(question, self.outcome), *self.outcome.median)
         both = zip(question.options, self.outcome.votes, strict=True)
-        rows = [
-            OptionResult(candidate, votes, self._share(candidate, votes), candidate.id in marked)
-            for candidate, votes in both
-        ]
+        rows = [OptionResult(one, votes, self._share(one, votes), one.id in marked) for one, votes in both]
         return sorted(rows, key=lambda row: (-row.votes, not row.wins)) if question.seats else rows
 
     @cached_property
@@ -237,8 +234,8 @@ class DisplayedResult:
         ballots, elected = self.outcome.votes[index], self.reading.elected_places(index)
         both = zip(self.reading.question.options[index].candidates, self.reading.struck(index), strict=True)
         return tuple(
-            CandidateResult(threshold.name, struck, ballots - struck, position in elected)
-            for position, (threshold, struck) in enumerate(both)
+            CandidateResult(candidate.name, struck, ballots - struck, position in elected)
+            for position, (candidate, struck) in enumerate(both)
         )
 
 
@@ -252,7 +249,7 @@ def contest_context(
     )
     outcomes = _outcomes(record, election, _same_college(election.manifest, contest))
     outcomes[contest.id] = reading.outcome
-    quorums = [contest_id for question in contest.questions for contest_id in decision_thresholds(question)]
+    quorums = [limit for question in contest.questions for limit in decision_thresholds(question)]
     return {
         "anchor": contest.id + suffix,
         "contest": contest,
@@ -270,14 +267,11 @@ def _same_college(manifest: Manifest, contest: AnyContest) -> list[AnyContest]:
     """Return the other contests of the same electoral college, where a winner of this one could win a second seat."""
     paired = {other for pair in manifest.pairs.items() if contest.id in pair for other in pair}
     return [
-        voter_contest
-        for voter_contest in manifest.contests
-        if voter_contest is not contest
-        and is_proportional(voter_contest)
-        and (
-            voter_contest.id in paired
-            or (voter_contest.body, voter_contest.college) == (contest.body, contest.college)
-        )
+        other
+        for other in manifest.contests
+        if other is not contest
+        and is_proportional(other)
+        and (other.id in paired or (other.body, other.college) == (contest.body, contest.college))
     ]
 
 

@@ -68,10 +68,7 @@ def _without_candidates(request: HttpRequest) -> Iterator[AnyContest]:
 @login_required
 def vote(request: HttpRequest, election: str, contest: str, proxy: str = "") -> HttpResponse:
     """Show a contest's voting page. Choice, review, encryption and receipt then happen in the browser."""
-    others = {
-        (option.served.name, option.contest.id, option.proxy_key): option
-        for option in voter_contests(request)
-    }
+    others = {(one.served.name, one.contest.id, one.proxy_key): one for one in voter_contests(request)}
     voter_contest = others.pop((election, contest, proxy), None)
     if voter_contest is None and proxy:  # revoked; the list of ballots says so
         return redirect("dashboard")

@@ -33,14 +33,8 @@ def mark_opened(request: HttpRequest, voter_contest: VoterContest) -> None:
 
 def opened_urls(request: HttpRequest, voter_contests: Iterable[VoterContest]) -> list[str]:
     """Return the URLs of the voting pages that the voter has already visited."""
-    _remember(
-        request,
-        [
-            contest
-            for contest in voter_contests
-            if contest.state == "in progress" and not _is_near_closing(contest)
-        ],
-    )
+    in_progress = (contest for contest in voter_contests if contest.state == "in progress")
+    _remember(request, [contest for contest in in_progress if not _is_near_closing(contest)])
     return list(request.session.get(_OPENED_KEY, ()))
 
 

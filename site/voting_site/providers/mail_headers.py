@@ -28,9 +28,8 @@ def add_headers(
     message.extra_headers = message.extra_headers | {
         "Message-ID": f"<{reference}.evote{'' if wants_report else '-unreported'}@{address.rpartition('@')[2]}>",
         "Auto-Submitted": "auto-generated",
-        "X-Auto-Response-Suppress": "DR, RN, NRN, OOF, AutoReply"
-        if wants_report
-        else "All",  # All includes bounces
+        # "All" includes bounces.
+        "X-Auto-Response-Suppress": "DR, RN, NRN, OOF, AutoReply" if wants_report else "All",
     }
 
 

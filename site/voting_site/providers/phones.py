@@ -21,11 +21,9 @@ _MAINLAND_MOBILE: Final = re.compile(r"(0|\+33)((?:6[0-24-8]|7[3-8])[0-9]{7})")
 def mobile_e164(phone: str) -> str:
     """Return a number such as "+33612345678", or "" for a landline or an impossible number."""
     number, kind = _parse(phone)
-    return (
-        phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.E164)
-        if number and kind in _TEXTABLE
-        else ""
-    )
+    if not number or kind not in _TEXTABLE:
+        return ""
+    return phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.E164)
 
 
 def can_receive_texts(phone: str) -> bool:
@@ -60,8 +58,5 @@ def _possible(phone: str, region: str) -> PhoneNumber | None:
     except phonenumbers.NumberParseException:
         return None
     is_possible = phonenumbers.is_possible_number_with_reason(number) == ValidationResult.IS_POSSIBLE
-    return (
-        number
-        if is_possible and not (number.italian_leading_zero and number.country_code in _FRENCH_PLAN)
-        else None
-    )
+    has_extra_zero = number.italian_leading_zero and number.country_code in _FRENCH_PLAN
+    return number if is_possible and not has_extra_zero else None

@@ -89,9 +89,8 @@ def _failed(message: Message, error: DeliveryError, *, is_probe: bool) -> None:
     # If others have left since it failed in this way, the message is at fault, and must not halt the channel again.
     if isinstance(error, Unavailable | NotAuthorised) and not is_probe and message.status == str(error):
         error = Deferred(message.status)
-    if not (
-        isinstance(error, Rejected | Deferred) and message.mailing_id
-    ):  # it could point to one known address
+    # A mailing's refusal could point to one known address.
+    if not (isinstance(error, Rejected | Deferred) and message.mailing_id):
         log.error("A message could not be sent: %s", error)
     _record(partial(outcomes.record_failure, message, error))
 

@@ -8,8 +8,6 @@ the answer reaches the next page in a cookie that holds no name.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable
-from functools import wraps
 from itertools import product
 from typing import Final
 
@@ -36,38 +34,26 @@ _BY_PROXY: Final = "+"  # after the id of a contest
 
 BallotStates = list[tuple[str, str, bool]]
 """For each of a voter's ballots: name of the election, contest id, and whether they have voted."""
-View = Callable[[HttpRequest], HttpResponse]
 
 
-def with_ballot_summary(sign_out: View) -> View:
-    """Decorate the sign-out view so that the next page can list in which contests the voter has and has not voted."""
-
-    @wraps(sign_out)
-    def view(request: HttpRequest) -> HttpResponse:
-        voter = _voter_leaving(request)
-        response = sign_out(request)
-        if "Clear-Site-Data" not in response:  # the request was refused
-            return response
-        ballot_states = None if voter is None else _ballot_states(voter)
-        if settings.KIOSK:
-            return (
-                response if "idle" in request.POST else _kiosk_warning(request, response, ballot_states or [])
-            )
-        if ballot_states is None:
-            delete_summary_cookie(response)
-        else:
-            response.set_cookie(
-                COOKIE,
-                signing.dumps(ballot_states, salt=COOKIE, compress=True),
-                max_age=_cookie_seconds(idle="idle" in request.POST),
-                path=reverse("signed-out"),
-                secure=settings.SESSION_COOKIE_SECURE,
-                httponly=True,
-                samesite="Lax",
-            )
-        return response
-
-    return view
+def with_ballot_summary(request: HttpRequest, response: HttpResponse, voter: str | None) -> HttpResponse:
+    """Let the page after a sign-out list the ballots of a voter, whom `voter_leaving` has named before it."""
+    ballot_states, idle = None if voter is None else _ballot_states(voter), "idle" in request.POST
+    if settings.KIOSK:
+        return response if idle else _kiosk_warning(request, response, ballot_states or [])
+    if ballot_states is None:
+        delete_summary_cookie(response)
+    else:
+        response.set_cookie(
+            COOKIE,
+            signing.dumps(ballot_states, salt=COOKIE, compress=True),
+            max_age=_cookie_seconds(idle=idle),
+            path=reverse("signed-out"),
+            secure=settings.SESSION_COOKIE_SECURE,
+            httponly=True,
+            samesite="Lax",
+        )
+    return response
 
 
 def _cookie_seconds(*, idle: bool) -> int:
@@ -127,7 +113,7 @@ def _voter_signed_in(request: HttpRequest) -> str | None:
     return voter_id(request.user)
 
 
-def _voter_leaving(request: HttpRequest) -> str | None:
+def voter_leaving(request: HttpRequest) -> str | None:
     """Return the id of the voter who is signing out, from the form's signed token or the session; None if unknown."""
     signed_in = _voter_signed_in(request)
     if not (token := request.POST.get("page_voter")):

@@ -67,6 +67,10 @@ def _own_account(request: HttpRequest) -> Account:
     return get_object_or_404(Account, user=request.user)
 
 
+def _to_profile(outcome: str) -> HttpResponse:
+    return redirect(f"{current_vote().path}profile/?passkey={outcome}")
+
+
 @require_POST
 @login_required
 def creation_options(request: HttpRequest) -> HttpResponse:
@@ -95,17 +99,17 @@ def add(request: HttpRequest) -> HttpResponse:
             _pop_challenge(request, "new passkey"), json.loads(request.POST["credential"])
         )
     except Exception:  # noqa: BLE001 - whatever hostile bytes lead to
-        return redirect(f"{current_vote().path}profile/?passkey=failed")
+        return _to_profile("failed")
     data = registration.credential_data
     if data is None or account.passkeys.count() >= MAX_PASSKEYS:
-        return redirect(f"{current_vote().path}profile/?passkey=failed")
+        return _to_profile("failed")
     try:
         with transaction.atomic():
             account.passkeys.create(
                 name=Passkey.name_of(data.credential_id), data=bytes(data), uses=registration.counter
             )
     except IntegrityError:
-        return redirect(f"{current_vote().path}profile/?passkey=failed")
+        return _to_profile("failed")
     send_notice(
         account,
         _("A passkey was added to your account"),
@@ -113,7 +117,7 @@ def add(request: HttpRequest) -> HttpResponse:
         % {"assistance": support_contact()},
         phone_first=True,  # an intruder may have come in through the mailbox
     )
-    return redirect(f"{current_vote().path}profile/?passkey=added")
+    return _to_profile("added")
 
 
 @require_POST
@@ -121,7 +125,7 @@ def add(request: HttpRequest) -> HttpResponse:
 def remove(request: HttpRequest) -> HttpResponse:
     """Delete all of the signed-in voter's passkeys."""
     _own_account(request).passkeys.all().delete()
-    return redirect(f"{current_vote().path}profile/?passkey=removed")
+    return _to_profile("removed")
 
 
 @require_POST
@@ -133,13 +137,13 @@ def request_options(request: HttpRequest) -> HttpResponse:
 @require_POST
 def sign_in(request: HttpRequest) -> HttpResponse:
     """Sign-in view: verify a passkey's signature, then ask the voter for their professional number."""
-    server = _server()
+    server, refusal = _server(), redirect(f"{current_vote().path}sign-in/?failed=passkey")
     try:
         state = _pop_challenge(request, "passkey")
         assertion = AuthenticationResponse.from_dict(json.loads(request.POST["credential"]))
         name, uses = Passkey.name_of(assertion.raw_id), assertion.response.authenticator_data.counter
     except Exception:  # noqa: BLE001 - whatever hostile bytes lead to
-        return redirect(f"{current_vote().path}sign-in/?failed=passkey")
+        return refusal
     known = Passkey.objects.filter(name=name, account__vote=current_vote().key)
     passkey = known.first()
     try:
@@ -147,10 +151,8 @@ def sign_in(request: HttpRequest) -> HttpResponse:
             state, [AttestedCredentialData(bytes(passkey.data))] if passkey else [], assertion
         )
     except Exception:  # noqa: BLE001 - likewise
-        return redirect(f"{current_vote().path}sign-in/?failed=passkey")
+        return refusal
     if not (known.filter(uses__lt=uses) if uses else known.filter(uses=0)).update(uses=uses):
-        return redirect(
-            f"{current_vote().path}sign-in/?failed=passkey"
-        )  # a counter that did not grow means a cloned key
+        return refusal  # a counter that did not grow means a cloned key
     sign_out_previous_user(request)
     return accept_identity(request, "passkeys__name", name)

@@ -33,16 +33,14 @@ from voting_site.outbox.messaging import send_code, send_identifier, send_notice
 from voting_site.outbox.status import code_wait_minutes, duration
 from voting_site.page_context import has_voting_codes, messages_go_to_desk
 from voting_site.setting_dependent_phrases import support_contact
-from voting_site.sign_in.ballot_status_after_sign_out import with_ballot_summary
+from voting_site.sign_in.ballot_status_after_sign_out import voter_leaving, with_ballot_summary
 from voting_site.sign_in.codes import is_code_queued, new_code, use_code, valid_codes
 from voting_site.sign_in.forms import CodeForm, NumberForm, SignInForm
 from voting_site.votes import current_vote
 
 LOGOUT_URL_KEY = "leave"
 """Session key of the URL that signs the browser out of the OpenID provider."""
-PROVEN_IDENTITY_KEY = (
-    "proven"  # in a session: the field of accounts, and its value, that a provider or a passkey vouched for
-)
+PROVEN_IDENTITY_KEY = "proven"
 """Session key of the account field and value that an OpenID provider or a passkey has vouched for."""
 SIGN_OUT_REASONS = ("signed-out", "idle", "everywhere", "here")
 
@@ -180,7 +178,6 @@ def recover(request: HttpRequest) -> HttpResponse:
 
 @csrf_exempt
 @require_POST
-@with_ballot_summary
 def sign_out(request: HttpRequest) -> HttpResponse:
     """Sign the user out, requiring a CSRF token only if the request does not come from the site's own origin.
 
@@ -195,7 +192,7 @@ def _sign_out(request: HttpRequest) -> HttpResponse:
 
     An automatic sign-out after inactivity keeps the stored encrypted ballots that are not acknowledged yet.
     """
-    logout_url = request.session.get(LOGOUT_URL_KEY)
+    voter, logout_url = voter_leaving(request), request.session.get(LOGOUT_URL_KEY)
     reason = next((key for key in SIGN_OUT_REASONS if key in request.POST), "signed-out")
     if reason == "everywhere":
         if not isinstance(request.user, User) or request.user.is_staff:
@@ -208,7 +205,7 @@ def _sign_out(request: HttpRequest) -> HttpResponse:
     response = redirect_off_site(request, f"{logout_url}&state={state}") if logout_url else redirect(after)
     erased = '"cache"' if "idle" in request.POST or settings.DESK else '"cache", "storage"'
     response["Clear-Site-Data"] = '"cache", "cookies", "storage"' if settings.KIOSK else erased
-    return response
+    return with_ballot_summary(request, response, voter)
 
 
 def signed_out_url(reason: str) -> str:

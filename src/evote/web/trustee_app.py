@@ -12,6 +12,7 @@ import logging
 import threading
 from collections import defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
@@ -54,9 +55,7 @@ _BODY_SECONDS: Final = 300.0  # megabytes, over a home connection; only for thos
 _WAIT_SECONDS, _POLL_SECONDS = 10.0, 0.05
 _READ_ATTEMPTS: Final = 3
 _THREADS: Final = 16
-_REQUESTS_EACH: Final = (
-    4  # at once, so that one link cannot take every thread, or fill the memory with bodies
-)
+_REQUESTS_EACH: Final = 4  # at once, so that one link cannot take every thread, or fill memory with bodies
 _ERRORS: Final = {
     "unknown": ("NotSignedIn", HTTPStatus.UNAUTHORIZED),
     "forbidden": ("Forbidden", HTTPStatus.FORBIDDEN),
@@ -225,10 +224,8 @@ async def _read_texts(request: Request, limit: int) -> dict[str, str]:
     found = None
     # Nothing nested is valid, and parsing it could take fifty times its size; text may hold brackets, but is short.
     if len(body) <= _MAX_REMARKS_BYTES or (b"[" not in body and body.count(b":") < 10):
-        try:
+        with suppress(ValueError, RecursionError):
             found = json.loads(body.decode())
-        except (ValueError, RecursionError):
-            found = None
     if not isinstance(found, dict) or not all(isinstance(value, str) for value in found.values()):
         raise _not_understood()
     return found
@@ -389,10 +386,7 @@ class _AnyOrigin:
                 MutableHeaders(scope=message)["Access-Control-Allow-Origin"] = "*"
             await send(message)
 
-        is_preflight = scope["type"] == "http" and scope["method"] == "OPTIONS"
-        app = (
-            Response(status_code=HTTPStatus.NO_CONTENT, headers=_PREFLIGHT_HEADERS)
-            if is_preflight
-            else self._app
-        )
+        app = self._app
+        if scope["type"] == "http" and scope["method"] == "OPTIONS":
+            app = Response(status_code=HTTPStatus.NO_CONTENT, headers=_PREFLIGHT_HEADERS)
         await app(scope, receive, send_to_any_origin)

@@ -11,11 +11,12 @@ from django.core.management.base import CommandError
 from evote.errors import StorageError
 from evote.frontend.files import write_durably
 from evote.frontend.tables import write_table
-from voting_site.accounts.models import Account
+from voting_site.accounts.models import active_accounts
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.models import HelpDeskAction
 from voting_site.sign_in.codes import letter_password
+from voting_site.votes import using_vote
 
 
 class Command(VoteCommand):
@@ -39,13 +40,8 @@ class Command(VoteCommand):
 
     def handle(self, *, file: Path, excel: bool, mark: bool, vote: str, **_: object) -> None:
         """Write every voter's id, name and identifier to a CSV file that only its owner can read."""
-        chosen = chosen_vote(vote)
-        accounts = (
-            Account.objects.filter(vote=chosen.key)
-            .exclude(identifier=None)
-            .select_related("user")
-            .order_by("user__last_name", "pk")
-        )
+        with using_vote(chosen_vote(vote)) as chosen:
+            accounts = active_accounts().order_by("user__last_name", "pk")
         rows = [["voter", "name", "identifier", "password"]]
         for account in accounts:
             identifier, password = account.identifier or "", letter_password(account)
