@@ -381,6 +381,7 @@ def test_trustees_who_made_the_key_earlier_are_asked_to_sign_seal_and_opening(
     first = desk.office.election.id
 
     assert "make the key together" in next_step(site.look().press("Open a new key meeting"))
+    assert "make the key together" in mails_to("anne@home.example")[-1]
     bureau.join()
     bureau.sign_all()
     assert "opens by itself" in next_step(site.look())

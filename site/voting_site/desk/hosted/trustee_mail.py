@@ -140,7 +140,7 @@ def notify(status: ElectionStatus, trustees: Iterable[str], kind: str, topic: st
 
 def _send_link(status: ElectionStatus, trustee: str, address: str, link: str) -> str:
     values = {"event": status.election.event, "name": status.election.policy.find(trustee)[1].name}
-    if status.has_key or status.notes.key_holder == LAPTOP:
+    if (status.has_key and not status.progress.meeting) or status.notes.key_holder == LAPTOP:
         purpose = _("On that page you sign the bureau’s decisions and count the votes. Use a computer.")
     else:
         purpose = _(
