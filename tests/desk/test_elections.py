@@ -76,7 +76,7 @@ def test_desk_secrets_differ_by_election_and_purpose(at: Laptop) -> None:
 def test_desk_lists_usb_drives_in_name_order_on_laptop_and_none_on_server(at: Laptop) -> None:
     at.plug_in("B", ".hidden", "A", "C")
     (at.sticks / "file").touch()
-    assert [one.label for one in mounted_drives()] == ["A", "B", "C"]
+    assert [one.name for one in mounted_drives()] == ["A", "B", "C"]
     assert backend().drives() == [at.sticks / name for name in "ABC"]
     with override_settings(**ON_SERVER):
         assert backend().drives() == []
@@ -108,7 +108,7 @@ def test_desk_on_macos_offers_only_external_drives(at: Laptop, tmp_path: Path, m
     monkeypatch.setattr(os.path, "ismount", lambda path: path.parent.name == "Volumes")
     monkeypatch.setattr(subprocess, "run", diskutil)
     with override_settings(USB_DRIVES_FOLDER=None):
-        assert [drive.label for drive in mounted_drives()] == ["Card", "Stick"]
+        assert [drive.name for drive in mounted_drives()] == ["Card", "Stick"]
 
 
 def test_election_backup_on_usb_drive_is_not_listed(at: Laptop) -> None:

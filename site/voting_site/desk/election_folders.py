@@ -8,7 +8,7 @@ import json
 import secrets
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field, fields, replace
-from itertools import count
+from itertools import chain, count
 from pathlib import Path
 from typing import Any, Final
 
@@ -160,11 +160,10 @@ class DeskElection:
     @property
     def election(self) -> Election:
         """The election's definition: its editable draft, or its frozen manifest once voting has begun."""
-        if self.is_station and not is_file(
-            self.folder / DRAFT_FILE
-        ):  # it is being synchronised, or that was cut short
+        has_draft = is_file(self.folder / DRAFT_FILE)
+        if self.is_station and not has_draft:  # it is being synchronised, or that was cut short
             return Office(self.folder / STATION_FOLDER).draft
-        if self.was_opened or not is_file(self.folder / DRAFT_FILE):
+        if self.was_opened or not has_draft:
             return ElectionFolder(self.folder).election().manifest
         return Office(self.folder).draft
 
@@ -184,10 +183,9 @@ class DeskElection:
 
     def desk_path(self, name: str) -> Path:
         """Return the path of a private file that the admin app (the desk) keeps inside this election's folder."""
-        own = (
-            self.folder / STATION_FOLDER if self.is_station else ElectionFolder(self.folder).private / "desk"
-        )
-        return own / name
+        if self.is_station:
+            return self.folder / STATION_FOLDER / name
+        return ElectionFolder(self.folder).private / "desk" / name
 
     @property
     def notes(self) -> DeskNotes:
@@ -235,19 +233,15 @@ def slug(text: str, most: int = 40) -> str:
 
 def claim_unique_name(name: str, taken: set[str]) -> str:
     """Return `name`, with a number appended if it is in `taken`, and add the result to `taken`."""
-    found = next(
-        candidate
-        for number in count(1)
-        if (candidate := f"{name}-{number}" if number > 1 else name) not in taken
-    )
+    numbered = (f"{name}-{number}" for number in count(2))
+    found = next(candidate for candidate in chain([name], numbered) if candidate not in taken)
     taken.add(found)
     return found
 
 
 def desk_file(name: str) -> Path:
     """Return the path of a working file of the admin app (the desk) that belongs to no particular election."""
-    folder: Path = settings.DESK / ".desk"
-    return folder / name
+    return Path(settings.DESK, ".desk", name)
 
 
 def _elections_in(folder: Path) -> Iterator[DeskElection]:
@@ -286,10 +280,7 @@ def find_election(name: str) -> DeskElection:
 def free_folder(title: str) -> Path:
     """Return an unused folder path for a new election with this title."""
     taken = {path.name for path in paths_in(settings.DESK)}
-    folder: Path = settings.DESK / claim_unique_name(
-        slug(title).removesuffix("-rehearsal") or "election", taken
-    )
-    return folder
+    return Path(settings.DESK, claim_unique_name(slug(title).removesuffix("-rehearsal") or "election", taken))
 
 
 def create(draft: Draft, **notes: Any) -> DeskElection:

@@ -71,10 +71,8 @@ def password_of(desk_election: DeskElection) -> str:
 
     It has 100 bits, in groups of four characters.
     """
-    letters = (
-        base64.b32encode(desk_election.secret("parcel")).decode()[:20].translate(str.maketrans("IO", "89"))
-    )
-    return " ".join(re.findall("....", letters))
+    letters = base64.b32encode(desk_election.secret("parcel")).decode()[:20]
+    return " ".join(re.findall("....", letters.translate(str.maketrans("IO", "89"))))
 
 
 def _normal_password(password: str) -> str:
@@ -163,15 +161,12 @@ def receive(file: IO[bytes], password: str) -> DeskElection:
         if not locked:
             raise FormError(_("Another election is arriving. Try again in a moment."))
         header, metadata, wrapped_key = _read_header(file)
-        known = [
-            desk_election for desk_election in list_elections() if desk_election.notes.id == metadata["id"]
-        ]
+        known = [copy for copy in list_elections() if copy.notes.id == metadata["id"]]
         _verify_later(known, metadata["journey"])
         latest = max(known, key=lambda copy: copy.notes.journey, default=None)
         key = _decrypt_key(wrapped_key, password_of(latest) if latest and not password.strip() else password)
         arriving = DeskElection(desk_file("arriving"))
-        if arriving.folder.exists():
-            remove_tree(arriving.folder)
+        remove_tree(arriving.folder)
         try:
             _unpack(file, key, header, arriving.folder)
             arriving.update_notes(id=metadata["id"], journey=metadata["journey"], away=False)
@@ -180,8 +175,7 @@ def receive(file: IO[bytes], password: str) -> DeskElection:
             os.sync()
             move(arriving.folder, folder)
         finally:
-            if arriving.folder.exists():  # refused; it holds secrets
-                remove_tree(arriving.folder)
+            remove_tree(arriving.folder)  # if it was refused; it holds secrets
     return DeskElection(folder)
 
 
@@ -247,12 +241,10 @@ def _read_header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], PasswordBox]:
 
 def _verify_later(known: list[DeskElection], journey: int) -> None:
     """Raise a FormError unless an election arriving from another machine is newer than every copy of it held here."""
-    latest = max(
-        (desk_election.notes for desk_election in known), key=lambda notes: notes.journey, default=None
-    )
-    if latest and not (
-        (latest.away or not backend().keeps_elections) and journey > latest.journey + (not latest.away)
-    ):
+    latest = max((copy.notes for copy in known), key=lambda notes: notes.journey, default=None)
+    if latest and not latest.away and (backend().keeps_elections or journey <= latest.journey + 1):
+        raise _already_here()
+    if latest and journey <= latest.journey:
         raise _already_here()
 
 
@@ -296,13 +288,9 @@ def _unpack(file: IO[bytes], key: bytes, header: bytes, folder: Path) -> None:
 
 def superseded(found: list[DeskElection]) -> list[DeskElection]:
     """Return the election folders that are outdated because a newer copy has arrived from another machine."""
-    notes = {desk_election: desk_election.notes for desk_election in found}
-    latest = {copy.id: copy.journey for copy in sorted(notes.values(), key=lambda copy: copy.journey)}
-    return [
-        desk_election
-        for desk_election, election_notes in notes.items()
-        if election_notes.id and election_notes.journey < latest[election_notes.id]
-    ]
+    notes = {copy: copy.notes for copy in found}
+    latest = {own.id: own.journey for own in sorted(notes.values(), key=lambda own: own.journey)}
+    return [copy for copy, own in notes.items() if own.id and own.journey < latest[own.id]]
 
 
 def is_superseded(desk_election: DeskElection) -> bool:

@@ -57,8 +57,7 @@ def rehearse(real: DeskElection, working: Working) -> DeskElection:
     It replaces any earlier rehearsal of that election.
     """
     rehearsal = DeskElection(desk_file("rehearsing") / real.name)
-    if rehearsal.folder.exists():
-        remove_tree(rehearsal.folder)
+    remove_tree(rehearsal.folder)
     make_folder(rehearsal.folder.parent, mode=0o700)
     build_rehearsal(real, rehearsal, working, parameters_for_tests())
     discard_rehearsal(real)

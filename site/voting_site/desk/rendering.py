@@ -16,7 +16,7 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.timezone import override
 from django.utils.translation import gettext as _
-from django.views.decorators.http import require_GET
+from django.views.decorators.http import require_GET, require_http_methods
 
 from evote.errors import EvoteError
 from evote.frontend.text import council_contests, display_zone, using_zone
@@ -33,6 +33,7 @@ View = Callable[..., HttpResponseBase]
 DISPLAYED_ERRORS: Final = (FormError, EvoteError, OSError)
 """The exceptions that a page reports to the user, instead of failing with status 500."""
 _FILES: Final = {"desk.css": "text/css", "desk.js": "text/javascript"}
+get_or_post = require_http_methods(["GET", "POST"])
 register = template.Library()
 register.filter(translated)
 register.filter(council_contests)
@@ -95,14 +96,8 @@ def election_view(view: View) -> View:
             with using_zone(desk_election.notes.zone), override(display_zone()):
                 return view(request, backend().status(desk_election), **more)
         except Http404:
-            return render_page(
-                request,
-                "error",
-                404,
-                form_error=_(
-                    "This page does not exist. If the election is on a USB stick, plug it in again."
-                ),
-            )
+            words = _("This page does not exist. If the election is on a USB stick, plug it in again.")
+            return render_page(request, "error", 404, form_error=words)
         except DISPLAYED_ERRORS as error:
             back = desk_election and request.path != desk_election.url and desk_election.url
             return render_page(request, "error", 409, form_error=as_form_error(error), back=back)

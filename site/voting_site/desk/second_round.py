@@ -74,12 +74,8 @@ def complete_if_needed(desk_election: DeskElection) -> None:
     """
     if desk_election.is_copy or desk_election.notes.id or desk_election.notes.rehearsal:
         return
-    origin = desk_election.election.origin.removesuffix(SECOND_ROUND_SUFFIX)
-    if (
-        origin != desk_election.election.origin
-        and desk_election.is_second_round
-        and (first := _with_origin(origin))
-    ):
+    is_second = desk_election.election.origin.endswith(SECOND_ROUND_SUFFIX) and desk_election.is_second_round
+    if is_second and (first := other_round_of(desk_election)):
         _carry_over(first, desk_election)
 
 

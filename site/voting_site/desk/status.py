@@ -184,9 +184,8 @@ class ElectionStatus(ABC):
 
     @cached_property
     def _timetable(self) -> Timetable:
-        return (
-            self.desk_election.office.election if self.desk_election.was_opened else self.election
-        ).timetable
+        desk_election = self.desk_election
+        return (desk_election.office.election if desk_election.was_opened else self.election).timetable
 
     @cached_property
     def is_in_grace(self) -> bool:

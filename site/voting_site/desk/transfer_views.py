@@ -8,15 +8,14 @@ from typing import Any, cast
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
-from django.views.decorators.http import require_http_methods
 
 from voting_site.desk import encrypted_election_transfer
-from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
+from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_form_error
 
 
-@require_http_methods(["GET", "POST"])
+@get_or_post
 def receive(request: HttpRequest, name: str = "") -> HttpResponse:
     """Show the upload page for an election file transferred from another machine, and unpack the uploaded file."""
     if request.method == "GET":
@@ -36,7 +35,7 @@ def receive(request: HttpRequest, name: str = "") -> HttpResponse:
     return redirect(desk_election.url)
 
 
-@require_http_methods(["GET", "POST"])
+@get_or_post
 @election_view
 def take_back(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Ask for confirmation, then undo the hand-over of an election whose file never reached the other machine."""

@@ -10,7 +10,7 @@ from django.conf import settings
 from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext_lazy
-from django.views.decorators.http import require_GET, require_http_methods
+from django.views.decorators.http import require_GET
 
 from evote.box import BallotBox
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, is_file, open_plain
@@ -18,7 +18,7 @@ from voting_site.desk import encrypted_election_transfer, second_round
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, list_elections
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.rendering import election_view, render_page
+from voting_site.desk.rendering import election_view, get_or_post, render_page
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus
 from voting_site.pages.result_view_models import audience_context, contest_context
@@ -48,7 +48,8 @@ def index(request: HttpRequest) -> HttpResponse:
     found = list_elections()
     if [desk_election.folder for desk_election in found] == [settings.DESK]:
         return redirect(found[0].url)
-    readable = [status for status in map(backend().status, found) if not status.load_error]
+    statuses = list(map(backend().status, found))
+    readable = [status for status in statuses if not status.load_error]
     superseded = encrypted_election_transfer.superseded([status.desk_election for status in readable])
     listed = [
         status for status in readable if status.desk_election not in superseded and not status.notes.rehearsal
@@ -67,19 +68,9 @@ def index(request: HttpRequest) -> HttpResponse:
     current = [status for status in listed if status not in past]
     if "signed-in" in request.GET and len(only := current or past) == 1:
         return redirect(only[0].desk_election.url)
-    unreadable = [
-        status
-        for status in map(backend().status, set(found) - {status.desk_election for status in readable})
-        if status.load_error
-    ]
+    unreadable = [status for status in statuses if status.load_error]
     encrypted_election_transfer.remove_superseded_folders()
-    return render_page(
-        request,
-        "index",
-        current=current,
-        past=past,
-        unreadable=unreadable,
-    )
+    return render_page(request, "index", current=current, past=past, unreadable=unreadable)
 
 
 def results_context(desk_election: DeskElection) -> dict[str, Any]:
@@ -124,7 +115,7 @@ def file(request: HttpRequest, status: ElectionStatus, file: str) -> FileRespons
     return response
 
 
-@require_http_methods(["GET", "POST"])
+@get_or_post
 @election_view
 def delete(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Ask for confirmation, then delete a draft or a server's test election, together with its rehearsal."""

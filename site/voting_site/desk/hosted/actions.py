@@ -23,7 +23,6 @@ from voting_site.time_formatting import language
 from voting_site.votes import using_vote
 
 Form = Mapping[str, Any]
-_MAX_EXTENSION_SECONDS: Final = 366 * 86_400
 
 
 def offered_actions(status: ElectionStatus) -> set[str]:
@@ -126,31 +125,20 @@ def _extend(status: ElectionStatus, form: Form) -> None:
     )
     if closes <= old:
         raise FormError(_("Choose a time after the present closing."), "closes_day")
-    if closes - office.election.timetable.opens > _MAX_EXTENSION_SECONDS:
-        raise FormError(_("The vote would last more than a year. Check both years."), "closes_day")
+    timetable_form.verify_duration(office.election.timetable.opens, closes)
     office.extend_vote(closes, reason=reason)
 
 
-def _contests(status: ElectionStatus, form: Form, action: str) -> list[str]:
-    """Return the contests to suspend or resume: the one chosen, or all to which the action applies."""
-    suspended = status.desk_election.office.election.in_force.suspended
-    possible = [
-        contest.id
-        for contest in status.election.contests
-        if (contest.id in suspended) == (action == "resume")
-    ]
+def _suspend_or_resume(action: str, status: ElectionStatus, form: Form) -> None:
+    """Take the action on the contest that was chosen, or on all to which it applies."""
+    office, resumes = status.desk_election.office, action == "resume"
+    suspended = office.election.in_force.suspended
+    possible = [contest.id for contest in status.election.contests if (contest.id in suspended) == resumes]
     chosen = form.get(f"{action}-contest", "")
     if chosen and chosen not in possible:
         raise out_of_date()
-    return [chosen] if chosen else possible
-
-
-def _suspend(status: ElectionStatus, form: Form) -> None:
-    status.desk_election.office.suspend(*_contests(status, form, "suspend"), reason=_reason(form, "suspend"))
-
-
-def _resume(status: ElectionStatus, form: Form) -> None:
-    status.desk_election.office.resume(*_contests(status, form, "resume"), reason=_reason(form, "resume"))
+    amend = office.resume if resumes else office.suspend
+    amend(*([chosen] if chosen else possible), reason=_reason(form, action))
 
 
 def _accept_software(status: ElectionStatus, form: Form) -> None:
@@ -189,8 +177,8 @@ ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
     "lift-hold": lambda status, _form: status.desk_election.exchange.hold(False),
     "invite": _invite,
     "extend": _extend,
-    "suspend": _suspend,
-    "resume": _resume,
+    "suspend": partial(_suspend_or_resume, "suspend"),
+    "resume": partial(_suspend_or_resume, "resume"),
     "software": _accept_software,
     "withdraw": _withdraw,
     "lots": _record_lots,

@@ -52,16 +52,14 @@ class HostedElection:
         One that an earlier release left offline waits for the organiser: an upgrade must publish nothing. One that
         the setting ELECTIONS names is run with commands.
         """
-        notes = self.desk_election.notes
-        if self.desk_election.is_copy or notes.away or notes.rehearsal:
+        desk_election, notes = self.desk_election, self.desk_election.notes
+        if desk_election.is_copy or notes.away or notes.rehearsal:
             return False
-        if self.desk_election.folder in settings.ELECTIONS:
-            return bool((vote := vote_of(self.desk_election.folder)) and vote.desk_id)
-        if not self.desk_election.is_sealed:
+        if desk_election.folder in settings.ELECTIONS:
+            return bool((vote := vote_of(desk_election.folder)) and vote.desk_id)
+        if not desk_election.is_sealed:
             return bool(notes.key_holder)
-        return bool(
-            vote_of(self.desk_election.folder) or (notes.key_holder and not self.desk_election.is_duplicate)
-        )
+        return bool(vote_of(desk_election.folder) or (notes.key_holder and not desk_election.is_duplicate))
 
     @contextmanager
     def _in_its_language(self) -> Iterator[ElectionStatus]:
@@ -116,13 +114,16 @@ class HostedElection:
                 return False
             self.desk_election.exchange.advance(wait=False)
             with self._in_its_language() as status:
-                progress = status.progress
+                progress, folder = status.progress, self.desk_election.folder
                 if progress.stage == "preparation" and progress.frozen and not progress.server_held:
                     self.open_key_meeting()  # the submission was interrupted
                 if progress.stage in _SEALED_STAGES:
                     self._go_online(status)
-                if progress.stage == "ended" and not is_published(self.desk_election.folder):
-                    self._publish()
+                if progress.stage == "ended" and not (is_published(folder) or publish(folder)):
+                    words = _(
+                        "The record was not verified, so the results and the minutes are not published."
+                    )
+                    raise FormError(words)
                 return progress.stage == "ended"
 
     def _go_online(self, status: ElectionStatus) -> None:
@@ -143,22 +144,15 @@ class HostedElection:
         )
         # An earlier release loaded the accounts of what it put online, and the help desk may have changed them since.
         accounts = voter_import.accounts_of(desk_election) if notes.key_holder else {}
-        if accounts:
+        with using_vote(vote):
             try:
-                with using_vote(vote):
+                if accounts:
                     sync_accounts(accounts, partial=False, complete=True)
             except ImportRefused:
                 words = _("An officer of this site has a voter’s number as their name. Rename the officer.")
                 raise FormError(words) from None
-        with using_vote(vote):
             voter_invitations.prepare(desk_election)
         write_json(desk_election.desk_path(ACCOUNTS_FILE), sealed)
-
-    def _publish(self) -> None:
-        if not publish(self.desk_election.folder):
-            raise FormError(
-                _("The record was not verified, so the results and the minutes are not published.")
-            )
 
     def send_mail(self) -> None:
         """Queue the links and notices that are due to trustees."""
@@ -186,18 +180,16 @@ class HostedElection:
                 status, progress.awaited, progress.act, f"{progress.act} {status.notes.seal_notice}"
             )
             return
+        everybody = list(status.notes.trustee_emails)
         checking = [
             trustee
             for trustee, duties in progress.duties.items()
             if any(duty.step == "check" for duty in duties)
         ]
         if amendment := pending_amendment(status):
-            kind, trustees = (
-                "amend",
-                [trustee for trustee in status.notes.trustee_emails if trustee not in progress.signers],
-            )
+            kind, trustees = "amend", [trustee for trustee in everybody if trustee not in progress.signers]
         elif progress.stage == "closing":
-            kind, trustees = "count", list(status.notes.trustee_emails)
+            kind, trustees = "count", everybody
         elif checking and time.time() < status.election.timetable.opens:
             kind, trustees = "check", checking
         else:

@@ -149,9 +149,7 @@ def _parse_reason(form: Mapping[str, Any], rows: Iterable[Row]) -> str:
     reason = parse_text(form.get(_REASON, ""), _REASON, missing=_("Give a reason. It will be published."))
     words = f" {' '.join(plain_words(reason))} "
     details = (" ".join(plain_words(row.get(name, ""))) for row in rows for name in _PERSONAL)
-    if any(
-        len(detail) > 2 and f" {detail} " in words for detail in details
-    ):  # shorter ones are also common words
+    if any(len(detail) > 2 and f" {detail} " in words for detail in details):  # shorter ones are common words
         raise FormError(
             _("The reason is published. Leave out the elector’s name, number and addresses."), _REASON
         )

@@ -92,17 +92,15 @@ def ties_to_draw(desk_election: DeskElection) -> list[Draw]:
 def correctable(desk_election: DeskElection) -> list[Draw]:
     """Return the draws by hand that were recorded: of the lists' order before the opening, and of ties after it."""
     election = desk_election.election
-    drawings: list[Drawing] = []
-    for name, question in election.questions.items():
-        if not desk_election.was_opened:
-            drawings += question.drawing
-        else:
-            with suppress(StateError):  # it has no tie
-                drawings += filter(None, [desk_election.office.drawing(name).drawn()])
-    subjects = [drawing.subject for drawing in drawings if drawing.method == "by-hand"]
-    if desk_election.was_opened:
-        return [Draw(election, [subject]) for subject in subjects]
-    return [Draw(election, subjects)] if subjects else []
+    if not desk_election.was_opened:
+        orders = (drawing for question in election.questions.values() for drawing in question.drawing)
+        subjects = [drawing.subject for drawing in orders if drawing.method == "by-hand"]
+        return [Draw(election, subjects)] if subjects else []
+    ties: list[Drawing] = []
+    for name in election.questions:
+        with suppress(StateError):  # it has no tie
+            ties += filter(None, [desk_election.office.drawing(name).drawn()])
+    return [Draw(election, [drawing.subject]) for drawing in ties if drawing.method == "by-hand"]
 
 
 def record(desk_election: DeskElection, draws: Sequence[Draw], form: Mapping[str, Any]) -> None:

@@ -81,11 +81,9 @@ def _revision(status: ElectionStatus) -> str:
     desk_election = status.desk_election
     period = time.time() // _TURNOUT_SECONDS if status.progress.stage == "voting" else 0
     published = is_published(desk_election.folder)
+    contacts = trustee_mail.contacts(desk_election).values()
     messages = (
-        [
-            (contact.link_state, contact.notice_state)
-            for contact in trustee_mail.contacts(desk_election).values()
-        ],
+        [(contact.link_state, contact.notice_state) for contact in contacts],
         status.vote and voter_invitations.last_change(status.vote),
         list(outbox.problems()),
     )

@@ -3,17 +3,15 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
-from django.views.decorators.http import require_GET, require_http_methods
+from django.views.decorators.http import require_GET
 
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.hosted import rehearsal
 from voting_site.desk.rehearsal import MANUAL_VOTERS, server_rehearsal_of
-from voting_site.desk.rendering import election_view, render_page
+from voting_site.desk.rendering import election_view, get_or_post, render_page
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.elections.registry import served_elections
@@ -22,7 +20,7 @@ from voting_site.outbox.rehearsal_messages import kept_messages
 from voting_site.time_formatting import in_language, language
 
 
-@require_http_methods(["GET", "POST"])
+@get_or_post
 @election_view
 def rehearsal_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Show an election's rehearsal. A POST starts, counts or leaves it, as `action` says."""
@@ -62,9 +60,3 @@ def messages(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     if vote is None:
         raise Http404
     return render_page(request, "parts/messages", site={"messages": kept_messages(vote)})
-
-
-REHEARSAL_ROUTES: list[tuple[str, Any, str]] = [
-    ("elections/<slug:name>/rehearsal/", rehearsal_page, "rehearsal"),
-    ("elections/<slug:name>/rehearsal/messages", messages, "rehearsal-messages"),
-]

@@ -97,11 +97,7 @@ class Scheduler:
     def _run(self, folder: Path, job: str) -> None:
         desk_election = DeskElection(folder)
         try:
-            if (
-                not folder.is_dir()
-                or not desk_election.exists
-                or not HostedElection(desk_election).is_managed
-            ):
+            if not (folder.is_dir() and desk_election.exists and HostedElection(desk_election).is_managed):
                 return
             make_folder(desk_election.desk_path(""), mode=0o700)  # an election made by commands has none
             with try_lock(_lock_file(desk_election, job)) as free:
@@ -119,10 +115,9 @@ class Scheduler:
         failure = read_json(file)
         if failure and abs(time.time() - failure["time"]) < RETRY_SECONDS:
             return
+        run = {"advance": self._advance, "mail": self._mail, "alerts": self._alert}[job]
         try:
-            {"advance": self._advance, "mail": self._mail, "alerts": self._alert}[job](
-                HostedElection(desk_election)
-            )
+            run(HostedElection(desk_election))
         except Exception as error:
             write_json(file, {"time": time.time(), **_in_both_languages(error)})
             raise

@@ -75,30 +75,28 @@ class HostedStatus(ElectionStatus):
     @cached_property
     def next(self) -> NextStep:
         """What the organiser or the trustees must do next, with the organiser's button if any."""
-        return _next_step(self)
-
-
-def _next_step(status: ElectionStatus) -> NextStep:
-    if status.desk_election.is_copy:
-        return NextStep(_("This folder is a trustee’s copy. Open it on that trustee’s own computer."))
-    if status.notes.away:
-        return NextStep(_("The bureau has this election."), _("Receive it back"), page="receive")
-    if status.desk_election.is_duplicate:
-        return NextStep(
-            _(
-                "This is a second copy of an election that is online. The site ignores it. "
-                "Ask the site’s administrator to move it elsewhere."
+        if self.desk_election.is_copy:
+            return NextStep(_("This folder is a trustee’s copy. Open it on that trustee’s own computer."))
+        if self.notes.away:
+            return NextStep(_("The bureau has this election."), _("Receive it back"), page="receive")
+        if self.desk_election.is_duplicate:
+            return NextStep(
+                _(
+                    "This is a second copy of an election that is online. The site ignores it. "
+                    "Ask the site’s administrator to move it elsewhere."
+                )
             )
-        )
-    if status.vote and not status.vote.desk_id:
-        return NextStep(_("The site’s administrator runs this election with commands."))
-    if status.may_change:
-        return _next_in_preparation(status)
-    if not status.notes.key_holder and not status.vote:
-        return NextStep(_("Voters cannot see this election yet."), _("Put it online"), action="put-online")
-    if status.progress.stage == "ended" and is_published(status.desk_election.folder):
-        return NextStep(_("The results and the minutes are published."))
-    return NextStep(_waiting_for(status) % status.hours)
+        if self.vote and not self.vote.desk_id:
+            return NextStep(_("The site’s administrator runs this election with commands."))
+        if self.may_change:
+            return _next_in_preparation(self)
+        if not self.notes.key_holder and not self.vote:
+            return NextStep(
+                _("Voters cannot see this election yet."), _("Put it online"), action="put-online"
+            )
+        if self.progress.stage == "ended" and is_published(self.desk_election.folder):
+            return NextStep(_("The results and the minutes are published."))
+        return NextStep(_waiting_for(self) % self.hours)
 
 
 def _next_in_preparation(status: ElectionStatus) -> NextStep:

@@ -10,7 +10,6 @@ from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
 from evote.errors import StateError
-from evote.frontend.text import describe_quorum
 from voting_site.desk.election_folders import LAPTOP, SERVER
 from voting_site.desk.hosted import key_holder_form, lots_form, trustee_mail, voter_invitations
 from voting_site.desk.hosted.election import HostedElection
@@ -31,18 +30,11 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     """Handle the page on who holds the key, and who the trustees are; return whether it was saved."""
     policy = status.election.policy
     typed = key_holder_form.from_form(request.POST) if request.POST else key_holder_form.saved_form(status)
-    roles = dict.fromkeys((*key_policy_form.ROLES, *(member.role for _group, member in policy.members)))
-    context |= {
-        "holder": typed,
-        "bureau": typed.bureau,
-        "may_be_server": key_holder_form.may_server_hold_key(status),
-        "roles": [(role, key_policy_form.role_label(role)) for role in roles if role != "technician"],
-        "own_rule": not key_policy_form.is_expressible(policy) and describe_quorum(policy),
-    }
+    context |= key_policy_form.page_context(typed.bureau, policy, hidden_role="technician")
+    context |= {"holder": typed, "may_be_server": key_holder_form.may_server_hold_key(status)}
     if "more" in request.POST:
-        typed.bureau.people.append(("", key_policy_form.empty_form(status.notes.example).people[-1][1]))
+        context["focus"] = typed.bureau.add_person(status.notes.example)
         typed.emails.append("")
-        context["focus"] = f"name-{len(typed.emails) - 1}"
     elif request.POST:
         _save_key_holder(request, status, typed)
         # Trustees who are named before the candidates come to make the key first, which the overview offers.
@@ -56,11 +48,8 @@ def _save_key_holder(
 ) -> None:
     desk_election, notes, old = status.desk_election, status.notes, status.election.policy
     policy, emails = key_holder_form.parse(typed, status)
-    is_same_meeting = (policy, typed.key_holder, typed.stores_shares) == (
-        old,
-        notes.key_holder,
-        notes.stores_shares,
-    )
+    is_same_holder = (typed.key_holder, typed.stores_shares) == (notes.key_holder, notes.stores_shares)
+    is_same_meeting = is_same_holder and policy == old
     if is_same_meeting and emails == notes.trustee_emails:
         return
     verify_current(request, desk_election, "bureau")
@@ -84,9 +73,8 @@ def _save_key_holder(
         may_keep_key=notes.may_keep_key and is_same_meeting,
     )
     if notes.key_holder and not is_same_meeting and desk_election.exchange.status().has_key:
-        HostedElection(desk_election).open_key_meeting(
-            again=True
-        )  # that key was made, or is kept, another way
+        # That key was made, or is kept, another way.
+        HostedElection(desk_election).open_key_meeting(again=True)
 
 
 @setup_step

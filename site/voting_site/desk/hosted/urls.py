@@ -7,12 +7,10 @@ from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import path
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
-from django.views.decorators.http import require_http_methods
 
-from voting_site.desk.hosted import late_elector, overview, submission
-from voting_site.desk.hosted.rehearsal_views import REHEARSAL_ROUTES
+from voting_site.desk.hosted import late_elector, overview, rehearsal_views, submission
 from voting_site.desk.hosted.upload_handlers import organiser_upload_handlers
-from voting_site.desk.rendering import View
+from voting_site.desk.rendering import View, get_or_post
 from voting_site.desk.urls import COMMON_ROUTES
 from voting_site.office.officer_sign_in import officer_required
 
@@ -21,7 +19,7 @@ def _for_organisers(view: View) -> View:
     """Restrict a view to organisers, and allow large uploads only after that permission is checked."""
 
     @csrf_exempt
-    @require_http_methods(["GET", "POST"])
+    @get_or_post
     @officer_required("voting_site.prepare_elections")
     def wrapper(request: HttpRequest, **kwargs: str) -> HttpResponse:
         if not settings.DESK:
@@ -45,9 +43,9 @@ _SERVER_ROUTES = [
     ("elections/<slug:name>/sealed-roll.csv", overview.sealed_roll, "sealed-roll"),
     ("elections/<slug:name>/invite/", overview.invite, "invite"),
     ("elections/<slug:name>/send/", overview.send, "send"),
+    ("elections/<slug:name>/rehearsal/", rehearsal_views.rehearsal_page, "rehearsal"),
+    ("elections/<slug:name>/rehearsal/messages", rehearsal_views.messages, "rehearsal-messages"),
 ]
-_ROUTES = {
-    route: (view, name) for route, view, name in (*COMMON_ROUTES, *_SERVER_ROUTES, *REHEARSAL_ROUTES)
-}  # the server's view wins
+_ROUTES = {route: (view, name) for route, view, name in (*COMMON_ROUTES, *_SERVER_ROUTES)}  # the last wins
 app_name = "desk"
 urlpatterns = [path(route, _for_organisers(view), name=name) for route, (view, name) in _ROUTES.items()]

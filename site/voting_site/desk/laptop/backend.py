@@ -40,7 +40,7 @@ class LaptopBackend(DeskBackend):
 
     def drives(self) -> list[Path]:
         """Return the mounted USB drives."""
-        return [drive.folder for drive in mounted_drives()]
+        return mounted_drives()
 
     def in_session(self) -> list[DeskElection]:
         """Return the elections whose wizard's thread has not ended."""

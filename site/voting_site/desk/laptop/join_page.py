@@ -6,14 +6,13 @@ from __future__ import annotations
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
-from django.views.decorators.http import require_http_methods
 
 from voting_site.desk.laptop import station_link
-from voting_site.desk.rendering import DISPLAYED_ERRORS, render_page
+from voting_site.desk.rendering import DISPLAYED_ERRORS, get_or_post, render_page
 from voting_site.form_validation import FormError, as_form_error
 
 
-@require_http_methods(["GET", "POST"])
+@get_or_post
 def join(request: HttpRequest) -> HttpResponse:
     """Ask for a link, and copy its election. The link is never put back into the page, even after an error."""
     if request.method == "GET":

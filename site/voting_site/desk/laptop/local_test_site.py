@@ -44,19 +44,14 @@ class LocalSite:
     def __init__(self, desk_election: DeskElection) -> None:
         self.desk_election, self.messages = desk_election, deque[list[str]](maxlen=10)
         folder = desk_file("site")
-        if folder.exists():
-            remove_tree(folder)
+        remove_tree(folder)
         make_folder(folder, mode=0o700)
         with socket.create_server(("127.0.0.1", 0)) as listening:
             host = f"localhost:{listening.getsockname()[1]}"  # not the desk's name, so it gets none of its cookies
             self.url = f"http://{host}/"
+            module = "voting_site.local_test_site_subprocess"
             self._process = subprocess.Popen(
-                [
-                    sys.executable,
-                    "-m",
-                    "voting_site.local_test_site_subprocess",
-                    str(listening.fileno()),
-                ],
+                [sys.executable, "-m", module, str(listening.fileno())],
                 env=_environment(desk_election, host, folder),
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,

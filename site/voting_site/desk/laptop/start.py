@@ -64,8 +64,8 @@ def run(folder: Path, drives_folder: Path | None, *, browse: bool) -> None:
         if not locked:
             _open_in_browser((state_folder / "host").read_text(encoding="ascii"), state_folder, browse=browse)
             return
-        for leftover in (state_folder / name for name in _LEFTOVERS if (state_folder / name).exists()):
-            remove_tree(leftover)
+        for name in _LEFTOVERS:
+            remove_tree(state_folder / name)
         listening = socket.create_server(("127.0.0.1", 0))
         host = f"127.0.0.1:{listening.getsockname()[1]}"
         write_durably(state_folder / "host", host.encode())
@@ -92,11 +92,7 @@ def run(folder: Path, drives_folder: Path | None, *, browse: bool) -> None:
 
 def _open_in_browser(host: str, state_folder: Path, *, browse: bool) -> None:
     address = f"http://{host}{new_entry_path(state_folder / 'entry')}"
-    print(
-        _("If no page opens, copy this address into your browser. It works once:"),
-        address,
-        sep="\n",
-        flush=True,
-    )
+    advice = _("If no page opens, copy this address into your browser. It works once:")
+    print(advice, address, sep="\n", flush=True)
     if browse:  # some browsers return only when they are closed
         threading.Thread(target=webbrowser.open, args=(address,)).start()

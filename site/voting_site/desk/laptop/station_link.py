@@ -53,13 +53,12 @@ def join(link: str) -> DeskElection:
         if known := _copy_for(remote.address, state.you.id):
             _save(known, link, remote.address, state.you.id, name)
             return known
-        if (joining := DeskElection(desk_file("joining"))).folder.exists():
-            remove_tree(joining.folder)
+        joining = DeskElection(desk_file("joining"))
+        remove_tree(joining.folder)
         remote.sync(joining.folder)
         make_folder(joining.folder / STATION_FOLDER, mode=0o700)
-        shutil.copy(
-            joining.folder / DRAFT_FILE, joining.folder / STATION_FOLDER
-        )  # see `DeskElection.election`
+        # See `DeskElection.election`.
+        shutil.copy(joining.folder / DRAFT_FILE, joining.folder / STATION_FOLDER)
         joining.update_notes(zone=state.zone)
         _save(joining, link, remote.address, state.you.id, name)
         move(joining.folder, folder := free_folder(state.event))

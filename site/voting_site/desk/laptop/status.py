@@ -45,43 +45,38 @@ class LaptopStatus(ElectionStatus):
     @cached_property
     def next(self) -> NextStep:
         """What the organiser or the bureau must do next, with the button for it."""
-        return _next_step(self)
-
-
-def _next_step(status: LaptopStatus) -> NextStep:
-    if running_wizard(status.desk_election):
-        return NextStep(_("A session is under way."), _("Return to the session"), page="session")
-    if status.desk_election.is_station:
-        text = _("The session asks the voting site what is due. Have shares and activation codes ready.")
-        return NextStep(text, _("See what is due"), action="station")
-    if status.desk_election.is_copy:
-        text = _(
-            "These files come from the bureau. Have your share of the key and your activation code ready."
-        )
-        return NextStep(text, _("See what is due from me"), action="trustee")
-    if status.notes.away:
-        text = _(
-            "Once the voting site has this election, it keeps it. It gives the organiser a link, with which the "
-            "bureau works from this laptop."
-        )
-        return NextStep(text)
-    if status.lacks_keys:
-        return add_missing_keys()
-    if status.stage is DeskStage.PREPARATION:
-        return NextStep(
-            _("Finish preparing the election."), _("Continue preparing"), page=status.notes.to_do[0]
-        )
-    if status.is_in_grace and not status.is_test:  # a test may close at any time
-        text = _(
-            "Voters who were signed in at the closing can still finish. The count can start at %(count)s."
-        )
-        return NextStep(text % status.hours)
-    counted = status.stage is DeskStage.MINUTES and is_published(status.desk_election.folder)
-    if counted:
-        if status.notes.rehearsal:
-            return NextStep(_("The rehearsal is over. Read its results and minutes, then leave it."))
-        return NextStep(_("Print the minutes, and have the bureau sign them by hand."))
-    return _next_by_stage(status)
+        if running_wizard(self.desk_election):
+            return NextStep(_("A session is under way."), _("Return to the session"), page="session")
+        if self.desk_election.is_station:
+            text = _("The session asks the voting site what is due. Have shares and activation codes ready.")
+            return NextStep(text, _("See what is due"), action="station")
+        if self.desk_election.is_copy:
+            text = _(
+                "These files come from the bureau. Have your share of the key and your activation code ready."
+            )
+            return NextStep(text, _("See what is due from me"), action="trustee")
+        if self.notes.away:
+            text = _(
+                "Once the voting site has this election, it keeps it. It gives the organiser a link, with which the "
+                "bureau works from this laptop."
+            )
+            return NextStep(text)
+        if self.lacks_keys:
+            return add_missing_keys()
+        if self.stage is DeskStage.PREPARATION:
+            return NextStep(
+                _("Finish preparing the election."), _("Continue preparing"), page=self.notes.to_do[0]
+            )
+        if self.is_in_grace and not self.is_test:  # a test may close at any time
+            text = _(
+                "Voters who were signed in at the closing can still finish. The count can start at %(count)s."
+            )
+            return NextStep(text % self.hours)
+        if self.stage is DeskStage.MINUTES and is_published(self.desk_election.folder):
+            if self.notes.rehearsal:
+                return NextStep(_("The rehearsal is over. Read its results and minutes, then leave it."))
+            return NextStep(_("Print the minutes, and have the bureau sign them by hand."))
+        return _next_by_stage(self)
 
 
 def _next_by_stage(status: LaptopStatus) -> NextStep:
@@ -98,10 +93,8 @@ def _next_by_stage(status: LaptopStatus) -> NextStep:
                 "Bring the bureau together to create the key and seal the election. Allow an hour, with a USB "
                 "stick and an envelope for each person."
             )
-            begun = "key" in status.agenda.done
-            return NextStep(
-                text, _("Resume the session") if begun else _("Start the session"), action="ceremony"
-            )
+            button = _("Resume the session") if status.has_key else _("Start the session")
+            return NextStep(text, button, action="ceremony")
         case DeskStage.OPENING if status.is_test:
             return NextStep(_("The bureau can now open the vote."), _("Open the vote"), action="ceremony")
         case DeskStage.OPENING:
@@ -114,22 +107,13 @@ def _next_by_stage(status: LaptopStatus) -> NextStep:
             text = _("The rehearsal is open, and made-up voters have voted. Vote yourself, then count.")
             return NextStep(text, _("Close and count"), action="count-rehearsal")
         case DeskStage.VOTING if status.is_test:
-            return NextStep(
-                _("The vote is open. Once people have voted, count."),
-                _("Close and count"),
-                action="tally",
-            )
+            text = _("The vote is open. Once people have voted, count.")
+            return NextStep(text, _("Close and count"), action="tally")
         case DeskStage.VOTING:
-            return NextStep(
-                _("The vote is open. Voters reach it once the site has it."),
-                hand_over,
-                action="hand-over",
-            )
+            text = _("The vote is open. Voters reach it once the site has it.")
+            return NextStep(text, hand_over, action="hand-over")
         case DeskStage.COUNT:
             action = "count-rehearsal" if status.notes.rehearsal else "tally"
-            return NextStep(
-                _("Bring the bureau together to count, with their sticks and activation codes."),
-                _("Start the count"),
-                action=action,
-            )
+            text = _("Bring the bureau together to count, with their sticks and activation codes.")
+            return NextStep(text, _("Start the count"), action=action)
     return NextStep(_("The count is finished."), _("Prepare the minutes"), action="minutes")

@@ -7,40 +7,25 @@ import os
 import plistlib
 import subprocess
 import sys
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 from xml.parsers.expat import ExpatError
 
 from django.conf import settings
 
-from evote.frontend.text import printable
-
 _ROOT: Final = Path("/")
 _MOUNT_PATTERNS: Final = ("media/*", "media/*/*", "run/media/*/*", "Volumes/*")
 
 
-@dataclass(frozen=True)
-class UsbDrive:
-    """A mounted USB drive."""
-
-    folder: Path
-
-    @property
-    def label(self) -> str:
-        """The drive's name, as a file manager shows it."""
-        return printable(self.folder.name)
-
-
-def mounted_drives() -> list[UsbDrive]:
-    """Return the mounted USB drives, sorted by path."""
+def mounted_drives() -> list[Path]:
+    """Return the folders of the mounted USB drives, sorted by path."""
     if settings.USB_DRIVES_FOLDER:
         found = [path for path in settings.USB_DRIVES_FOLDER.glob("[!.]*") if path.is_dir()]
     else:
         found = [path for pattern in _MOUNT_PATTERNS for path in _ROOT.glob(pattern) if os.path.ismount(path)]
         if sys.platform == "darwin":
             found = [path for path in found if _is_external_on_macos(path)]
-    return [UsbDrive(path) for path in sorted(found) if os.access(path, os.R_OK | os.X_OK)]
+    return [path for path in sorted(found) if os.access(path, os.R_OK | os.X_OK)]
 
 
 def _is_external_on_macos(volume: Path) -> bool:

@@ -11,7 +11,7 @@ from pathlib import Path
 from django.utils.translation import gettext_lazy as _
 
 from evote.errors import REFUSALS, EvoteError
-from evote.frontend.files import exists, is_file, is_folder, make_folder, remove_tree, write_durably
+from evote.frontend.files import is_file, is_folder, make_folder, remove_tree, write_durably
 from evote.frontend.text import Language, Phrase, printable
 from evote.frontend.wizards import (
     GoBack,
@@ -36,11 +36,6 @@ _YES_OR_NO = (_("Yes"), _("No"))
 _SHAPES_TO_ACKNOWLEDGE = ("digest", "list", "right", "wrong")
 
 
-def share_transit_folder() -> Path:
-    """Return the temporary folder for trustees' encrypted key share files during an upload or download."""
-    return desk_file("passing")
-
-
 class WebWizardUI(WizardUI):
     """Shows a guided session, such as the key ceremony or the count, as web pages with one prompt per page.
 
@@ -51,7 +46,7 @@ class WebWizardUI(WizardUI):
 
     def __init__(self, wizard: WizardThread) -> None:
         self._wizard = wizard
-        self._transit = share_transit_folder() / wizard.desk_election.name
+        self._transit = desk_file("passing") / wizard.desk_election.name  # for share files on their way
         self._failed = False
 
     @property
@@ -60,8 +55,7 @@ class WebWizardUI(WizardUI):
 
     def remove_transit_files(self) -> None:
         """Delete the temporary copy of a trustee's uploaded or downloaded key share file, if any."""
-        if exists(self._transit):
-            remove_tree(self._transit)
+        remove_tree(self._transit)
 
     def begin_step(self, title: Phrase, description: Phrase, mode: Mode, steps: Sequence[Phrase]) -> None:
         wizard = self._wizard
@@ -226,10 +220,7 @@ class WebWizardUI(WizardUI):
         if "back" in answer:
             raise GoBack
         if "stick" in answer:
-            return next(
-                (drive.folder for drive in mounted_drives() if printable(drive.folder) == answer["stick"]),
-                None,
-            )
+            return next((drive for drive in mounted_drives() if printable(drive) == answer["stick"]), None)
         typed = str(answer.get("path", "")).strip().strip("\"'") if "typed" in answer else ""
         return Path.home() / typed.removeprefix("~/") if typed and "\0" not in typed else None
 
@@ -255,6 +246,6 @@ def _secret(answer: Answer, name: str) -> str:
 def _find_on_drives(find: ShareFinder) -> Path | None:
     for drive in mounted_drives():
         with suppress(EvoteError):  # somebody else's drive may be unreadable
-            if is_folder(drive.folder) and (found := find(drive.folder)):
+            if is_folder(drive) and (found := find(drive)):
                 return found
     return None

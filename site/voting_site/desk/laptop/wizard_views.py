@@ -11,7 +11,7 @@ from typing import Final
 from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext_lazy as _
-from django.views.decorators.http import require_GET, require_http_methods, require_POST
+from django.views.decorators.http import require_GET, require_POST
 
 from evote.errors import VerificationError
 from evote.frontend.files import read_bounded
@@ -25,7 +25,7 @@ from voting_site.desk.laptop.usb_drives import mounted_drives
 from voting_site.desk.laptop.wizard_thread import WizardThread, running_wizard, wizards
 from voting_site.desk.laptop.wizard_ui import WebWizardUI
 from voting_site.desk.rehearsal import close_and_count, rehearse
-from voting_site.desk.rendering import election_view, render_page
+from voting_site.desk.rendering import election_view, get_or_post, render_page
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
@@ -57,10 +57,8 @@ def _minutes(wizard: WizardThread) -> None:
 
 def _station(wizard: WizardThread) -> None:
     if (remote := station_link.remote_election(wizard.desk_election)) is None:
-        wizard.say(
-            "failure",
-            _("This computer no longer has the link. Ask the organiser for a new one, and paste it."),
-        )
+        words = _("This computer no longer has the link. Ask the organiser for a new one, and paste it.")
+        wizard.say("failure", words)
         return
     with remote:
         run_remote_session(remote, wizard.desk_election.folder, WebWizardUI(wizard))
@@ -141,7 +139,7 @@ def _run_with_web_ui(wizard: WizardThread, session: Callable[[WizardThread], Non
         WebWizardUI(wizard).remove_transit_files()
 
 
-@require_http_methods(["GET", "POST"])
+@get_or_post
 @election_view
 def session(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Show the current prompt or progress of a guided session (such as the key ceremony), or submit an answer.
@@ -159,7 +157,7 @@ def session(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     wizard.language, question = language(), wizard.question
     context = {
         "lines": list(wizard.lines),
-        "drives": [(printable(drive.folder), drive.label) for drive in mounted_drives()],
+        "drives": [(printable(drive), printable(drive.name)) for drive in mounted_drives()],
     }
     if question and question.kind == "observations":
         context["observations"] = question.details["read"]()

@@ -54,23 +54,15 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
     desk_election, draft, form = status.desk_election, status.desk_election.office.draft, request.POST
     ballots = ballot_form.assign_keys(ballot_form.from_form(form) if form else initial_form(status))
     people = [candidate for option in draft.options for candidate in option.candidates]
-    invented = (
-        set()
-        if _has_template_ballots(status)
-        else {candidate.name for candidate in people if is_invented(candidate)}
-    )
+    entered = [] if _has_template_ballots(status) else people
+    invented = {candidate.name for candidate in entered if is_invented(candidate)}
     names = SpecialNames(
         invented | sample_names() if draft.mode == "REAL" else (),
         {candidate.name for candidate in people} if desk_election.is_second_round else (),
     )
-    council = WorksCouncil(desk_election.folder)
+    council, parts = WorksCouncil(desk_election.folder), ballot_form.attachable_parts(ballots)
     try:
-        collect_errors(
-            *(
-                partial(_attach, request, desk_election, part)
-                for part in ballot_form.attachable_parts(ballots)
-            )
-        )
+        collect_errors(*(partial(_attach, request, desk_election, part) for part in parts))
         if "table" in request.FILES or form.get("do") in ("read", "columns"):
             if _read_table(request, desk_election, ballots, invented, context):
                 _verify_imported(draft, ballot_form.assign_keys(ballots), names)
@@ -82,10 +74,7 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
             preference_form.verify_single_unit(draft, ballot_form.assign_keys(ballots))
         elif form:
             *_files, changed = collect_errors(
-                *(
-                    partial(_verify_file, desk_election, part)
-                    for part in ballot_form.attachable_parts(ballots)
-                ),
+                *(partial(_verify_file, desk_election, part) for part in parts),
                 partial(with_ballots, desk_election.folder, draft, ballots, names),
             )
             if changed != draft:
@@ -146,7 +135,7 @@ def _with_sexes(council: WorksCouncil, draft: Draft, ballots: list[ballot_form.B
 
 
 def _context(status: ElectionStatus, draft: Draft, ballots: list[ballot_form.BallotForm]) -> dict[str, Any]:
-    questions = [question_form for ballot in ballots for question_form in ballot.parts]
+    questions = ballot_form.questions_of(ballots)
     files = {part.statement for part in ballot_form.attachable_parts(ballots) if part.statement}
     alone = (
         option
@@ -194,14 +183,9 @@ def _verify_file(
 
 def _verify_imported(draft: Draft, ballots: list[ballot_form.BallotForm], names: SpecialNames) -> None:
     """Raise a FormError if lists or options imported from a spreadsheet are invalid and could not be saved."""
-    lists = [
-        (question_form, entry)
-        for ballot in ballots
-        for question_form in ballot.parts
-        for entry in question_form.parts
-        if entry.people
-    ]
-    filled = [question_form for ballot in ballots for question_form in ballot.parts if question_form.lines]
+    questions = ballot_form.questions_of(ballots)
+    lists = [(question, entry) for question in questions for entry in question.parts if entry.people]
+    filled = [question_form for question_form in questions if question_form.lines]
     collect_errors(
         *(partial(people_of_list, question_form, entry, names) for question_form, entry in lists),
         *(partial(preference_form.verify_limits, question_form, draft.sizes) for question_form in filled),
@@ -243,12 +227,7 @@ def _removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
 
 def _bearing_on_roll(draft: Draft) -> list[object]:
     return [
-        (
-            contest.id,
-            contest.title,
-            contest.college,
-            any(question.ranked for question in contest.questions),
-        )
+        (contest.id, contest.title, contest.college, any(question.ranked for question in contest.questions))
         for contest in draft.contests
     ]
 

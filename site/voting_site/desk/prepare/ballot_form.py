@@ -158,9 +158,14 @@ def assign_keys(ballots: list[BallotForm]) -> list[BallotForm]:
     return ballots
 
 
+def questions_of(ballots: list[BallotForm]) -> list[QuestionForm]:
+    """Return the questions of all ballots, in order."""
+    return [question_form for ballot in ballots for question_form in ballot.parts]
+
+
 def attachable_parts(ballots: list[BallotForm]) -> list[QuestionForm | OptionForm]:
     """Return all questions and options of the ballot-editing form: the items to which a PDF can be attached."""
-    questions = [question_form for ballot in ballots for question_form in ballot.parts]
+    questions = questions_of(ballots)
     return [*questions, *(entry for question_form in questions for entry in question_form.parts)]
 
 
@@ -272,9 +277,8 @@ def emptied(question_form: QuestionForm) -> QuestionForm:
     """
     lines = {"answers": _("Yes\nNo"), "grades": _("Very good\nGood\nFair\nPoor")}.get(question_form.kind, "")
     lists = [OptionForm(), OptionForm()] if question_form.kind == "lists" else []
-    tie = (
-        question_form.tie if question_form.struck else "lot"
-    )  # the law gives a works council's seat to the oldest
+    # The law gives a works council's seat to the oldest.
+    tie = question_form.tie if question_form.struck else "lot"
     texts = dict.fromkeys(("title", "seats", "reserved", "most", "nobody", "details", "statement"), "")
     if question_form.is_preferential:
         texts["seats"] = "1"
@@ -285,20 +289,12 @@ def emptied(question_form: QuestionForm) -> QuestionForm:
 
 def from_template(draft: Draft, template: ElectionTemplate) -> list[BallotForm]:
     """Return the ballot-editing form for a new election: the election template's rules, without its sample names."""
-    titles = template.contests or (draft.event,)
-    return [
-        replace(
-            _ballot_form(
-                draft,
-                contest,
-                [emptied(from_question(contest.questions[index])) for index in template.questions],
-            ),
-            was="",
-            title=str(title),
-            college=_("All voters"),
-        )
-        for contest, title in zip(draft.contests, titles, strict=False)
-    ]
+    ballots = []
+    for contest, title in zip(draft.contests, template.contests or (draft.event,), strict=False):
+        questions = [emptied(from_question(contest.questions[index])) for index in template.questions]
+        ballot = _ballot_form(draft, contest, questions)
+        ballots.append(replace(ballot, was="", title=str(title), college=_("All voters")))
+    return ballots
 
 
 def from_form(form: Mapping[str, Any]) -> list[BallotForm]:
@@ -345,21 +341,18 @@ def rearrange(ballots: list[BallotForm], command: str) -> str:
             )
             assign_keys(ballots)
             return ballot.parts[-1].key
-        for question_form in ballot.parts:
-            if action == "add" and key == question_form.key:
-                question_form.parts.append(OptionForm())
-                assign_keys(ballots)
-                return question_form.parts[-1].key
+    for question_form in questions_of(ballots):
+        if action == "add" and key == question_form.key:
+            question_form.parts.append(OptionForm())
+            assign_keys(ballots)
+            return question_form.parts[-1].key
     for part in attachable_parts(ballots):
         if action == "detach" and key == part.key:
             part.statement = ""
             return key
     if action == "remove":
-        groups: list[list[Any]] = [ballots, *(ballot.parts for ballot in ballots)]
-        for parts in (
-            *groups,
-            *(question_form.parts for ballot in ballots for question_form in ballot.parts),
-        ):
+        parents: list[Any] = [*ballots, *questions_of(ballots)]
+        for parts in (ballots, *(parent.parts for parent in parents)):
             if len(parts) > 1:
                 parts[:] = [part for part in parts if part.key != key]
         return key.rpartition("-")[0]
@@ -371,14 +364,16 @@ def _copies(ballot: BallotForm) -> list[BallotForm]:
 
     For a works council there are two: full members and substitutes, for another electoral college.
     """
-    kinds = ((FULL, _("Full members")), (SUBSTITUTES, _("Substitutes"))) if ballot.role else (("", ""),)
-    college = "" if ballot.role else ballot.college
-    return [
-        replace(
-            ballot, was="", title=title, college=college, role=role, parts=list(map(emptied, ballot.parts))
-        )
-        for role, title in kinds
-    ]
+    if ballot.role:
+        return [ballot_like(ballot, role, "") for role in (FULL, SUBSTITUTES)]
+    return [ballot_like(ballot, "", ballot.college)]
+
+
+def ballot_like(model: BallotForm, role: str, college: str) -> BallotForm:
+    """Return a new ballot with the model's rules. Its seats are empty, so that nobody saves it without giving them."""
+    title = {FULL: _("Full members"), SUBSTITUTES: _("Substitutes")}.get(role, "")
+    parts = list(map(emptied, model.parts))
+    return replace(model, was="", title=title, college=college, role=role, parts=parts)
 
 
 def candidates_in(line: str) -> list[tuple[str, str]]:

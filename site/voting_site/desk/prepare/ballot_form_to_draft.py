@@ -144,34 +144,20 @@ class _ContestParser:
     def contest(self, old: AnyContest, ballot: BallotForm) -> AnyContest:
         """Return the contest `old` updated with the values submitted for it in the ballot-editing form."""
         before = {question.id: question for question in old.questions}
-        olds = [
-            before.get(question_form.was) or _default_question(question_form)
-            for question_form in ballot.parts
-        ]
-        pairs = list(zip(olds, ballot.parts, strict=True))
+        olds = [before.get(part.was) or _default_question(part) for part in ballot.parts]
+        pairs, key = zip(olds, ballot.parts, strict=True), ballot.key
         title, college, *read = collect_errors(
-            partial(parse_text, ballot.title, f"{ballot.key}-title", missing=_("Give this ballot a title.")),
-            partial(
-                parse_text,
-                ballot.college,
-                f"{ballot.key}-college",
-                missing=_("Say who votes on this ballot."),
-            ),
-            *(
-                partial(self._title_and_question, old, ballot, was, question_form)
-                for was, question_form in pairs
-            ),
+            partial(parse_text, ballot.title, f"{key}-title", missing=_("Give this ballot a title.")),
+            partial(parse_text, ballot.college, f"{key}-college", missing=_("Say who votes on this ballot.")),
+            *(partial(self._title_and_question, old, ballot, was, part) for was, part in pairs),
         )
         named = {"title": title, "college": college, "body": title if old.body == old.title else old.body}
         taken = {question_form.was for question_form in ballot.parts if ballot.was}
         questions = []
         for (heading, question), question_form in zip(read, ballot.parts, strict=True):
-            is_known = ballot.was and question_form.was
-            name = (
-                question.id
-                if is_known
-                else claim_unique_name(slug(heading or title, 30) or "question", taken)
-            )
+            name = question.id
+            if not (ballot.was and question_form.was):
+                name = claim_unique_name(slug(heading or title, 30) or "question", taken)
             questions.append(question.replace(id=name, title=heading or title))
         if not isinstance(old, Contest):
             changed = old.replace(**named, questions=questions)
@@ -247,11 +233,8 @@ def _paragraphs(question_form: QuestionForm) -> list[str] | None:
 def _seat_rules(old: Question, question_form: QuestionForm) -> dict[str, object]:
     if not old.seats:
         return {}
-    found: dict[str, object] = {
-        "seats": parse_number(
-            question_form.seats, f"{question_form.key}-seats", _MAX_SEATS, _("Seats to fill")
-        )
-    }
+    seats = parse_number(question_form.seats, f"{question_form.key}-seats", _MAX_SEATS, _("Seats to fill"))
+    found: dict[str, object] = {"seats": seats}
     if question_form.tie != from_question(old).tie:
         found["tie_rule"] = (*from_question(old).tie_first.split(), question_form.tie)
     return found
@@ -275,31 +258,23 @@ def _reserved_seats(question: Question, question_form: QuestionForm) -> dict[str
 def _max_ticks(question_form: QuestionForm) -> int:
     """Return how many candidates a voter may tick according to the form, or 0 for as many as there are seats."""
     names = len(list(filter(str.strip, question_form.lines.splitlines())))
-    return (
-        parse_number(question_form.most, f"{question_form.key}-most", names)
-        if question_form.most.strip() and names
-        else 0
-    )
+    if not (question_form.most.strip() and names):
+        return 0
+    return parse_number(question_form.most, f"{question_form.key}-most", names)
 
 
 def _counting_rules(old: Question, question_form: QuestionForm) -> dict[str, object]:
     if isinstance(old.result, JudgmentRule):
         return {"grades": preference_form.parse_grades(question_form)}
+    typed, parse = vars(question_form), majority_quorum_fields.parse
     names = [name for name in ("majority", "quorum") if hasattr(old.result, name)]
     fractions = collect_errors(
         *(
-            partial(
-                majority_quorum_fields.parse,
-                getattr(question_form, name),
-                getattr(question_form, f"other_{name}"),
-                f"{question_form.key}-other_{name}",
-            )
+            partial(parse, typed[name], typed[f"other_{name}"], f"{typed['key']}-other_{name}")
             for name in names
         )
     )
-    chosen = {
-        name: getattr(question_form, name) for name in ("method", "struck", "of") if hasattr(old.result, name)
-    }
+    chosen = {name: typed[name] for name in ("method", "struck", "of") if hasattr(old.result, name)}
     return chosen | dict(zip(names, fractions, strict=True))
 
 
@@ -312,8 +287,5 @@ def _with_abstention(question: Question, question_form: QuestionForm) -> Questio
     if not isinstance(rule, AnswerRule):
         return question
     found = {*abstention_options(question), *(question.ids[-1:] if question_form.abstention else ())}
-    return question.replace(
-        result=rule.replace(
-            abstentions=[option_id for option_id in question.ids if option_id in found] or None
-        )
-    )
+    abstentions = [option_id for option_id in question.ids if option_id in found]
+    return question.replace(result=rule.replace(abstentions=abstentions or None))

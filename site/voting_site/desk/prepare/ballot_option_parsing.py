@@ -71,11 +71,7 @@ def _read_options(question_form: QuestionForm, old: Question, names: SpecialName
             raise FormError(_("Remove the candidates, or untick this box."), f"{question_form.key}-nobody")
         return []
     if question_form.kind == "lists":
-        named = [
-            (clean_line(named_entry.name), f"{named_entry.key}-name")
-            for named_entry in entries
-            if clean_line(named_entry.name)
-        ]
+        named = [(name, f"{entry.key}-name") for entry in entries if (name := clean_line(entry.name))]
         *typed, _none = collect_errors(
             *(partial(_parse_list, question_form, entry, names) for entry in entries),
             partial(verify_distinct, named),
@@ -90,7 +86,7 @@ def _read_options(question_form: QuestionForm, old: Question, names: SpecialName
         )
     if question_form.abstention:
         was = final_abstention(old)
-        entry = next((OptionForm(was=option.id) for option in [was] if option), OptionForm())
+        entry = OptionForm(was=was.id if was else "")
         typed.append(ParsedOption(was.name if was else _("Abstention"), [], entry, first))
     verify_distinct([(parsed.name, parsed.field_id) for parsed in typed])
     return typed
@@ -101,12 +97,8 @@ def verify_distinct(named: Sequence[tuple[str, str]]) -> None:
     keys = [name.casefold() for name, _place in named]
     again = [pair for index, pair in enumerate(named) if keys[index] in keys[:index]]
     if again:
-        raise FormError.combine(
-            [
-                FormError(_("%(name)s appears twice.") % {"name": name}, field_id, name)
-                for name, field_id in again
-            ]
-        )
+        words = _("%(name)s appears twice.")
+        raise FormError.combine([FormError(words % {"name": name}, place, name) for name, place in again])
 
 
 def _parse_line(question_form: QuestionForm, old: Question, line: str, names: SpecialNames) -> ParsedOption:
@@ -132,12 +124,11 @@ def _parse_line(question_form: QuestionForm, old: Question, line: str, names: Sp
         raise FormError(words % {"name": name}, field_id)
     if not is_person or name in texts:
         people = []
-    entry = (
-        next((entry for entry in question_form.parts if entry.was == was.id), OptionForm(was=was.id))
-        if was
-        else OptionForm()
-    )
-    return ParsedOption(name, _verified_people(question_form, people, field_id, names), entry, field_id)
+    entry = OptionForm()
+    if was:
+        entry = next((entry for entry in question_form.parts if entry.was == was.id), OptionForm(was=was.id))
+    _verify_people(question_form, people, field_id, names)
+    return ParsedOption(name, people, entry, field_id)
 
 
 def _parse_list(question_form: QuestionForm, entry: OptionForm, names: SpecialNames) -> ParsedOption:
@@ -161,7 +152,7 @@ def people_of_list(
         raise FormError(_("Enter the candidates of this list."), field_id)
     collect_errors(
         partial(_verify_length, question_form, entry, people, names),
-        partial(_verified_people, question_form, people, field_id, names),
+        partial(_verify_people, question_form, people, field_id, names),
     )
     return people
 
@@ -181,13 +172,10 @@ def _verify_length(
         raise FormError(words % values, f"{entry.key}-people", "length")
 
 
-def _verified_people(
+def _verify_people(
     question_form: QuestionForm, people: list[tuple[str, str]], field_id: str, names: SpecialNames
-) -> list[tuple[str, str]]:
-    collect_errors(
-        *(partial(_verify_person, question_form, name, age, field_id, names) for name, age in people)
-    )
-    return people
+) -> None:
+    collect_errors(*(partial(_verify_person, question_form, *person, field_id, names) for person in people))
 
 
 def _verify_person(
@@ -199,27 +187,19 @@ def _verify_person(
     """
     parse_text(name, field_id, missing=_("A line has no name."))
     if contains_date(name):
-        subject, words = (
-            "semicolon",
-            _("“%(name)s” contains a date. Put a semicolon between the name and the date."),
-        )
+        subject = "semicolon"
+        words = _("“%(name)s” contains a date. Put a semicolon between the name and the date.")
     elif name in names.invented:
-        subject, words = (
-            "invented",
-            _("%(name)s is a made-up name from an example. Enter the real candidates."),
-        )
+        subject = "invented"
+        words = _("%(name)s is a made-up name from an example. Enter the real candidates.")
     elif question_form.tie != OLDEST or is_age(age):
         return
     elif age:
-        subject, words = (
-            name,
-            _("%(name)s: “%(age)s” is not a possible date of birth. Write it like 31/05/1964."),
-        )
+        subject = name
+        words = _("%(name)s: “%(age)s” is not a possible date of birth. Write it like 31/05/1964.")
     else:
-        subject, words = (
-            "age",
-            _("Add the date of birth, as in “%(name)s ; 31/05/1964”, or settle ties by lot."),
-        )
+        subject = "age"
+        words = _("Add the date of birth, as in “%(name)s ; 31/05/1964”, or settle ties by lot.")
     raise FormError(words % {"name": name, "age": age}, field_id, subject)
 
 

@@ -24,8 +24,9 @@ from voting_site.desk.prepare.ballot_form import (
     BallotForm,
     OptionForm,
     QuestionForm,
+    ballot_like,
     candidates_in,
-    emptied,
+    questions_of,
 )
 from voting_site.desk.prepare.candidate_lines import candidate_line, reserved_text
 from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS, FaultsWithHeadings
@@ -120,32 +121,18 @@ def _people_on(question_form: QuestionForm) -> list[str]:
 
 def _is_untouched(ballots: list[BallotForm], invented: Collection[str]) -> bool:
     """Tell whether the form has only a template's single college, which a file's own colleges replace."""
-    parts = [part for ballot in ballots for part in ballot.parts]
-    people, colleges = (
-        {name for part in parts for name in _people_on(part)},
-        {ballot.college for ballot in ballots},
-    )
+    parts, colleges = questions_of(ballots), {ballot.college for ballot in ballots}
+    people = {name for part in parts for name in _people_on(part)}
     if len(colleges) > 1 or any(part.kind != "lists" or part.nobody for part in parts):
         return False
     return people <= set(invented) if people else colleges <= {"", _("All voters")}
 
 
 def _add_ballot(ballots: list[BallotForm], model: BallotForm, target: CandidateTarget) -> BallotForm:
-    """Add a ballot with the model's rules. Its seats are left empty, so that nobody saves it without giving them."""
-    title = _("Full members") if target.kind == FULL else _("Substitutes")
     for ballot in ballots:  # the two kinds are paired by their roles
         if ballot.college == target.college and [part.kind for part in ballot.parts] == ["lists"]:
             ballot.role = _target(ballot, ballot.parts[0]).kind
-    ballots.append(
-        replace(
-            model,
-            was="",
-            title=title,
-            college=target.college,
-            role=target.kind,
-            parts=[emptied(model.parts[0])],
-        )
-    )
+    ballots.append(ballot_like(model, target.kind, target.college))
     return ballots[-1]
 
 
@@ -217,10 +204,8 @@ def _fill_lists(
         elif people:
             summary.kept.append(entry.name)
             entries.append(entry)
-    question_form.parts = [
-        *entries,
-        *(_filled(question_form, OptionForm(), entered) for entered in given.values()),
-    ]
+    added = [_filled(question_form, OptionForm(), entered) for entered in given.values()]
+    question_form.parts = entries + added
 
 
 def _list_key(name: str) -> tuple[str, ...]:
@@ -253,12 +238,8 @@ def sample_names() -> set[str]:
 def template_csv(ballots: list[BallotForm]) -> bytes:
     """Return a CSV template of candidates for the organiser to fill in."""
     more = ("sex", "affiliation", "unions") if any(ballot.role for ballot in ballots) else ()
-    rows = [
-        [
-            str(CANDIDATE_HEADINGS[name])
-            for name in ("contest", "list", "candidate", "first_name", "born", *more)
-        ]
-    ]
+    columns = ("contest", "list", "candidate", "first_name", "born", *more)
+    rows = [[str(CANDIDATE_HEADINGS[name]) for name in columns]]
     for ballot in ballots:
         kinds = {question_form.kind for question_form in ballot.parts}
         lists = (

@@ -16,9 +16,8 @@ from evote.frontend.drafts import PLACEHOLDER_OPTION_ID, WorksCouncil
 from evote.frontend.text import COLLEGE_FIELDS, EMPLOYER_FIELDS, CouncilDetails, DetailField, council_contests
 from evote.manifest import AnyContest
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.prepare.optimistic_locking import digest_of, revision, verify_current
-from voting_site.desk.prepare.setup_step_decorator import get_or_post
-from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
+from voting_site.desk.prepare.optimistic_locking import digest_of, locking_context, verify_current
+from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.second_round import other_round_of
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
@@ -117,7 +116,7 @@ def details_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         is_counted=is_published(desk_election.folder),
         is_saved="saved" in request.GET and not form_error,
         form_error=form_error,
-        revision=revision(request, desk_election, "council", form_error),
+        revision=locking_context(request, desk_election, "council", form_error)["revision"],
     )
 
 

@@ -14,7 +14,7 @@ from django.views.decorators.http import require_GET, require_POST
 
 from evote.frontend.drafts import MAX_PROFESSION_BYTES
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, read_bounded
-from evote.frontend.text import decode_text_file, describe_quorum, using_zone
+from evote.frontend.text import decode_text_file, using_zone
 from evote.manifest import Draft, verify_election
 from voting_site.desk import second_round
 from voting_site.desk.backend import backend
@@ -23,9 +23,9 @@ from voting_site.desk.election_templates import TEMPLATES, as_real, first_draft,
 from voting_site.desk.encrypted_election_transfer import discard
 from voting_site.desk.prepare import candidates_table, key_policy_form, timetable_form
 from voting_site.desk.prepare.ballot_editor_page import initial_form
-from voting_site.desk.prepare.optimistic_locking import StaleFormError, revision, verify_current
-from voting_site.desk.prepare.setup_step_decorator import TITLES, get_or_post, setup_step, verify_no_session
-from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
+from voting_site.desk.prepare.optimistic_locking import locking_context, verify_current
+from voting_site.desk.prepare.setup_step_decorator import TITLES, setup_step, verify_no_session
+from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.roll import voter_spreadsheet_parsing
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
@@ -147,21 +147,13 @@ def bureau_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     policy = office.draft.policy
     if request.POST:
         bureau = key_policy_form.from_form(request.POST)
+    elif "bureau" in status.notes.to_do:
+        bureau = key_policy_form.empty_form(status.notes.example)
     else:
-        bureau = (
-            key_policy_form.empty_form(status.notes.example)
-            if "bureau" in status.notes.to_do
-            else key_policy_form.from_policy(policy)
-        )
-    roles = dict.fromkeys((*key_policy_form.ROLES, *(member.role for _group, member in policy.members)))
-    context |= {
-        "bureau": bureau,
-        "roles": [(role, key_policy_form.role_label(role)) for role in roles],
-        "own_rule": not key_policy_form.is_expressible(policy) and describe_quorum(policy),
-    }
+        bureau = key_policy_form.from_policy(policy)
+    context |= key_policy_form.page_context(bureau, policy)
     if "more" in request.POST:
-        bureau.people.append(("", key_policy_form.empty_form(status.notes.example).people[-1][1]))
-        context["focus"] = f"name-{len(bureau.people) - 1}"
+        context["focus"] = bureau.add_person(status.notes.example)
     elif request.POST:
         if (changed := key_policy_form.to_policy(bureau, policy)) != policy:
             verify_current(request, status.desk_election, "bureau")
@@ -202,10 +194,7 @@ def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         except DISPLAYED_ERRORS as error:
             form_error = as_form_error(error)
     typed = form or {"title": draft.event, "organiser": status.notes.organiser, "trial": status.is_test}
-    context = {
-        "revision": revision(request, desk_election, "rename", form_error),
-        "stale": isinstance(form_error, StaleFormError),
-    }
+    context = locking_context(request, desk_election, "rename", form_error)
     return render_page(request, "rename", status=status, typed=typed, form_error=form_error, **context)
 
 
@@ -215,14 +204,8 @@ def preview(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Preview a ballot as voters will see it, using the voting site's own templates."""
     contests = status.election.contests
     contest = next((contest for contest in contests if contest.id == request.GET.get("ballot")), contests[0])
-    return render_page(
-        request,
-        "preview",
-        status=status,
-        contest=contest,
-        preview=True,
-        titles=titles_of(status.election),
-    )
+    titles = titles_of(status.election)
+    return render_page(request, "preview", status=status, contest=contest, preview=True, titles=titles)
 
 
 @require_GET

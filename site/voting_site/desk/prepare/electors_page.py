@@ -127,12 +127,8 @@ def _announce_roll(request: HttpRequest, context: dict[str, Any]) -> bool:
     preview, table = context["preview"], context["table"]
     if not context.get("voters") or table.rules or len(context["colleges"]) > 1:
         return False
-    if (
-        preview.unread
-        or preview.hidden_rows
-        or preview.sheets[1:]
-        or any(map(context.get, ("remarks", "no_account", "weights")))
-    ):
+    is_partly_read = preview.unread or preview.hidden_rows or preview.sheets[1:]
+    if is_partly_read or any(map(context.get, ("remarks", "no_account", "weights"))):
         return False
     words = ngettext(
         "%(count)s elector was read from “%(file)s”. You can check the names in the review.",
@@ -195,11 +191,7 @@ def _pending_context(desk_election: DeskElection, table: VoterTable) -> dict[str
 def _fields(error: RowError, labels: dict[str, object]) -> list[tuple[str, object, str]]:
     """Return the column, label and value of each field in which a row is corrected."""
     return [
-        (
-            name,
-            label,
-            "".join(character for character in error.row.get(name, "") if is_visible(f"a{character}a")),
-        )
+        (name, label, "".join(letter for letter in error.row.get(name, "") if is_visible(f"a{letter}a")))
         for name, label in labels.items()
         if name in (*error.row, error.column) or {name, error.column} == {"email", "phone"}  # either will do
     ]

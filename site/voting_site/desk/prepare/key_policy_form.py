@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from itertools import count, takewhile
 from typing import Any, Final
@@ -64,6 +64,11 @@ class BureauForm:
     needed: str = ""
     rivals: bool = False
 
+    def add_person(self, example: str) -> str:
+        """Add an empty line with the role that suits an election template; return the id of its first field."""
+        self.people.append(empty_form(example).people[-1])
+        return f"name-{len(self.people) - 1}"
+
 
 def empty_form(example: str) -> BureauForm:
     """Return the form for naming trustees, with no names yet and the roles that suit an election template.
@@ -95,11 +100,18 @@ def from_form(form: Mapping[str, Any]) -> BureauForm:
 def is_expressible(policy: KeyPolicy) -> bool:
     """Tell whether a key policy (groups of trustees and thresholds) is simple enough for the web form to represent."""
     first, *others = policy.groups
-    officers = first.threshold == 1 and {member.role for member in first.members} <= {
-        *_OFFICERS,
-        "substitute",
+    are_officers = all(member.role in (*_OFFICERS, "substitute") for member in first.members)
+    return not others or (len(others) == 1 and first.threshold == 1 and are_officers)
+
+
+def page_context(bureau: BureauForm, policy: KeyPolicy, hidden_role: str = "") -> dict[str, Any]:
+    """Return what the page shows: the form, the roles on offer, and a saved rule that the form cannot express."""
+    roles = dict.fromkeys((*ROLES, *(member.role for _group, member in policy.members)))
+    return {
+        "bureau": bureau,
+        "roles": [(role, role_label(role)) for role in roles if role != hidden_role],
+        "own_rule": not is_expressible(policy) and describe_quorum(policy),
     }
-    return not others or (len(others) == 1 and officers)
 
 
 def to_policy(bureau: BureauForm, old: KeyPolicy) -> KeyPolicy:
@@ -108,17 +120,10 @@ def to_policy(bureau: BureauForm, old: KeyPolicy) -> KeyPolicy:
     Trustees keep their ids. An unchanged form returns `old`.
     """
     bureau.needed = bureau.needed.strip()
-    if [trustee for trustee in bureau.people if trustee[0].strip()] == (
-        before := from_policy(old)
-    ).people and ((bureau.rule, bureau.needed, bureau.rivals) == (before.rule, before.needed, before.rivals)):
+    rows = [row for row, (name, _role) in enumerate(bureau.people) if name.strip()]
+    if replace(bureau, people=[bureau.people[row] for row in rows]) == from_policy(old):
         return old
-    collect_errors(
-        *(
-            partial(_verify_name, bureau, row)
-            for row, trustee in enumerate(bureau.people)
-            if trustee[0].strip()
-        )
-    )
+    collect_errors(*(partial(_verify_name, bureau, row) for row in rows))
     officers, others = _members(bureau, old)
     size = max((trustee.index for trustee in others), default=0)
     if not bureau.needed and size:
@@ -136,9 +141,8 @@ def to_policy(bureau: BureauForm, old: KeyPolicy) -> KeyPolicy:
     name = _("Other trustees") if officers else _("Election bureau")
     groups = [Group.make(id="members", name=name, threshold=needed, members=others)]
     if officers:
-        groups.insert(
-            0, Group.make(id="officers", name=_("President and secretary"), threshold=1, members=officers)
-        )
+        name = _("President and secretary")
+        groups.insert(0, Group.make(id="officers", name=name, threshold=1, members=officers))
     return old.replace(groups=groups, accept_disjoint_quorums=bureau.rivals)
 
 

@@ -43,6 +43,7 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     ),
 }
 """For each editing page, a function that returns the stored state that the page shows."""
+_SHOW_SAVED_STATE: Final = ("electors", "review")
 
 
 class StaleFormError(FormError):
@@ -56,7 +57,7 @@ class StaleFormError(FormError):
             _(
                 "This was changed in another tab or by someone else, so nothing was saved. Check it again below."
             )
-            if page in ("electors", "review")
+            if page in _SHOW_SAVED_STATE
             else _(
                 "This page was saved in another tab or by someone else since you opened it, so your changes were not "
                 "saved. Save again to replace that version with what you see here."
@@ -69,15 +70,19 @@ def digest_of(value: object) -> str:
     return hashlib.sha256(repr(value).encode()).hexdigest()[:16]
 
 
-def revision(
-    request: HttpRequest, desk_election: DeskElection, page: str, form_error: FormError | None = None
-) -> str:
-    """Return the digest of the saved data that a form shows, by which a concurrent edit is detected on submission.
+def locking_context(
+    request: HttpRequest, desk_election: DeskElection, page: str, form_error: FormError | None
+) -> dict[str, object]:
+    """Return a form's `revision`, the digest of the saved data that it shows, and whether its values are `stale`.
 
     A form that is shown again with submitted values keeps its original digest.
     """
-    is_fresh = isinstance(form_error, StaleFormError) or page in ("electors", "review")
-    return ("" if is_fresh else request.POST.get("revision")) or digest_of(_PAGE_STATE[page](desk_election))
+    is_refused, shows_typed = isinstance(form_error, StaleFormError), page not in _SHOW_SAVED_STATE
+    kept = shows_typed and not is_refused and request.POST.get("revision")
+    return {
+        "revision": kept or digest_of(_PAGE_STATE[page](desk_election)),
+        "stale": shows_typed and is_refused,
+    }
 
 
 def verify_current(request: HttpRequest, desk_election: DeskElection, page: str) -> None:

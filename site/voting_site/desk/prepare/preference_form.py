@@ -73,15 +73,12 @@ def _verify_tie(question_form: QuestionForm) -> None:
 def verify_single_unit(draft: Draft, ballots: Sequence[BallotForm]) -> None:
     """Raise a FormError if a ballot with a ranking is counted in several units."""
     for ballot in ballots:
-        for question_form in ballot.parts:
-            if (
-                question_form.kind == "ranking"
-                and sum(unit.contest == ballot.was for unit in draft.counting.units) > 1
-            ):
-                words = _(
-                    "This ballot is counted by section, which a ranking cannot be: add another ballot for the ranking."
-                )
-                raise FormError(words, question_form.key)
+        rankings = [question_form for question_form in ballot.parts if question_form.kind == "ranking"]
+        if rankings and sum(unit.contest == ballot.was for unit in draft.counting.units) > 1:
+            words = _(
+                "This ballot is counted by section, which a ranking cannot be: add another ballot for the ranking."
+            )
+            raise FormError(words, rankings[0].key)
 
 
 def verify_capacity(draft: Draft, contest: AnyContest, ballot: BallotForm) -> None:

@@ -13,8 +13,8 @@ from django.views.decorators.http import require_POST
 
 from evote.frontend.tables import MAX_PROXIES_BYTES, TableReader
 from evote.frontend.text import collect_notices, describe_proxies, notice
-from voting_site.desk.prepare.setup_step_decorator import get_or_post, verify_no_session
-from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
+from voting_site.desk.prepare.setup_step_decorator import verify_no_session
+from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, clean_line, parse_number, read_upload

@@ -48,12 +48,6 @@ _MIN_PERCENTAGE: Final = 10
 """A joint list whose parts are all smaller was meant as a ratio, such as 2 to 1."""
 
 
-@setup_step
-def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
-    """Show the whole election draft on the laptop, before the bureau meets; return whether it was confirmed."""
-    return review(request, status, context)
-
-
 def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
     """Fill the review's context; for a submitted form, validate the draft, save the answers and return True."""
     desk_election, draft = status.desk_election, status.desk_election.office.draft
@@ -86,9 +80,8 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
         "no_account": voter_import.sign_in_warning(desk_election, voters),
     }
     if "ballots" not in left:
-        long_lists_stay = desk_election.is_second_round and is_second_round(
-            draft
-        )  # the sealing asks for the latter
+        # The sealing asks for the latter.
+        long_lists_stay = desk_election.is_second_round and is_second_round(draft)
         context |= {
             "faults": list(_blocking_errors(desk_election, draft, long_lists_stay=long_lists_stay)),
             "doubts": [
@@ -115,6 +108,9 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     _save_small_count_choice(desk_election, draft, context["small"], weights)
     voter_upload.discard(desk_election)
     return True
+
+
+review_page = setup_step(review)  # on the laptop; a server adds the submission
 
 
 def _weighted_ranking(draft: Draft, weights: dict[str, Counter[int]]) -> str:
@@ -211,11 +207,8 @@ def _warnings(desk_election: DeskElection, draft: Draft, *, long_lists_stay: boo
     yield from map(as_sentence, namesake_warnings(questions))
     yield from map(as_sentence, reserved_seat_warnings(questions))
     faults = set(map(as_sentence, reelection_errors(desk_election.folder, draft)))
-    yield from (
-        warning
-        for warning in map(as_sentence, reelection_warnings(desk_election.folder, draft))
-        if warning not in faults
-    )
+    warnings = map(as_sentence, reelection_warnings(desk_election.folder, draft))
+    yield from (warning for warning in warnings if warning not in faults)
     yield from map(as_sentence, missing_fonts(draft))
 
 

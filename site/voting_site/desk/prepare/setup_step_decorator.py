@@ -11,13 +11,12 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
-from django.views.decorators.http import require_http_methods
 
 from evote.frontend.text import collect_notices
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection
-from voting_site.desk.prepare.optimistic_locking import StaleFormError, revision
-from voting_site.desk.rendering import DISPLAYED_ERRORS, View, election_view, render_page
+from voting_site.desk.prepare.optimistic_locking import locking_context
+from voting_site.desk.rendering import DISPLAYED_ERRORS, View, election_view, get_or_post, render_page
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_form_error, translated
 
@@ -28,7 +27,6 @@ TITLES: Final = {
     "bureau": gettext_lazy("Election bureau"),
     "review": gettext_lazy("Review"),
 }
-get_or_post = require_http_methods(["GET", "POST"])
 
 
 def verify_no_session(desk_election: DeskElection) -> None:
@@ -75,9 +73,7 @@ def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], boo
             "steps": steps,
             "step": name,
             "number": STEPS.index(name) + 2,
-            "revision": revision(request, desk_election, name, context.get("form_error")),
-            "stale": isinstance(context.get("form_error"), StaleFormError)
-            and name not in ("electors", "review"),
+            **locking_context(request, desk_election, name, context.get("form_error")),
             "notices": noticed.sentences.values(),
         }
         return render_page(request, name, status=status, **frame, **context)

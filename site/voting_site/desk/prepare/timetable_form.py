@@ -70,11 +70,16 @@ def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
         raise FormError(_("The vote must close after it opens."), "closes_day")
     if closes <= time.time():
         raise FormError(_("This date and time have already passed."), "closes_day")
-    if closes - opens > _YEAR:
-        raise FormError(_("The vote would last more than a year. Check both years."), "closes_day")
+    verify_duration(opens, closes)
     hours = old.replace(opens=opens, closes=closes, grace_ends=closes + old.grace_ends - old.closes)
     times = () if form.get("at_closing") else _moved(draft.publication.times, old, hours)
     return draft.replace(timetable=hours, publication=draft.publication.replace(times=times))
+
+
+def verify_duration(opens: int, closes: int) -> None:
+    """Raise a FormError if the vote lasts so long that a year was probably mistyped."""
+    if closes - opens > _YEAR:
+        raise FormError(_("The vote would last more than a year. Check both years."), "closes_day")
 
 
 def _moved(times: tuple[int, ...], old: Timetable, new: Timetable) -> tuple[int, ...]:

@@ -16,8 +16,8 @@ from evote.record import paths
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.prepare import issuer_files
-from voting_site.desk.prepare.setup_step_decorator import get_or_post, verify_no_session
-from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
+from voting_site.desk.prepare.setup_step_decorator import verify_no_session
+from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.roll import issued_numbers, voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download

@@ -146,10 +146,8 @@ def sign_in_warning(desk_election: DeskElection, roll: Sequence[RegisteredVoter]
 
     This happens after the roll was imported on the command line. `roll` spares reading it again.
     """
-    table, voters = (
-        imported_table(desk_election) or VoterTable(""),
-        {voter.id for voter in roll or Office(desk_election.folder).voters()},
-    )
+    table = imported_table(desk_election) or VoterTable("")
+    voters = {voter.id for voter in roll or Office(desk_election.folder).voters()}
     without = len(voters - {row["voter_id"] for row in table.rows.values()})
     if not without:
         return ""
@@ -157,9 +155,8 @@ def sign_in_warning(desk_election: DeskElection, roll: Sequence[RegisteredVoter]
         "Read the electors’ spreadsheet on the page of electors, unless the site’s administrator loads the accounts."
     )
     if without == len(voters):
-        return (
-            _("Nobody can sign in to this election: the desk has no address for its electors.") + f" {advice}"
-        )
+        words = _("Nobody can sign in to this election: the desk has no address for its electors.")
+        return f"{words} {advice}"
     words = ngettext(
         "%(count)s elector cannot sign in: the desk has no address for them.",
         "%(count)s electors cannot sign in: the desk has no address for them.",

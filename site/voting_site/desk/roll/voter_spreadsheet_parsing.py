@@ -163,15 +163,6 @@ def roll_cells(row: Row) -> Row:
     return {column: cell for column, cell in row.items() if column not in POSTAL_NAMES}
 
 
-def _cell_error(cell: str) -> BadLine | None:
-    """Return the error of an unusable spreadsheet cell, such as a formula error or garbled accents; None if fine."""
-    try:
-        clean_cell(cell)
-    except BadLine as fault:
-        return fault
-    return None
-
-
 def _tidied(cell: str) -> str:
     """Return a spreadsheet cell's cleaned text; an unusable cell is only stripped, for the organiser to correct."""
     try:
@@ -246,8 +237,11 @@ def _verify_cells(row: Row) -> None:
         words = _("This line has more cells than there are columns: “%(cells)s”. Check each field.")
         raise FormError(words % {"cells": row["doubt"]}, "name")
     for column, cell in row.items():
-        if column not in _CONTACTS and (damage := _cell_error(cell)):
-            raise FormError(as_sentence(damage.phrase), column)
+        try:
+            if column not in _CONTACTS:
+                clean_cell(cell)
+        except BadLine as fault:  # such as a formula error or garbled accents
+            raise FormError(as_sentence(fault.phrase), column) from None
     if not (row["name"] or is_total_row(row)) or len(row.get("first_name", "") + row["name"]) > 150:
         raise FormError(_("The name is missing, or far too long."), "name")
 
@@ -263,15 +257,13 @@ def _validate_account(row: Row, *, doctors: bool) -> str:
     except BadLine as fault:
         raise fault.at(column) from None
     except (ValueError, ValidationError):
-        raise FormError(_invalid_message(column), column) from None
+        words = {
+            "voter_id": _("The number is missing, or is not one: up to ten letters and digits."),
+            "email": _("This is not an email address."),
+            "phone": _("This is not a phone number."),
+        }
+        raise FormError(words[column], column) from None
     return number
-
-
-def _invalid_message(column: str) -> str:
-    return {
-        "email": _("This is not an email address."),
-        "phone": _("This is not a phone number."),
-    }.get(column, _("The number is missing, or is not one: up to ten letters and digits."))
 
 
 def sign_in_number(cell: str, *, doctors: bool) -> str:
@@ -295,9 +287,8 @@ def table_warnings(table: VoterTable) -> Iterator[str]:
         words = _("No email address, so they need their voter ID by letter: %s.")
         yield words % abbreviated(without)
     if sharing := [name for names in by_address.values() if len(names) > 1 for name in names]:
-        yield _("These people share an email address, so one could vote for another: %s.") % abbreviated(
-            sharing
-        )
+        words = _("These people share an email address, so one could vote for another: %s.")
+        yield words % abbreviated(sharing)
 
 
 def abbreviated(names: list[str]) -> str:
