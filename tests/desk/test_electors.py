@@ -100,6 +100,15 @@ def test_roll_import_without_voter_numbers_detects_duplicate_voter(at: Laptop) -
     assert voter_ids(at.office.folder) == ["1001", "1002"]
 
 
+def test_duplicate_voter_is_detected_when_only_one_row_has_a_phone_cell(english: None) -> None:
+    """The form for a late elector always has that field, even if the spreadsheet had no such column."""
+    row = {"voter_id": "1001", "name": "Roy", "email": "roy@example.org"}
+    rows = {"2": row, "3": row | {"voter_id": "1002", "phone": ""}}
+    table = voter_spreadsheet_parsing.VoterTable("", rows, numbered=True)
+    _, errors = voter_spreadsheet_parsing.check_rows(table, small_list_election(NOW))
+    assert [(error.line, error.text) for error in errors] == [("3", "This person is already on line 2.")]
+
+
 def test_roll_import_warns_of_shared_email_and_phone_only_voters(at: Laptop) -> None:
     assert (
         at.begin("board", "Assemblée", organiser="Tennis club", trial=False).office.draft.title

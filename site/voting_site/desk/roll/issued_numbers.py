@@ -15,7 +15,7 @@ from typing import Final
 from evote.frontend.tables import FIRST_VOTER_NUMBER
 from evote.frontend.text import name_key
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.desk.roll.voter_spreadsheet_parsing import Row, VoterTable, full_name
+from voting_site.desk.roll.voter_spreadsheet_parsing import Row, VoterTable, full_name, name_and_contacts
 
 _FILE: Final = "issued-numbers.json"
 _FIELDS: Final = ("voter_id", "name", "first_name", "email", "phone")
@@ -42,7 +42,7 @@ def renumbered(desk_election: DeskElection, table: VoterTable) -> VoterTable:
 def with_numbers(desk_election: DeskElection, rows: dict[str, Row], taken: set[str]) -> dict[str, Row]:
     """Number rows: with a person's issued number unless it is `taken`, and otherwise with one that nobody has had."""
     known, numbers = issued(desk_election), dict[str, str]()
-    for identify in (_name_and_contacts, _name):
+    for identify in (name_and_contacts, _name):
         used = taken | set(numbers.values())
         free = _unique({number: row for number, row in known.items() if number not in used}, identify)
         waiting = _unique({line: row for line, row in rows.items() if line not in numbers}, identify)
@@ -64,10 +64,6 @@ def renamed(desk_election: DeskElection, rows: Iterable[Row]) -> list[str]:
 
 def _name(row: Row) -> object:
     return name_key(full_name(row))
-
-
-def _name_and_contacts(row: Row) -> object:
-    return _name(row), row.get("email", "").lower(), row.get("phone", "")
 
 
 def _unique(rows: dict[str, Row], identify: Callable[[Row], object]) -> dict[object, str]:

@@ -199,6 +199,11 @@ def full_name(row: Row) -> str:
     return f"{row.get('first_name', '')} {row['name']}".strip()
 
 
+def name_and_contacts(row: Row) -> object:
+    """Return what tells people apart in a table without numbers; a missing cell counts as an empty one."""
+    return name_key(full_name(row)), row.get("email", "").lower(), row.get("phone", "")
+
+
 def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, list[RowError]]:
     """Return the roll that a table gives, and the first error of every invalid row.
 
@@ -214,12 +219,7 @@ def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, lis
             if builder.add(int(line), cells) is None:
                 continue
             number = _validate_account(defaultdict(str, row), doctors=doctors)
-            person = table.numbered and (
-                name_key(full_name(row)),
-                row.get("email", "").lower(),
-                row.get("phone"),
-            )
-            if person and (first := lines.setdefault(person, line)) != line:
+            if table.numbered and (first := lines.setdefault(name_and_contacts(row), line)) != line:
                 raise FormError(_("This person is already on line %(line)s.") % {"line": first}, "name")
             if (first := lines.setdefault(number, line)) != line:
                 raise FormError(_("This number is already on line %(line)s.") % {"line": first}, "voter_id")
