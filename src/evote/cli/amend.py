@@ -81,7 +81,10 @@ def _say_proposed(directory: Path, act: Amendment) -> None:
     name, has_signed = amendment_name(act.number), bool(election.seal.signatures)
     if not ActsFolder(directory).needs_signatures(name, election.manifest.mode, requested=has_signed):
         say("In TEST mode no signature is needed: evote amend apply {directory}", directory=directory)
-    say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
+    if election.manifest.policy.is_server_held:
+        say("The server holds the key: once the site runs, it signs the amendment and applies it.")
+    else:
+        say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
 
 
 @amend.command(name="reference-key", short_help="Create a new ballot reference key.")

@@ -6,11 +6,13 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
+import time_machine
 from click.testing import CliRunner
 
 from evote import KeyPolicy, Office, StateError
 from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.cli import main
+from evote.software import software
 from evote.storage import MemoryStorage, StoragePath
 from support.hosted import TRUSTEES
 from support.hosted_real import real_election
@@ -30,6 +32,22 @@ def test_office_may_close_a_hosted_test_election_without_signatures_but_not_amen
     assert_needs_signatures(office.amend, "amend-1")
     office.withdraw("amend-1")
     assert office.close_vote().signers == ()
+
+
+@pytest.mark.e2e
+def test_amend_command_does_not_ask_trustees_to_sign_when_server_holds_key(tmp_path, monkeypatch) -> None:
+    hosted = real_election(tmp_path, KeyPolicy.server_held("The server"), monkeypatch).run_until("voting")
+    newer = software().replace(digest=b"t" * 32)
+    monkeypatch.setattr("evote.office.organiser_api.software", lambda: newer)
+    with time_machine.travel(hosted.clock()):
+        said = (
+            CliRunner()
+            .invoke(main, ["amend", "software", str(hosted.folder), "--reason", "An upgrade."])
+            .output
+        )
+    assert "The server holds the key" in said
+    assert "evote sign" not in said
+    assert hosted.exchange.advance()[:2] == ["server-sign", "amend"]
 
 
 @pytest.mark.parametrize("name", ["seal", "open", "amend-1", "close", "minutes"])
