@@ -56,7 +56,9 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
     for sentence in (sentence for one in votes for sentence in _volume(one)):
         click.echo(sentence)
     if not email:
-        click.echo(f"Email goes through {_mail_server()}. Try it with: evote-site check --email")
+        click.echo(
+            f"Email goes through {_mail_server()}. Try it with: evote-site check FOLDER --email ADDRESS"
+        )
     return not missing
 
 
@@ -108,7 +110,7 @@ def _setting_problems() -> Iterator[str]:
     if settings.WITHOUT_TLS:
         yield "WITHOUT_TLS is on. Browsers encrypt ballots only over TLS, or on localhost."
     if not settings.SEND_TEXT:
-        yield "SEND_TEXT is none, so a voter's mailbox receives both the sign-in code and a lost identifier."
+        yield "SEND_TEXT is none, so a voter's mailbox receives both the sign-in code and a lost voter ID."
 
 
 def _appearance_problems() -> Iterator[str]:
@@ -139,7 +141,7 @@ def _volume(vote: Vote) -> Iterator[str]:
         if emails or texts:
             yield f"{where}Invitations, sign-in codes and notices need {emails} emails and {texts} text messages."
         if counts.single:
-            yield f"{where}Voters who get their identifier and their sign-in code by one channel: {counts.single}."
+            yield f"{where}Voters who get their voter ID and their sign-in code by one channel: {counts.single}."
         if emails and (seconds := interval(limits_of(EMAIL))):
             inviting = outbox.duration(outbox.minutes_for(counts.both + counts.email_only))
             yield f"{where}Emailing the invitations takes {inviting}, and {3600 / seconds:.0f} codes take an hour."
