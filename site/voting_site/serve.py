@@ -8,9 +8,12 @@ voters notice neither.
 from __future__ import annotations
 
 import resource
+from collections.abc import Callable
+from contextlib import suppress
 from typing import Any, Final
 
 import uvicorn
+from uvicorn.supervisors import Multiprocess
 
 from voting_site.configuration import Configuration
 from voting_site.graceful_shutdown import GracefulConnection
@@ -41,11 +44,11 @@ def raise_open_file_limit() -> None:
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, allowed))
 
 
-def main() -> None:
+def main(when_listening: Callable[[], None] = lambda: None) -> None:
     """Run the site under uvicorn until SIGTERM; requests under way are finished."""
     config = Configuration()
     raise_open_file_limit()
-    uvicorn.run(
+    options = uvicorn.Config(
         "voting_site.asgi:application",
         host=config.text("ADDRESS", "127.0.0.1"),
         port=config.number("PORT", 8000),
@@ -58,6 +61,13 @@ def main() -> None:
         timeout_keep_alive=KEEP_ALIVE_SECONDS,
         timeout_worker_healthcheck=WORKER_START_SECONDS,
     )
+    with options.bind_socket() as listener, suppress(KeyboardInterrupt):
+        listener.listen(options.backlog)  # from now on, a visitor waits for a worker instead of being refused
+        when_listening()
+        if options.workers > 1:
+            Multiprocess(options, [listener]).run()
+        else:
+            uvicorn.Server(options).run([listener])
 
 
 if __name__ == "__main__":

@@ -14,7 +14,7 @@ import tomllib
 from collections.abc import Iterator
 from contextlib import chdir, contextmanager
 from pathlib import Path
-from unittest.mock import Mock
+from unittest.mock import MagicMock, Mock
 
 import httpx
 import pytest
@@ -145,7 +145,8 @@ def test_serve_command_serves_site_created_by_setup(site: Path) -> None:
 def test_serve_command_passes_settings_to_uvicorn_without_access_log(
     site: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("uvicorn.run", server := Mock())
+    monkeypatch.setattr("uvicorn.Config", server := Mock(return_value=MagicMock(workers=3)))
+    monkeypatch.setattr("voting_site.serve.Multiprocess", supervisor := Mock())
     monkeypatch.setattr("resource.getrlimit", lambda _: (1024, 1 << 20))
     monkeypatch.setattr("resource.setrlimit", limit := Mock())
     evote_site("serve", site, WORKERS="3")
@@ -157,6 +158,7 @@ def test_serve_command_passes_settings_to_uvicorn_without_access_log(
         "access_log": False,
         "forwarded_allow_ips": None,
     }
+    supervisor.return_value.run.assert_called_once()
     assert server.call_args.args == ("voting_site.asgi:application",)
     assert {name: server.call_args.kwargs[name] for name in expected} == expected
     assert server.call_args.kwargs["timeout_worker_healthcheck"] == 60

@@ -11,6 +11,7 @@ import smtplib
 import socket
 import ssl
 from collections.abc import Iterator
+from operator import call
 from pathlib import Path
 from unittest.mock import patch
 
@@ -41,7 +42,7 @@ SEND = "Send a test email and save"
 
 
 def serve(folder: Path, *options: str, status: int = 0, **environment: str) -> str:
-    with patch("voting_site.serve.main") as server:
+    with patch("voting_site.serve.main", side_effect=call) as server:
         said = evote_site("serve", folder, *options, status=status, **environment)
     assert server.called == (not status)
     return said

@@ -7,13 +7,15 @@ import os
 import re
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 import tarfile
 import textwrap
 import tomllib
 from collections.abc import Iterator
-from contextlib import closing
+from contextlib import closing, contextmanager
+from operator import call
 from pathlib import Path
 from unittest.mock import patch
 
@@ -27,6 +29,7 @@ from evote.board import Phase
 from evote.box.election_phase import log_phase
 from evote.software import software
 from support.message_providers import providers
+from support.ports import reserved_port
 from support.scripted_mail import scripted_smtp
 from support.scripted_terminal import ScriptedTerminal
 from support.site_commands import environment, evote_site, requests_answered_by
@@ -56,8 +59,20 @@ def assert_shown(block: str, said: str) -> None:
 
 def site_command(words: list[str], **settings: str) -> str:
     """Run `evote-site` up to where it would listen. A test site always lacks something, so `check` exits with 1."""
-    with patch("voting_site.serve.main"):
+    with patch("voting_site.serve.main", side_effect=call):
         return evote_site(*words[1:], status=int(words[1] == "check"), **settings)
+
+
+@contextmanager
+def trial(command: list[object], **settings: str) -> Iterator[str]:
+    """Start a new site, yield its set-up address as soon as it is printed, and stop it as Ctrl-C does."""
+    settings["PORT"] = str(reserved_port())
+    with subprocess.Popen(command, env=environment(**settings), stdout=subprocess.PIPE, text=True) as server:
+        try:
+            yield next(line.strip() for line in server.stdout if "/set-up/" in line)
+        finally:
+            server.send_signal(signal.SIGINT)
+    assert server.returncode == 0
 
 
 @pytest.fixture(autouse=True)
@@ -89,8 +104,23 @@ def test_server_guide_creates_site_its_officers_and_the_files_to_install(home: P
     assert "otpauth://" in organiser
     assert "otpauth://" in bureau
     assert "The bureau has no account" not in checked
+    assert "a lost voter ID" in checked
     copied = [Path(words[1]).relative_to("/srv/evote") for words in commands("server", "cp")]
     assert [(home / path).is_file() for path in copied] == [True, True]
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("workers", ["1", "2"])
+def test_set_up_address_answers_once_printed_and_survives_a_second_start(workers: str) -> None:
+    command = [sys.executable, "-m", "voting_site", "serve", "vote"]
+    with trial(command, WORKERS=workers) as address:
+        assert httpx.get(address, timeout=DEADLINE).status_code == 200
+        second = subprocess.run(
+            command, env=environment(WORKERS=workers), capture_output=True, text=True, check=False, timeout=DEADLINE
+        )  # fmt: skip
+        assert second.returncode
+        assert "already in use" in second.stderr
+        assert httpx.get(address, timeout=DEADLINE).status_code == 200
 
 
 @pytest.mark.e2e
@@ -114,6 +144,13 @@ def test_install_command_of_server_and_upgrade_guides_installs_both_programs(hom
     for program in ("evote", "evote-site"):
         said = subprocess.check_output([f"opt/bin/{program}", "--version"], env=environment(), text=True)
         assert software().digest.hex() in said.replace(" ", "")
+
+
+@pytest.mark.exhaustive
+def test_server_guide_trial_installs_and_serves_set_up_page(home: Path) -> None:
+    ((script, *arguments),) = commands("server", "./scripts/server.sh")
+    with trial([ROOT / script, *arguments], VENV=str(home / "venv")) as address:
+        assert httpx.get(address, timeout=DEADLINE).status_code == 200
 
 
 def test_providers_guide_settings_send_both_test_messages(home: Path) -> None:

@@ -17,7 +17,7 @@ from collections.abc import AsyncIterator, Iterator
 from contextlib import ExitStack, asynccontextmanager, contextmanager
 from pathlib import Path
 from typing import Any
-from unittest.mock import Mock
+from unittest.mock import MagicMock, Mock, patch
 
 import httpx
 import pytest
@@ -186,10 +186,11 @@ async def connected(options: dict[str, Any]) -> AsyncIterator[Worker]:
 @pytest.fixture
 def options(monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     """Return what the site asks of uvicorn."""
-    monkeypatch.setattr(uvicorn, "run", run := Mock())
+    monkeypatch.setattr(serve, "Multiprocess", Mock())
     monkeypatch.setattr(serve, "raise_open_file_limit", Mock())
-    serve.main()
-    return run.call_args.kwargs
+    with patch.object(uvicorn, "Config", return_value=MagicMock(workers=2)) as config:
+        serve.main()
+    return config.call_args.kwargs
 
 
 @pytest.mark.parametrize("reused", [False, True], ids=["new", "reused"])

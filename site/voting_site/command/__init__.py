@@ -213,19 +213,23 @@ def serve(folder: Path, host: str) -> None:
                 f"The site in {folder} is at {settings.SITE_ADDRESS}. To move it, change HOST and WITHOUT_TLS in "
                 f"its settings.toml."
             )
-        if first_run.is_pending():
+        needs_set_up = first_run.is_pending()
+        for election in settings.ELECTIONS:
+            verify_sealed(election)
+        connection.close()
+        if connection.vendor == "postgresql":
+            connection.close_pool()  # type: ignore[attr-defined]
+
+    def announce_address() -> None:
+        if needs_set_up:
             click.echo(
                 f"To set up the site in {folder}, open this address. It works once, so keep it to yourself:"
             )
             click.echo(f"\n  {first_run.new_address()}\n")
         elif settings.DESK:
             click.echo(f"Organisers sign in at {settings.SITE_ADDRESS}/office/")
-        for election in settings.ELECTIONS:
-            verify_sealed(election)
-        connection.close()
-        if connection.vendor == "postgresql":
-            connection.close_pool()  # type: ignore[attr-defined]
-    serve.main()
+
+    serve.main(announce_address)
 
 
 @main.command()
@@ -285,7 +289,7 @@ def make_officer(folder: Path, name: str, role: str, vote: str) -> None:
 @click.option("--excel", is_flag=True, help="Use semicolons, for a spreadsheet in French.")
 @vote_option
 def mail_merge(folder: Path, table: Path, excel: bool, vote: str) -> None:
-    """Write the voters' identifiers to a secret table, for letters."""
+    """Write the voter IDs to a secret table, for letters."""
     manage(folder, "mail_merge", table, excel=excel, mark=True, vote=vote)
 
 
@@ -318,7 +322,7 @@ def _order_mailing(kind: str, folder: Path, **options: Any) -> None:
 @main.command()
 @mailing_options
 def invite(**options: Any) -> None:
-    """Send their identifier to the voters who have not been invited yet."""
+    """Send their voter ID to the voters who have not been invited yet."""
     _order_mailing("invitation", **options)
 
 
