@@ -461,7 +461,8 @@ def test_questions_are_described_in_the_seal_and_in_the_minutes(
     tmp_path: Path, serve: Callable, visitor: Visitor
 ) -> None:
     """RMT-9: strike-outs, motions, a committee and grades."""
-    contests = [CONTESTS[name] for name in ("titulaires", "assemblee")]
+    colleges = {"titulaires": "Employees", "assemblee": "Managers"}
+    contests = [CONTESTS[name].replace(title="Vote", college=college) for name, college in colleges.items()]
     hosted = HostedElection.create(tmp_path / "server", hosted_draft(contests=contests), voters=2)
     order = contests[0].questions[0].ids
     hosted.office.draw_by_hand(
@@ -490,6 +491,7 @@ def test_questions_are_described_in_the_seal_and_in_the_minutes(
     alice.reaches("minutes")
     assert re.search(rf"{LIST_B[0]}, struck out\s+2\s+{LIST_B[1]}, struck out\s+0", alice.text())
     assert "Votes or strike-outs" in alice.text()
+    assert re.findall(r"(?m)^Vote, (\w+)$", alice.text()) == ["Employees", "Managers"]
     for outcome in ("Elected from ", "Elected: ", "The answer is: Oui", "Median grade: Bien"):
         assert outcome in alice.text()
 

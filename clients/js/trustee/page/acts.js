@@ -7,7 +7,7 @@ import { sha256 } from "../../src/hashes.js";
 import { CIRCLE } from "../keys/index.js";
 import { Unchecked, prepareSigning, verifyRollList } from "../verify/index.js";
 import { checkCredentials } from "./credentials.js";
-import { contestOf, describeElection, describeSoftware, digits, electionName } from "./describe_election.js";
+import { contestName, describeElection, describeSoftware, digits, electionName } from "./describe_election.js";
 import { button, copyButton, details, digest, element, facts, fill, h2, lead, notice, p, paper, quoted, small, strong, working } from "./dom.js";
 import { explain, sending } from "./problems.js";
 import { ask, busy, conclude, field, requireTicked, show, submit, tick } from "./screen.js";
@@ -240,6 +240,6 @@ function describeChange(change, { manifest, inForce }) {
     effect: resuming
       ? t("Ballots would be accepted again.", "Les bulletins seraient de nouveau acceptés.")
       : t("No ballot would be accepted until the committee resumes the vote. Ballots already cast are kept.", "Aucun bulletin ne serait accepté jusqu'à ce que le bureau décide la reprise. Les bulletins déjà déposés sont conservés."),
-    rows: [[t("Contests", "Scrutins"), listed(ids.map((id) => contestOf(manifest, id).title))]],
+    rows: [[t("Contests", "Scrutins"), listed(ids.map((id) => contestName(manifest, id)))]],
   };
 }

@@ -227,7 +227,13 @@ const row = (label, figures, within) =>
   element("tr", within ? { class: "within" } : {}, element("th", { scope: "row" }, label), figures.map((one) => element("td", {}, typeof one === "number" ? number(one) : one)));
 
 /** @param {Manifest} manifest @param {string} id */
-export const contestOf = (manifest, id) => /** @type {Contest} */ (manifest.contests.find((contest) => contest.id === id));
+const contestOf = (manifest, id) => /** @type {Contest} */ (manifest.contests.find((contest) => contest.id === id));
+
+/** Return a contest's title, with its college if another contest has the same title. @param {Manifest} manifest @param {string} id */
+export function contestName(manifest, id) {
+  const { title, college } = contestOf(manifest, id);
+  return manifest.contests.some((other) => other.id !== id && other.title === title) ? `${title}, ${college}` : title;
+}
 
 const WITHHELD = t("Too few ballots: this contest is not counted, to keep the votes secret.", "Trop peu de bulletins : ce scrutin n'est pas dépouillé, pour préserver le secret du vote.");
 
@@ -235,13 +241,13 @@ const WITHHELD = t("Too few ballots: this contest is not counted, to keep the vo
 export const describeTurnout = (manifest, box, smallCounts) => [
   table(
     [t("Contest", "Scrutin"), t("On the roll", "Inscrits"), t("Ballots", "Bulletins")],
-    box.contests.map(({ contest, registered, ballots }) => row(contestOf(manifest, contest).title, [registered, ballots])),
+    box.contests.map(({ contest, registered, ballots }) => row(contestName(manifest, contest), [registered, ballots])),
   ),
-  ...box.contests.filter((one) => one.withheld).map((one) => notice("wait", strong(contestOf(manifest, one.contest).title), WITHHELD)),
+  ...box.contests.filter((one) => one.withheld).map((one) => notice("wait", strong(contestName(manifest, one.contest)), WITHHELD)),
   ...box.contests.map((counted) => {
     const [contest, { fewest }] = [contestOf(manifest, counted.contest), counted];
     const isFew = smallCounts.includes(counted);
-    return (isFew || exposesRankings(contest, fewest)) && notice("wait", strong(contest.title), isFew ? describeExposure(counted) : TABLE_EXPOSES);
+    return (isFew || exposesRankings(contest, fewest)) && notice("wait", strong(contestName(manifest, contest.id)), isFew ? describeExposure(counted) : TABLE_EXPOSES);
   }),
 ];
 
@@ -263,7 +269,7 @@ export const describeResults = ({ election: { manifest }, box, results, stated }
     const { registered, ballots } = box.contests.filter((one) => one.contest === contest.id)[0];
     const questions = questionsOf(contest);
     return paper(
-      h2(contest.title),
+      h2(contestName(manifest, contest.id)),
       small(t("On the roll: {registered}. Voted: {ballots}.", "Inscrits : {registered}. Votants : {ballots}.", { registered, ballots })),
       result.withheld && p(WITHHELD),
       ...result.questions.map((counts, place) => {
