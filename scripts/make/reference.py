@@ -37,7 +37,7 @@ LONGEST_VALUE = 300
 INTRODUCTION = """# Python reference
 
 Most programs need only the {count} names of the [front door](#the-front-door);
-the [tutorials](../tutorial/core.md) use no others.
+the [tutorials](../tutorial/core.md) import no others.
 Then come the names [for a front end](#for-a-front-end), and [the rest](#for-researchers-and-adapters).
 Names that are not listed here may change in any release; `evote.__version__` tells which one is installed.
 
