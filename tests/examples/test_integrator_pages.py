@@ -16,13 +16,20 @@ import shutil
 import subprocess
 import sys
 import textwrap
+from collections.abc import Callable
+from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import AsyncMock
 
+import flask
 import httpx
 import pytest
-from fastapi import FastAPI
+from a2wsgi import ASGIMiddleware
+from anyio.from_thread import start_blocking_portal
+from fastapi import FastAPI, Request
+from werkzeug.middleware.dispatcher import DispatcherMiddleware
 
 from evote import (
     BallotBox,
@@ -35,9 +42,11 @@ from evote import (
 )
 from evote.manifest import Contest, toy_draft
 from evote.storage import FolderStorage, MemoryStorage, Storage
+from evote.web import NotSignedIn, create_app
 from support import node
 from support.asgi import AsgiTransport
 from support.voter_client import Device
+from support.waiting import DEADLINE
 from support.web_api import EXAMPLES
 
 DOCS = EXAMPLES.parent / "docs"
@@ -98,28 +107,82 @@ def test_example_device_casts_once_and_only_in_the_announced_election(toy_vote, 
         assert box.check_reference(reference).waiting == "found"
 
 
-@pytest.mark.e2e
+@pytest.fixture
+def home(tmp_path) -> Path:
+    """The reader's home, which is also their clone."""
+    return tmp_path / "home"
+
+
+@pytest.fixture
+def terminal(home, environment) -> Callable[[str], subprocess.Popen[str]]:
+    """Return a function that starts a script in the reader's shell."""
+
+    def start(script: str) -> subprocess.Popen[str]:
+        path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
+        settings = environment | {"HOME": str(home), "PATH": path, "PIP_COMPILE": "no"}
+        return subprocess.Popen(
+            ["bash", "-ec", script], cwd=home, env=settings, stdout=subprocess.PIPE, text=True
+        )
+
+    return start
+
+
+@pytest.fixture
+def shell(terminal) -> Callable[[str], str]:
+    """Return a function that runs a script in the reader's shell, and returns what it prints."""
+
+    def run(script: str) -> str:
+        with terminal(script) as process:
+            printed, _ = process.communicate()
+        assert process.returncode == 0, script + printed
+        return printed
+
+    return run
+
+
+@pytest.fixture
+def fresh_clone(home, tmp_path, monkeypatch) -> None:
+    """Give the reader a clone and an empty virtual environment, whose Python also runs the servers."""
+    subprocess.run(["git", "clone", "--quiet", EXAMPLES.parent, home], check=True)
+    subprocess.run([sys.executable, "-m", "venv", tmp_path / "venv"], check=True)
+    monkeypatch.setattr(sys, "executable", str(tmp_path / "venv" / "bin" / "python"))
+
+
 @pytest.mark.parametrize(
-    ("server", "device"), [("uvicorn", "python"), ("gunicorn", "python"), ("uvicorn", "node")]
+    ("server", "device", "install"),
+    [
+        pytest.param("uvicorn", "python", "", marks=pytest.mark.e2e),
+        pytest.param("gunicorn", "python", "", marks=pytest.mark.e2e),
+        pytest.param("uvicorn", "node", "", marks=pytest.mark.e2e),
+        pytest.param("uvicorn", "python", "itsdangerous", marks=pytest.mark.exhaustive),
+        pytest.param("gunicorn", "python", "a2wsgi", marks=pytest.mark.exhaustive),
+    ],
 )
-def test_guide_commands_end_with_a_checked_receipt(server, device, environment, run_server, tmp_path) -> None:
-    home = tmp_path / "home"
-    (home / "examples").mkdir(parents=True)
-    for name in ("open_vote.py", "cast_vote.py"):
-        shutil.copy(EXAMPLES / name, home / "examples")
-    path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
+def test_guide_commands_end_with_a_checked_receipt(server, device, install, home, shell, request) -> None:
+    """`install` is a word of the block that installs the packages; without it, the test's own are used."""
+    environment, run_server, terminal = map(
+        request.getfixturevalue, ("environment", "run_server", "terminal")
+    )
+    opening = block(EMBED, "open_vote.py", "console")
+    if install:
+        request.getfixturevalue("fresh_clone")
+        shell(opening + block(EMBED, install, "console"))
+    else:
+        (home / "examples").mkdir(parents=True)
+        for name in ("open_vote.py", "cast_vote.py"):
+            shutil.copy(EXAMPLES / name, home / "examples")
+        shell(re.sub(r"(?m)^pip install .*", "", opening))
 
-    def shell(script: str) -> str:
-        script = re.sub(r"(?m)^pip install .*", "", script)
-        settings = environment | {"HOME": str(home), "PATH": path}
-        return subprocess.check_output(["bash", "-ec", script], cwd=home, env=settings, text=True)
-
-    shell(block(EMBED, "open_vote.py", "console"))
     setup, _, rest = block(EMBED, f"1 {server}", "console").partition("WITHOUT_TLS=1 ")
+    serve, *other_terminals = rest.splitlines()
     folder, users = shell(f'{setup}echo "$ELECTION"; echo "$PWD/$USERS"').splitlines()
     environment.update(ELECTION=folder, USERS=users)
     address = ("--port", "{port}") if server == "uvicorn" else ("--bind", "127.0.0.1:{port}")
-    with run_server(*shlex.split(rest.splitlines()[0]), *address) as (url, _):
+    with run_server(*shlex.split(serve), *address) as (url, _), ExitStack() as running:
+        publishers = [running.enter_context(terminal(f"exec {line}")) for line in other_terminals]
+        for publisher in publishers:
+            running.callback(publisher.kill)
+            assert publisher.stdout.readline() == "Ballots published: 0.\n"
         if device == "python":
             said = shell(block(EMBED, "cast_vote.py", "console").replace("http://localhost:8000", url))
             assert said.startswith("The receipt is valid.")
@@ -129,8 +192,13 @@ def test_guide_commands_end_with_a_checked_receipt(server, device, environment, 
             )
             program = program.replace("ELECTION ID", (home / "election-id").read_text().strip())
             assert node.run("node", "--input-type=module", given=program) == "pending found\n"
-    with BallotBox.open(folder) as box:
-        assert box.turnout() == {"council": 1}
+        with BallotBox.open(folder) as box:
+            assert box.turnout() == {"council": 1}
+        if server == "gunicorn":
+            (publisher,) = publishers
+            assert publisher.poll() is None
+            shell("python -c 'import evote; evote.Office.open(\"election\").close_vote()'")
+            assert publisher.wait(DEADLINE) == 0
 
 
 @pytest.mark.usefixtures("toy_vote")
@@ -149,6 +217,33 @@ def test_guide_quotes_the_flask_example() -> None:
     example = re.sub(r'\n *""".*"""', "", (EXAMPLES / "flask_app.py").read_text(encoding="utf-8"))
     assert block(EMBED, "DispatcherMiddleware") in example
     assert block(EMBED, "wsgi_environ") in example
+
+
+@pytest.mark.e2e
+@pytest.mark.usefixtures("toy_vote")
+def test_guide_flask_excerpts_take_the_vote_of_the_voter_in_the_session() -> None:
+    site = flask.Flask("site")
+    site.secret_key = "for this test alone"
+    site.add_url_rule("/as-1001", "sign_in", lambda: flask.session.update(voter="1001") or "")
+    names = {"site": site, "session": flask.session, "Request": Request, "NotSignedIn": NotSignedIn}
+    exec(block(EMBED, "wsgi_environ"), names)
+    with BallotBox.open("election") as box, start_blocking_portal() as portal:
+        loop = portal.call(asyncio.get_running_loop)  # the bridge's own loop would outlive the test
+        names.update(
+            api=create_app(box, authenticate=names["voter_of"], host="vote.example.org"),
+            ASGIMiddleware=partial(ASGIMiddleware, loop=loop),
+            DispatcherMiddleware=DispatcherMiddleware,
+        )
+        exec(block(EMBED, "DispatcherMiddleware"), names)
+        ballot = encrypt_ballot(box.public, box.slot("1001", "council"), Choice.list("blue"))
+        transport = httpx.WSGITransport(names["application"])
+        with httpx.Client(base_url="http://vote.example.org", transport=transport) as browser:
+            headers = {"Content-Type": "application/json"}
+            cast = partial(browser.post, "/vote/v1/ballot", content=ballot.to_bytes(), headers=headers)
+            assert cast().status_code == 401
+            browser.get("/as-1001")
+            assert cast().json()["code"] == ballot.code
+        assert box.turnout() == {"council": 1}
 
 
 @pytest.mark.usefixtures("toy_vote")
@@ -200,6 +295,16 @@ def test_lock_is_documented_with_its_signature_and_a_true_example(tmp_path, caps
 def test_tutorial_casts_a_ballot_in_the_toy_vote(capsys) -> None:
     exec(block(TUTORIAL, "check_integrity"), {})
     assert capsys.readouterr().out.splitlines()[1:] == ["pending", "()"]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.usefixtures("fresh_clone")
+def test_tutorial_installs_and_runs_with_a_real_key(home, shell) -> None:
+    (install,) = re.findall(r"`(pip install [^`]*documents[^`]*)`", TUTORIAL.read_text(encoding="utf-8"))
+    shell(install)
+    (home / "program.py").write_text(blocks(TUTORIAL)[0] + 'office.write_minutes("minutes.pdf")\n')
+    assert shell("python program.py") == "together 8 ('First', 'Second')\nrenewal 4 ('Third',)\n"
+    assert (home / "minutes.pdf").read_bytes().startswith(b"%PDF")
 
 
 def first_program(until: str) -> str:
