@@ -92,6 +92,15 @@ def test_serve_makes_site_in_empty_folder(tmp_path: Path, options, environment, 
     assert not [file for file in tmp_path.rglob("*") if file.is_file() and token in file.read_bytes()]
 
 
+def test_serve_reports_unwritable_set_up_token_in_one_sentence(tmp_path: Path) -> None:
+    serve(tmp_path)
+    with (
+        patch("voting_site.serve.main", side_effect=call),
+        patch("voting_site.first_run.write_durably", side_effect=OSError("No space left")),
+    ):
+        assert "Error: No space left" in evote_site("serve", tmp_path, status=1)
+
+
 def test_serve_refuses_other_files_bad_host_and_changed_host(tmp_path: Path) -> None:
     assert "Invalid host name" in serve(tmp_path / "site", "--host", "vote.example.org/path", status=1)
     assert "only over TLS" in serve(tmp_path / "site", "--host", "http://vote.example.org", status=1)

@@ -220,6 +220,7 @@ def serve(folder: Path, host: str) -> None:
         if connection.vendor == "postgresql":
             connection.close_pool()  # type: ignore[attr-defined]
 
+    @as_click_errors()
     def announce_address() -> None:
         if needs_set_up:
             click.echo(
