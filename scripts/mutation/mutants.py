@@ -4,6 +4,7 @@
     python scripts/mutation/mutants.py                     # all; some minutes
     python scripts/mutation/mutants.py --write             # and update the counts in docs/explanation/measurements.md
     python scripts/mutation/mutants.py --hashed            # transcripts alone, against the vectors; seconds
+    python scripts/mutation/mutants.py --only open_note tests/unit/crypto   # some mutants, against some tests
 
 Exit status 0 only if the survivors are those in survivors.toml. Every test runs once to learn which mutants make a
 difference to it; then every mutant is tried in a process of its own, by these tests alone. Needs a system that forks.
@@ -42,6 +43,8 @@ SERVICES = (
     "verify/test_engine", "board/test_monitor", "board/test_witness_server", "board/test_writer",
 )  # fmt: skip
 """Tests of whole services: slow, and none says much of a single check."""
+REAL_KEYS = ("test_real_example_refuses", "test_core_tutorial_code")
+"""Parts of the names of tests that make a key of real size: they could run out of time, which counts as red."""
 TIERS = ("default", "e2e", "resilience")
 """Those that run on every merge."""
 UNTOUCHED = (
@@ -64,15 +67,15 @@ TESTS = (
     *(f"tests/unit/{package}" for package in PACKAGES),
     "tests/unit/core",
     "tests/unit/keys/test_ceremony.py",
+    "tests/unit/tally",
+    "tests/unit/box/test_device_roll_check.py",
     *(
         f"tests/adversarial/test_{attack}.py"
         for attack in (
             "a05_weak_fiat_shamir", "a06_other_keys", "a07_misplaced_shares", "a10_dropped_ballot", "a11_disputes",
-            "a11_forged_complaints",
-            "a20_share_indices", "a30_batch_verification", "a32_non_canonical_encodings",
-            "a39_witnesses",
-            "a40_unusable_keys", "a41_malicious_modulus", "a49_amendments", "a49_late_acts", "a53_reference_key",
-            "a58_disallowed_answers",
+            "a11_forged_complaints", "a20_share_indices", "a30_batch_verification", "a32_non_canonical_encodings",
+            "a39_witnesses", "a40_unusable_keys", "a41_malicious_modulus", "a49_amendments", "a49_late_acts",
+            "a53_reference_key", "a58_disallowed_answers", "a59_two_logs", "forged_drawings",
         )
     ),
 )  # fmt: skip
@@ -82,8 +85,14 @@ EXACT = (
     "tests/unit/manifest/test_announcements.py",
 )
 """Prover and verifier hash the same list: that an item is gone from it shows only where bytes were written down."""
-FILES = ("verify.event_chain_check", "verify.file_inventory", "verify.tally_checks", "board.ballot_lookup")
-"""Where whole files are hashed, and not by provers."""
+NO_TRANSCRIPTS = (
+    "board.ballot_lookup",
+    "board.verified_log_cache",
+    "protocol.sum_verification",
+    "verify.event_chain_check",
+    "verify.file_inventory",
+)
+"""Modules that hash only whole files, or for a digest that never leaves the process. Any test counts for these items."""
 SECONDS = 20
 """Processor time for a test of a mutant, which may never end; and for all its tests."""
 FEW = 5
@@ -134,7 +143,7 @@ def first_red(tests: Sequence[pytest.Item], goes_on: Callable[[], bool]) -> str:
 
 def is_transcript(mutant: Mutant) -> bool:
     """Tell whether it is an item that prover and verifier hash."""
-    return mutant.kind == "item" and not mutant.name.startswith(FILES)
+    return mutant.kind == "item" and not mutant.name.startswith(NO_TRANSCRIPTS)
 
 
 class Hunt:
@@ -142,6 +151,7 @@ class Hunt:
 
     Attributes:
         killers: Mutant -> the test that turned red; "" if none did.
+        red: Files of tests that fail without any mutant, and so are not used.
     """
 
     def __init__(
@@ -149,6 +159,7 @@ class Hunt:
     ) -> None:
         self.mutants, self.chosen, self.question = mutants, chosen, question
         self.killers: dict[Mutant, str] = {}
+        self.red: list[Path] = []
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
@@ -167,7 +178,9 @@ class Hunt:
         for path, items in files.items():
             seen = apart(lambda items=items: self.watched(items))
             if not seen:
-                raise session.Interrupted(f"{path} is red without any mutant.")
+                self.red.append(path)
+                print(f"red without any mutant: {path}", flush=True)
+                continue
             for item, (seconds, reached, passed) in zip(items, seen, strict=True):
                 for number in reached | passed:
                     (sensitive if number in reached else others)[number].append((seconds, item))
@@ -216,8 +229,8 @@ def _quickest(tests: Sequence[tuple[float, pytest.Item]]) -> list[pytest.Item]:
     return [test for _, test in sorted(tests, key=lambda one: one[0])]
 
 
-def hunt(chosen: Callable[[Mutant], bool], tests: Sequence[str]) -> dict[Mutant, str]:
-    """Return every chosen mutant with the test that turned red; "" if none did."""
+def hunt(chosen: Callable[[Mutant], bool], tests: Sequence[str]) -> Hunt:
+    """Try every chosen mutant against these files and folders of tests."""
     settings.register_profile("mutants", derandomize=True)  # the same verdicts every time
     settings.load_profile("mutants")
     question, finder = Question(), Finder(PACKAGES, UNTOUCHED)
@@ -231,13 +244,14 @@ def hunt(chosen: Callable[[Mutant], bool], tests: Sequence[str]) -> dict[Mutant,
     options = ["-q", "-p", "no:cacheprovider", "--assert=plain", "--tb=native", "--rootdir", str(ROOT)]
     options += [f"--tier={tier}" for tier in TIERS]
     options += [f"--ignore={ROOT}/tests/unit/{name}.py" for name in SERVICES]
+    options += ["-k", f"not ({' or '.join(REAL_KEYS)})"]
     os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
     with TemporaryDirectory(prefix="evote-mutants-") as folder:
         options.append(f"--basetemp={folder}/tests")
         status = pytest.main([*options, *(str(ROOT / one) for one in tests)], plugins=[plugin])
     if status not in {pytest.ExitCode.OK, pytest.ExitCode.NO_TESTS_COLLECTED}:
         raise SystemExit(status)
-    return plugin.killers
+    return plugin
 
 
 def explained() -> dict[str, str]:
@@ -263,18 +277,28 @@ def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
+    parser.add_argument("tests", nargs="*", help="files and folders of tests, instead of the usual ones")
+    parser.add_argument("--hashed", action="store_true", help="only hashed items; quick")
     parser.add_argument(
-        "--hashed",
-        action="store_true",
-        help="only hashed items; quick",
+        "--only",
+        action="append",
+        metavar="TEXT",
+        help="only mutants with this in their name; may be repeated",
     )
     parser.add_argument(
         "--killers", type=Path, help="write every mutant with the test that turned red to this file"
     )
     parser.add_argument("--write", action="store_true", help="bring the page up to date")
     options = parser.parse_args()
-    killers = hunt(is_transcript, (EXACT[0], EXACT[2])) if options.hashed else hunt(bool, TESTS)
-    reasons = explained()
+    if options.write and (options.hashed or options.only or options.tests):
+        parser.error("--write needs the whole run")
+
+    def chosen(mutant: Mutant) -> bool:
+        is_named = not options.only or any(text in mutant.name for text in options.only)
+        return is_named and (not options.hashed or is_transcript(mutant))
+
+    done = hunt(chosen, options.tests or ((EXACT[0], EXACT[2]) if options.hashed else TESTS))
+    killers, reasons = done.killers, explained()
     if options.killers:
         lines = (f"{one.name}\t{killer}\n" for one, killer in killers.items())
         options.killers.write_text("".join(lines), encoding="utf-8")
@@ -287,7 +311,7 @@ def main() -> None:
         print(f"survives without an explanation: {name}")
     for name in sorted(known - survivors):
         print(f"explained, but killed: {name}")
-    raise SystemExit(survivors != known)
+    raise SystemExit(survivors != known or bool(done.red) or not killers)
 
 
 if __name__ == "__main__":

@@ -39,6 +39,15 @@ def as_real(closing: VerifiedClosing) -> VerifiedClosing:
     return replace(closing, election=PublicElection(seal, manifest, closing.election.keys))
 
 
+def extended(election: PublicElection, world: World) -> PublicElection:
+    """Return the election with an amendment that closes it ten minutes later."""
+    change = HoursChange.make(closes=CLOSES + 600, grace_ends=CLOSES + 1800)
+    act = Amendment.make(
+        election=election.id, number=1, time=CLOSES - 1, reason="no network", change=change, signatures=()
+    )
+    return replace(election, amendments=(signed_by(act, election.keys, world.shares, LAWFUL),))
+
+
 def test_trustee_makes_one_valid_decryption_share_per_non_empty_sum(world, closing, tmp_path) -> None:
     made = decrypt_sums(closing, world.shares["roux"], FileShareUsageLog((tmp_path / "m",)), 0)
     assert {one.unit for one in made} == {unit for unit, total in closing.sums.items() if total.ballots}
@@ -72,17 +81,10 @@ def test_trustee_cannot_decrypt_real_election_before_closing_time(
 @pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_trustee_cannot_decrypt_before_extended_closing_time(world, closing, tmp_path, now, refused) -> None:
     real = as_real(closing)
-    act = Amendment.make(
-        election=real.election.id,
-        number=1,
-        time=CLOSES - 1,
-        reason="no network",
-        change=HoursChange.make(closes=CLOSES + 600, grace_ends=CLOSES + 1800),
-        signatures=(),
+    later, memory = (
+        replace(real, election=extended(real.election, world)),
+        FileShareUsageLog((tmp_path / "m",)),
     )
-    signed = signed_by(act, real.election.keys, world.shares, LAWFUL)
-    election = replace(real.election, amendments=(signed,))
-    later, memory = replace(real, election=election), FileShareUsageLog((tmp_path / "m",))
     if refused:
         with pytest.raises(StateError) as caught:
             decrypt_sums(later, world.shares["roux"], memory, now)
@@ -128,6 +130,25 @@ UNMARKED = {
 def test_only_the_unchanged_result_of_verify_closing_is_marked(closing, derive) -> None:
     assert is_marked(closing)
     assert not is_marked(derive(closing))
+
+
+def test_closing_changed_in_place_loses_its_mark(world, closing) -> None:
+    election, point = closing.election, closing.point
+    for field, changed in (
+        ("election", replace(election, seal=election.seal.replace(drill=bytes(32)))),
+        ("election", extended(election, world)),
+        ("point", replace(point, size=point.size + 1)),
+        ("point", replace(point, root=bytes(32))),
+        ("point", replace(point, amendments=1)),
+        ("opening", closing.opening.replace(time=closing.opening.time + 1)),
+        ("closing", closing.closing.replace(time=closing.closing.time + 1)),
+        ("sums", {f"{name}-2": total for name, total in closing.sums.items()}),
+    ):
+        verified = getattr(closing, field)
+        object.__setattr__(closing, field, changed)
+        assert not is_marked(closing), field
+        object.__setattr__(closing, field, verified)
+        assert is_marked(closing)
 
 
 def test_unmarked_closing_gets_a_notice_and_is_refused_above_version_3(
