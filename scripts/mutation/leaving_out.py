@@ -22,9 +22,11 @@ from typing import Any
 HASHES = {"challenge", "framed_digest", "DecryptionContext", "sha256"}
 LISTS = ast.Tuple | ast.List | ast.Set
 CHECKS = re.compile(r"(?!verify_type$)_*(verify|check|require|audit|fail|raise)(_\w+)?")
-CALLERS = {"AssertionError", "NotEligible", "ParameterError", "StateError", "StorageError", "ValueError"}
-"""Errors that say nothing of evidence."""
-RULE = re.compile(r"'[A-Z]{3}-\d+'|check=check|_malformed\(")
+NO_REFUSALS = {
+    "AssertionError", "CouldNotCheck", "NotEligible", "ParameterError", "StateError", "StorageError", "ValueError",
+    "unfinished", "unreadable",
+}  # fmt: skip
+"""Errors that say nothing of evidence, and functions that make them. Whatever else is raised is a refusal."""
 MOVED = "with"
 BOUNDS = {ast.Lt: ast.LtE, ast.LtE: ast.Lt, ast.Gt: ast.GtE, ast.GtE: ast.Gt}
 Variant = tuple[str, ast.expr]
@@ -168,14 +170,12 @@ def _shorter(display: ast.expr) -> Iterator[Variant]:
 
 
 def refuses(node: ast.AST) -> bool:
-    """Tell whether a statement refuses evidence, by a rule of the specification."""
+    """Tell whether a statement refuses evidence."""
     if isinstance(node, ast.Expr):
         return called(node.value) == "fail"
-    return (
-        isinstance(node, ast.Raise)
-        and called(node.exc) not in CALLERS
-        and bool(RULE.search(ast.unparse(node)))
-    )
+    if not isinstance(node, ast.Raise) or node.exc is None:
+        return False
+    return (called(node.exc) or ast.unparse(node.exc)) not in NO_REFUSALS
 
 
 class Schemata(ast.NodeTransformer):
