@@ -23,10 +23,9 @@ HASHES = {"challenge", "framed_digest", "DecryptionContext", "sha256"}
 LISTS = ast.Tuple | ast.List | ast.Set
 CHECKS = re.compile(r"(?!verify_type$)_*(verify|check|require|audit|fail|raise)(_\w+)?")
 NO_REFUSALS = {
-    "AssertionError", "CouldNotCheck", "NotEligible", "ParameterError", "StateError", "StorageError", "ValueError",
-    "unfinished", "unreadable",
+    "AssertionError", "NotEligible", "ParameterError", "StateError", "StorageError", "ValueError", "unreadable",
 }  # fmt: skip
-"""Errors that say nothing of evidence, and functions that make them. Whatever else is raised is a refusal."""
+"""Errors that say nothing of evidence, and a function that makes one. Whatever else is raised is a refusal."""
 MOVED = "with"
 BOUNDS = {ast.Lt: ast.LtE, ast.LtE: ast.Lt, ast.Gt: ast.GtE, ast.GtE: ast.Gt}
 Variant = tuple[str, ast.expr]
