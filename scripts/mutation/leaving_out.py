@@ -25,7 +25,7 @@ CHECKS = re.compile(r"(?!verify_type$)_*(verify|check|require|audit|fail|raise)(
 NO_REFUSALS = {
     "AssertionError", "NotEligible", "ParameterError", "StateError", "StorageError", "ValueError", "unreadable",
 }  # fmt: skip
-"""Errors that say nothing of evidence, and a function that makes one. Whatever else is raised is a refusal."""
+"""Errors that say nothing of evidence, and a function that makes one. Every other error is a refusal."""
 MOVED = "with"
 BOUNDS = {ast.Lt: ast.LtE, ast.LtE: ast.Lt, ast.Gt: ast.GtE, ast.GtE: ast.Gt}
 Variant = tuple[str, ast.expr]
@@ -174,7 +174,7 @@ def refuses(node: ast.AST) -> bool:
         return called(node.value) == "fail"
     if not isinstance(node, ast.Raise) or node.exc is None:
         return False
-    return (called(node.exc) or ast.unparse(node.exc)) not in NO_REFUSALS
+    return called(node.exc) not in NO_REFUSALS if called(node.exc) else ast.unparse(node.exc) == "error"
 
 
 class Schemata(ast.NodeTransformer):

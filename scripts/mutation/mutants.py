@@ -92,7 +92,7 @@ NO_TRANSCRIPTS = (
     "verify.event_chain_check",
     "verify.file_inventory",
 )
-"""Modules that hash only whole files, or for a digest that never leaves the process. Any test counts for these items."""
+"""Modules that hash only whole files, or for a digest that never leaves the process: any test counts."""
 SECONDS = 20
 """Processor time for a test of a mutant, which may never end; and for all its tests."""
 FEW = 5
@@ -221,7 +221,10 @@ class Hunt:
             self.question.living = number
             return first_red(tests, goes_on)
 
-        answer = apart(work, SECONDS)
+        try:
+            answer = apart(work, SECONDS)
+        except RuntimeError:
+            return "it ends the process"
         return "it does not end" if answer is None else answer
 
 
