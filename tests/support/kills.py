@@ -174,10 +174,11 @@ def killed(step: Callable[[Path], None], folder: Path, place: int, how: str) -> 
             halve()
         if dies and how != "after":
             os._exit(CRASHED)
-        result = do()
-        if dies:
-            os._exit(CRASHED)
-        return result
+        try:
+            return do()
+        finally:  # also after removing a file that is not there, or the sweep would end at that step
+            if dies:
+                os._exit(CRASHED)
 
     folder_storage.create_file = lambda path, data, *, mode: dying(
         lambda: create(path, data, mode=mode), lambda: create(path, data[: len(data) // 2], mode=mode)
