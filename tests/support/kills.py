@@ -9,6 +9,7 @@ forks.
 
 from __future__ import annotations
 
+import gc
 import json
 import os
 import shutil
@@ -39,6 +40,7 @@ from evote.storage import folder as folder_storage
 from evote.storage.signing_key_files import load_key
 from evote.verify import audit_record
 from evote.verify.report import no_progress
+from support import shortcuts
 from support.concurrent_voting import verify_keys_once
 
 CRASHED = 77
@@ -220,4 +222,6 @@ STEPS = {
 }
 
 if __name__ == "__main__":
-    main(sys.argv[1], Path(sys.argv[2]), Path(sys.argv[3]), *map(int, sys.argv[4:]))
+    gc.freeze()
+    with shortcuts.computing_once():
+        main(sys.argv[1], Path(sys.argv[2]), Path(sys.argv[3]), *map(int, sys.argv[4:]))

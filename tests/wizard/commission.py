@@ -134,6 +134,7 @@ class Commission:
         outcome = runtime_faults.run(arguments, now=self.now + skew, state=state, typed=typed, before=before)
         words = " ".join(str(one).removeprefix(f"{self.root}/") for one in arguments)
         self.trace.append(f"{who}: evote {words} -> {outcome.status} {outcome.sentence}")
+        runtime_faults.verify_all_closed(self.root)
         return outcome
 
     # What one of them does

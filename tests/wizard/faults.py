@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Faults through ceremony and tally: `python faults.py WORK random SEED COUNT` or `… everywhere FIRST EVERY`.
+"""Faults through ceremony and tally: `python faults.py WORK random SEED COUNT` or `… everywhere|midway FIRST EVERY`.
 
 A commission holds an election with the commands, on machines of their own or on a common one, and does what status and
 refusals tell it. At every command something may go wrong: a kill at any file operation, a full disk, a wrong code, a share
@@ -7,11 +7,13 @@ file that is missing, damaged or of another election, a read-only medium, a trus
 garbage in the inbox, a wrong clock, a stick pulled in the middle of a copy, the server lost at the count. In the end the
 box is open, and the counts are those of the votes. Prints a line of JSON for every sequence; a dead end or a wrong
 opening is printed with everything that was done, and its seed does it again. `everywhere` kills every kind of command
-at every n-th step instead, one kill an election.
+instead, one kill an election, once for every state of the files that a kill can leave;
+`midway` does so in the middle state alone.
 """
 
 from __future__ import annotations
 
+import gc
 import json
 import os
 import random
@@ -22,20 +24,16 @@ import sys
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from functools import lru_cache
+from functools import lru_cache, partial
 from pathlib import Path
 
-from evote.board.record_folder import RecordFolder
-from evote.office.ceremony import quorum_decryption_drill as drill
-from evote.protocol import seal_verification
-from evote.protocol.drill_verification import verify_drill
-from evote.record import paths
-from evote.record.keys import Drill
-from evote.verify import audit
 from wizard import runtime_faults  # before everything that reads the clock
 from wizard.commission import CLOSES, COUNTS, MEMBERS, OPENS, Commission, code_of
 from wizard.file_damage import garble_inbox, lie_in_drill, lie_in_tally, spoil, tear
-from wizard.runtime_faults import Disk, Outcome
+from wizard.runtime_faults import Disk, Outcome, Preparation, StateRecorder
+
+# isort: split
+from support import shortcuts
 
 MOST_FAULTS = 7
 MOST_STEPS = 90  # without faults a whole election takes about forty
@@ -60,7 +58,7 @@ class Session:
         due: Trustees whom the last refusal asks for.
         server: Whether the office still has its private folder.
         most: How much may go wrong.
-        dies: At which step the next command is killed; 0 for none.
+        before: Prepares the process of the next command.
     """
 
     commission: Commission
@@ -71,7 +69,7 @@ class Session:
     due: list[str] = field(default_factory=list)
     server: bool = True
     most: int = MOST_FAULTS
-    dies: int = 0
+    before: Preparation | None = None
 
     # Faults
 
@@ -89,8 +87,8 @@ class Session:
     def evote(self, do: Callable[..., Outcome], *arguments: object) -> Outcome:
         """Run a command, in which something may go wrong; its refusal is one sentence."""
         happening: dict[str, object] = {}
-        if self.dies:
-            self.dies, happening["before"] = 0, runtime_faults.killed(self.dies, half=False)
+        if self.before:
+            self.before, happening["before"] = None, self.before
         if self.strikes():
             kind = self.source.choice(("killed", "killed", "full disk", "wrong clock"))
             place = int(2 ** self.source.uniform(0, 7))
@@ -99,7 +97,7 @@ class Session:
             elif kind == "wrong clock":
                 happening["skew"] = self.source.choice(HOURS)
             elif self.disk.own and self.source.random() < 0.7:
-                self.disk.fill(place - 1)
+                happening["before"] = partial(self.disk.fill, place - 1)
             else:
                 happening["before"] = runtime_faults.small_files(
                     self.source.choice((0, 100, 2000, 20_000, 70_000))
@@ -357,10 +355,6 @@ def prepare(root: Path, mode: str, disk: Disk, *, own: bool) -> dict[str, Commis
             if following.startswith(stage) and stage not in kept:
                 kept[stage] = commission.copy(root / stage.replace(" ", "-"))
         if len(kept) == len(STAGES):
-            record = RecordFolder(commission.office / "record")
-            audit.verify_drill(
-                record.election().keys, record.read(paths.DRILL, Drill)
-            )  # here, for all who come
             return kept
         session.step()
     raise DeadEnd("\n".join(commission.trace))
@@ -399,9 +393,40 @@ def at_random(work: Path, disk: Disk, seed: int, count: int) -> None:
         shutil.rmtree(work / "now")
 
 
-def everywhere(work: Path, disk: Disk, first: int, every: int) -> None:
-    """Kill every kind of command of ceremony and tally at its n-th step, for n = first, first + every, …; go on.
+def branch(session: Session, root: Path, before: Preparation) -> Session:
+    """Return a session on a copy of the election, whose next command is prepared so."""
+    commission = session.commission.copy(root)
+    commission.trace.clear()
+    return Session(commission, session.disk, random.Random(0), due=list(session.due), most=0, before=before)
 
+
+def states_of_next_command(session: Session, work: Path) -> list[str]:
+    """Return the digest of the files at each step of the next command, which runs on a copy."""
+    root, notes = work / "now", work / "states"
+    notes.write_text("")
+    branch(session, root, StateRecorder(root, notes).watch).step()
+    shutil.rmtree(root)
+    return notes.read_text().split()
+
+
+def kill_and_recover(session: Session, work: Path, kind: str, place: int) -> None:
+    """Kill the next command at a step, on a copy, and go on until the box is open."""
+    other = branch(session, work / "now", runtime_faults.killed(place, half=False))
+    try:
+        other.step()
+        assert any("-> -9" in line for line in other.commission.trace), "the step is not reached"
+        other.hold()
+    except Exception as error:  # noqa: BLE001 - whatever it was, say what led to it
+        show(other, f"killed at step {place} of {kind}", error)
+        raise SystemExit(1) from None
+    shutil.rmtree(work / "now")
+
+
+def everywhere(work: Path, disk: Disk, first: int, every: int, *, midway: bool = False) -> None:
+    """Kill the n-th kind of command of ceremony and tally in each state, for n = first, first + every, …; go on.
+
+    A killed process leaves nothing but its files. Steps between which no file changes (before and after a sync, or
+    the end of one operation and the start of the next) are therefore one state, and the first of them stands for all.
     After the kill the status leads on, by the same command or the next one, to an open box.
     """
     commission = Commission(work / "way", own=False)
@@ -410,39 +435,26 @@ def everywhere(work: Path, disk: Disk, first: int, every: int) -> None:
     session, seen = Session(commission, disk, random.Random(0), most=0), set()
     over = False
     while not over:
-        kind = session.following().split()[1:3]
-        kind = " ".join(one for one in kind if "/" not in one)
-        place = first
-        while kind not in seen:
-            other = Session(commission.copy(work / "now"), disk, random.Random(0), most=0)
-            other.commission.trace.clear()
-            other.due = list(session.due)
-            other.dies = place
-            try:
-                other.step()
-                died = any("-> -9" in line for line in other.commission.trace)
-                if died:
-                    other.hold()
-            except Exception as error:  # noqa: BLE001 - whatever it was, say what led to it
-                show(other, f"killed at step {place} of {kind}", error)
-                raise SystemExit(1) from None
-            shutil.rmtree(work / "now")
-            if not died:
-                break
-            print(json.dumps({"killed": kind, "at": place}), flush=True)
-            place += every
+        kind = " ".join(one for one in session.following().split()[1:3] if "/" not in one)
+        if kind not in seen and len(seen) % every == first - 1:
+            states = states_of_next_command(session, work)
+            places = [states.index(state) + 1 for state in dict.fromkeys(states)]
+            for place in [places[len(places) // 2]] if midway else places:
+                kill_and_recover(session, work, kind, place)
+                print(json.dumps({"killed": kind, "at": place, "steps": len(states)}), flush=True)
         seen.add(kind)
         over = session.step()
 
 
 def main(work: Path, what: str, first: int, count: int, *, mounts: bool) -> None:
-    """Do one or the other."""
-    once = lru_cache(verify_drill)  # the same drill every time
-    for module in (audit, seal_verification, drill):
-        module.verify_drill = once
+    """Do one of the three."""
+    gc.freeze()
+    gc.set_threshold(50_000)
     work.mkdir(parents=True, exist_ok=True)
     disk = Disk(work, MIB if mounts else 0)
-    {"random": at_random, "everywhere": everywhere}[what](work, disk, first, count)
+    programs = {"random": at_random, "everywhere": everywhere, "midway": partial(everywhere, midway=True)}
+    with shortcuts.computing_once():
+        programs[what](work.resolve(), disk, first, count)
 
 
 def in_a_namespace() -> None:

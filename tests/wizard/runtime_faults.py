@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Faults injected while a command runs: a kill, a full disk, a wrong clock, a read-only medium.
 
-Every command runs in a process of its own, forked from this one. Import this module before any other of the project
-that reads the clock.
+A command that is killed or short of space runs in a forked process. The others run in this one, several times faster, and
+start without what the product remembers of earlier commands. Import this module before any other of the project that
+reads the clock.
 """
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import re
@@ -26,7 +28,11 @@ time.time = lambda: NOW[0]  # before it is bound anywhere: what this process tak
 
 from click.testing import CliRunner  # noqa: E402
 
+from evote.box.stores import throttled_problem_logging  # noqa: E402
 from evote.cli import _MODULES, main  # noqa: E402
+from evote.office.trustee import memory  # noqa: E402
+from evote.protocol import ballot_verification, drill_verification  # noqa: E402
+from evote.verify.parallel import engine  # noqa: E402
 from support.dying import Dying, die_halfway  # noqa: E402
 
 for _home in _MODULES.values():  # once here, and not in every process that is forked
@@ -69,7 +75,7 @@ def run(
     typed: str = "",
     before: Preparation | None = None,
 ) -> Outcome:
-    """Run a command in a process of its own.
+    """Run a command; in a process of its own if that has to be prepared.
 
     Args:
         arguments: As typed after `evote`.
@@ -78,16 +84,41 @@ def run(
         typed: What is typed at its questions.
         before: Prepares the process for what goes wrong.
     """
+    NOW[0] = now
+    os.environ["EVOTE_STATE_HOME"] = str(state)
+    _forget_earlier_commands()
+    words = [str(one) for one in arguments]
+    said = _invoke(words, typed) if before is None else _invoke_in_child(words, typed, before)
+    if trace := said.pop("trace", ""):
+        raise AssertionError(trace)
+    return Outcome(**said)
+
+
+def _forget_earlier_commands() -> None:
+    """Empty what the product keeps for the life of a process, other than results of pure functions."""
+    memory._unsaved.clear()
+    drill_verification._valid.clear()
+    ballot_verification._verified.clear()
+    throttled_problem_logging._logged_at.clear()
+    engine.read_election.cache_clear()
+
+
+def verify_all_closed(folder: Path) -> None:
+    """Fail if this process has a file open below a folder: a lock or a database would outlive its command."""
+    with os.scandir("/proc/self/fd") as descriptors:
+        targets = [os.readlink(one) for one in descriptors]  # noqa: PTH115 - a directory entry
+    left_open = [one for one in targets if one.startswith(f"{folder}/")]
+    assert not left_open, left_open
+
+
+def _invoke_in_child(arguments: list[str], typed: str, before: Preparation) -> dict[str, object]:
     reader, writer = os.pipe()
     child = os.fork()
     if child == 0:
         os.close(reader)
         try:
-            NOW[0] = now
-            os.environ["EVOTE_STATE_HOME"] = str(state)
-            if before is not None:
-                before()
-            said = _invoke([str(one) for one in arguments], typed)
+            before()
+            said = _invoke(arguments, typed)
         except BaseException:  # noqa: BLE001 - the parent reads of it
             said = {"trace": traceback.format_exc()}
         with suppress(OSError):
@@ -97,12 +128,7 @@ def run(
     with os.fdopen(reader, "rb") as pipe:
         data = pipe.read()
     status = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
-    if status != 0:
-        return Outcome(status)
-    said = json.loads(data)
-    if said.get("trace"):
-        raise AssertionError(said["trace"])
-    return Outcome(said["status"], said["out"], said["err"])
+    return {"status": status} if status else json.loads(data)
 
 
 def _invoke(arguments: list[str], typed: str) -> dict[str, object]:
@@ -123,6 +149,24 @@ def killed(place: int, *, half: bool) -> Preparation:
             Dying(place, os.open(os.devnull, os.O_WRONLY), "").watch()
 
     return prepare
+
+
+class StateRecorder(Dying):
+    """Dies nowhere; at each step, appends to a file a line with the digest of what a kill would leave in a folder."""
+
+    def __init__(self, folder: Path, notes: Path) -> None:
+        super().__init__(0, -1, "")
+        self._folder, self._notes = folder, notes
+
+    def step(self, what: str, last: Callable[[], object] | None = None) -> None:
+        state = hashlib.sha256()
+        for path in sorted(self._folder.rglob("*")):
+            found = path.lstat()
+            state.update(f"{path} {found.st_mode} {found.st_ino}\n".encode())
+            if path.is_file():  # the product reads inodes and times of files, too
+                state.update(f"{found.st_mtime_ns} {found.st_size}\n".encode() + path.read_bytes())
+        with self._notes.open("a") as notes:
+            print(state.hexdigest(), file=notes)
 
 
 def small_files(most: int) -> Preparation:

@@ -70,17 +70,17 @@ def test_election_tallies_correctly_after_many_random_fault_sequences(tmp_path: 
     check_sequences(tmp_path, 100_000, SLOW)
 
 
-def check_kills(folder: Path, every: int, processes: int) -> None:
-    tasks = [("everywhere", 1 + part, every) for part in range(processes)]
+def check_kills(folder: Path, where: str, processes: int) -> None:
+    tasks = [(where, 1 + part, processes) for part in range(processes)]
     killed = Counter(str(one["killed"]) for one in run(folder, tasks))
     assert set(killed) >= COMMANDS - {"close"}, killed
 
 
 @pytest.mark.exhaustive
 def test_a35_tally_succeeds_after_killing_commands_at_sampled_steps(tmp_path: Path) -> None:
-    check_kills(tmp_path, 704, 1)
+    check_kills(tmp_path, "midway", 1)
 
 
 @pytest.mark.exhaustive
 def test_a35_tally_succeeds_after_killing_commands_at_every_step(tmp_path: Path) -> None:
-    check_kills(tmp_path, PROCESSES, PROCESSES)
+    check_kills(tmp_path, "everywhere", PROCESSES)
