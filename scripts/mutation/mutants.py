@@ -69,6 +69,10 @@ TESTS = (
     "tests/unit/keys/test_ceremony.py",
     "tests/unit/tally",
     "tests/unit/box/test_device_roll_check.py",
+    "tests/unit/office/test_election_from_bytes.py",
+    "tests/records/test_format_version_3.py",
+    "tests/records/test_totals.py",
+    "tests/dkg/test_sealing.py",
     *(
         f"tests/adversarial/test_{attack}.py"
         for attack in (

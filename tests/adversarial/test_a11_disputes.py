@@ -13,11 +13,13 @@ from evote.cli import main
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.signed_notes import NoteSigner
 from evote.encoding import canonical_json
-from evote.errors import CouldNotCheck, EncodingError, VerificationError
+from evote.errors import BoardInconsistency, CouldNotCheck, EncodingError, VerificationError
+from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.ballot_reference import Dispute, sign_reference
+from evote.record.operations_audit_log import Event
 from evote.verify.claims.missing_ballot_dispute import Settlement, settle_dispute
-from support.simulator import OPENS, World, dated, small_world
+from support.simulator import OPENS, World, dated, in_memory, small_world
 
 PUBLISH_BY = OPENS + 4200
 
@@ -127,3 +129,18 @@ def test_check_command_writes_dispute_file_and_reports_tampering_for_dropped_bal
     assert "THE BOX WAS ALTERED" in said
     assert "there was no reason to leave it out" in said
     assert run()[0] == 2
+
+
+def test_dispute_gets_no_verdict_from_a_copy_that_may_predate_the_publication() -> None:
+    undated = small_world(in_memory(), votes={"one-all": ["a"]})
+    with pytest.raises(CouldNotCheck) as caught:
+        finding(undated, complaint(undated, undated.encrypt("one-all", "a")))
+    assert caught.value.check == "REF-9"
+
+
+def test_event_that_the_log_does_not_name_cannot_date_a_dispute(world) -> None:
+    forged, name = world.copy(in_memory()), paths.event_path(1)
+    forged.write(name, forged.record.read(name, Event).replace(time=OPENS).to_bytes())
+    with pytest.raises(BoardInconsistency) as caught:
+        finding(forged, complaint(forged, forged.encrypt("one-all", "a")))
+    assert (caught.value.check, caught.value.subject) == ("REC-3", name)

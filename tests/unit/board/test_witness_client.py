@@ -341,7 +341,7 @@ def test_importing_unknown_stale_or_malformed_cosignatures_is_rejected(scene, tm
     old = cosign_record(scene.witness(0), record, scene.world.election)
     scene.publish()
     before = (record.path / CHECKPOINT).read_bytes()
-    for data in (unknown, old, b"", b"\xff", b"\xe2\x80\x94 \n", bytes(100)):
+    for data in (unknown, old, b"", b"\xff", b"\xff\xfe\0", b"\xe2\x80\x94 \n", bytes(100)):
         with pytest.raises(EvoteError) as caught:
             import_cosignatures(record, scene.manifest, private, data)
         assert caught.value.check in ("WIT-8", "BRD-4")

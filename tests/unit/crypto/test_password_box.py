@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 
@@ -14,7 +15,7 @@ from evote.crypto.password_encryption import (
     decrypt_with_password,
     encrypt_with_password,
 )
-from evote.errors import ParameterError, StateError
+from evote.errors import CouldNotCheck, ParameterError, StateError
 
 CODE = "grand-chêne-42"
 BOX = encrypt_with_password(b"share", CODE, b"header", cost=TOY_COST)
@@ -85,3 +86,11 @@ def test_password_encryption_rejects_invalid_password_size_or_cost(secret, code,
     with pytest.raises(ParameterError) as caught:
         encrypt_with_password(secret, code, b"", cost=cost)
     assert caught.value.check == "KEY-9"
+
+
+def test_lack_of_memory_for_the_key_derivation_is_no_verdict_on_the_code(monkeypatch) -> None:
+    monkeypatch.setattr("evote.crypto.password_encryption._derive_key", Mock(side_effect=MemoryError))
+    with pytest.raises(CouldNotCheck):
+        encrypt_with_password(b"share", CODE, b"header", cost=TOY_COST)
+    with pytest.raises(CouldNotCheck):
+        decrypt_with_password(BOX, CODE, b"header")

@@ -74,6 +74,7 @@ def test_chunked_parsing_matches_parsing_at_once(monkeypatch, read, data: bytes)
         (b'"languages": [', b'"languages": [' + b'"fr",' * 20, "'languages': too many items .at most 2"),
         (b'"liste-b",', b'"liste-b"', "line {next_line} column"),
         (b'"liste-b",', b'"liste-b,', "line {line} column"),
+        (b'"ballot": "list"', b'"ballot": [' + b"0," * 20 + b"0]", "line {line} column"),
         (b'"eligibility":', b'"eligibility"', "line {line} column"),
     ],
 )

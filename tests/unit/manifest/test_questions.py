@@ -18,15 +18,18 @@ from evote.manifest import (
     Draft,
     MostVotesRule,
     Question,
+    ReservedSeats,
     Section,
     Threshold,
     drawn_by_hand,
     verify_election,
     verify_manifest,
 )
+from evote.manifest.candidate_checks import without_candidates
 from evote.manifest.questions import Answer
 from evote.manifest.templates import QUESTION_TEMPLATES as TEMPLATES
 from evote.record.ballot import Ballot
+from evote.verify.lot_drawing_summary import SAME_ORDER, is_copied_drawing
 from support import simulator
 from support.forgery import refused
 from support.questions import KINDS, contest, question
@@ -246,3 +249,30 @@ def test_with_question_replaces_question_of_same_id() -> None:
     first, second, third = KINDS["referendum"].questions
     changed = second.replace(title="Another title")
     assert KINDS["referendum"].with_question(changed).questions == (first, changed, third)
+
+
+def test_too_few_marks_are_refused_even_where_a_blank_vote_is_allowed() -> None:
+    asked = question([0] * 3, least=2, most=2, blank=True)
+    assert asked.lawful(Answer()) == Answer()
+    with refused(ParameterError, "QST-8"):
+        asked.lawful(Answer(("o1",)))
+
+
+@pytest.mark.parametrize("questions", [[COUNCIL, question([0, 0], "motion")], [question([0, 0])]])
+def test_only_a_single_question_that_fills_seats_can_be_without_candidates(questions) -> None:
+    with refused(ParameterError, "MAN-16"):
+        without_candidates(contest(*questions))
+
+
+def test_seats_can_be_reserved_only_where_names_can_be_struck_out() -> None:
+    rule = SEATS.replace(reserved=[ReservedSeats.make(category="Cadres", seats=1)])
+    verify_election(draft([contest(COUNCIL.replace(result=rule))]))
+    with refused(ParameterError, "QST-11"):
+        verify_election(draft([contest(COUNCIL.replace(strike=False, result=rule.replace(struck="")))]))
+
+
+def test_only_a_drawing_of_lists_by_hand_with_the_remark_counts_as_copied() -> None:
+    copied = drawn_by_hand(COUNCIL.order_drawing(ORIGIN, "one.q"), COUNCIL.ids, ["Ada"], SAME_ORDER + "two.q")
+    assert is_copied_drawing(copied)
+    assert not is_copied_drawing(copied.replace(remark="From a hat"))
+    assert not is_copied_drawing(copied.replace(method="commit-reveal"))

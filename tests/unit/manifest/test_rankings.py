@@ -199,3 +199,9 @@ def test_seats_are_filled_by_tier_and_then_by_the_sealed_tie_rule() -> None:
         ((("o3",), ("o1", "o2")), ("o3", "o2"), ("o1", "o2"), 0),
         ((("o1", "o2"),), (), (), 1),
     ]
+
+
+@pytest.mark.parametrize(("asked", "answer"), [(RANKING, TIED), (JUDGMENT, GRADED)])
+def test_names_cannot_be_struck_out_of_a_ranking_or_judgment(asked, answer: Answer) -> None:
+    with refused(ParameterError, "QST-8"):
+        asked.questions[0].lawful(Answer(struck=(1,), ranks=answer.ranks, grades=answer.grades))

@@ -328,3 +328,24 @@ def test_draft_rejects_malformed_or_unknown_fields(change) -> None:
     with pytest.raises(EncodingError) as caught:
         draft(CONTESTS, **change)
     assert caught.value.check == "ENC-5"
+
+
+def test_each_kind_of_duplicate_is_rejected_on_its_own() -> None:
+    plan = draft(CONTESTS)
+    (one, two), units, (bureau, delegates) = plan.contests, plan.counting.units, plan.policy.groups
+    first, *others = delegates.members
+    namesake = delegates.replace(members=(first.replace(id=bureau.members[0].id), *others))
+    for subject, changes in (
+        ("contests", {"contests": (one, two, one)}),
+        (
+            "counting plan",
+            {"counting": plan.counting.replace(units=(units[0].replace(id=units[1].id), *units[1:]))},
+        ),
+        ("policy", {"policy": plan.policy.replace(groups=(bureau, delegates.replace(id=bureau.id)))}),
+        ("policy", {"policy": plan.policy.replace(groups=(bureau, namesake))}),
+        ("one", {"contests": (one.replace(sections=one.sections * 2), two)}),
+        ("one", {"contests": (one.replace(tie_rule=("most-votes", "most-votes", "lot")), two)}),
+    ):
+        with pytest.raises(ParameterError) as caught:
+            verify_election(plan.replace(**changes))
+        assert (caught.value.check, caught.value.subject) == ("MAN-1", subject)

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
 
 from evote.errors import EncodingError, InvalidProof, TallyMismatch, VerificationError
@@ -10,7 +12,8 @@ from evote.manifest import Drawing, verify_drawing
 from evote.protocol.sum_verification import share_item, verify_counters, verify_result
 from evote.record import paths
 from evote.record.tally import DecryptionShare, QuestionsRecord, Result
-from evote.verify import verify_closing
+from evote.verify import audit_record, tally_checks, verify_closing
+from evote.verify.report import Report
 from records.honest import questions
 from support.forgery import refused
 from support.simulator import in_memory
@@ -89,3 +92,20 @@ def test_tally_documents_of_question_contests_require_version_2(counted) -> None
     verify_drawing(by_hand.replace(version=1), of_lists)
     with refused(VerificationError, "LOT-1"):
         verify_drawing(by_hand, of_lists)
+
+
+def test_audit_rejects_impossible_counters_even_if_their_proofs_passed(counted, monkeypatch) -> None:
+    honest, sums, results = counted
+    world, name = honest.copy(in_memory()), paths.result_path("names-x")
+    world.write(name, results["names-x"].replace(counts=(2, *results["names-x"].counts[1:])).to_bytes())
+    monkeypatch.setattr(tally_checks, "verify_result", lambda *_: None)
+    with Report("end").step("Results", "RES") as step:
+        tally_checks.audit_results(world.record, world.election, sums, step)
+    assert [one.check for one in step.failures] == ["OPN-4"]
+
+
+def test_audit_does_not_judge_minutes_whose_seats_cannot_be_derived(counted, monkeypatch) -> None:
+    monkeypatch.setattr(
+        tally_checks, "read_ties", Mock(side_effect=VerificationError("False.", check="LOT-1"))
+    )
+    assert {one.check for one in audit_record(counted[0].record.path).failures} == {"LOT-1"}

@@ -12,13 +12,17 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from evote.crypto.merkle import root_of
+from evote.crypto.signed_notes import NoteSigner
+from evote.crypto.signing import SigningKey
 from evote.errors import VerificationError
 from evote.manifest import count_weights
-from evote.record.attendance import AttendanceLine, AttendanceProof
+from evote.protocol.encrypted_unit_totals import verify_marks
+from evote.record.attendance import AttendanceLine, AttendanceProof, mark_message, unit_trees
 from evote.record.roll import voter_salt
+from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing
 from evote.verify.claims.attendance_proof_checks import verify_attendance, verify_attendance_list, verify_roll
-from support.sealed_roll import SALT, attendance_proof, crowd, held, line, marked, seal
+from support.sealed_roll import SALT, attendance_proof, close, crowd, held, line, marked, seal
 from support.simulator import OPENS
 
 ROLL = [
@@ -226,3 +230,40 @@ def test_closing_weight_counts_differing_from_attendance_list_are_rejected() -> 
     with pytest.raises(VerificationError) as caught:
         verify_attendance_list(election, closing.replace(marks=(told, *others)), lines)
     assert (caught.value.check, caught.value.subject) == ("WGT-5", "one-all")
+
+
+@pytest.mark.parametrize("field", ["voters", "weight"])
+def test_closing_whose_totals_differ_from_its_voters_by_weight_is_rejected(field: str) -> None:
+    honest, *others = CLOSING.marks
+    closing = CLOSING.replace(marks=(honest.replace(**{field: 3}), *others))
+    verify_marks(ELECTION.manifest, CLOSING)
+    with pytest.raises(VerificationError) as caught:
+        verify_marks(ELECTION.manifest, closing)
+    assert caught.value.check == "ACT-3"
+    with pytest.raises(VerificationError) as caught:
+        verify_attendance_list(ELECTION, closing, ROLL)
+    assert caught.value.check == "ATT-9"
+
+
+def test_voter_with_a_key_is_present_only_under_an_issuer_and_exactly_with_a_signature() -> None:
+    key = SigningKey.from_seed(bytes(32))
+    absent = replace(line("v0"), key=key.public)
+    bare = seal([absent])
+    issuer = NoteSigner(f"{bare.manifest.origin}/issuer", key).note_key.to_text()
+    manifest = bare.manifest.replace(version=3, issuer=issuer, eligibility="letters")
+    election = PublicElection(bare.seal.replace(manifest=manifest.digest()), manifest, bare.keys)
+    signed = replace(absent, signature=key.sign(mark_message(election.id, absent.entry("one-all"))))
+
+    def verify_proof(public: PublicElection, voter: AttendanceLine) -> None:
+        proof = attendance_proof(unit_trees(public.manifest, [voter])["one-all"], public.id, "v0")
+        verify_attendance(public, close(public, [voter]), proof)
+
+    verify_proof(election, absent)
+    verify_proof(election, replace(signed, minute=OPENS))
+    for check, verify in (
+        ("ATT-5", lambda: verify_proof(bare, absent)),
+        ("ATT-9", lambda: verify_attendance_list(election, close(election, [signed]), [signed])),
+    ):
+        with pytest.raises(VerificationError) as caught:
+            verify()
+        assert caught.value.check == check

@@ -1,22 +1,26 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+from collections import Counter
+from dataclasses import replace
 from itertools import count
+from unittest.mock import Mock
 
 import pytest
 
 from evote.board import Kind
-from evote.errors import CouldNotCheck, VerificationError
+from evote.board.record_folder import log_key
+from evote.errors import CouldNotCheck, TooEarly, VerificationError
 from evote.protocol.encrypted_unit_totals import UnitTally
 from evote.record import paths
 from evote.record.amendments import HoursChange
-from evote.record.signed_acts import Closing, Opening
+from evote.record.signed_acts import Closing, Opening, UnitMarks
 from evote.storage.files import (
     write_durably,
 )
 from evote.verify import audit_record, verify_closing, verify_record
 from evote.verify.report import STAGES
-from evote.verify.signed_acts import verify_closing_act, verify_opening_act
+from evote.verify.signed_acts import verify_closing_act, verify_closing_form, verify_opening_act
 from support.simulator import (
     CLOSES,
     LAWFUL,
@@ -70,7 +74,7 @@ def test_record_short_of_requested_stage_fails_verification(until) -> None:
     report = audit_record(world.record.path, until=until)
     assert (report.verified, [one.check for one in report.failures]) == (False, ["END-1"])
     assert report.stage == "open"
-    with pytest.raises(VerificationError) as caught:
+    with pytest.raises(TooEarly) as caught:
         verify_record(world.record.path, until=until)
     assert caught.value.check == "END-1"
 
@@ -215,3 +219,52 @@ def test_constantly_changing_record_gives_no_verdict_after_four_attempts() -> No
     with pytest.raises(CouldNotCheck, match="under way") as caught:
         record.while_still(read)
     assert (caught.value.check, next(attempts)) == ("ANS-1", 5)
+
+
+def test_report_and_its_steps_are_false_only_with_findings(finished) -> None:
+    world = finished.copy(in_memory())
+    assert audit_record(world.record.path)
+    world.write("stray.json", b"{}")
+    report = audit_record(world.record.path)
+    assert not report
+    assert {bool(step) for step in report.steps} == {True, False}
+
+
+def test_closing_of_another_version_than_the_manifest_is_rejected(finished) -> None:
+    act = finished.record.read(paths.CLOSE, Closing)
+    marks = [UnitMarks.of(one.unit, Counter({1: one.voters}), one.root, sealed=True) for one in act.marks]
+    later = finished._act(act.replace(version=2, marks=marks, register_signature=b""))
+    with pytest.raises(VerificationError) as caught:
+        verify_closing_form(finished.election, later)
+    assert caught.value.check == "ACT-3"
+
+
+def test_log_key_of_another_name_than_the_origin_is_rejected(finished) -> None:
+    seal = finished.election.seal
+    with pytest.raises(VerificationError) as caught:
+        log_key(replace(finished.election, seal=seal.replace(log_key=seal.register_key)))
+    assert caught.value.check == "ACT-1"
+
+
+def test_system_error_during_an_audit_is_no_verdict(finished) -> None:
+    with pytest.raises(CouldNotCheck) as caught:
+        audit_record(finished.record.path, progress=Mock(side_effect=OSError("disk full")))
+    assert caught.value.check == "ANS-1"
+
+
+def test_findings_in_a_record_that_changed_meanwhile_are_no_verdict() -> None:
+    world = small_world(in_memory(), votes=VOTES)
+    world.write("stray.json", b"{}")
+    with pytest.raises(CouldNotCheck) as caught:
+        audit_record(world.record.path, until="open", progress=lambda *_: world.note())
+    assert caught.value.check == "ANS-1"
+
+
+def test_only_a_tile_in_the_offices_record_is_taken_for_an_unfinished_publication() -> None:
+    world = small_world(in_memory(), votes=VOTES)
+    publishing = world.copy(in_memory())
+    publishing.write("tile/0/000.p/99", b"tile")
+    with pytest.raises(CouldNotCheck):
+        audit_record(publishing.record.path, until="open")
+    world.write("tile/stray", b"no tile")
+    assert {one.check for one in audit_record(world.record.path, until="open").failures} == {"BRD-14"}

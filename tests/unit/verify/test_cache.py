@@ -518,3 +518,24 @@ def test_verification_trusting_its_cache_reads_no_ballots_of_long_log(long, own,
     spoil_ballots(whole)
     sums = verify_closing(whole.record.path, means=VerifyOptions(certificates=own, trusting=True)).sums
     assert sums["one-all"].ballots == MANY
+
+
+def test_audit_gives_no_verdict_if_a_saved_part_disappears_while_in_use(long, own, tmp_path) -> None:
+    interrupt(long, tmp_path / "own", 1)
+    find = PartJournal.find
+
+    def find_once(journal: PartJournal, *part: object) -> object:
+        found = find(journal, *part)
+        if found:
+            shutil.rmtree(home(own, long))
+        return found
+
+    with patch.object(PartJournal, "find", find_once), pytest.raises(CouldNotCheck):
+        audit_record(long.record.path, until="open", means=VerifyOptions(certificates=own))
+
+
+def test_incremental_audit_gives_no_verdict_if_the_copies_are_swapped(voting, closed, own) -> None:
+    with refused(CouldNotCheck, "REC-8"):
+        audit_since(
+            voting.record.path, closed.record.path, until="open", means=VerifyOptions(certificates=own)
+        )

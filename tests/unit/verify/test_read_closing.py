@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 
 import pytest
 
@@ -85,3 +86,11 @@ def test_read_closing_rejects_missing_or_tampered_closing_act(
     with pytest.raises(EvoteError) as caught:
         read_closing(world.record, world.record.election())
     assert caught.value.check == check
+
+
+def test_read_closing_rejects_an_election_with_an_invalid_seal(closed: World) -> None:
+    seal = closed.election.seal
+    election = replace(closed.election, seal=seal.replace(reference_key=seal.log_key))
+    with pytest.raises(EvoteError) as caught:
+        read_closing(closed.record, election)
+    assert caught.value.check == "ACT-1"

@@ -134,3 +134,13 @@ def test_auditing_record_dict_with_unexpected_files_gives_same_findings_as_folde
 
 def test_old_class_names_of_verify_options_and_verification_cache_remain_aliases() -> None:
     assert (verify.Means, verify.Certificates) == (VerifyOptions, VerificationCache)
+
+
+@pytest.mark.parametrize("name", ["seal.json", "keys.json", "checkpoint"])
+def test_any_main_file_makes_a_folder_a_damaged_record_rather_than_none(name: str) -> None:
+    assert audit_record({name: b"{}"}).failures
+
+
+def test_reading_a_file_of_a_missing_folder_raises_no_record_error(tmp_path) -> None:
+    with pytest.raises(NoRecord):
+        RecordFolder(tmp_path / "missing").bytes_of("seal.json")

@@ -5,8 +5,12 @@ from __future__ import annotations
 
 import pytest
 
-from evote.record.signed_acts import HOUR, ContestTurnout, TurnoutCell
+from evote.errors import VerificationError
+from evote.record import paths
+from evote.record.signed_acts import HOUR, Closing, ContestTurnout, TurnoutCell
 from evote.verify import audit_record
+from evote.verify.signed_acts import verify_turnout
+from support.forgery import refused
 from support.simulator import CLOSES, OPENS, World, contest, draft, in_memory, sealed_manifest
 
 END = CLOSES + HOUR
@@ -67,3 +71,12 @@ def test_inconsistent_hourly_turnout_fails_audit(voted, one) -> None:
 def test_turnout_with_missing_repeated_or_unordered_contests_fails_audit(voted, contests) -> None:
     cells = {"one": ONE, "two": TWO}
     assert checks(voted, *(turnout(one, *cells.get(one, TWO)) for one in contests)) == ["ACT-9"]
+
+
+def test_empty_period_between_consecutive_ones_is_rejected(voted) -> None:
+    world = voted.copy(in_memory())
+    cells = (ONE[0], (OPENS + HOUR, OPENS + HOUR, 3), ONE[1])
+    marks = {"one-all": (9, 9), "two-x": (2, 2), "two-y": (2, 2)}
+    world.close(marks, turnout=(turnout("one", *cells), turnout("two", *TWO)))
+    with refused(VerificationError, "ACT-9", "one"):
+        verify_turnout(world.election.manifest, world.record.read(paths.CLOSE, Closing))
