@@ -3,9 +3,11 @@
 
 from __future__ import annotations
 
+import ast
 import tomllib
 from importlib import import_module
 from importlib.util import find_spec
+from inspect import getmodule, getsource
 from pathlib import Path
 from pkgutil import resolve_name
 from types import ModuleType
@@ -29,10 +31,11 @@ def test_mutation_script_names_existing_modules_and_tests(mutants) -> None:
     assert [path for path in paths if not (ROOT / path).exists()] == []
 
 
-def test_surviving_mutants_name_existing_functions(mutants) -> None:
-    for function in {name.partition(":")[0] for name in mutants.explained()}:
-        found = resolve_name(f"evote.{function}")
-        assert f"{found.__module__}.{found.__qualname__}" == f"evote.{function}"  # not merely imported there
+def test_every_explained_survivor_is_a_mutant_of_todays_source(mutants) -> None:
+    explained, found = mutants.explained(), []
+    for module in {getmodule(resolve_name(f"evote.{name.partition(':')[0]}")) for name in explained}:
+        import_module("leaving_out").Schemata(module.__name__, found).visit(ast.parse(getsource(module)))
+    assert explained.keys() - {mutant.name for mutant in found} == set()
 
 
 def test_mutation_script_rewrites_only_its_table_of_the_measurements(mutants) -> None:

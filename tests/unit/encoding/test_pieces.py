@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from evote.encoding import Document, canonical_json, streaming
+from evote.encoding.canonical_document_base import Part
 from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
 from evote.manifest.templates import small_list_election
@@ -99,3 +100,15 @@ def test_example_record_files_match_second_verifier_grammar() -> None:
     assert len(files) > 50
     for data in files:
         assert re.fullmatch(SECOND.shape(json.loads(data)["type"]).encode(), data)
+
+
+def test_list_without_a_declared_limit_is_bounded_too(monkeypatch) -> None:
+    class Numbers(Part):
+        values: tuple[int, ...]
+
+    monkeypatch.setattr(streaming, "_PIECE_COMMAS", 0)
+    monkeypatch.setattr(streaming, "_MAX_VALUES", 3)
+    assert Numbers.from_edited_text(b'{"values":[1,2,3]}').values == (1, 2, 3)
+    with pytest.raises(EncodingError) as caught:
+        Numbers.from_edited_text(b'{"values":[1,2,3,4]}')
+    assert caught.value.check == "ENC-5"

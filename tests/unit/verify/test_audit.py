@@ -268,3 +268,9 @@ def test_only_a_tile_in_the_offices_record_is_taken_for_an_unfinished_publicatio
         audit_record(publishing.record.path, until="open")
     world.write("tile/stray", b"no tile")
     assert {one.check for one in audit_record(world.record.path, until="open").failures} == {"BRD-14"}
+
+
+def test_link_in_place_of_a_tile_is_a_finding_even_in_the_offices_record(tmp_path) -> None:
+    world = small_world(tmp_path / "office", votes={"one-all": ["a"]})
+    (world.record.path / "tile/0/000.p/99").symlink_to(world.record.path / paths.SEAL)
+    assert {one.check for one in audit_record(world.record.path, until="open").failures} == {"BRD-14"}
