@@ -6,6 +6,7 @@ from __future__ import annotations
 import fcntl
 import gc
 import signal
+import tempfile
 from collections.abc import Generator, Iterator
 from contextlib import nullcontext
 from pathlib import Path
@@ -74,6 +75,17 @@ def caches(request: pytest.FixtureRequest) -> Iterator[None]:
     is_uncached = request.node.nodeid.removeprefix("tests/").startswith(_UNCACHED)
     with shortcuts.bypassed() if is_uncached or tier_of(request.node) != DEFAULT else nullcontext():
         yield
+
+
+@pytest.fixture(scope="session")
+def folder_of_tests(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return tmp_path_factory.mktemp("t")
+
+
+@pytest.fixture
+def tmp_path(folder_of_tests: Path) -> Path:
+    """An empty folder. pytest's own fixture lists the folders of all earlier tests to find a name."""
+    return Path(tempfile.mkdtemp(dir=folder_of_tests))
 
 
 @pytest.fixture(autouse=True)
