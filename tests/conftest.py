@@ -58,6 +58,7 @@ def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, o
 
 def pytest_collection_finish() -> None:
     """Spare the collector of garbage thousands of tests and all that they import."""
+    gc.collect()  # the models of Django's migrations would go on hearing of every changed setting
     gc.freeze()
 
 

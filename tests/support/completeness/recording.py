@@ -156,14 +156,20 @@ def _record_names() -> None:
 
 
 def _record_method(owner: type, method: str, item: str) -> None:
+    """Note a method's calls, and get out of the way of one that is called very often."""
     member = vars(owner)[method]
+
+    def restore() -> None:
+        if vars(owner).get(method) is noting:  # a test may have patched it
+            setattr(owner, method, member)
+
     if isinstance(member, property):
-        member = member.getter(_noting(member.fget, item))
+        noting = member.getter(_noting(member.fget, item, restore))
     elif inspect.isfunction(member):
-        member = _noting(member, item)
+        noting = _noting(member, item, restore)
     else:
-        member = type(member)(_noting(member.__func__, item))
-    setattr(owner, method, member)
+        noting = type(member)(_noting(member.__func__, item, restore))
+    setattr(owner, method, noting)
 
 
 def _record_implementations(interface: type) -> None:
@@ -200,10 +206,14 @@ def _first_use(kind: type, item: str) -> Callable:
     return once
 
 
-def _noting(function: Callable, item: str) -> Callable:
+def _noting(function: Callable, item: str, when_often: Callable[[], object] = lambda: None) -> Callable:
+    calls = count()
+
     @wraps(function)
     def noting(*args: object, **kwargs: object) -> object:
         used.add(item)
+        if next(calls) == _OFTEN:
+            when_often()
         return function(*args, **kwargs)
 
     return noting
@@ -211,15 +221,7 @@ def _noting(function: Callable, item: str) -> Callable:
 
 def _record_calls(function: Callable, item: str) -> None:
     """Note a function's calls, and get out of the way of one that is called very often."""
-    calls = count()
-
-    @wraps(function)
-    def noting(*args: object, **kwargs: object) -> object:
-        used.add(item)
-        if next(calls) == _OFTEN:
-            _replace_everywhere(noting, function)
-        return function(*args, **kwargs)
-
+    noting = _noting(function, item, lambda: _replace_everywhere(noting, function))
     _replace_everywhere(function, noting)
 
 
