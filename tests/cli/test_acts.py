@@ -71,6 +71,7 @@ def waits(folder: Path) -> list[dict[str, object]]:
     return json.loads(succeed("status", folder, "--json"))["waits"]
 
 
+@pytest.mark.e2e
 def test_signed_test_election_needs_bureau_quorum_to_seal_open_close_and_finish(at, tmp_path) -> None:
     folder, home = at("ready"), tmp_path / "stick"
     said = refused("ACT-8", "seal", folder, "--signed")

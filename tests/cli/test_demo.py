@@ -105,6 +105,7 @@ def test_demo_ends_with_winners_verdict_minutes_and_working_verify_command(monke
     assert CliRunner().invoke(main, [*arguments, "--workers", "1"]).stdout.endswith("\nVERIFIED\n")
 
 
+@pytest.mark.e2e
 @pytest.mark.usefixtures("without_typst", "shared_key")
 def test_longest_french_demo_summary_fits_80_by_24_screen(monkeypatch) -> None:
     monkeypatch.setenv("LANGUAGE", "fr")
@@ -119,6 +120,7 @@ def test_longest_french_demo_summary_fits_80_by_24_screen(monkeypatch) -> None:
     assert 'lang="fr"' in Path("my vote/minutes-fr.html").read_text(encoding="utf-8")
 
 
+@pytest.mark.e2e
 @pytest.mark.usefixtures("without_typst", "shared_key")
 def test_demo_verifies_final_record_once_without_cache(monkeypatch) -> None:
     audits, examine = [], audit.run_audit
@@ -176,6 +178,7 @@ def test_demo_prints_full_executable_path_under_uvx(monkeypatch) -> None:
     assert demo._own_command() == "/cache/bin/evote"
 
 
+@pytest.mark.e2e
 @pytest.mark.usefixtures("without_typst", "shared_key")
 def test_demo_with_one_voter_uses_singular_forms(monkeypatch) -> None:
     contests = demonstration_draft(0, "toy-512", 3).contests

@@ -34,6 +34,7 @@ def refusals(found) -> dict[str, str]:
     return {name: error.check for name, error in found.refused}
 
 
+@pytest.mark.e2e
 def test_key_drill_passes_with_files_exchanged_by_usb_drive(at, tmp_path) -> None:
     """One stick goes round for the contributions and again for the shares; the office holds the drill."""
     office, stick = at("undrilled"), tmp_path / "stick"

@@ -272,6 +272,7 @@ def test_new_passphrase_is_hidden_and_typed_twice(monkeypatch: pytest.MonkeyPatc
         assert len(issuer.print_letters(batch, LetterText("Council", "vote.example.org"))) == 1
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("batch", [1, 2], ids=["make", "replace"])
 def test_interruption_after_any_write_changes_nothing_that_was_shown(
     batch: int, monkeypatch: pytest.MonkeyPatch

@@ -99,6 +99,7 @@ def test_early_closing_requires_confirmation_at_terminal(at, terminal) -> None:
         assert (folder / "record" / "close.json").exists() == (answer == "yes")
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize(
     ("stage", "command", "until"),
     [

@@ -112,6 +112,7 @@ def hold_council(base: Path) -> None:
     hold_tally(folder)
 
 
+@pytest.mark.e2e
 def test_works_council_results_export_strike_outs_and_quorum(council: Path) -> None:
     members, substitutes = (
         one["questions"][0] for one in json.loads(succeed("results", council))["contests"]
@@ -200,6 +201,7 @@ def test_second_round_creation_uses_sealed_manifest_and_resumes_after_interrupt(
     assert "BOX-12" in run("new", second, "--second-round", first).output
 
 
+@pytest.mark.e2e
 def test_second_round_without_candidates_cannot_be_sealed(tmp_path: Path) -> None:
     """The contest is one of lists, whose only list has one name for three seats."""
     folder, second = prepared(tmp_path / "first", "small", "voter_id,name\nv0,Ada\n"), tmp_path / "second"
@@ -246,10 +248,8 @@ def test_lists_import_accepts_individual_candidates_without_list(tmp_path: Path)
     assert (first.id, first.name, first.candidates[0].name) == ("emile-zola", "Émile Zola", "Émile Zola")
 
 
-@pytest.mark.parametrize("second_verifier", [False, pytest.param(True, marks=pytest.mark.e2e)])
-def test_candidate_tie_is_broken_by_lot_and_second_round_excludes_elected_candidates(
-    tmp_path: Path, second_verifier: bool
-) -> None:
+@pytest.mark.e2e
+def test_candidate_tie_is_broken_by_lot_and_second_round_excludes_elected_candidates(tmp_path: Path) -> None:
     folder = prepared(
         tmp_path / "e", "association", "voter_id,name\n" + "".join(f"v{n},V {n}\n" for n in range(4))
     )
@@ -280,7 +280,7 @@ def test_candidate_tie_is_broken_by_lot_and_second_round_excludes_elected_candid
     assert "Tied for the last seats: 2. Olivier Klein, 4. Farid Vidal. Lots were drawn" in text_of(
         tmp_path / "minutes-en.html"
     )
-    assert not second_verifier or second_accepts(folder)
+    assert second_accepts(folder)
     assert "DOC-9" in run("results", folder, "--cerfa").output
     succeed("new", tmp_path / "second", "--second-round", folder)
     (again,) = read_draft(tmp_path / "second").questions.values()

@@ -101,6 +101,7 @@ def test_simulated_2024_voters_vote_only_in_contests_of_own_college_and_discipli
             assert [one.rpartition("-")[0] for one in others] == (["csn-hu"] if college == "cspm-1" else [])
 
 
+@pytest.mark.e2e
 def test_replay_roll_lists_every_elector_once() -> None:
     plan = plan_for(None)
     header, *lines = csv.reader(io.StringIO(plan.roll().decode()))

@@ -224,6 +224,7 @@ def test_status_and_checklist_report_contest_awaiting_candidates(second: Office)
     assert str(wrong.failure).startswith("suppleants-b has no candidates yet")
 
 
+@pytest.mark.e2e
 def test_second_round_fills_contest_without_candidates_and_no_further_round_is_suggested(
     second: Office, tmp_path: Path
 ) -> None:

@@ -54,6 +54,7 @@ def deal(folder: Path, out: str) -> str:
     return succeed("ceremony", "deal", folder, "--out", folder.parent / out, "--codes", codes, "--again")
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("late", [False, True])
 def test_tally_wizard_shows_changed_minutes_again_before_signing(sit, at, late) -> None:
     folder = at("quorum")
@@ -70,6 +71,7 @@ def test_tally_wizard_shows_changed_minutes_again_before_signing(sit, at, late) 
     assert not list(folder.glob("inbox/*/sign-minutes.json"))
 
 
+@pytest.mark.e2e
 def test_tie_drawn_by_hand_can_be_publicly_corrected_until_quorum_signs(terminal, tied) -> None:  # noqa: F811
     run("tally", "finish", tied)
     by_hand = ("draw", "by-hand", tied, "--contest", "one", "--witness", "Anne", "--order")

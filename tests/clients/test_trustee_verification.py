@@ -216,7 +216,7 @@ def snapshot(hosted: HostedElection, folder: Path) -> Path:
     return folder
 
 
-@pytest.mark.smoke
+@pytest.mark.e2e
 def test_each_act_of_a_hosted_election_is_verified_and_no_ballot_twice(tmp_path: Path) -> None:
     """RMT-9, RMT-10, RMT-12."""
     hosted, visits, digests = HostedElection.create(), [], []

@@ -100,6 +100,7 @@ def do(at: Laptop, order: str) -> Laptop:
     return at.press(at.page.find("button", value=order))
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("parts", ["last", pytest.param("all", marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize("state", ["new", pytest.param("saved", marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize(
@@ -129,6 +130,7 @@ def test_every_ballot_form_button_leads_to_a_savable_draft(
             path.write_bytes(data)
 
 
+@pytest.mark.e2e
 def test_added_questions_are_saved_and_existing_questions_unchanged(at: Laptop) -> None:
     office = at.open("added", draft := QUESTION_TEMPLATES["referendum"](NOW))
     at.step("ballots/").press("Add a yes-or-no question")

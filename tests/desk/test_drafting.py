@@ -18,7 +18,8 @@ from support.desk_data import HOLDERS
 from support.form_client import text_of
 
 
-@pytest.mark.parametrize("kind", [*QUESTION_TEMPLATES, pytest.param("cspm", marks=pytest.mark.e2e), "small"])
+@pytest.mark.e2e
+@pytest.mark.parametrize("kind", [*QUESTION_TEMPLATES, "cspm", "small"])
 def test_saving_unchanged_forms_leaves_draft_unchanged(at: Laptop, kind: str) -> None:
     draft = (QUESTION_TEMPLATES | {"cspm": cspm_2024, "small": small_list_election})[kind](NOW)
     office = at.open("same", draft)
@@ -149,6 +150,7 @@ def test_invalid_bureau_form_is_rejected_and_keeps_input(at: Laptop) -> None:
     assert at.office.draft == draft
 
 
+@pytest.mark.e2e
 def test_prepared_election_can_be_listed_reviewed_previewed_and_downloaded(stage) -> None:
     with laptop(stage("prepared")) as at:
         assert "Ready for the bureau" in at.text

@@ -115,6 +115,7 @@ def sealed(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Iterator
         yield site
 
 
+@pytest.mark.e2e
 def test_general_meeting_with_server_key_takes_ten_screens_to_published_minutes(site: Site) -> None:
     desk = site.desk
     with patch.object(desk, "_show", wraps=desk._show) as shown:
@@ -537,6 +538,7 @@ def test_invitations_under_way_stop_when_election_returns_to_preparation(sealed:
     assert sending.call_count == 1
 
 
+@pytest.mark.e2e
 def test_trustees_mail_is_not_signed_by_the_organiser_of_the_vote_at_the_root(
     site: Site, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -704,6 +706,7 @@ def test_open_test_election_is_deleted_with_its_accounts_but_a_real_one_is_not(s
     assert desk.http.get("/e/club/").status_code == 404
 
 
+@pytest.mark.e2e
 def test_elector_without_email_is_given_a_phone_number_on_the_page(site: Site) -> None:
     desk = site.desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS)
     assert "not an email address" in desk.read(f"{MEMBERS}8;M8;none\n".encode()).text

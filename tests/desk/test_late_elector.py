@@ -67,6 +67,7 @@ def accounts() -> set[tuple[object, ...]]:
     return set(Account.objects.values_list("pk", "identifier", "professional_number", "user__email"))
 
 
+@pytest.mark.e2e
 def test_additions_take_effect_once_the_trustees_have_signed(site: Site, bureau: Bureau) -> None:
     desk, before = site.desk, accounts()
     assert "does not open until the trustees have signed" in desk.text
@@ -139,16 +140,15 @@ def test_addition_is_refused_beside_a_change_made_elsewhere(site: Site, bureau: 
     assert roll(desk) == "123456"
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize(
     "step",
     [
-        pytest.param("evote.office.Exchange.unfreeze", marks=pytest.mark.resilience),
-        pytest.param("evote.Office.import_roll", marks=pytest.mark.resilience),
+        "evote.office.Exchange.unfreeze",
+        "evote.Office.import_roll",
         "voting_site.desk.hosted.late_roll_change.write_json",
-        pytest.param("evote.office.Exchange.submit", marks=pytest.mark.resilience),
-        pytest.param(
-            "voting_site.desk.hosted.election.HostedElection.open_key_meeting", marks=pytest.mark.resilience
-        ),
+        "evote.office.Exchange.submit",
+        "voting_site.desk.hosted.election.HostedElection.open_key_meeting",
     ],
 )
 def test_scheduler_finishes_an_interrupted_addition(site: Site, bureau: Bureau, step: str) -> None:

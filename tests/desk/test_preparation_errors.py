@@ -169,6 +169,7 @@ def test_spreadsheet_errors_use_template_column_names(at: Laptop) -> None:
     assert "recognised as “Last name”" in at.step("electors/").read(b"Mail\na@example.org\n").alert
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("cell", "words"), [("#N/A", "spreadsheet error"), ("ZoÃ©", "garbled"), ("Zo\u2063é", "invisible")]
 )
@@ -250,6 +251,7 @@ def test_results_are_withheld_unless_organiser_consents_when_voter_weights_revea
     assert office.draft.contests[0].accept_small
 
 
+@pytest.mark.e2e
 def test_desk_warns_before_sealing_when_voters_cannot_sign_in(at: Laptop) -> None:
     at.open("terminal", small_list_election(NOW)).import_roll([{"voter_id": "1", "name": "Ada"}])
     for page in ("electors/", "review/", ""):

@@ -128,6 +128,7 @@ def test_list_affiliation_and_vote_split_between_unions_survive_later_saves(at: 
     assert [(one.name, one.parts) for one in joint.unions] == [("Alpha", 70), ("Beta", 30)]
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("kind", "emptied"),
     [("lists", {}), ("board", {}), ("works-council", {"b1-0-nobody": True, "b1-0-seats": 2})],

@@ -82,6 +82,7 @@ def test_option_that_is_nobody_stays_so_among_people(at: Laptop) -> None:
     assert saved(at) == question
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("kind", "heading", "names", "people"),
     [("ranking", "Proposition", PROPOSALS[:2], 0), ("judgment", "Candidate", PEOPLE.splitlines(), 3)],
@@ -187,6 +188,7 @@ def test_hosted_election_warns_of_few_voters_and_draws_lots_for_both_kinds(tmp_p
         assert [one.winners for one in desk.office.count().seats["essai"].questions] == [("bo",), ("lac",)]
 
 
+@pytest.mark.e2e
 def test_both_kinds_are_rehearsed_on_the_laptop(at: Laptop) -> None:
     at.open("both", QUESTION_TEMPLATES["judgment"](NOW)).import_roll("voter_id,name\n1,Ada\n")
     at.step("ballots/").press("Add a ranking").save(

@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 import re
 
+import pytest
 import time_machine
 
 from desk import general_meeting
@@ -18,6 +19,7 @@ from support.form_client import Tab
 from voting_site.desk.rehearsal import _rehearsal_draft
 
 
+@pytest.mark.e2e
 def test_rehearsal_is_tallied_in_a_copy_and_deleted_with_draft(at: Laptop) -> None:
     office = at.open("licences", draft := QUESTION_TEMPLATES["board"](NOW).replace(mode="REAL"))
     at.step("electors/").read("N° de licence;Nom;Courriel\n71;Ada;a@example.org\n".encode())

@@ -35,6 +35,7 @@ def both(at: Laptop, office: Office, name: str, *options: str) -> str:
     return done.output
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("name", ["college-column.csv", "two-colleges.csv"])
 def test_colleges_of_the_file_become_contests_once_their_seats_are_given(at, office, name) -> None:
     assert "new contests in Employés, Cadres" in run("lists", "import", office.folder, TABLES / name).output
@@ -56,6 +57,7 @@ def test_colleges_of_the_file_become_contests_once_their_seats_are_given(at, off
         assert [each.substitutes_of for each in contests] == [None, contests[0].id, None, contests[2].id]
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("kind", ["works-council", "lists"])
 def test_substitutes_never_join_the_full_members(at, tmp_path, kind) -> None:
     office = Office.create(tmp_path / "e", (small_list_election if kind == "lists" else works_council)(NOW))
@@ -75,6 +77,7 @@ def test_file_without_substitutes_says_so(at, office) -> None:
     assert names(office) == names(at.office) == [["Alix Roux"], []]
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("name", ["joint-list.csv", "joint-list-percent.csv"])
 def test_joint_list_keeps_its_split_and_other_list_its_affiliation(at, office, name) -> None:
     assert "Alpha 70%, Beta 30%" in both(at, office, name)

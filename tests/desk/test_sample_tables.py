@@ -48,6 +48,7 @@ def emails(at: Laptop) -> list[str]:
     return [account["email"] for account in voter_import.accounts_of(DeskElection(at.office.folder)).values()]
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("name", "ids", "names", "said"),
     [

@@ -113,6 +113,7 @@ def closed(hosted: HostedElection) -> HostedElection:
     return hosted
 
 
+@pytest.mark.e2e
 def test_bureau_deals_offline_and_signs_seal_and_opening_in_advance(scheduled, tmp_path: Path) -> None:
     assert scheduled.stage == "scheduled"
     assert "The vote opens by itself on" in (tmp_path / "heard.txt").read_text()

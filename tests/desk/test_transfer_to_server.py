@@ -45,6 +45,7 @@ def taken_by_bureau(folder: Path, target: Path) -> Path:
     return target
 
 
+@pytest.mark.e2e
 def test_real_draft_is_sent_once_without_service_keys_and_is_not_sealed_on_laptop(tmp_path: Path) -> None:
     with laptop(tmp_path / "laptop") as at:
         made = at.open("real", small_list_election(NOW).replace(mode="REAL"))

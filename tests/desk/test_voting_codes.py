@@ -187,6 +187,7 @@ def test_edits_keep_the_issuer_and_a_new_elector_blocks_the_submission(site: Sit
     assert "Review and submit" in give_keys(desk, issuer_of(desk)).step().text
 
 
+@pytest.mark.e2e
 def test_rehearsal_and_copy_have_neither_the_issuer_nor_the_origin(site: Site) -> None:
     desk, real = site.desk, site.desk.office.draft
     assert "runs without voting codes" in desk.press("Start a rehearsal").text
@@ -240,6 +241,7 @@ def test_assigned_numbers_stay_with_their_letters(at: Laptop) -> None:
     assert numbers("Duc;d@example.org", "Roy;r@example.org") == first
 
 
+@pytest.mark.e2e
 def test_shown_commands_make_letters_for_a_draft_that_came_from_the_laptop(tmp_path: Path) -> None:
     Path("secret").write_text("four quite unrelated words")
     secret = ("--passphrase-file", "secret")

@@ -48,6 +48,7 @@ def test_desk_ceremony_opens_vote_and_gives_each_trustee_a_key_share(stage) -> N
         assert "3 of 12" in at.step().text
 
 
+@pytest.mark.e2e
 def test_desk_tally_produces_results_and_minutes_without_absent_trustee(stage) -> None:
     heard = ((machine := stage("counted")) / "heard.txt").read_text()
     assert f"Your turn, {FORGETFUL}" in heard

@@ -87,6 +87,7 @@ def sign_in(site: Example, voter: str) -> Device:
     return site.device(answer.cookies)
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("example", SERVERS)
 def test_voter_can_cast_ballot_in_fastapi_and_flask_examples(site, election) -> None:
     with site.device() as nobody:

@@ -201,6 +201,7 @@ def test_guide_commands_end_with_a_checked_receipt(server, device, install, home
             assert publisher.wait(DEADLINE) == 0
 
 
+@pytest.mark.e2e
 @pytest.mark.usefixtures("toy_vote")
 def test_guide_mounts_box_from_folder_or_office() -> None:
     names = {"bureau_of": lambda _: "chair", "office": Office.open("election")}
@@ -291,6 +292,7 @@ def test_lock_is_documented_with_its_signature_and_a_true_example(tmp_path, caps
     )
 
 
+@pytest.mark.e2e
 @pytest.mark.usefixtures("toy_vote")
 def test_tutorial_casts_a_ballot_in_the_toy_vote(capsys) -> None:
     exec(block(TUTORIAL, "check_integrity"), {})
@@ -313,6 +315,7 @@ def first_program(until: str) -> str:
     return program[: program.index(until)]
 
 
+@pytest.mark.e2e
 def test_tutorial_counts_a_motion(tmp_path, monkeypatch, capsys) -> None:
     monkeypatch.chdir(tmp_path)
     program = first_program("for result in").replace('Contest.of_lists("Council", lists, seats=3)', "meeting")

@@ -11,6 +11,7 @@ import pytest
 from support.web_api import EXAMPLES
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("lines", "flags"), [("# 9: 1\n2: 3\n1: {1,2},3\n", []), ("2: --1\r\n1: 114", ["--ranks"])]
 )

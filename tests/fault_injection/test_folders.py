@@ -86,6 +86,7 @@ def test_election_completes_despite_os_junk_files_and_fat_or_zip_copies(before) 
     assert MARK not in Path("bundle.tar").read_bytes()
 
 
+@pytest.mark.e2e
 def test_verification_ignores_os_junk_files_but_reports_unknown_record_file(before) -> None:
     before("archive verify")
     shutil.unpack_archive("bundle.tar", filter="data")
@@ -123,6 +124,7 @@ def test_tally_and_export_fail_on_damaged_ballot_bundle(before) -> None:
     assert step.run().status == 0
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("folder", ["sums", "shares", "results", "seats", "lots", "minutes"])
 def test_tally_finish_succeeds_after_a_tally_file_is_emptied(before, folder) -> None:
     step = before("tally finish", -1)

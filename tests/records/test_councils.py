@@ -290,15 +290,14 @@ def verify_encrypted(folder: Path, one: Round) -> dict[str, AnyOutcome]:
     return outcomes
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     "wanted",
     [
         pytest.param({"full member passed over", "no candidates"}, id="one mandate, and no candidates"),
-        pytest.param(
-            {"elected twice", "shared affiliation, version 2"}, id="version 2", marks=pytest.mark.e2e
-        ),
-        pytest.param({"lot among substitutes with a full member"}, id="lots", marks=pytest.mark.e2e),
-        pytest.param({"vacant for a full member", "strike-outs"}, id="strike-outs", marks=pytest.mark.e2e),
+        pytest.param({"elected twice", "shared affiliation, version 2"}, id="version 2"),
+        pytest.param({"lot among substitutes with a full member"}, id="lots"),
+        pytest.param({"vacant for a full member", "strike-outs"}, id="strike-outs"),
     ],
 )
 def test_both_verifiers_accept_both_rounds_of_encrypted_council_election(tmp_path, wanted: set[str]) -> None:

@@ -16,6 +16,7 @@ RECORD = Path(__file__).parents[2] / "examples" / "record-eventful"
 CIRCLE = RECORD.with_name("record-circle")
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("record", [RECORD, CIRCLE], ids=["eventful", "circle"])
 def test_both_verifiers_accept_example_records_with_amendments_and_with_dkg(record: Path) -> None:
     report = audit_record(record)

@@ -30,6 +30,7 @@ def first_findings(record: Path, until: str = "end") -> list[str]:
     return [one.check for one in first.failures[:1]] + [one[0] for one in second.findings[:1]]
 
 
+@pytest.mark.e2e
 def test_second_verifier_states_order_and_table_instead_of_votes() -> None:
     report = second_report(unpacked()[0] / "preferences")
     assert report.findings == []

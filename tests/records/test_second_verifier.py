@@ -179,6 +179,7 @@ def test_second_verifier_accepts_honest_record_and_rejects_forged_one(second, na
     assert verdict(second, folder / name) == told[name].right
 
 
+@pytest.mark.e2e
 def test_both_verifiers_accept_one_drawing_of_lots_deciding_two_seats(second, tmp_path) -> None:
     one = contest("one", seats=2).replace(tie_rule=("lot",))
     made = sealed(tmp_path / "world", {"one-all": (6, 6)}, (one,))

@@ -28,6 +28,7 @@ def made_officer(votes: ManyVotes, name: str, *options: str) -> Stranger:
     return officer(votes.site, name)
 
 
+@pytest.mark.e2e
 def test_voter_signs_in_to_two_votes_in_one_browser_and_votes_and_leaves_each_separately(
     votes: ManyVotes,
 ) -> None:

@@ -131,6 +131,7 @@ def colours(voter: Stranger, path: str = "/scrutins/") -> list[str]:
     return [one["class"][-1] for one in voter.visit(path).page.select("main li .state")]
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("moment", [NOW, CLOSES - 60], ids=["early", "last minutes"])
 def test_contest_is_marked_in_progress_only_after_ballot_page_is_opened(site: LocalSite, moment: int) -> None:
     site.clock.move_to(moment)
@@ -158,6 +159,7 @@ def named_at_sign_out(voter: Stranger) -> dict[str, list[str]]:
     return {kind: [one.text for one in voter.page.select(f".{kind} li")] for kind in ("recorded", "missing")}
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("meanwhile", ["nothing", "the session expires", "somebody else signs in"])
 def test_sign_out_page_lists_recorded_and_missing_votes(site: LocalSite, meanwhile: str) -> None:
     anna = signed_in(site, ANNA).visit("/scrutins/")

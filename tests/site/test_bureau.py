@@ -66,6 +66,7 @@ def operations(election: Path) -> list[tuple[str, str]]:
     return [(one.actor, one.operation) for one in Journal(election / "private").events()]
 
 
+@pytest.mark.e2e
 def test_bureau_page_shows_turnout_and_integrity_check_findings(site: LocalSite, member: Stranger) -> None:
     folder = site.election
     assert "CSN, Médecine 0.0% 0 of 3" in page_of(member)
@@ -151,6 +152,7 @@ def test_attendance_lookup_is_rejected_after_closing(site: LocalSite, member: St
     assert "Nobody has been looked up" in told
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("stage", "moment", "step", "point"),
     [

@@ -230,9 +230,10 @@ def play(sites: Sites, steps: list[Step], minutes_left: int = 50) -> Casting:
     return machine
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("runs", "number"),
-    [(3, 1), pytest.param(40, 2, marks=pytest.mark.e2e), pytest.param(1000, 3, marks=pytest.mark.exhaustive)],
+    [(3, 1), (40, 2), pytest.param(1000, 3, marks=pytest.mark.exhaustive)],
 )
 def test_page_status_matches_ballot_box_in_random_casting_scenarios(
     start: Callable[..., Sites], runs: int, number: int
@@ -266,6 +267,7 @@ def test_page_status_matches_ballot_box_with_voting_codes(start: Callable[..., S
     explore(start(name="letters"), runs)
 
 
+@pytest.mark.e2e
 def test_interrupted_vote_with_voting_code_counts_once(start: Callable[..., Sites]) -> None:
     """The interruptions of ELG-8, and a letter that is replaced at the last moment (ELG-9)."""
     sites = start(name="letters")

@@ -15,6 +15,7 @@ from support.site_client import Stranger, signed_in
 from support.site_stages import count
 
 
+@pytest.mark.e2e
 def test_voter_sees_own_contests_of_every_election_served_by_site(
     start_site: Callable[..., LocalSite],
 ) -> None:

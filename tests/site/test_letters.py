@@ -66,6 +66,7 @@ def test_each_page_has_one_voters_secrets_outside_the_window() -> None:
         assert part not in ada
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     "text", ["W" * 1997, ("word " * 9 + "\n") * 39, "word " * 380 + "a\n" * 39], ids=["word", "lines", "both"]
 )

@@ -201,6 +201,7 @@ def test_office_sees_why_sending_stopped_and_repeats_only_unconfirmed_invitation
     assert recipients() == ["hugo"]
 
 
+@pytest.mark.e2e
 def test_retries_for_one_address_do_not_show_in_a_reminders_status(site) -> None:
     page = writing(site, "reminder").press(SEND)
     with refusing(LINA["email"], error=Deferred("450 4.1.2")):

@@ -98,6 +98,7 @@ def test_putting_an_election_online_again_keeps_its_address_and_accounts(votes: 
             put_online(name, votes.desk / "c", zone=zone)
 
 
+@pytest.mark.e2e
 def test_resealed_election_is_served_at_the_next_request_and_opens_by_itself(votes: ManyVotes) -> None:
     votes.site.clock.move_to(site_stages.DAY_BEFORE)
     vote, visitor = votes.add("a", "sealed"), Stranger(votes.site)
@@ -247,6 +248,7 @@ def test_compare_command_finds_a_vote_by_its_address_or_in_the_list(votes: ManyV
         assert "None of the votes" in evote_site("compare", votes.site.url, "0" * 64, status=3)
 
 
+@pytest.mark.e2e
 def test_server_held_key_is_stated_on_every_voter_page_and_nothing_promises_secrecy(votes: ManyVotes) -> None:
     draft = demonstration_draft(site_stages.OPENS, "toy-512", 5)
     draft = draft.replace(

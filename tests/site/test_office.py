@@ -145,6 +145,7 @@ def test_help_desk_resends_voter_id_to_registered_email(
     assert "LINA8R3W" not in page + answer + noted
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("error", "words"),
     [(ConnectionRefusedError, "is waiting to be sent to"), (TimeoutError, "may or may not reach")],

@@ -98,6 +98,7 @@ def test_server_guide_trial_prints_set_up_address() -> None:
     assert_shown(blocks("server", "text")[0], site_command(["evote-site", "serve", *arguments]))
 
 
+@pytest.mark.e2e
 def test_server_guide_creates_site_its_officers_and_the_files_to_install(home: Path) -> None:
     served, organiser, bureau, checked = map(site_command, commands("server", "evote-site"))
     assert "https://vote.example.org/office/set-up/" in served
@@ -236,6 +237,7 @@ def test_deploy_guide_opens_election_in_postgresql(home: Path, servers, monkeypa
     assert not list(home.rglob("*.db"))
 
 
+@pytest.mark.e2e
 @pytest.mark.usefixtures("site_with_open_vote")
 def test_upgrade_guide_approves_new_software(monkeypatch: pytest.MonkeyPatch) -> None:
     newer = software().replace(digest=b"t" * 32)

@@ -85,6 +85,7 @@ def test_bounced_address_is_shown_corrected_logged_and_invited_again(site) -> No
     )
 
 
+@pytest.mark.e2e
 def test_bounced_address_that_is_not_corrected_gives_way_to_the_mobile(site) -> None:
     invite(HUGO["email"])
     page = find(organiser(site), "hugo")
@@ -123,6 +124,7 @@ def test_another_voters_address_needs_a_note_and_is_pointed_out_to_the_bureau(si
     assert "Anna Lemaire has this address too" in officer(site, "member").text
 
 
+@pytest.mark.e2e
 def test_correction_outlasts_imports_until_the_table_has_something_new(site) -> None:
     from voting_site.accounts.models import Account
 
@@ -168,6 +170,7 @@ def test_pressing_resend_twice_on_one_page_sends_once(site) -> None:
     assert len(mail.outbox) == 2
 
 
+@pytest.mark.e2e
 def test_search_ignores_accents_and_order_and_masks_addresses(site) -> None:
     load(site, VOTERS.replace("Anna Lemaire", "Éloïse Perrin-Noël"))
     page = officer(site, "helper")
@@ -225,6 +228,7 @@ def test_voter_whom_no_message_reaches_signs_in_by_letter_until_it_is_replaced(s
     )
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(("delivered", "label"), [(True, "Delivered"), (False, "Bounced")])
 def test_mobile_is_invited_by_text_with_a_report_and_landline_needs_a_letter(
     start_site, delivered, label

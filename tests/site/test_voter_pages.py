@@ -94,6 +94,7 @@ def test_wrong_length_sign_in_code_shows_error_and_costs_no_attempt(site: LocalS
     assert anna.enters(code)
 
 
+@pytest.mark.e2e
 def test_french_titles_on_english_pages_are_marked_as_french(start_site: StartSite) -> None:
     site = start_site("voted")
     anna = signed_in(site, ANNA)
@@ -124,6 +125,7 @@ def test_sign_in_page_names_identity_provider(start_site: StartSite, name: str, 
     assert f"If you have an account with {shown}." in Stranger(site).visit("/sign-in/").text
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(("phone", "whom"), [("", "the organiser"), ("0 800 00 00 00", "the help desk")])
 def test_messages_mention_help_desk_only_when_configured(
     start_site: StartSite, phone: str, whom: str

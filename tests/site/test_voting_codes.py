@@ -22,6 +22,7 @@ from support.site_stages import FEW, issuer
 Start = Callable[..., LocalSite]
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("stage", ["open", "letters"])
 def test_pages_mention_voting_code_only_where_one_is_needed(start_site: Start, stage: str) -> None:
     site = start_site(stage)

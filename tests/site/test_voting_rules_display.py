@@ -31,6 +31,7 @@ def results(start_site: Callable[..., LocalSite]) -> Callable[[str], Tag]:
     return lambda anchor: page.find(id=f"{anchor}-{site.place}")
 
 
+@pytest.mark.e2e
 def test_ballot_pages_show_question_seats_text_majority_and_quorum(site: LocalSite) -> None:
     anna = signed_in(site, PEOPLE["anna"])
     for page in PAGES:

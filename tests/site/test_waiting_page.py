@@ -134,6 +134,7 @@ def test_posted_form_is_kept_as_text_and_ticket_ends_at_sign_in(site: LocalSite)
     assert not anna.cookie("queue")
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("statement", ["", "INSERT", "UPDATE django_session"])
 def test_sign_in_code_is_kept_while_the_database_is_away(site: LocalSite, statement: str) -> None:
     anna = navigating(Stranger(site)).visit("/sign-in/")

@@ -21,6 +21,7 @@ def program(monkeypatch) -> str:
     return found
 
 
+@pytest.mark.e2e
 def test_documented_ballot_verification_script_runs_as_printed(program, capsys) -> None:
     exec(program, {})
     said = capsys.readouterr().out

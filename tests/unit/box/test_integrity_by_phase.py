@@ -21,6 +21,7 @@ from support.simulator import LAWFUL, dealt
 from support.small_election import CLOSES, FIRST, GRACE_ENDS, World, encrypt, make_draft
 
 
+@pytest.mark.e2e
 @pytest.mark.on_disk
 def test_honest_election_raises_no_integrity_alert_in_any_phase(
     world_of: Callable[[Path], World], sealed: Path

@@ -46,6 +46,7 @@ class TestBoxInMemory(BoxStoreSuite):
         yield memory_database(storage, SqlBox, "", create=True)  # noqa: PT022
 
 
+@pytest.mark.e2e
 def test_ballots_in_memory_survive_reopening_and_are_freed_with_storage(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -39,6 +39,7 @@ def eventful() -> RecordContents:
     return read_record(office.record, office.verify())
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("language", ["en", "fr"])
 def test_server_held_minutes_name_no_bureau(eventful: RecordContents, language: str) -> None:
     for reading in (eventful, replace(eventful, act=None, destroyed=())):

@@ -322,10 +322,8 @@ def interrupt(world: World, own: Path, parts: int) -> None:
     snapshot.rename(own)
 
 
-@pytest.mark.parametrize(
-    ("stop", "parts"),
-    [(interrupt, 2), *(pytest.param(kill, n, marks=pytest.mark.resilience) for n in (1, 2))],
-)
+@pytest.mark.resilience
+@pytest.mark.parametrize(("stop", "parts"), [(interrupt, 2), (kill, 1), (kill, 2)])
 def test_interrupted_audit_resumes_from_saved_progress(long, own, tmp_path, stop, parts: int) -> None:
     stop(long, tmp_path / "own", parts)
     report = audit_record(long.record.path, until="open", means=VerifyOptions(certificates=own))

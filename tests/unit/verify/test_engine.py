@@ -126,6 +126,7 @@ def test_single_process_audit_names_invalid_ballots_in_short_log(tmp_path) -> No
     assert verdict(world, Engine())[0] == culprits
 
 
+@pytest.mark.e2e
 def test_worker_audit_over_http_matches_single_process_audit(few, named, local_web) -> None:
     """They read the bundles from a web server, and none of their parts is verified again."""
     with ThreadPoolExecutor(1) as thread:

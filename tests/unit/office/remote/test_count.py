@@ -16,6 +16,7 @@ from support.second_verifier import second_report
 SIGN_MINUTES = RemoteDuty("sign", "minutes")
 
 
+@pytest.mark.e2e
 def test_quorum_does_not_end_log_and_dissenting_remarks_reach_minutes(hosted_at: HostedAt) -> None:
     hosted = hosted_at("minutes")
     exchange = hosted.exchange
