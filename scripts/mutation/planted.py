@@ -2,7 +2,7 @@
 """Plant the faults of planted.toml one at a time, and tell which the default tier finds.
 
 Arguments choose some by number.
-First run `./scripts/test.sh --coverage --cov-context=test`: only the tests that reach a fault's lines are tried.
+First run `./scripts/test.sh --coverage --cov-context=test`: only the tests that reach a fault's file are tried.
 The sources are edited in place, and restored after each fault.
 """
 
@@ -23,14 +23,18 @@ FAULTS = Path(__file__).with_suffix(".toml")
 
 
 def tests_reaching(data: CoverageData, file: Path, old: str) -> list[str]:
-    """Return the tests that run the lines to be changed, or any line of the file if only an import runs those."""
+    """Return the tests that run the lines to be changed, then those that run other lines of the file.
+
+    A decorator or a constant runs only in the test that happens to import its module.
+    """
     text = file.read_text(encoding="utf-8")
     first = text[: text.index(old)].count("\n") + 1
     contexts = data.contexts_by_lineno(str(file))
+    ordered: list[str] = []
     for lines in (range(first, first + old.count("\n") + 1), contexts):
-        if tests := {one.rpartition("|")[0] for line in lines for one in contexts.get(line, ()) if one}:
-            return sorted(tests, key=lambda test: (file.parent.name not in test, test))
-    return []
+        tests = {one.rpartition("|")[0] for line in lines for one in contexts.get(line, ()) if one}
+        ordered += sorted(tests.difference(ordered), key=lambda test: (file.parent.name not in test, test))
+    return ordered
 
 
 def first_failure(tests: list[str]) -> str:
