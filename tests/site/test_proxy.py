@@ -360,7 +360,10 @@ def test_voting_through_nginx_leaves_no_logs_or_reference_in_browser_profile(
         anna.write("Tracking code or ballot reference", reference)
         anna.follow("#check button:enabled")
         anna.reads("The signature is valid: the ballot")
-        refused = [one.url for one in anna.sent if one.response().status >= 400]
+        answers = {one: one.response() for one in anna.sent}
+        cancelled = {one.failure for one, answer in answers.items() if answer is None}
+        assert cancelled <= {"net::ERR_ABORTED"}  # leaving a page cancels what it was still loading
+        refused = [one.url for one, answer in answers.items() if answer and answer.status >= 400]
         device.close()
     kept = [path for path in (tmp_path / "browser").rglob("*") if path.is_file()]
     assert any(b"/proof/" in path.read_bytes() for path in kept)  # history, which others may read
