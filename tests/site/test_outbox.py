@@ -127,6 +127,11 @@ def test_a_minute_holds_no_more_than_the_rate_even_if_every_connection_stalled(c
     assert 60 // channels.interval(limits) + 1 + limits.connections <= rate
 
 
+def test_emails_are_printed_one_at_a_time(clock) -> None:
+    with override_settings(EMAIL_BACKEND="django.core.mail.backends.console.EmailBackend"):
+        assert channels.limits_of("email").connections == 1
+
+
 def test_bulk_leaves_part_of_the_daily_limit_to_codes(clock) -> None:
     with override_settings(EMAIL_PER_DAY=10, EMAIL_CONNECTIONS=1):
         for _ in range(8):

@@ -129,6 +129,8 @@ def mail_limits() -> Limits:
         "per_minute": settings.EMAIL_PER_MINUTE if on_page is None else on_page,
         "per_day": settings.EMAIL_PER_DAY,
     }
+    if settings.EMAIL_BACKEND == "django.core.mail.backends.console.EmailBackend":
+        chosen["connections"] = 1  # each has a lock of its own, so several would mix their messages
     return replace(
         mail_preset().limits, **{name: value for name, value in chosen.items() if value is not None}
     )
