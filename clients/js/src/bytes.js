@@ -40,8 +40,18 @@ export function concat(...parts) {
  */
 export const equal = (one, other) => one.length === other.length && one.every((byte, place) => byte === other[place]);
 
+// The conversions below are loops: `from` with a function takes several times as long, and every number passes here.
+const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+
 /** @param {Uint8Array} bytes */
-export const hex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+export const hex = (bytes) => {
+  const pairs = new Array(bytes.length);
+  for (let at = 0; at < bytes.length; at++) pairs[at] = HEX[bytes[at]];
+  return pairs.join("");
+};
+
+/** @param {number} code Of a hexadecimal digit: only letters have bit 6 set. */
+const digitValue = (code) => (code & 15) + 9 * (code >> 6);
 
 /**
  * Read hexadecimal digits, ignoring white space.
@@ -52,11 +62,19 @@ export const hex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padS
 export function readHex(text) {
   const digits = text.replace(/\s/g, "");
   require(/^([0-9a-fA-F]{2})*$/.test(digits), "ENC-5", "This is not hexadecimal.");
-  return Uint8Array.from(digits.match(/../g) ?? [], (pair) => parseInt(pair, 16));
+  const bytes = new Uint8Array(digits.length / 2);
+  for (let at = 0; at < bytes.length; at++)
+    bytes[at] = 16 * digitValue(digits.charCodeAt(2 * at)) + digitValue(digits.charCodeAt(2 * at + 1));
+  return bytes;
 }
 
 /** @param {Uint8Array} bytes */
-export const base64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+export const base64 = (bytes) => {
+  const step = 8192; // engines limit the number of a call's arguments
+  let binary = "";
+  for (let at = 0; at < bytes.length; at += step) binary += Reflect.apply(String.fromCharCode, null, bytes.slice(at, at + step));
+  return btoa(binary);
+};
 
 /**
  * Read canonical base64 with padding; undefined if it is invalid.
@@ -65,8 +83,10 @@ export const base64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCha
  */
 export function readBase64(text) {
   try {
-    const bytes = Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
-    return base64(bytes) === text ? bytes : undefined;
+    const binary = atob(text);
+    const bytes = new Uint8Array(binary.length);
+    for (let at = 0; at < bytes.length; at++) bytes[at] = binary.charCodeAt(at);
+    return btoa(binary) === text ? bytes : undefined;
   } catch {
     return undefined;
   }
