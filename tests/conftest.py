@@ -25,10 +25,13 @@ from support.tiers import DEFAULT, selected_tiers, tier_of
 from support.unverified_setup import toy_key_in_real_mode  # noqa: F401 - a fixture
 
 _UNCACHED = (
-    *("vectors/", "fuzz/", "property/", "unit/encoding/", "unit/record/"),
+    *("vectors/", "fuzz/", "property/", "unit/encoding/", "unit/record/", "unit/crypto/", "unit/proofs/"),
+    *("adversarial/test_a05_", "adversarial/test_a30_", "adversarial/test_a41_"),
     *("adversarial/test_a38_", "cli/test_large_bundles", "records/test_memory"),
 )
 """The tests of what `shortcuts` caches, and those that measure the memory that it takes."""
+_FRONT_ENDS = ("cli/", "desk/", "site/", "wizard/")
+"""Their tests use the caches in every tier; the servers and commands that they start do not."""
 
 settings.register_profile(
     "evote", max_examples=25, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]
@@ -73,8 +76,9 @@ def computing_once(pytestconfig: pytest.Config) -> Iterator[None]:
 def caches(request: pytest.FixtureRequest) -> Iterator[None]:
     """Start with the product's cache empty, as a new process would, and choose what `shortcuts` caches."""
     drill_verification._valid.clear()
-    is_uncached = request.node.nodeid.removeprefix("tests/").startswith(_UNCACHED)
-    with shortcuts.bypassed() if is_uncached or tier_of(request.node) != DEFAULT else nullcontext():
+    name = request.node.nodeid.removeprefix("tests/")
+    is_cached = tier_of(request.node) == DEFAULT or name.startswith(_FRONT_ENDS)
+    with nullcontext() if is_cached and not name.startswith(_UNCACHED) else shortcuts.bypassed():
         yield
 
 

@@ -11,6 +11,7 @@ from evote.board import Checkpoint, Kind
 from evote.errors import BoardInconsistency
 from evote.record import paths
 from evote.verify import audit_record
+from support.folders import copy_folder
 from support.simulator import World, small_world
 
 
@@ -93,7 +94,7 @@ def test_audit_rejects_current_checkpoint_with_stale_log_files(world, tmp_path) 
     world.publish([world.encrypt("two-y", "a")])
     for name in ("tile", "ballots"):
         shutil.rmtree(world.record.path / name)
-        shutil.copytree(before.record.path / name, world.record.path / name)
+        copy_folder(before.record.path / name, world.record.path / name)
     assert {one.check for one in audit_record(world.record.path, until="open").failures} & {
         "BRD-11",
         "BRD-10",

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import hashlib
-import shutil
 from dataclasses import replace
 
 import pytest
@@ -12,6 +11,7 @@ import pytest
 from evote.board.ballot_lookup import check_reference_in
 from evote.board.record_folder import RecordFolder
 from evote.verify import audit_record
+from support.folders import copy_folder
 from support.honest_server import close_office, encrypt, enter, open_office, tree
 from support.simulator import CLOSES, OPENS
 
@@ -46,7 +46,7 @@ def dropped(tmp_path_factory):
             connection.exec_driver_sql("DELETE FROM sealed WHERE key = ?", (name,))
         (folder / "private" / "ballots.most").write_bytes(b"1")
     close_office(folder)
-    shutil.copytree(folder / "record", base / "published")
+    copy_folder(folder / "record", base / "published")
     return base / "published", receipts
 
 

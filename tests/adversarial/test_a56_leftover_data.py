@@ -35,6 +35,7 @@ from evote.crypto.merkle import leaf_hash
 from evote.office.archive.purge import delete_due, read_purge
 from evote.record.ballot import Ballot
 from evote.record.ballot_reference import Reference
+from support.folders import copy_folder
 from support.site_browser import LARGE, Person, VotingSite, chromium, keeping, voting_site, week_long_draft
 from support.voter_client import Device
 from support.waiting import DEADLINE
@@ -372,10 +373,10 @@ def spread(number: int) -> float:
 @pytest.fixture
 def put_back(left: Left, tmp_path: Path) -> Iterator[None]:
     """Restore the office's files for the other tests. It knows where its shares lie, so a copy would not do."""
-    shutil.copytree(left.root / "office", tmp_path / "office")
+    copy_folder(left.root / "office", tmp_path / "office")
     yield
     shutil.rmtree(left.root / "office")
-    shutil.copytree(tmp_path / "office", left.root / "office")
+    copy_folder(tmp_path / "office", left.root / "office")
 
 
 @pytest.mark.usefixtures("put_back")

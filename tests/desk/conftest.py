@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import shutil
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -13,6 +12,7 @@ from django.utils import translation
 from desk import general_meeting, works_council
 from support.desk_client import Laptop, laptop
 from support.django_in_process import start_django
+from support.folders import copy_folder
 from support.openid_provider import at_provider, provider  # noqa: F401 - fixtures
 from support.shared import built_once
 from support.site_browser import browser  # noqa: F401 - a fixture
@@ -48,14 +48,14 @@ def stage(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Callable[
 
         def build(folder: Path) -> None:
             if before:
-                shutil.copytree(built(before), folder, dirs_exist_ok=True)
+                copy_folder(built(before), folder)
             with laptop(folder) as desk:
                 go_on(desk)
 
         return built_once(tmp_path_factory, f"desk-{name}", build)
 
     def copy(name: str) -> Path:
-        own = shutil.copytree(shared := built(name), tmp_path / name)
+        own = copy_folder(shared := built(name), tmp_path / name)
         for note in own.rglob("shares-folders"):  # or the test would hand out the shared stage's files
             note.write_text(note.read_text().replace(str(shared), str(own)))
         return own

@@ -3,13 +3,12 @@
 
 from __future__ import annotations
 
-import shutil
-
 import pytest
 import time_machine
 
 from fault_injection.scenario import NOW, STEPS, Step, run_scenario, step_index, working_in
 from fault_injection.sweep import memoising
+from support.folders import copy_folder
 from support.shared import built_once
 
 
@@ -25,7 +24,7 @@ def before(snapshots, tmp_path, monkeypatch, state_home):
     """A function that restores the working folder to the state before a named step, and returns that step."""
 
     def go(beginning: str, which: int = 0) -> Step:
-        shutil.copytree(snapshots[step_index(beginning, which)], ".", dirs_exist_ok=True)
+        copy_folder(snapshots[step_index(beginning, which)], ".")
         return STEPS[step_index(beginning, which)]
 
     with working_in(tmp_path), time_machine.travel(NOW, tick=False):

@@ -31,6 +31,7 @@ from evote.office.ceremony.dealer_key_generation import save_deal
 from evote.storage.files import file_names
 from evote.wizard.dkg_steps import read_absent_keys
 from support.dkg import Attempt
+from support.folders import copy_folder
 from support.remote_in_process import LINK, FileServer, answering
 from support.seeding import seed_secrets
 from support.simulator import PROFESSION, contest, draft
@@ -247,7 +248,7 @@ STEPS = [
     Step("lists print e --out lists --html"),
     _box_step("assert_empty, propose_opening", lambda box: (box.assert_empty(), box.propose_opening().time)),
     Step("withdraw e open"),
-    Step("open e", then=lambda _: shutil.copytree("e/record", "older")),
+    Step("open e", then=lambda _: copy_folder("e/record", "older")),
     Step("board monitor e/record --saved saved"),
     Step("vote e --voter ada --contest one --choice a --ballot ada.ballot", then=_keep_receipt),
     Step("check @reference --record e/record"),
@@ -351,7 +352,7 @@ def run_scenario(base: Path) -> None:
     (base / "now").mkdir(parents=True)
     with working_in(base / "now"):
         for number, step in enumerate(STEPS):
-            shutil.copytree(".", base / str(number))
+            copy_folder(".", base / str(number))
             result = step.run()
             assert result.status == step.status, (step.name, result)
             step.then(result)

@@ -22,7 +22,6 @@ import logging
 import os
 import pickle
 import re
-import shutil
 import sqlite3
 import sys
 import tempfile
@@ -43,6 +42,7 @@ from evote.verify.parallel.engine import read_election
 from fault_injection.faults import DOCUMENT_ERRORS, ERRORS, Faults, Point
 from fault_injection.scenario import STEPS, Step, StepResult, run_scenario, working_in
 from fault_injection.working_folder import Files, OpenFiles, WorkingFolder
+from support.folders import copy_folder
 
 PASSED = ("normal", "could not check")
 """The outcomes of a trial that are right; any other says what went wrong."""
@@ -143,7 +143,7 @@ class Trials:
 
     def __init__(self, step: Step, before: Path) -> None:
         self._step = step
-        shutil.copytree(before, ".", dirs_exist_ok=True)
+        copy_folder(before, ".")
         self._folder = WorkingFolder()
         self._start = self._folder.snapshot()
         self._expected = step.run()

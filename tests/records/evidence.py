@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import dataclasses
 import json
-import shutil
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
@@ -19,6 +18,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.record.ballot import Slot
 from evote.record.ballot_reference import sign_reference
 from records.honest import ISSUER, Election, WithLetters, letters, nobody
+from support.folders import copy_folder
 from support.signed_roll import Line, key_of, keys_csv, list_csv, note, notes_csv
 from support.simulator import CLOSES, ORIGIN
 
@@ -99,7 +99,7 @@ def write_evidence(out: Path, work: Path) -> None:
     for name, (attack, check, make) in CASES.items():
         if not (out / name).exists():
             world, files = make(work / name)
-            shutil.copytree(world.record.path, out / name / "record")
+            copy_folder(world.record.path, out / name / "record")
             for file, text in files.items():
                 (out / name / file).write_bytes(text.encode())
         index.append(

@@ -82,6 +82,7 @@ from records.weights import (
     with_a_lone_voter,
     with_a_rare_weight,
 )
+from support.folders import copy_folder
 from support.forgery import (
     ballot_of,
     blum_prime,
@@ -1054,7 +1055,7 @@ def _write_records(out: Path, shop: Workshop, kept: Mapping[str, Specimen]) -> l
             told.append(dataclasses.replace(kept[name], sentence=str(SENTENCES[name])))
             continue
         world = shop.right(name)
-        shutil.copytree(world.record.path, out / name)
+        copy_folder(world.record.path, out / name)
         until: Stage = "open" if name == UNDER_WAY else "end"
         told.append(Specimen(name, True, str(SENTENCES[name]), until=until, election=world.election.id.hex()))
     for lie in LIES:

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import shutil
 from dataclasses import replace
 
 import httpx
@@ -28,6 +27,7 @@ from evote.verify.claims.attendance_proof_checks import read_closing, verify_att
 from evote.web import create_app
 from support.asgi import AsgiTransport
 from support.credentials import Issuer
+from support.folders import copy_folder
 from support.honest_server import set_up
 from support.hosted import OPENS, HostedElection, hosted_draft
 from support.shared import built_once
@@ -72,9 +72,7 @@ def voting(tmp_path_factory, tmp_path, issuer):
         hosted.run_until("scheduled").office.accept_notes(write_notes(issuer.notes))
         hosted.run_until("voting")
 
-    return HostedElection(
-        shutil.copytree(built_once(tmp_path_factory, "codes", build), tmp_path / "own"), OPENS
-    )
+    return HostedElection(copy_folder(built_once(tmp_path_factory, "codes", build), tmp_path / "own"), OPENS)
 
 
 @pytest.fixture

@@ -3,12 +3,12 @@
 
 from __future__ import annotations
 
-import shutil
 from pathlib import Path
 
 import pytest
 
 from evote.verify import audit_record
+from support.folders import copy_folder
 from support.second_verifier import SECOND
 from support.simulator import load_json, save_json
 
@@ -54,7 +54,7 @@ def test_example_record_includes_every_amendment_kind_drawings_and_bureau_signat
 def test_both_verifiers_report_specified_rule_for_tampered_example_record(
     tmp_path, name, field, value, rule
 ) -> None:
-    record = shutil.copytree(RECORD, tmp_path / "record")
+    record = copy_folder(RECORD, tmp_path / "record")
     save_json(record / name, {**load_json(record / name), field: value})
     assert rule in {finding.check for finding in audit_record(record).failures}
     second = SECOND.Verifier(SECOND.Record(str(record)), "end", b"")

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import shutil
 from collections import Counter
 from pathlib import Path
 
@@ -20,6 +19,7 @@ from evote.manifest import Contest, Manifest, toy_draft
 from evote.office import MAX_PROXIES_BYTES
 from evote.storage import MemoryStorage
 from evote.verify import signed_acts
+from support.folders import copy_folder
 from support.form_client import text_of
 from support.hosted import OPENS, HostedElection, hosted_draft
 from support.second_verifier import second_report
@@ -56,7 +56,7 @@ def voting(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> HostedEl
         hosted.run_until("voting")
 
     return HostedElection(
-        shutil.copytree(built_once(tmp_path_factory, "proxies", build), tmp_path / "own"), OPENS
+        copy_folder(built_once(tmp_path_factory, "proxies", build), tmp_path / "own"), OPENS
     )
 
 

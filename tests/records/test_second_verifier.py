@@ -29,6 +29,7 @@ from records.edits import edited_manifests
 from records.honest import Election, questions, sealed, witnessed
 from records.outcomes import ELECTION, Outcome, random_outcomes
 from records.selftest_archive import unpacked
+from support.folders import copy_folder
 from support.list_seats import derive_seats
 from support.local_web import QuietFiles
 from support.second_verifier import SECOND, TOOL, Judge, answer, list_counts, seats_file
@@ -261,7 +262,7 @@ def test_both_verifiers_agree_on_records_with_one_field_changed(
 @pytest.mark.e2e
 def test_second_verifier_checks_record_served_by_static_http_server(world, tmp_path) -> None:  # noqa: F811
     """What a stranger does with `python -m http.server` on a record's folder."""
-    shutil.copytree(world.record.path, tmp_path / "record")
+    copy_folder(world.record.path, tmp_path / "record")
     handler = partial(SimpleHTTPRequestHandler, directory=str(tmp_path / "record"))
     with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import hashlib
-import shutil
 import sqlite3
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
@@ -30,6 +29,7 @@ from evote.record import paths
 from evote.record.amendments import Change
 from evote.storage import Location, MemoryStorage, StoragePath, read_files
 from evote.storage.files import AnyLocation, write_durably
+from support.folders import copy_folder
 from support.simulator import CLOSES, LAWFUL, OPENS, PROFESSION, contest, dealt, draft, signed_by
 
 ROLL = """voter_id,name,contests
@@ -137,7 +137,7 @@ def tree(folder: Path, *, without: tuple[str, ...] = ()) -> dict[str, str]:
 
 def copy(folder: Path, target: Path) -> Path:
     """Copy an election folder."""
-    shutil.copytree(folder, target)
+    copy_folder(folder, target)
     return target
 
 

@@ -11,7 +11,6 @@ hosted.run_until("ended", players=("bruno", "chloe"))
 from __future__ import annotations
 
 import json
-import shutil
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import cached_property
@@ -41,6 +40,7 @@ from evote.storage.files import is_file, read_bounded, write_durably
 from evote.verify.report import no_progress
 from evote.web import create_trustee_app
 from support.asgi import AsgiTransport
+from support.folders import copy_folder
 from support.small_election import CLOSES, GRACE_ENDS, OPENS, Clock
 from support.waiting import wait_until
 from support.web_api import serve
@@ -117,7 +117,7 @@ class HostedElection:
 
     def copy_to(self, root: Path) -> HostedElection:
         """Return a copy of an election on a disk, at the same time."""
-        shutil.copytree(self.root, root, dirs_exist_ok=True)
+        copy_folder(self.root, root)
         return HostedElection(root, self.clock.now)
 
     @property

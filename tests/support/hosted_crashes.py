@@ -8,7 +8,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import sys
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
@@ -21,6 +20,7 @@ from evote.crypto.thread_pool import thread_limit
 from evote.office import RemoteDuty
 from support import shortcuts
 from support.dying import Dying
+from support.folders import copy_folder
 from support.hosted import CLOSES, OPENS, HostedElection, hosted_draft
 from support.seeding import seed_secrets
 
@@ -110,7 +110,7 @@ def crash_images(
             def take(where: str) -> None:
                 places[0] += 1
                 if places[0] % every == 0:
-                    copy = shutil.copytree(hosted.root, work / str(places[0]))
+                    copy = copy_folder(hosted.root, work / str(places[0]))
                     images.append(CrashImage(copy, hosted.clock.now, f"{places[0]}: {where}", reached))
 
             with pytest.MonkeyPatch.context() as patch:

@@ -42,6 +42,7 @@ from evote.verify import audit_record
 from evote.verify.report import no_progress
 from support import shortcuts
 from support.concurrent_voting import verify_keys_once
+from support.folders import copy_folder
 
 CRASHED = 77
 SLOW = pytest.param(1, marks=pytest.mark.exhaustive)
@@ -200,7 +201,7 @@ def main(name: str, source: Path, work: Path, every: int = 1) -> None:
         place += every
         for how in HOW:
             folder = work / f"{place}-{how}"
-            shutil.copytree(source, folder)
+            copy_folder(source, folder)
             died = killed(step, folder, place, how)
             step(folder)
             if died:

@@ -11,7 +11,6 @@ import io
 import json
 import os
 import re
-import shutil
 import subprocess
 import threading
 import time
@@ -43,6 +42,7 @@ from support.django_in_process import (
     site_environment,
     texts,
 )
+from support.folders import copy_folder
 from support.ports import listening_socket
 from support.waiting import DEADLINE, wait_until
 from voting_site.integrity_check_subprocess import examine
@@ -163,7 +163,7 @@ def start_site(
 
     def start(stage: str = "open", *, beside: tuple[str, ...] = (), **settings: str) -> LocalSite:
         folder, *others = (
-            shutil.copytree(site_stages.stage(tmp_path_factory, name), tmp_path / name)
+            copy_folder(site_stages.stage(tmp_path_factory, name), tmp_path / name)
             for name in (stage, *beside)
         )
         elections = os.pathsep.join(str(one / "election") for one in (folder, *others))

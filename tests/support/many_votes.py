@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
@@ -13,6 +12,7 @@ import pytest
 
 from support import site_stages
 from support.asgi import AsgiTransport
+from support.folders import copy_folder
 from support.local_site import LocalSite
 from support.site_browser import PEOPLE
 from support.site_client import Stranger
@@ -33,7 +33,7 @@ class ManyVotes:
 
     def add(self, name: str, stage: str = "open", **described: object) -> Vote:
         """Put a copy of a stage's election online, and load its accounts."""
-        folder = shutil.copytree(site_stages.stage(self.stages, stage) / "election", self.desk / name)
+        folder = copy_folder(site_stages.stage(self.stages, stage) / "election", self.desk / name)
         vote, table = put_online(name, folder, **described), self.desk / f"{name}.csv"
         table.write_text(VOTERS.replace("Anna L", "Berthe L") if name == "b" else VOTERS, encoding="utf-8")
         self.site.manage("load_accounts", table, "--vote", name)

@@ -15,6 +15,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
+import gmpy2
 import pytest
 
 TOOL = Path(__file__).parents[2] / "tools" / "verify_record.py"
@@ -22,12 +23,16 @@ Given = Mapping[str, Any]
 Gives = dict[str, Any]
 
 
+def _power(base: int, exponent: int, modulus: int) -> int:
+    return int(gmpy2.powmod(base, exponent, modulus))
+
+
 def load() -> ModuleType:
-    """Return the second verifier; what it computes of the same numbers again and again is computed once."""
+    """Return the second verifier, with caches and GMP's quicker `pow`. Tests that start it as a program have neither."""
     spec = spec_from_file_location("verify_record", TOOL)
     module = module_from_spec(spec)
     spec.loader.exec_module(module)
-    module.pow, module.signed = lru_cache(maxsize=None)(pow), lru_cache(maxsize=None)(module.signed)
+    module.pow, module.signed = lru_cache(1 << 16)(_power), lru_cache(maxsize=None)(module.signed)
     return module
 
 

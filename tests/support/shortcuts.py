@@ -6,19 +6,24 @@ Only successes are cached, so whatever is refused is examined each time.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache, lru_cache, partial, wraps
+from hashlib import sha256
 
 import httpx
 import pytest
 import sqlalchemy
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 from evote import software
+from evote.board import manifest_draft_file
 from evote.crypto import password_encryption as password_sealing
+from evote.crypto import signing
 from evote.encoding.canonical_document_base import Document, Part
 from evote.office.ceremony import quorum_decryption_drill
 from evote.office.setup import pre_sealing_checklist, sealing
+from evote.proofs import ballot_validity, decryption
 from evote.protocol import seal_verification
 from evote.record.keys import Drill, KeyRecord
 from evote.verify import audit
@@ -32,7 +37,7 @@ _is_bypassed = False
 
 @contextmanager
 def computing_once() -> Iterator[None]:
-    """Cache the digests of the sources, root certificates, keys from codes, drills, documents and SQL."""
+    """Cache the digests of the sources, root certificates, keys from codes, drills, proofs, signatures, documents and SQL."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(software, "_sources", cache(lambda: tuple(read_sources())))
         patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
@@ -43,6 +48,13 @@ def computing_once() -> Iterator[None]:
         patch.setattr(Document, "from_bytes", classmethod(_cached_parser(Document.from_bytes.__func__)))
         patch.setattr(Part, "from_edited_text", classmethod(_cached_parser(Part.from_edited_text.__func__)))
         patch.setattr(Part, "to_bytes", _cached_encoder(Part.to_bytes))
+        patch.setattr(Document, "digest", _by_identity(Document.digest))
+        patch.setattr(
+            manifest_draft_file, "verify_election", _by_identity(manifest_draft_file.verify_election)
+        )
+        patch.setattr(signing, "Ed25519PublicKey", _CachedVerifyingKey)
+        for module in (ballot_validity, decryption):
+            patch.setattr(module, "_batch_holds", _cached_batch_test(module._batch_holds))
         options = {"compiled_cache": _SharedStatements()}
         patch.setattr(
             sqlalchemy, "create_engine", partial(sqlalchemy.create_engine, execution_options=options)
@@ -52,7 +64,7 @@ def computing_once() -> Iterator[None]:
 
 @contextmanager
 def bypassed() -> Iterator[None]:
-    """Parse and encode every document anew, except keys and drills: for the tests of parsing, and the other tiers."""
+    """Examine every document, proof and signature anew, except keys and drills."""
     global _is_bypassed  # noqa: PLW0603
     before, _is_bypassed = _is_bypassed, True
     try:
@@ -90,6 +102,60 @@ def _cached_encoder(encode: Callable) -> Callable:
         return data
 
     return encode_once
+
+
+def _by_identity(compute: Callable) -> Callable:
+    known: dict[int, tuple[Part, object]] = {}
+
+    @wraps(compute)
+    def compute_once(part: Part) -> object:
+        if _is_bypassed:
+            return compute(part)
+        if not (found := known.get(id(part))):
+            if len(known) > _DOCUMENTS:
+                known.clear()
+            found = known[id(part)] = part, compute(part)
+        return found[1]
+
+    return compute_once
+
+
+def _cached_batch_test(holds: Callable) -> Callable:
+    """Accept a batch whose every proof has passed before. One new proof has the whole batch tested."""
+    valid: set[bytes] = set()
+
+    @wraps(holds)
+    def test_once(items: Sequence[tuple], *options: object) -> bool:
+        if _is_bypassed:
+            return holds(items, *options)
+        # An item's `repr` has all fields of its statement and its proof.
+        digests = {sha256(repr(item).encode()).digest() for item in items}
+        if digests <= valid:
+            return True
+        if is_valid := holds(items, *options):
+            valid.update(digests)
+        return is_valid
+
+    return test_once
+
+
+def _verify_signature(public: bytes, signature: bytes, message: bytes) -> None:
+    Ed25519PublicKey.from_public_bytes(public).verify(signature, message)
+
+
+_verify_signature_once = lru_cache(_DOCUMENTS)(_verify_signature)
+
+
+class _CachedVerifyingKey(bytes):
+    """Stands in for `Ed25519PublicKey`."""
+
+    @classmethod
+    def from_public_bytes(cls, public: bytes) -> _CachedVerifyingKey:
+        return cls(public)
+
+    def verify(self, signature: bytes, message: bytes) -> None:
+        verify = _verify_signature_once if _is_cached(bytes, message) else _verify_signature
+        verify(bytes(self), signature, message)
 
 
 class _SharedStatements(dict):

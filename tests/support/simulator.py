@@ -11,7 +11,6 @@ import dataclasses
 import hashlib
 import itertools
 import json
-import shutil
 import time
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -88,6 +87,7 @@ from evote.storage.files import make_folder, read_bounded, remove_file, remove_t
 from evote.storage.signing_key_files import save_key
 from evote.verify import verify_closing
 from evote.verify.log_audit import DuplicateFinder
+from support.folders import copy_folder
 from support.seeding import seed_dealer
 from support.unverified_setup import setup_unverified
 from vectors.cases.seeded_random import PRIMES
@@ -547,7 +547,7 @@ class World:
     def copy(self, folder: Location) -> Self:
         """Return the same world in another folder."""
         on_disk = isinstance(self.folder, Path) and isinstance(folder, Path)
-        (shutil.copytree if on_disk else copy_files)(self.folder, folder)
+        (copy_folder if on_disk else copy_files)(self.folder, folder)
         other = object.__new__(type(self))
         other.__dict__.update(self.__dict__)
         other.folder, other.record, other.private = (

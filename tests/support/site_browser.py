@@ -44,6 +44,7 @@ from playwright.sync_api import (
 from evote.manifest import Draft, Publication, Timetable
 from evote.manifest.hospital_election_drafts import demonstration_draft
 from support.django_in_process import start_django
+from support.folders import copy_folder
 from support.ports import reserved_port
 from support.waiting import DEADLINE, wait_until
 from voting_site.asset_digests import PACKAGE
@@ -152,7 +153,7 @@ def voting_site(
         if opens_in > 0:
             make_election(folder / "election", "toy-512", opens_in=opens_in)
         else:
-            shutil.copytree(open_election(), folder / "election")
+            copy_folder(open_election(), folder / "election")
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
     if quick and not (folder / "site.db").exists():
         (folder / "site.db").touch(mode=0o600)

@@ -29,6 +29,7 @@ from evote.record.ballot_reference import Receipt, Reference
 from support import all_question_kinds, edge_case_election, honest_server, preference_election
 from support.credentials import Issuer
 from support.django_in_process import configured, site_environment
+from support.folders import copy_folder
 from support.shared import built_once
 from voting_site.demo import HEADER, NO_SYNTHETIC_VOTERS, VOTERS, make_election, make_from_draft
 from voting_site.result_publishing import publish
@@ -59,7 +60,7 @@ def stage(factory: pytest.TempPathFactory, name: str) -> Path:
 
     def build(folder: Path) -> None:
         if start:
-            shutil.copytree(start, folder, dirs_exist_ok=True)
+            copy_folder(start, folder)
         with time_machine.travel(moment_of(name), tick=False):
             step(folder)
 
@@ -124,7 +125,7 @@ def _vote(folder: Path) -> None:
     election = folder / "election"
     kept = cast(election, "1001")
     cast(election, "1003", "cspm-3", "cmh-inph-snam")
-    lost = cast(shutil.copytree(election, folder / "copy"), "1002", "csn")
+    lost = cast(copy_folder(election, folder / "copy"), "1002", "csn")
     shutil.rmtree(folder / "copy")
     for name, receipt in {"kept": kept, "lost": lost}.items():
         (folder / f"{name}.receipt").write_text(f"{receipt.reference} {receipt.code}")

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 import re
-import shutil
 import subprocess
 import time
 from base64 import b64decode, b64encode
@@ -25,6 +24,7 @@ from bs4 import BeautifulSoup
 from evote.box import BallotBox
 from support import vote_status_checks
 from support.asgi import AsgiTransport
+from support.folders import copy_folder
 from support.form_client import text_of
 from support.local_site import LocalSite
 from support.node import node
@@ -49,7 +49,7 @@ class Fault(NamedTuple):
 def programs(folder: Path, change: tuple[str, str] = ("", "")) -> Iterator[subprocess.Popen[str]]:
     """Run tabs.js over a copy of the served programs, in which one text of the state machine can be replaced."""
     for name, source in FOLDERS.items():
-        shutil.copytree(source, folder / name)
+        copy_folder(source, folder / name)
     for file in (folder / "site").glob("*.js"):
         text = file.read_text(encoding="utf-8").replace('from "/static/', 'from "../')
         if change[0] and file.name == "casting.js":

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import shutil
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from pathlib import Path
@@ -19,6 +18,7 @@ from evote.office.setup import election_folder_creation
 from evote.office.setup.sealing import seal_election
 from evote.record.keys import Drill
 from support import simulator
+from support.folders import copy_folder
 from support.honest_server import seal_past_the_rules
 from support.small_election import OPENS, ROLL, Clock, World, make_draft
 
@@ -45,7 +45,7 @@ def drafted(tmp_path_factory: pytest.TempPathFactory, dealt: tuple[Deal, Drill])
 @pytest.fixture(scope="session")
 def sealed(tmp_path_factory: pytest.TempPathFactory, drafted: Path) -> Path:
     directory = tmp_path_factory.mktemp("sealed") / "election"
-    shutil.copytree(drafted, directory)
+    copy_folder(drafted, directory)
     seal_election(directory, clock=PREPARED)
     return directory
 
@@ -53,7 +53,7 @@ def sealed(tmp_path_factory: pytest.TempPathFactory, drafted: Path) -> Path:
 @pytest.fixture(scope="session")
 def opened(tmp_path_factory: pytest.TempPathFactory, sealed: Path) -> Path:
     directory = tmp_path_factory.mktemp("opened") / "election"
-    shutil.copytree(sealed, directory)
+    copy_folder(sealed, directory)
     with BallotBox.open(directory, clock=Clock(OPENS + 60)) as box:
         box.open_vote()
     return directory
@@ -69,7 +69,7 @@ def sealed_for_real(toy_key_in_real_mode: None, sealed_past_the_rules: Path) -> 
 def sealed_past_the_rules(tmp_path_factory: pytest.TempPathFactory, drafted: Path) -> Path:
     """Seal in mode REAL with toy keys, which `seal_election` refuses: for the hours alone."""
     directory = tmp_path_factory.mktemp("real") / "election"
-    shutil.copytree(drafted, directory)
+    copy_folder(drafted, directory)
     context = BoxContext.open(directory, None, Clock(OPENS - 60))
     try:
         seal_past_the_rules(context)
@@ -86,7 +86,7 @@ def world_of(tmp_path: Path) -> Iterator[Callable[[Path], World]]:
 
         def copy(source: Path) -> World:
             directory = tmp_path / f"world-{next(count)}"
-            shutil.copytree(source, directory)
+            copy_folder(source, directory)
             return World(directory, stack)
 
         yield copy

@@ -32,6 +32,7 @@ from evote.verify import (
     verify_proposed_closing,
 )
 from evote.verify.parallel.cache import Certificate, PartJournal, state_folder, tallies_of
+from support.folders import copy_folder
 from support.forgery import refused
 from support.simulator import World, contest, draft, sealed_manifest
 
@@ -129,7 +130,7 @@ def certified(closed, own) -> VerificationCache:
 
 def test_verification_cache_of_other_user_is_ignored(closed, certified, tmp_path) -> None:
     other = VerificationCache(tmp_path / "other", SOFTWARE)
-    shutil.copytree(home(certified, closed), home(other, closed))
+    copy_folder(home(certified, closed), home(other, closed))
     assert ignored(other, closed, tmp_path)
 
 
@@ -156,7 +157,7 @@ def test_verification_cache_of_forked_log_is_ignored(voting, certified, tmp_path
 def test_verification_cache_of_other_election_is_ignored(closed, certified) -> None:
     """Even if the other election has the same log: its keys and drill were not verified."""
     other = b"o" * 32
-    shutil.copytree(home(certified, closed), certified.home(other))
+    copy_folder(home(certified, closed), certified.home(other))
     assert certified.latest(other, closed.reader()) is None
     assert certified.latest(closed.election.id, closed.reader()) is not None
 
@@ -312,7 +313,7 @@ def interrupt(world: World, own: Path, parts: int) -> None:
     def save_some(*arguments: object) -> None:
         save(*arguments)
         if next(saved) == parts:
-            shutil.copytree(own, snapshot)
+            copy_folder(own, snapshot)
             raise KeyboardInterrupt
 
     means = VerifyOptions(Engine(workers=3), VerificationCache(own, SOFTWARE))
