@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import io
 import random
+import struct
 import zipfile
 
 import pytest
@@ -104,6 +105,26 @@ def test_hostile_workbook_is_refused(kind, part, old, new, cause, monkeypatch: p
     assert rows_of(changed(kind, part, bytes)) == ROWS
     with pytest.raises(ParameterError, match=cause):
         rows_of(replaced(kind, part, old, new))
+
+
+def xls_sector(data: bytes, header_field: int) -> int:
+    """Return the offset of the sector that a field of the container's header names."""
+    return 512 * (1 + struct.unpack_from("<i", data, header_field)[0])
+
+
+def test_xls_whose_short_sectors_form_a_loop_is_refused() -> None:
+    data = bytearray((TABLES / "formatted.xls").read_bytes())
+    struct.pack_into("<i", data, xls_sector(data, 60) + 4, 0)  # the first follows the second
+    with pytest.raises(ParameterError, match="damaged"):
+        rows_of(bytes(data))
+
+
+def test_xls_whose_directory_links_an_entry_twice_is_refused() -> None:
+    """Each such entry would double the time and memory."""
+    data = bytearray((TABLES / "formatted.xls").read_bytes())
+    struct.pack_into("<ii", data, xls_sector(data, 48) + 128 + 68, 2, 2)  # both siblings of entry 1
+    with pytest.raises(ParameterError, match="damaged"):
+        rows_of(bytes(data))
 
 
 @pytest.mark.parametrize("kind", ["xlsx", "xls", "ods"])
