@@ -132,6 +132,7 @@ def test_signed_test_election_needs_bureau_quorum_to_seal_open_close_and_finish(
     assert waits(folder) == []
 
 
+@pytest.mark.e2e
 def test_minutes_remarks_cannot_change_once_signed_unless_withdrawn(at, tmp_path) -> None:
     folder = at("quorum")
     refused("ACT-8", "tally", "finish", folder, "--signed", "--remarks", "One.")
@@ -162,6 +163,7 @@ def test_minutes_remarks_cannot_change_once_signed_unless_withdrawn(at, tmp_path
     assert run("tally", "finish", folder, "--remarks", "x", "--remarks-file", remarks).exit_code == 2
 
 
+@pytest.mark.e2e
 def test_sign_command_signs_both_pending_amendment_and_pending_closing(at) -> None:
     folder = at("voted")
     succeed("amend", "reference-key", folder, "--cause", "lost", "--reason", "r")
@@ -177,6 +179,7 @@ def test_sign_command_signs_both_pending_amendment_and_pending_closing(at) -> No
     assert "amendment" not in only
 
 
+@pytest.mark.e2e
 def test_sign_command_prints_document_digest_and_election_id_in_groups_of_four(at) -> None:
     folder = at("voted")
     refused("ACT-8", "close", folder, "--signed")
@@ -252,6 +255,7 @@ def test_sign_command_reports_unwritable_output_folder_before_asking_for_activat
     assert (folder / "inbox" / "moreau" / "sign-close.json").is_file()
 
 
+@pytest.mark.e2e
 def test_withdrawing_proposed_closing_lets_voting_resume(at) -> None:
     folder = at("voted")
     refused("ACT-8", "close", folder, "--signed")
@@ -400,6 +404,7 @@ def test_trustee_cannot_sign_seal_proposal_that_omits_voter_weights(at, monkeypa
     assert RecordFolder(folder / "record").election().manifest.seals_weights
 
 
+@pytest.mark.e2e
 def test_signing_seal_shows_secrecy_minimum_and_contests_that_may_reveal_votes(tmp_path) -> None:
     contests = (contest("one", accept_small=False), contest("two", sections=("x", "y")))
     folder = set_up(tmp_path / "election", draft(contests, minimum=3))

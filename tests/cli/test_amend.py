@@ -89,6 +89,7 @@ def test_stolen_receipt_signing_key_can_be_replaced_while_vote_is_open(at) -> No
     assert thief.note_key != load_key(folder / "private" / "reference.key", NoteSigner).note_key
 
 
+@pytest.mark.e2e
 def test_lost_receipt_signing_key_can_be_replaced_by_amendment(at) -> None:
     folder = at("opened")
     before = cast(folder, "ada", "one")
@@ -120,6 +121,7 @@ def test_amendment_signed_on_trustees_own_machines_is_applied(at, tmp_path) -> N
     assert [one.trustee for one in election.amendments[0].signatures] == list(LAWFUL)
 
 
+@pytest.mark.e2e
 def test_proposing_and_signing_amendment_twice_changes_nothing(at) -> None:
     folder = at("voted")
     name = propose(folder)
@@ -188,6 +190,7 @@ def test_amendment_can_be_withdrawn_before_quorum_has_signed(at) -> None:
     refused("ACT-8", "withdraw", folder, "recount")
 
 
+@pytest.mark.e2e
 def test_signed_key_amendment_can_be_withdrawn_and_redone_when_new_key_is_lost(at) -> None:
     folder = at("voted")
     name = proposed(folder)
@@ -224,6 +227,7 @@ def test_signed_amendment_replaces_reference_key_of_real_election(stages, tmp_pa
     assert keys(tmp_path / "real") == (True, False)
 
 
+@pytest.mark.e2e
 def test_resealing_discards_proposed_replacement_of_receipt_signing_key(at) -> None:
     folder = at("sealed")
     propose(folder)
@@ -267,6 +271,7 @@ def test_events_command_lists_all_operations_of_finished_election(stages) -> Non
         assert "sealed" in lines[1]
 
 
+@pytest.mark.e2e
 def test_actor_option_is_recorded_in_operations_log(at) -> None:
     folder = at("ready")
     succeed("seal", folder, "--actor", "Paul Garnier")
@@ -303,6 +308,7 @@ def test_events_command_rejects_operations_log_with_missing_entry(at, place) -> 
     refused("ACT-1", "events", folder / "shares")
 
 
+@pytest.mark.e2e
 def test_close_with_damaged_journal_fails_before_writing_closing(at) -> None:
     folder = at("opened")
     kept = (folder / "private" / "events" / "2.json").rename(folder / "kept.json")

@@ -77,6 +77,7 @@ def findings(path: Path) -> list[tuple[str, str]]:
         return sorted((error.check, error.subject) for error in audit_bundle(bundle)[1])
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("kind", ["folder", "tar"])
 def test_archive_contains_verifiable_record_minutes_and_operations_log(made, kind: str, tmp_path) -> None:
     assert findings(made[kind]) == []
@@ -284,6 +285,7 @@ def test_archive_request_repr_hides_activation_codes() -> None:
     assert CODE not in repr(order())
 
 
+@pytest.mark.e2e
 def test_archive_commands_create_verify_and_decrypt_roll(at, tmp_path) -> None:
     office, bundle = at("ended"), tmp_path / "bundle.tar"
     (tmp_path / "codes").write_text(f"president\t{CODE}\n")

@@ -67,12 +67,14 @@ def test_election_key_generation_rejects_duplicate_activation_codes(at, tmp_path
     assert not (tmp_path / "out").exists()
 
 
+@pytest.mark.e2e
 def test_opening_vote_is_rejected_when_key_was_regenerated_after_sealing(at, tmp_path) -> None:
     folder = at("sealed")
     assert deal(folder, tmp_path, "--again").exit_code == 0
     refused(run("open", folder), "ACT-2")
 
 
+@pytest.mark.e2e
 def test_key_drill_passes_after_all_trustees_contribute_and_post_decryption_shares(at, tmp_path) -> None:
     """Twice each: the first time a contribution, the second time the shares; then the drill opens."""
     folder = at("undrilled")
@@ -164,6 +166,7 @@ def test_saved_ballot_is_never_cast_for_another_choice_or_contest(at, tmp_path) 
     refused(run(*other), "BOX-6")
 
 
+@pytest.mark.e2e
 def test_all_commands_show_same_key_fingerprint(at, stages, tmp_path) -> None:
     """KEY-7"""
     folder, ready = at("undrilled"), copy(stages["ready"], tmp_path / "ready")
@@ -188,6 +191,7 @@ def test_seal_proposal_shows_all_lists_and_candidates(at) -> None:
             assert f"{number}. {one.name}: {candidates}" in said
 
 
+@pytest.mark.e2e
 def test_status_asks_for_key_drill_and_resealing_after_key_is_regenerated(at, tmp_path) -> None:
     """BOX-18: what is advised is not refused."""
     folder = at("sealed")

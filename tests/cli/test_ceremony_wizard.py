@@ -128,6 +128,7 @@ def test_ceremony_wizard_on_real_terminal_opens_vote(start, tmp_path: Path) -> N
     assert "dauphin" not in person.text
 
 
+@pytest.mark.e2e
 @on_both_terminals(pytest.mark.resilience)
 def test_ceremony_wizard_resumes_after_mistakes_and_kills(start, place: Path) -> None:
     folder, called = place / "election", names(place)
@@ -209,6 +210,7 @@ def test_ceremony_wizard_resumes_after_mistakes_and_kills(start, place: Path) ->
     assert not any(code(trustee) in person.text for trustee in HOLDERS)
 
 
+@pytest.mark.e2e
 @on_both_terminals()
 def test_ceremony_wizard_generates_new_key_after_key_share_is_lost(start, place: Path) -> None:
     folder, called = place / "election", names(place)

@@ -66,6 +66,7 @@ def plan_votes(monkeypatch, votes: dict[str, list[str]]) -> None:
     monkeypatch.setattr(demo, "plan_voters", lambda *_: VotingPlan(choices))
 
 
+@pytest.mark.e2e
 def test_demo_ends_with_winners_verdict_minutes_and_working_verify_command(monkeypatch) -> None:
     first, second, third = LISTS[:3]
     plan_votes(
@@ -148,6 +149,7 @@ def test_demo_with_damaged_record_shows_no_winners_or_minutes(monkeypatch) -> No
     assert not list(Path("my vote").glob("minutes-*"))
 
 
+@pytest.mark.e2e
 @pytest.mark.usefixtures("shared_key")
 def test_demo_fails_when_counts_differ_from_simulated_votes(monkeypatch) -> None:
     votes = VotingPlan.votes

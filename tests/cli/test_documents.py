@@ -36,6 +36,7 @@ def made(folder) -> set[str]:
     return {path.name for path in folder.iterdir()}
 
 
+@pytest.mark.e2e
 def test_minutes_command_writes_html_and_pdf_from_record_copy(record, tmp_path) -> None:
     out = tmp_path / "out"
     said = succeed("--lang", "en", "minutes", record, "--out", out)
@@ -94,6 +95,7 @@ def test_french_minutes_translate_operation_details(stages, tmp_path) -> None:
     assert "4 électeurs, 7 bulletins à déposer." in html
 
 
+@pytest.mark.e2e
 def test_minutes_for_one_contest_are_written_as_html_and_png(record, tmp_path) -> None:
     out = tmp_path / "out"
     succeed("--lang", "en", "minutes", record, "--out", out, "--contest", "two", "--png", "--html")

@@ -302,6 +302,7 @@ def make_tied(base: Path) -> None:
         succeed("tally", "decrypt", made, *share_options(made, trustee))
 
 
+@pytest.mark.e2e
 def test_tie_is_broken_by_commit_reveal_drawing_that_verifies(tied: Path) -> None:
     """LOT-8"""
     assert "[LOT-6]" in refusal(*step(tied, "commit", PEOPLE[0]))  # nobody knows of a tie yet
@@ -324,6 +325,7 @@ def test_tie_is_broken_by_commit_reveal_drawing_that_verifies(tied: Path) -> Non
     assert succeed("verify", record.path).count("Lots for the tie in one were drawn from the secrets of") == 1
 
 
+@pytest.mark.e2e
 def test_tie_broken_by_manual_drawing_of_lots_is_shown_to_signers_and_recorded(tied: Path) -> None:
     refusal("tally", "finish", tied)
     hand = ["draw", "by-hand", tied, "--witness", "Anne Lefèvre", "--witness", "Samir Roux"]
@@ -345,6 +347,7 @@ def test_tie_broken_by_manual_drawing_of_lots_is_shown_to_signers_and_recorded(t
     assert (drawing.method, drawing.witnesses, drawing.order) == ("by-hand", PEOPLE, ("c", "a"))
 
 
+@pytest.mark.e2e
 def test_started_commit_reveal_drawing_must_be_cancelled_before_manual_drawing(tied: Path) -> None:
     """The office forgets what several people have announced, and draws by hand: the names stay in the drawing."""
     refusal("tally", "finish", tied)
@@ -363,6 +366,7 @@ def test_started_commit_reveal_drawing_must_be_cancelled_before_manual_drawing(t
     )
 
 
+@pytest.mark.e2e
 def test_finished_drawing_of_lots_cannot_be_redone_manually(tied: Path) -> None:
     refusal("tally", "finish", tied)
     draw(tied)

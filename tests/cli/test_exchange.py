@@ -57,6 +57,7 @@ def test_usb_export_does_not_copy_key_share_left_in_ceremony_folder(at, tmp_path
     assert {path.name for path in (stick / "ceremony").iterdir()} == {"keys.json"}
 
 
+@pytest.mark.e2e
 def test_collect_imports_decryption_shares_without_changing_usb_drive(at, tmp_path) -> None:
     office, stick = at("closed"), tmp_path / "stick"
     succeed("tally", "start", office)
@@ -115,6 +116,7 @@ def test_collect_command_imports_election_key_generated_on_another_machine(at, t
     assert not (stick / "private").exists()
 
 
+@pytest.mark.e2e
 def test_usb_export_removes_trustee_files_made_for_previous_election_key(drilled, tmp_path) -> None:
     office, stick = drilled
     collect_posts(office, stick)
@@ -126,6 +128,7 @@ def test_usb_export_removes_trustee_files_made_for_previous_election_key(drilled
     assert (again.brought, again.refused) == ([], [])
 
 
+@pytest.mark.e2e
 def test_collect_command_does_not_reimport_signatures_once_election_is_sealed(at, tmp_path) -> None:
     office, stick = at("ready"), tmp_path / "stick"
     run("seal", office, "--signed")

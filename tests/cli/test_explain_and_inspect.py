@@ -59,6 +59,7 @@ def test_verify_explain_without_record_prints_rule() -> None:
     assert run("verify", "--explain", "SEL-99").exit_code == 2
 
 
+@pytest.mark.e2e
 def test_inspect_recognises_every_record_file(world) -> None:
     for path in filter(Path.is_file, world.record.path.rglob("*")):
         said = succeed("inspect", path)

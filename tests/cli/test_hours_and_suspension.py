@@ -65,6 +65,7 @@ def verified(folder: Path, until: str) -> bool:
 # Hours
 
 
+@pytest.mark.e2e
 def test_amend_hours_postpones_closing_time(at) -> None:
     folder = at("voted")
     before = election(folder).timetable
@@ -176,6 +177,7 @@ def test_suspended_contest_rejects_ballots_until_resumed(at) -> None:
     assert verified(folder, "closed")
 
 
+@pytest.mark.e2e
 def test_fully_suspended_election_rejects_ballots_and_can_close(at) -> None:
     folder = at("voted")
     succeed("suspend", folder, "--reason", "alarm")
@@ -225,6 +227,7 @@ def test_amendments_are_rejected_after_results_are_published(at, stages) -> None
 # A real election
 
 
+@pytest.mark.e2e
 @pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_suspending_real_election_requires_quorum_of_signatures(stages, tmp_path) -> None:
     folder, stick = tmp_path / "real", tmp_path / "stick"
@@ -260,6 +263,7 @@ def test_suspending_real_election_requires_quorum_of_signatures(stages, tmp_path
 # Software
 
 
+@pytest.mark.e2e
 def test_amendment_declaring_new_software_clears_software_changed_alert(at, monkeypatch) -> None:
 
     folder = at("voted")

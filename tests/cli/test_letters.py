@@ -163,6 +163,7 @@ def test_late_voters_get_their_own_batch_and_a_new_name_needs_confirmation() -> 
     assert keys().keys == first | printed_keys(2)
 
 
+@pytest.mark.e2e
 def test_pdf_has_one_page_per_letter_and_only_missing_parts_are_written(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -131,6 +131,7 @@ def test_works_council_results_export_strike_outs_and_quorum(council: Path) -> N
     ]
 
 
+@pytest.mark.e2e
 def test_verifier_accepts_works_council_record(council: Path) -> None:
     assert succeed("verify", council / "record").rstrip().endswith("VERIFIED")
 
@@ -156,6 +157,7 @@ def test_results_command_prints_figures_for_official_french_works_council_form(c
         assert line in lines
 
 
+@pytest.mark.e2e
 def test_works_council_minutes_show_seat_allocation_in_both_languages(council: Path, tmp_path: Path) -> None:
     succeed("minutes", council, "--html", "--pdf", "--out", tmp_path)
     succeed("lists", "print", council, "--html", "--out", tmp_path)
@@ -172,6 +174,7 @@ def test_works_council_minutes_show_seat_allocation_in_both_languages(council: P
     assert "You may strike out names" in text_of(tmp_path / "lists-en.html")
 
 
+@pytest.mark.e2e
 def test_second_round_fills_vacant_seats_with_same_roll(council: Path, tmp_path: Path) -> None:
     second = tmp_path / "second"
     assert "suppleants: 4 seats" in succeed("new", second, "--second-round", council)

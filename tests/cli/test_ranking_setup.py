@@ -32,6 +32,7 @@ def importing(office: Office, table: str, what: str = "lists") -> tuple[object, 
     return what, "import", office.folder, file
 
 
+@pytest.mark.e2e
 @both_kinds
 def test_candidates_and_seats_are_imported_also_after_nobody_stood(
     tmp_path: Path, question: Question
@@ -47,6 +48,7 @@ def test_candidates_and_seats_are_imported_also_after_nobody_stood(
     assert office.draft == before
 
 
+@pytest.mark.e2e
 @both_kinds
 def test_proposals_are_imported_as_written_and_added_to(tmp_path: Path, question: Question) -> None:
     office = election(tmp_path, contest(question))
@@ -103,6 +105,7 @@ def test_seal_warns_of_a_ranking_with_few_voters(tmp_path: Path, kind: str, vote
         assert ("has a ranking and only" in run("seal", office.folder, *flags).output) == warns
 
 
+@pytest.mark.e2e
 def test_second_round_keeps_the_rules_whether_nobody_voted_or_nobody_stood(tmp_path: Path) -> None:
     contests = [contest(KINDS[kind], id=f"{kind}-{part}") for kind in KINDS for part in "ab"]
     office = election(tmp_path, *contests)

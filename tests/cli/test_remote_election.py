@@ -89,6 +89,7 @@ def test_three_command_line_trustees_hold_whole_election_in_at_most_ten_screens(
     assert not hosted.seat("alice").state()["share_stored"]
 
 
+@pytest.mark.e2e
 def test_link_and_code_are_enough_on_another_machine(call: Call) -> None:
     call.hosted.run_until("scheduled")
     call.hosted.at(PAST_OPENING - 3600)
@@ -126,6 +127,7 @@ def test_seal_with_a_key_that_has_already_counted_is_refused(call: Call) -> None
     assert (call["bruno"].terminal.end(), "[RMT-22]" in call["bruno"].said) == (1, True)
 
 
+@pytest.mark.e2e
 def test_declining_to_sign_sends_nothing(call: Call) -> None:
     call.hosted.run_until("seal").exchange.advance()
     call["bruno"].answers.overrides = {"Do you sign it? (yes/no)": ["no"]}

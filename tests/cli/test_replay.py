@@ -76,6 +76,7 @@ def test_published_2024_vote_counts_give_official_seat_allocation() -> None:
     assert seats_of(first.votes) == seats_of(second.votes) == PROCLAIMED
 
 
+@pytest.mark.e2e
 def test_full_size_simulation_of_2024_election_plans_the_published_vote_counts() -> None:
     draft, plan = replay_2024(OPENS, "evote-3072"), plan_for(None)
     assert plan.electors == 94_379
@@ -87,6 +88,7 @@ def test_full_size_simulation_of_2024_election_plans_the_published_vote_counts()
         assert plan.counts(contest) == turnout_2024().counts[contest.id]
 
 
+@pytest.mark.e2e
 def test_simulated_2024_voters_vote_only_in_contests_of_own_college_and_discipline() -> None:
     plan = plan_for(None)
     kinds = Counter(tuple(chosen) for chosen in plan.choices.values())
@@ -120,6 +122,7 @@ def test_election_simulation_seed_changes_individual_choices_but_not_counts() ->
         assert one.counts(contest) == other.counts(contest)
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("start", range(60, 80))
 def test_scaled_down_2024_simulation_has_requested_voter_count_and_official_seats(start: int) -> None:
     for voters in (*range(start, 1_200, 20), *range(1_200 + start, VOTERS, 997)):

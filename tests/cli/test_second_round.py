@@ -102,6 +102,7 @@ def second(rounds: Path, tmp_path: Path) -> Office:
     return Office(shutil.copytree(rounds / "first", tmp_path / "first")).second_round(tmp_path / "second")
 
 
+@pytest.mark.e2e
 def test_ballot_box_neither_offers_nor_accepts_ballot_for_contest_without_candidates(
     rounds: Path, tmp_path: Path
 ) -> None:
@@ -118,6 +119,7 @@ def test_ballot_box_neither_offers_nor_accepts_ballot_for_contest_without_candid
             box.cast("v0", other.replace(contest="suppleants-c", unit="suppleants-c").to_bytes())
 
 
+@pytest.mark.e2e
 def test_second_round_draft_lists_vacant_full_member_and_substitute_member_seats(second: Office) -> None:
     draft, nobody = second.draft, ["À compléter"]
     assert standing(draft) == {
@@ -199,6 +201,7 @@ def test_status_lists_contest_without_candidates_separately(rounds: Path, tmp_pa
     assert ("no votes yet  5 contests\n" in said, "no candidates  suppleants-c\n" in said) == (True, True)
 
 
+@pytest.mark.e2e
 def test_contest_without_candidates_is_left_out_of_ballot_totals_and_warnings(tmp_path: Path) -> None:
     office = prepared(tmp_path / "e", {"titulaires-a": {"Nord": "Ada", "Sud": "Bea"}, "suppleants-a": {}})
     office.declare_no_candidates("suppleants-a")
@@ -216,6 +219,7 @@ def test_contest_without_candidates_is_left_out_of_ballot_totals_and_warnings(tm
     assert not [one for one in office.verify(until="sealed").notes if "suppleants" in one]
 
 
+@pytest.mark.e2e
 def test_status_and_checklist_report_contest_awaiting_candidates(second: Office) -> None:
     assert "Still missing: the candidates of suppleants-b\n" in succeed("status", second.folder)
     hold_ceremony(second.folder)

@@ -128,6 +128,7 @@ def test_share_status_exits_with_1_when_too_few_key_shares_remain_to_decrypt(at)
     assert "No lawful quorum" in gone.stdout
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("by_hand", [False, True])
 def test_share_destroy_after_tally_records_destruction(at, by_hand: bool) -> None:
     folder = at("ended")

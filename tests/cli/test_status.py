@@ -25,6 +25,7 @@ def state_of(folder: Path) -> dict[str, Any]:
     return found
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("stage", "phase", "command", "session"),
     [
@@ -51,6 +52,7 @@ def test_status_suggests_next_command_at_every_stage(
     assert f"    {state['next']}\n" in said
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("stage", ["ready", "sealed", "closed", "quorum", "ended"])
 def test_command_suggested_by_status_succeeds(at, stage: str) -> None:
     folder = at(stage)
@@ -170,6 +172,7 @@ def test_status_suggests_seal_after_interrupted_sealing(at) -> None:
     assert state_of(folder)["next"] == f"evote open {folder}"
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("stage", ["opened", "closed", "ended"])
 def test_status_removes_crash_leftovers_from_record(at, stage: str) -> None:
     """A tile of an earlier size, which is removed after the checkpoint is published."""

@@ -34,6 +34,7 @@ def shows(said: str, label: str, digest: bytes) -> bool:
     return "".join(label.split()) + digest.hex() in "".join(said.split())
 
 
+@pytest.mark.e2e
 def test_seal_open_and_close_print_figures_and_times(at) -> None:
     folder = at("ready")
     said, election = succeed("seal", folder), election_of(folder)
@@ -57,6 +58,7 @@ def test_roll_import_suggests_key_generation_or_sealing_checklist_as_next_step(a
     assert "Next: evote ceremony deal" in succeed("roll", "import", folder, roll)
 
 
+@pytest.mark.e2e
 def test_tally_commands_show_log_root_hash_at_closing_and_missing_trustees(at) -> None:
     folder = at("closed")
     said = succeed("tally", "start", folder, "--workers", 1)

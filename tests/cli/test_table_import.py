@@ -83,6 +83,7 @@ def ranks(folder: Path) -> list[int]:
     return [person.age_rank for one in read_draft(folder).contest("one").lists for person in one.candidates]
 
 
+@pytest.mark.e2e
 @sampled
 def test_roll_parses_identically_in_every_file_format(at, every) -> None:
     folder, draft = at("ready"), present_draft()
@@ -92,6 +93,7 @@ def test_roll_parses_identically_in_every_file_format(at, every) -> None:
         assert parse_roll(data, draft) == clean, how
 
 
+@pytest.mark.e2e
 @sampled
 def test_candidate_lists_parse_identically_in_every_file_format(at, every) -> None:
     folder, rows = at("ready"), lists(map(str, BORN))
@@ -181,6 +183,7 @@ def test_fuzzed_xlsx_roll_parses_or_raises_parameter_error(rounds: int) -> None:
     assert refused > rounds * 2 // 15
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("spelling", [*SPELLINGS, "xlsx"])
 def test_lists_import_converts_birth_dates_to_age_ranks(at, spelling) -> None:
     folder = at("ready")

@@ -34,6 +34,7 @@ def come(person: BaseTerminal, folder: Path, trustee: str, name: str, code: str 
     person.answer_hidden("(hidden):", code or code_of(trustee))
 
 
+@pytest.mark.e2e
 @on_both_terminals(pytest.mark.resilience)
 def test_tally_wizard_reaches_verified_result_despite_mistakes_and_kill(start, at, tmp_path) -> None:
     folder, state = at("voted"), tmp_path / "state"
@@ -210,6 +211,7 @@ def test_activation_code_typed_at_menu_is_masked_and_ignored(start, at, tmp_path
     assert "(number): ************\n" in person.text
 
 
+@pytest.mark.e2e
 def test_tally_wizard_lets_trustee_decrypt_on_own_machine(start, at, tmp_path) -> None:
     folder, stick = at("closed"), tmp_path / "stick"
     succeed("tally", "start", folder)

@@ -100,6 +100,7 @@ def test_applying_amendment_with_signed_flag_requires_bureau_signatures(at) -> N
     assert "[ACT-8]" in run("amend", "apply", folder, "--signed").stderr
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("name", ["close.json", "minutes.json", "end.json"])
 def test_tally_finish_command_repairs_emptied_record_file_and_verifies(at, name) -> None:
     folder = at("ended")

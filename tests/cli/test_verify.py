@@ -72,6 +72,7 @@ REACHED = {"sealed": 1, "opened": 2, "voted": 2, "closed": 3, "quorum": 3, "ende
 UNTIL = {"sealed": 1, "open": 2, "closed": 3, "end": 4}
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("until", UNTIL)
 @pytest.mark.parametrize("stage", REACHED)
 def test_verify_until_passes_only_for_stages_record_has_reached(stages, stage, until) -> None:
@@ -154,6 +155,7 @@ def test_verify_gives_same_verdict_under_python_optimise_flag(at, change) -> Non
     assert answers[0][1] == ""
 
 
+@pytest.mark.e2e
 def test_tally_finish_ends_log_and_verifies_record(at) -> None:
     folder = at("quorum")
     said = succeed("tally", "finish", folder)

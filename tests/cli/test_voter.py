@@ -34,6 +34,7 @@ def checked(folder: Path, text: str) -> tuple[int, dict[str, object]]:
     return result.exit_code, json.loads(result.stdout)
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     "write",
     [
@@ -52,6 +53,7 @@ def test_check_accepts_printed_ballot_reference_and_rejects_truncated_one(at, wr
     assert (status, answer["signature"], answer["presence"]) == (1, False, "unknown")
 
 
+@pytest.mark.e2e
 def test_check_finds_ballot_by_tracking_code_in_any_formatting(at) -> None:
     folder = at("opened")
     code, _ = cast(folder)

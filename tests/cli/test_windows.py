@@ -104,6 +104,7 @@ def share_of(trustee: str) -> str:
 # In this process
 
 
+@pytest.mark.e2e
 @pytest.mark.usefixtures("without_flock")
 def test_server_commands_on_windows_exit_with_3_and_write_nothing(tmp_path: Path) -> None:
     for line in server_command_lines():

@@ -99,6 +99,7 @@ def say_secret(person: BaseTerminal, words: str) -> None:
     person.answer_hidden("Type it again:", words)
 
 
+@pytest.mark.e2e
 @on_both_terminals(pytest.mark.resilience)
 def test_tally_wizard_breaks_tie_by_commit_reveal_drawing(terminal, tied: Path) -> None:
     person = terminal(tied.parent, "tally", tied.name)
@@ -159,6 +160,7 @@ def test_wizard_draws_list_order_of_all_contests_together(terminal, tmp_path, mo
     assert all(one.drawing for one in read_draft(folder).contests)
 
 
+@pytest.mark.e2e
 def test_tally_wizard_accepts_tie_drawn_by_hand(terminal, tied: Path) -> None:
     person = terminal(tied.parent, "tally", tied.name)
     person.choose("Lots were drawn by hand")

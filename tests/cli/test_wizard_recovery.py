@@ -208,6 +208,7 @@ def test_changing_trustee_in_manifest_requires_new_key(sit, at, stage) -> None:
     leave(person)
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("doing", ["dealing", "checking"])
 def test_ceremony_wizard_detects_key_generated_in_another_window(sit, at, doing) -> None:
     folder = at("undrilled")
@@ -227,6 +228,7 @@ def test_ceremony_wizard_detects_key_generated_in_another_window(sit, at, doing)
     leave(person)
 
 
+@pytest.mark.e2e
 def test_status_lists_key_shares_not_yet_handed_over(sit, at) -> None:
     folder = at("ready")
     deal(folder, "all")
@@ -287,6 +289,7 @@ def test_export_warns_when_usb_drive_holds_key_share(at) -> None:
     assert "do not give this stick to anyone else" in run("export", folder, stick).stderr
 
 
+@pytest.mark.e2e
 def test_tally_wizard_does_not_finalise_log_without_confirmation(sit, at) -> None:
     folder = at("quorum")
     run("tally", "finish", folder, "--signed")

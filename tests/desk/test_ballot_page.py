@@ -192,6 +192,7 @@ REFUSED = {
 }
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("kind", REFUSED)
 def test_rejected_ballot_form_marks_field_and_keeps_input(at: Laptop, kind: str) -> None:
     draft = at.begin(kind).office.draft
@@ -209,6 +210,7 @@ def test_rejected_ballot_form_marks_field_and_keeps_input(at: Laptop, kind: str)
     assert at.save().path.endswith("/hours/")
 
 
+@pytest.mark.e2e
 def test_ballot_form_saves_seat_allocation_rules(at: Laptop) -> None:
     council = at.open("council", QUESTION_TEMPLATES["works-council"](NOW))
     at.step("ballots/").save({"b0-0-struck": "by-votes", "b0-0-quorum": "0/1", "b0-0-tie": "lot"})
@@ -220,6 +222,7 @@ def test_ballot_form_saves_seat_allocation_rules(at: Laptop) -> None:
     assert (lists.draft.contests[0].method, lists.draft.contests[0].seats) == ("largest-remainder", 2)
 
 
+@pytest.mark.e2e
 def test_stale_ballot_form_is_rejected_after_rename(at: Laptop) -> None:
     form = at.begin("referendum").response
     draft = at.save({"b0-0-title": "Un ?"}).office.draft
@@ -227,6 +230,7 @@ def test_stale_ballot_form_is_rejected_after_rename(at: Laptop) -> None:
     assert at.office.draft == draft
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("kind", ["works-council", "lists"])
 def test_candidate_import_fills_ballot_form_without_saving(at: Laptop, kind: str) -> None:
     draft, ballots = at.begin(kind).office.draft, len(EXAMPLES[kind])
@@ -244,12 +248,14 @@ def test_candidate_import_fills_ballot_form_without_saving(at: Laptop, kind: str
     ]
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(("kind", "read"), [("works-council", 6), ("board", 2)])
 def test_candidate_spreadsheet_template_can_be_imported(at: Laptop, kind: str, read: int) -> None:
     at.begin(kind)
     assert f"{read} candidates were read" in at.read(at.download("Download a model")).text
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("kind", ["lists", "board"])
 def test_list_statement_pdf_can_be_attached_previewed_and_removed(at: Laptop, kind: str) -> None:
     office = at.open("statement", TEMPLATES[kind](NOW))
@@ -262,6 +268,7 @@ def test_list_statement_pdf_can_be_attached_previewed_and_removed(at: Laptop, ki
     assert at.step(f"preview/{statement.file}").response.status_code == 404
 
 
+@pytest.mark.e2e
 def test_rejected_statement_upload_keeps_other_uploads(at: Laptop) -> None:
     office = at.open("statements", small_list_election(NOW))
     at.step("ballots/").save({"b0-0-0-file": ("a.gif", b"GIF89a"), "b0-0-1-file": ("b.pdf", PDF)})
@@ -282,6 +289,7 @@ def test_uploaded_manifest_requires_missing_statement_file_before_saving(at: Lap
     assert at.office.draft.options[0].professions[0].digest == office.draft.options[0].professions[0].digest
 
 
+@pytest.mark.e2e
 def test_pasted_candidates_are_saved_and_selection_limit_follows_seats(at: Laptop) -> None:
     assert "<b>du" not in at.begin("board", "Conseil <b>du club</b>").response.text
     at.save({"b0-0-lines": "Martin\tAda\n\nBo Roy\nCy Duc\nbo roy", "b0-0-seats": "2"})
@@ -291,6 +299,7 @@ def test_pasted_candidates_are_saved_and_selection_limit_follows_seats(at: Lapto
     assert ([one.name for one in question.options], question.most) == (["Martin Ada", "Bo Roy", "Cy Duc"], 3)
 
 
+@pytest.mark.e2e
 def test_birth_dates_are_stored_only_as_age_ranks_and_reranked_on_withdrawal(at: Laptop) -> None:
     at.begin("order").save({"b0-0-lines": "A Roy + B Duc", "b0-0-seats": "1", "b0-0-tie": "oldest-candidate"})
     assert "Add the date of birth" in at.alert

@@ -38,17 +38,20 @@ def test_new_election_form_requires_name_and_kind(at: Laptop) -> None:
     assert not at.elections
 
 
+@pytest.mark.e2e
 def test_recreating_untouched_draft_with_same_name_replaces_the_draft(at: Laptop) -> None:
     at.begin("board", "Retour").begin("association", "Retour")
     assert at.elections == ["retour"]
     assert at.office.draft.contests[0].questions[1:]
 
 
+@pytest.mark.e2e
 def test_new_election_does_not_replace_edited_draft_with_same_name(at: Laptop) -> None:
     at.begin("referendum").save({"b0-0-title": "Oui ?"}).begin("board")
     assert at.elections == ["essai", "essai-2"]
 
 
+@pytest.mark.e2e
 def test_practice_checkbox_switches_between_test_mode_and_real_mode(at: Laptop) -> None:
     draft = at.begin("board", "Vraie", trial=False).office.draft
     assert (draft.mode, draft.parameters) == ("REAL", DEFAULT_PARAMETERS)
@@ -65,6 +68,7 @@ def test_practice_checkbox_switches_between_test_mode_and_real_mode(at: Laptop) 
     assert at.step("name/").save({"trial": True}).office.draft.mode == "TEST"
 
 
+@pytest.mark.e2e
 @time_machine.travel(datetime(2098, 6, 1, tzinfo=UTC))
 def test_invalid_timetable_is_rejected_and_form_keeps_input(at: Laptop) -> None:
     draft = at.begin("referendum").office.draft
@@ -104,6 +108,7 @@ def test_timetable_is_saved_in_chosen_time_zone(at: Laptop) -> None:
     assert "not finished yet" in at.press("This is correct").alert
 
 
+@pytest.mark.e2e
 @time_machine.travel(datetime(2098, 6, 1, tzinfo=UTC))
 def test_review_warns_of_small_publications_until_the_hours_page_drops_them(at: Laptop) -> None:
     draft = small_list_election(NOW)
@@ -134,6 +139,7 @@ def test_adding_bureau_member_raises_threshold_to_majority(at: Laptop) -> None:
     assert (group.threshold, [one.name for one in group.members]) == (4, [*HOLDERS, "Zoé Lys"])
 
 
+@pytest.mark.e2e
 def test_invalid_bureau_form_is_rejected_and_keeps_input(at: Laptop) -> None:
     draft = at.begin("board").office.draft
     form = at.step("bureau/").response
@@ -164,6 +170,7 @@ def test_prepared_election_can_be_listed_reviewed_previewed_and_downloaded(stage
             assert at.step(path).response.status_code == 404
 
 
+@pytest.mark.e2e
 def test_ballot_preview_shows_selected_contest(at: Laptop) -> None:
     at.open("council", QUESTION_TEMPLATES["works-council"](NOW))
     assert text_of(at.step("preview/").page.h1) == "Membres titulaires"
@@ -178,6 +185,7 @@ def test_unreadable_election_does_not_hide_other_elections(at: Laptop) -> None:
     assert at.follow("Continue preparing").path.endswith("/lisible/ballots/")
 
 
+@pytest.mark.e2e
 def test_draft_is_deleted_only_after_confirmation(at: Laptop) -> None:
     at.begin("board", "Autre").begin("board").step().follow("Delete this draft")
     assert at.elections == ["autre", "essai"]
@@ -192,6 +200,7 @@ def test_election_with_key_cannot_be_deleted_or_switched_to_real_mode(dealt: Lap
     assert office.draft.mode == "TEST"
 
 
+@pytest.mark.e2e
 def test_open_election_cannot_be_edited_on_desk(stage) -> None:
     with laptop(stage("open")) as at:
         draft = at.go(general_meeting.PAGE).office.draft
@@ -200,6 +209,7 @@ def test_open_election_cannot_be_edited_on_desk(stage) -> None:
         assert at.office.draft == draft
 
 
+@pytest.mark.e2e
 @time_machine.travel(datetime(2098, 6, 1, tzinfo=UTC))
 def test_saving_a_form_redirects_to_first_unfinished_step(at: Laptop) -> None:
     assert at.begin("referendum").step("bureau/").name_the_bureau().path.endswith("/ballots/")

@@ -33,6 +33,7 @@ def faults(at: Laptop) -> list[str]:
     return [one["name"] for one in at.page.select(".faults [aria-invalid]")]
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("kind", TITLES)
 def test_roll_is_imported_only_after_invalid_rows_are_corrected(at: Laptop, kind: str) -> None:
     at.begin(kind).step("electors/").read(electors_table(kind))
@@ -45,6 +46,7 @@ def test_roll_is_imported_only_after_invalid_rows_are_corrected(at: Laptop, kind
     assert at.press("Continue").path.endswith("/ballots/")
 
 
+@pytest.mark.e2e
 def test_roll_import_marks_each_kind_of_invalid_cell(at: Laptop) -> None:
     rows = (
         "1;;a@example.org;",
@@ -66,6 +68,7 @@ def test_roll_import_marks_too_short_rpps_number(at: Laptop) -> None:
     assert "eleven digits" in at.text
 
 
+@pytest.mark.e2e
 def test_roll_import_rejects_ambiguous_or_unknown_college(at: Laptop) -> None:
     colleges(
         at,
@@ -109,6 +112,7 @@ def test_duplicate_voter_is_detected_when_only_one_row_has_a_phone_cell(english:
     assert [(error.line, error.text) for error in errors] == [("3", "This person is already on line 2.")]
 
 
+@pytest.mark.e2e
 def test_roll_import_warns_of_shared_email_and_phone_only_voters(at: Laptop) -> None:
     assert (
         at.begin("board", "Assemblée", organiser="Tennis club", trial=False).office.draft.title
@@ -121,11 +125,13 @@ def test_roll_import_warns_of_shared_email_and_phone_only_voters(at: Laptop) -> 
     assert "by letter: Cy." in at.text
 
 
+@pytest.mark.e2e
 def test_roll_template_has_one_voter_per_college(at: Laptop) -> None:
     colleges(at, "model", ("Cadres", "Cadres"), ("Autres", "Autres")).read(at.download("Download a model"))
     assert list(map(text_of, at.page.select(".notice.good li"))) == ["Cadres – 1", "Autres – 1"]
 
 
+@pytest.mark.e2e
 def test_roll_is_reimported_when_contests_change(at: Laptop) -> None:
     at.open("again", QUESTION_TEMPLATES["referendum"](NOW))
     at.step("electors/").read(b"Nom;Mail\nA;a@example.org\n").step("ballots/").press("Add another ballot")
@@ -187,6 +193,7 @@ def test_roll_warning_names_ten_voters_and_counts_the_rest(english, number: int,
     )
 
 
+@pytest.mark.e2e
 def test_roll_page_shows_thirty_invalid_rows_and_total_count(at: Laptop) -> None:
     rows = ["Matricule;Nom;Mail", "99;A;a@example.org", *(f"{one};N;x" for one in range(1, 32))]
     colleges(at, "many", ("Conseil", "Tous")).read("\n".join(rows).encode())
@@ -196,6 +203,7 @@ def test_roll_page_shows_thirty_invalid_rows_and_total_count(at: Laptop) -> None
     )
 
 
+@pytest.mark.e2e
 def test_empty_roll_leaves_electors_step_unfinished(at: Laptop) -> None:
     at.begin("board").step("electors/")
     assert at.read(b"Nom;Mail\n").alert
@@ -203,6 +211,7 @@ def test_empty_roll_leaves_electors_step_unfinished(at: Laptop) -> None:
     assert "electors" in DeskElection(at.office.folder).notes.to_do
 
 
+@pytest.mark.e2e
 def test_each_roll_row_yields_contests_and_voter_account(at: Laptop, english) -> None:
     dossier = DeskElection(colleges(at, "accounts", ("Un", "Cadres"), ("Deux", "Autres")).office.folder)
 
@@ -232,6 +241,7 @@ def test_each_roll_row_yields_contests_and_voter_account(at: Laptop, english) ->
     }
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("heading", "number", "name", "field"),
     [

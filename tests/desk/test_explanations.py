@@ -17,6 +17,7 @@ def test_desk_explains_full_tie_break_rule(at: Laptop) -> None:
     assert "first to the list with the most votes, and if" in at.step("ballots/").press("Add a list").text
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(("one", "other", "odd"), [(60, 30, True), (70, 30, False), (2, 1, False)])
 def test_review_page_warns_when_joint_list_split_is_not_100_percent(
     at: Laptop, one: int, other: int, odd: bool
@@ -27,6 +28,7 @@ def test_review_page_warns_when_joint_list_split_is_not_100_percent(
     assert ("not 100" in at.text) == odd
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("answers", "warned"), [("Soit\nJamais", True), ("Pour\nContre", False), ("A\nB\nC", False)]
 )
@@ -37,6 +39,7 @@ def test_review_page_warns_when_motion_answers_are_not_for_and_against(
     assert ("not recognised as for and against" in at.step("review/").text) == warned
 
 
+@pytest.mark.e2e
 def test_bare_number_as_majority_is_rejected_with_percentage_hint(at: Laptop) -> None:
     at.begin("referendum").save({"b0-0-title": "Oui ?", "b0-0-other_majority": "66"})
     assert "such as 66 %" in " ".join(at.alert.split())
@@ -61,6 +64,7 @@ def test_all_candidate_list_errors_are_reported_together(at: Laptop) -> None:
         assert fault in alert
 
 
+@pytest.mark.e2e
 def test_late_candidate_gets_age_rank_without_reentering_birth_dates(at: Laptop) -> None:
     at.begin("board").save(OLDEST | {"b0-0-lines": "Ada Roy ; 1/1/1960\nBo Duc ; 1/1/1980"})
     saved = "Ada Roy ; 1\nBo Duc ; 2\n"
@@ -71,6 +75,7 @@ def test_late_candidate_gets_age_rank_without_reentering_birth_dates(at: Laptop)
     assert [one.candidates[0].age_rank for one in at.office.draft.options] == [1, 3, 2]
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("begun_as_trial", [False, True])
 def test_real_election_review_requires_choosing_whether_to_publish_low_turnout_results(
     at: Laptop, begun_as_trial: bool

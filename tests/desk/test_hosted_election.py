@@ -232,6 +232,7 @@ def test_laptop_brings_key_then_trustees_sign_amendments_and_tie_is_recorded(
     assert desk.office.drawing(desk.office.draft.contests[0].id).drawn().order == ("ensemble", "avenir")
 
 
+@pytest.mark.e2e
 def test_real_election_records_order_of_lists_on_review_and_opens_meeting_early(site: Site) -> None:
     desk = prepare_lists(site.desk, BUREAU, trial=False).press("Open the key meeting now")
     assert "The key meeting is open." in next_step(desk)
@@ -435,6 +436,7 @@ def test_submission_that_was_killed_before_the_meeting_is_finished_by_the_schedu
     assert len(mail.outbox) == 3
 
 
+@pytest.mark.e2e
 def test_election_left_offline_by_an_earlier_release_waits_for_the_organiser(sealed: Site) -> None:
     from voting_site.desk.election_folders import DeskElection, desk_file, write_json
     from voting_site.vote_removal import take_offline
@@ -531,6 +533,7 @@ def test_invitation_that_timed_out_is_reported_as_unknown_and_repeated_only_on_r
     caplog.clear()
 
 
+@pytest.mark.e2e
 def test_invitations_under_way_stop_when_election_returns_to_preparation(sealed: Site) -> None:
     exchange = Exchange(sealed.desk.press("Send the invitations").office.folder)
     with patch.object(mail.EmailMessage, "send", side_effect=exchange.unfreeze) as sending:
@@ -551,6 +554,7 @@ def test_trustees_mail_is_not_signed_by_the_organiser_of_the_vote_at_the_root(
     caplog.clear()
 
 
+@pytest.mark.e2e
 def test_backup_beside_an_online_election_is_neither_served_nor_advanced(sealed: Site) -> None:
     from voting_site.votes import all_votes
 
@@ -563,6 +567,7 @@ def test_backup_beside_an_online_election_is_neither_served_nor_advanced(sealed:
     assert "no longer possible" in desk.post("do/put-online/").alert
 
 
+@pytest.mark.e2e
 def test_damaged_vote_file_is_reported_and_vote_returns_to_its_address_with_accounts(
     sealed: Site, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -581,6 +586,7 @@ def test_damaged_vote_file_is_reported_and_vote_returns_to_its_address_with_acco
     caplog.clear()
 
 
+@pytest.mark.e2e
 def test_second_worker_neither_repeats_nor_hides_a_step_that_has_just_failed(
     sealed: Site, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -594,6 +600,7 @@ def test_second_worker_neither_repeats_nor_hides_a_step_that_has_just_failed(
     caplog.clear()
 
 
+@pytest.mark.e2e
 def test_mail_failure_is_no_longer_shown_once_the_election_has_finished(
     sealed: Site, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -605,6 +612,7 @@ def test_mail_failure_is_no_longer_shown_once_the_election_has_finished(
     caplog.clear()
 
 
+@pytest.mark.e2e
 def test_scheduler_and_unknown_trustee_address_list_no_other_elections(sealed: Site) -> None:
     with (
         patch("voting_site.votes.all_votes", side_effect=AssertionError),
@@ -615,6 +623,7 @@ def test_scheduler_and_unknown_trustee_address_list_no_other_elections(sealed: S
     assert not sealed.desk.step().alert
 
 
+@pytest.mark.e2e
 def test_two_requests_at_once_make_one_second_round(sealed: Site) -> None:
     from voting_site.desk import second_round
     from voting_site.desk.election_folders import DeskElection
@@ -690,6 +699,7 @@ def test_alerts_failures_and_ties_are_each_emailed_once(
     caplog.clear()
 
 
+@pytest.mark.e2e
 def test_open_test_election_is_deleted_with_its_accounts_but_a_real_one_is_not(sealed: Site) -> None:
     from voting_site.accounts.models import Account
     from voting_site.desk.status import ElectionStatus

@@ -46,6 +46,7 @@ def test_postal_columns_are_read_and_never_refuse_a_table(
     assert check_rows(table, election)[1] == []
 
 
+@pytest.mark.e2e
 def test_menus_choose_the_postal_address_and_the_voter_id_stays(at: Laptop) -> None:
     def account() -> dict[str, str]:
         return voter_import.accounts_of(DeskElection(at.office.folder))["7"]

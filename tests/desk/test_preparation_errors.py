@@ -50,6 +50,7 @@ def test_substitute_members_contest_is_linked_to_full_members_contest_of_same_co
     assert [one.substitutes_of for one in at.office.draft.contests] == [None, None, "full-members-2"]
 
 
+@pytest.mark.e2e
 def test_review_rejects_two_spellings_of_a_candidate_in_one_college(at: Laptop) -> None:
     at.open("council", QUESTION_TEMPLATES["works-council"](NOW))
     at.step("ballots/").press("Remove list 3").press("Remove list 2").press("Remove list 3").press(
@@ -60,6 +61,7 @@ def test_review_rejects_two_spellings_of_a_candidate_in_one_college(at: Laptop) 
     assert "Correct the candidates first" in at.press("This is correct").alert
 
 
+@pytest.mark.e2e
 def test_candidate_import_keeps_lists_absent_from_file(at: Laptop) -> None:
     at.begin("lists").save({"b0-0-seats": 2, "b0-0-0-name": "Avenir", "b0-0-0-people": "Ada Roy\nBo Duc"})
     at.step("ballots/").read(b"Liste;Nom\nLibres;Cy Lys\n")
@@ -94,6 +96,7 @@ def test_roll_reimport_removes_voters_only_after_confirmation(at: Laptop) -> Non
     assert voter_ids(folder) == ["1", "2"]
 
 
+@pytest.mark.e2e
 def test_works_council_list_with_more_candidates_than_seats_is_rejected(at: Laptop) -> None:
     assert (
         "“Avenir” has 2 names for 1 seat."
@@ -112,6 +115,7 @@ def test_review_rejects_stored_draft_with_more_list_candidates_than_seats(at: La
     assert at.press("This is correct").alert
 
 
+@pytest.mark.e2e
 def test_example_candidates_are_rejected_in_real_election(at: Laptop) -> None:
     at.open("made-up", QUESTION_TEMPLATES["board"](NOW).replace(mode="REAL"))
     assert "invented candidates" in at.step("review/").press("This is correct").text
@@ -125,12 +129,14 @@ def test_review_warns_of_more_seats_than_candidates(at: Laptop) -> None:
     assert "“Essai” has 9 seats and only 3 candidates" in at.step("review/").text
 
 
+@pytest.mark.e2e
 def test_import_and_review_warn_of_names_without_font(at: Laptop, monkeypatch) -> None:
     monkeypatch.setattr("evote.documents.missing_font_check._can_print", lambda _: False)
     assert "no font for 王芳" in at.begin("board").read("Nom\n王芳\n".encode()).text
     assert "fonts-noto" in at.save({"b0-0-seats": 1}).step("review/").text
 
 
+@pytest.mark.e2e
 def test_desk_forms_show_all_errors_at_once(at: Laptop) -> None:
     assert marked(at.begin("board").save()) == ["b0-0-seats", "b0-0-lines"]
     wrong = {
@@ -146,6 +152,7 @@ def test_desk_forms_show_all_errors_at_once(at: Laptop) -> None:
     assert "Give the election a name. Choose a kind of vote." in at.go("new/").save().alert
 
 
+@pytest.mark.e2e
 def test_numeric_birth_date_needs_no_semicolon_and_spelled_date_gets_hint(at: Laptop) -> None:
     at.begin("board").save(BOARD | {"b0-0-tie": "oldest-candidate", "b0-0-lines": "Ada 31 mai 1964"})
     assert "Put a semicolon between the name and the date." in at.alert
@@ -160,6 +167,7 @@ def test_numeric_birth_date_needs_no_semicolon_and_spelled_date_gets_hint(at: La
     ]
 
 
+@pytest.mark.e2e
 def test_spreadsheet_errors_use_template_column_names(at: Laptop) -> None:
     assert (
         "No column was recognised as “List”. No column was recognised as “Last name”."
@@ -185,6 +193,7 @@ def test_damaged_spreadsheet_cell_is_offered_for_correction(at: Laptop, cell: st
     assert "Zoé Duc" in at.fill({"3-first_name": "Zoé"}).press("Save the corrections").text
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("page", "newer", "stale"),
     [
@@ -211,6 +220,7 @@ def test_stale_tab_overwrites_newer_save_only_after_warning(
     assert office.draft != draft
 
 
+@pytest.mark.e2e
 def test_roll_correction_and_approval_from_stale_tab_are_rejected(at: Laptop) -> None:
     at.open("tabs", small_list_election(NOW))
     review, tab = at.step("review/").response, at.step("electors/").read(b"Nom;Mail\nA;x\n").response
@@ -221,6 +231,7 @@ def test_roll_correction_and_approval_from_stale_tab_are_rejected(at: Laptop) ->
     assert "changed in another tab" in at._show(review).press("This is correct").alert
 
 
+@pytest.mark.e2e
 def test_timetable_page_shows_earliest_tally_time(at: Laptop) -> None:
     assert "have yet to finish, by 17:20" in at.begin("board").step("hours/").text
     assert "have yet to finish, by 11:33" in at.save({"closes_hour": "11:13"}).text
@@ -240,6 +251,7 @@ def test_option_to_withhold_low_turnout_results_requires_ten_voters_on_roll(at: 
     assert not office.draft.contests[0].accept_small
 
 
+@pytest.mark.e2e
 def test_results_are_withheld_unless_organiser_consents_when_voter_weights_reveal_votes(at: Laptop) -> None:
     office = at.open("weights", QUESTION_TEMPLATES["referendum"](NOW))
     at.step("electors/").read(roll(*(2**power for power in range(8)))).press("Yes, weight the votes")

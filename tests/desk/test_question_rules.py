@@ -37,6 +37,7 @@ def test_motion_text_and_attachment_can_be_saved_and_removed(at: Laptop) -> None
     assert (question.details, question.attachment) == (None, None)
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("fields", "rule"),
     [
@@ -61,12 +62,14 @@ def test_non_fraction_threshold_is_rejected(english, typed: str) -> None:
         majority_quorum_fields.parse("1/2", typed, "place")
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("fields", [{"abstention": True}, {"lines": "Yes\nAbstention\nNo"}])
 def test_motion_form_saves_abstention_option(at: Laptop, fields: dict[str, object]) -> None:
     question = motion(at, **fields)
     assert (question.abstentions, len(question.options)) == (("abstention",), 3)
 
 
+@pytest.mark.e2e
 def test_abstention_checkbox_adds_and_removes_extra_abstention_option(at: Laptop) -> None:
     motion(at, abstention=True)
     (question,) = (
@@ -102,6 +105,7 @@ def test_answer_named_blank_is_rejected(at: Laptop) -> None:
     assert "The blank vote is added for you, and counted apart." in at.alert
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("stored", [False, True])
 def test_majority_election_replaces_empty_selection_with_blank_option(at: Laptop, stored: bool) -> None:
     if stored:
@@ -117,6 +121,7 @@ def test_majority_election_replaces_empty_selection_with_blank_option(at: Laptop
     assert (question.least, question.blank) == (1, True)
 
 
+@pytest.mark.e2e
 def test_list_affiliation_and_vote_split_between_unions_survive_later_saves(at: Laptop) -> None:
     office = at.open("joint", small_list_election(NOW))
     assert "each union and its share" in at.step("ballots/").save({"b0-0-0-unions": "Alpha 70"}).alert
@@ -150,6 +155,7 @@ def test_question_without_candidates_requires_separate_contest(at: Laptop) -> No
     assert "a ballot of their own" in at.save().alert
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("kind", "heading"),
     [

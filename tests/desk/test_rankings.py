@@ -39,12 +39,14 @@ def refused_at(at: Desk) -> list[str]:
     return [link["href"].removeprefix("#") for link in at.page.select("[role=alert] a")]
 
 
+@pytest.mark.e2e
 def test_limits_are_stated_with_the_template_and_in_the_form(at: Laptop) -> None:
     for text in (at.go("new/").text, at.begin("ranking", trial=False).text):
         for limit in ("2 to 17 options", "fewer than 20 voters", "no weights", "no single transferable vote"):
             assert limit in text
 
 
+@pytest.mark.e2e
 def test_ranking_of_people_keeps_method_seats_ages_and_text(at: Laptop) -> None:
     lines = "Ada Roy ; 31/05/1984\nBo Duc ; 30/01/1950\nCy Lys ; 20/02/1970"
     typed = fields(
@@ -68,6 +70,7 @@ def test_judgment_of_proposals_is_added_and_keeps_texts_grades_and_files(at: Lap
     assert "Grades, the best first: A+, A, B." in at.step("review/").text
 
 
+@pytest.mark.e2e
 def test_options_change_between_people_and_proposals(at: Laptop) -> None:
     at.begin("ranking").save(fields(lines=PEOPLE))
     for chosen, people in (("proposals", 0), ("people", 3)):
@@ -75,6 +78,7 @@ def test_options_change_between_people_and_proposals(at: Laptop) -> None:
         assert sum(len(option.candidates) for option in at.office.draft.options) == people
 
 
+@pytest.mark.e2e
 def test_option_that_is_nobody_stays_so_among_people(at: Laptop) -> None:
     name, question = (draft := QUESTION_TEMPLATES["ranking"](NOW)).question("presidence")
     question = question.replace(options=[*question.options, Option.make(id="none", name="Aucun ; revoter")])
@@ -126,6 +130,7 @@ def test_ballot_size_is_checked_on_reading_and_with_other_questions(at: Laptop) 
     assert (refused_at(at), "too large" in at.alert) == (["b0-0-lines"], True)
 
 
+@pytest.mark.e2e
 def test_ranking_is_refused_at_once_on_a_ballot_of_several_units(at: Laptop) -> None:
     (contest,) = (draft := QUESTION_TEMPLATES["board"](NOW)).contests
     contest = contest.replace(sections=[{"id": name, "name": name} for name in "ab"])
@@ -148,6 +153,7 @@ def test_weights_are_refused_on_the_page_of_electors_and_can_be_ignored(at: Lapt
     assert [voter.slots[0].weight for voter in at.office.voters()] == [1, 1]
 
 
+@pytest.mark.e2e
 def test_review_refuses_a_ranking_added_to_a_weighted_roll_from_a_terminal(at: Laptop) -> None:
     at.open("weights", QUESTION_TEMPLATES["board"](NOW)).import_roll(WEIGHTED)
     assert (
@@ -156,6 +162,7 @@ def test_review_refuses_a_ranking_added_to_a_weighted_roll_from_a_terminal(at: L
     assert at.press("This is correct").alert == "Correct the electors first."
 
 
+@pytest.mark.e2e
 def test_rule_survives_a_time_without_candidates(at: Laptop) -> None:
     assert saved(at.begin("judgment").save(fields(nobody=True, grades="A\nB", seats=2))).options == ()
     at.step("ballots/").save(fields(nobody=False, lines=PEOPLE))

@@ -72,6 +72,7 @@ def test_desk_shows_messages_sent_by_test_site_and_stops_site_on_election_transf
         assert not site.is_running
 
 
+@pytest.mark.e2e
 def test_local_test_site_prints_working_sign_in_code_to_stdout(stage, tmp_path, capsys) -> None:
     with laptop(stage("open")) as at:
         from voting_site.desk import election_folders

@@ -69,6 +69,7 @@ def test_substitutes_never_join_the_full_members(at, tmp_path, kind) -> None:
         assert where.draft.contests[1].substitutes_of == where.draft.contests[0].id
 
 
+@pytest.mark.e2e
 def test_file_without_substitutes_says_so(at, office) -> None:
     assert "nobody for suppleants" in both(at, office, "members-only.csv")
     assert "nobody for: Substitutes" in at.text
@@ -103,6 +104,7 @@ def test_ordinals_order_a_list_and_a_rank_given_twice_is_refused(at, tmp_path) -
     assert names(office) == names(at.office) == [["Roux", "Petit", "Vert"]]
 
 
+@pytest.mark.e2e
 def test_unknown_headings_are_chosen_and_reading_again_undoes_the_first_reading(at, office, tmp_path) -> None:
     (file := tmp_path / "odd.csv").write_bytes(ODD)
     assert "--column list=B" in run("lists", "import", office.folder, file).output
@@ -134,6 +136,7 @@ def test_unknown_headings_are_chosen_and_reading_again_undoes_the_first_reading(
         assert not any(b"05/1964" in path.read_bytes() for path in where.folder.rglob("*") if path.is_file())
 
 
+@pytest.mark.e2e
 def test_large_file_is_chosen_again_with_its_columns(at, monkeypatch) -> None:
     monkeypatch.setattr(candidates_upload, "_MAX_CARRIED_BYTES", 10)
     assert "choose the same file again" in at.begin("works-council").read(ODD).text

@@ -82,6 +82,7 @@ def test_unreadable_sample_is_refused_with_its_cause(at, office, name, cause) ->
     assert office.voters() == at.office.voters() == []
 
 
+@pytest.mark.e2e
 def test_failed_lookup_of_an_address_is_corrected_on_the_desk_and_irrelevant_to_the_command(
     at, office
 ) -> None:
@@ -101,6 +102,7 @@ def test_weights_are_reported_and_the_desk_asks_first(at, office) -> None:
     assert weights(office) == [4]
 
 
+@pytest.mark.e2e
 def test_empty_weight_is_not_taken_for_one(at, office) -> None:
     assert "line 3: weight is empty" in both(at, office, "weight-missing.csv").stderr
     assert faults(at.press("Yes, weight the votes")) == ["3-weight"]
@@ -114,6 +116,7 @@ def test_hidden_rows_can_be_left_out(at, office) -> None:
     assert list(ballots(at.office)) == list(ballots(office)) == IDS[::2]
 
 
+@pytest.mark.e2e
 def test_person_chooses_among_several_sheets(at, office, tmp_path) -> None:
     head = ["Matricule", "Nom", "Mail"]
     (file := tmp_path / "two.xlsx").write_bytes(as_xlsx([head, [1, "A"]], [head, [2, "B"], ["Total", 1]]))

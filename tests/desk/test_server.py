@@ -7,6 +7,7 @@ import json
 from datetime import timedelta
 from pathlib import Path
 
+import pytest
 import time_machine
 from django.core.handlers.wsgi import LimitedStream
 from django.utils import timezone
@@ -46,6 +47,7 @@ def test_server_draft_can_be_renamed_previewed_downloaded_and_deleted(tmp_path: 
         assert office.go("files/desk.css").response.headers["Content-Type"] == "text/css"
 
 
+@pytest.mark.e2e
 def test_upload_may_outlast_the_session_which_then_expires_as_usual(tmp_path: Path, monkeypatch) -> None:
     with server(tmp_path) as office, time_machine.travel(started := timezone.now(), tick=False) as clock:
         from voting_site.sign_in.sessions import SessionStore

@@ -84,6 +84,7 @@ def test_rehearsal_is_removed_after_a_week_or_with_its_draft(desk: Desk) -> None
     assert remains(desk) == (0, 0, [])
 
 
+@pytest.mark.e2e
 def test_rehearsal_that_fails_to_start_says_so_and_leaves_nothing(desk: Desk) -> None:
     with patch(
         "voting_site.desk.hosted.rehearsal.sync_accounts", side_effect=StorageError("The disk is full.")

@@ -47,6 +47,7 @@ def test_transfer_file_is_accepted_only_intact_once_and_without_key_shares(stage
         assert "Open the vote" in at.follow("The site never received it").press("Take it back").text
 
 
+@pytest.mark.e2e
 def test_transfer_of_open_real_election_to_server_cannot_be_undone(stage, monkeypatch) -> None:
     with laptop(stage("open")) as at:
         from voting_site.desk.status import ElectionStatus

@@ -37,6 +37,7 @@ def start_ceremony(at: Laptop, **changed: str) -> Office:
     return office
 
 
+@pytest.mark.e2e
 def test_desk_ceremony_opens_vote_and_gives_each_trustee_a_key_share(stage) -> None:
     machine = stage("open")
     shares = sorted(str(one.parent.relative_to(machine)) for one in machine.rglob("*.share"))
@@ -115,6 +116,7 @@ def test_remarks_for_minutes_are_autosaved_and_survive_desk_restart(stage) -> No
         assert at.field("text").text.strip() == "Un électeur"
 
 
+@pytest.mark.e2e
 def test_wizard_ignores_stale_or_invalid_answer(at: Laptop) -> None:
     start_ceremony(at)
     first = at.response
@@ -124,12 +126,14 @@ def test_wizard_ignores_stale_or_invalid_answer(at: Laptop) -> None:
     assert "Where do the share files go" in at.post("do/ceremony/").text
 
 
+@pytest.mark.e2e
 def test_declining_election_summary_ends_ceremony_without_key(at: Laptop) -> None:
     office = start_ceremony(at)
     assert "Start the session" in at.press("No").text
     assert not is_key_dealt(office.folder)
 
 
+@pytest.mark.e2e
 def test_desk_ignores_action_that_is_not_due(at: Laptop) -> None:
     at.open("early", small_list_election(NOW))
     for deed in ("tally", "minutes", "trustee", "count-rehearsal", "serve", "put-online", "unknown"):
@@ -179,6 +183,7 @@ def test_wizard_draws_list_order_by_commit_and_reveal(at: Laptop) -> None:
     assert not at.step("ballots/").press("Remove list 2").save().press("Take them off").office.draft.drawings
 
 
+@pytest.mark.e2e
 def test_abandoned_download_does_not_delete_key_share(dealt: Laptop) -> None:
     at, office = dealt, dealt.office
     at.press("Resume the session").press("Anne Lefèvre (president) takes their share").press(
@@ -222,6 +227,7 @@ def test_trustee_can_supply_key_share_by_upload_path_or_usb_drive(stage) -> None
         assert "Signed by Samir Roux" in at.text
 
 
+@pytest.mark.e2e
 def test_desk_on_trustee_machine_hides_organiser_pages_and_lets_trustee_sign(stage, tmp_path) -> None:
     office = Office(stage("dealt") / "Elections" / "dealt")
     with pytest.raises(StateError, match="Signatures are missing"):
@@ -296,6 +302,7 @@ def test_desk_serves_result_documents_but_returns_404_for_other_files_and_key_sh
         assert at.step("session/share").response.status_code == 404
 
 
+@pytest.mark.e2e
 @pytest.mark.usefixtures("sealed_here_before")
 def test_one_drawing_orders_lists_of_both_works_council_contests(at: Laptop) -> None:
     office = at.open("council", renamed(QUESTION_TEMPLATES["works-council"](NOW)).replace(mode="REAL"))

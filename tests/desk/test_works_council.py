@@ -65,6 +65,7 @@ def test_second_round_created_outside_desk_inherits_voter_emails(stage) -> None:
         assert DeskElection(at.office.folder).notes.organiser == "Ateliers"
 
 
+@pytest.mark.e2e
 def test_unrelated_election_with_second_round_style_origin_is_not_treated_as_second_round(stage) -> None:
     with laptop(stage("council")) as at:
         origin = at.go(works_council.PAGE).office.draft.origin

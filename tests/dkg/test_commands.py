@@ -178,6 +178,7 @@ def test_dkg_blame_rejects_reveal_messages_of_another_attempt() -> None:
         first.merged_with(second)
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("line", "until", "words"),
     [

@@ -78,6 +78,7 @@ def test_pages_have_no_python_block_without_a_test() -> None:
     assert (len(blocks(EMBED)), len(blocks(TUTORIAL))) == (8, 5)
 
 
+@pytest.mark.e2e
 def test_example_device_casts_once_and_only_in_the_announced_election(toy_vote, monkeypatch, capsys) -> None:
     Path("users.json").write_text('{"1001": "code"}')
     settings = {"ELECTION": "election", "USERS": "users.json", "SECRET": "s", "HOST": "vote.example.org"}
@@ -247,6 +248,7 @@ def test_guide_flask_excerpts_take_the_vote_of_the_voter_in_the_session() -> Non
         assert box.turnout() == {"council": 1}
 
 
+@pytest.mark.e2e
 @pytest.mark.usefixtures("toy_vote")
 def test_guide_casts_from_a_coroutine() -> None:
     code = compile(block(EMBED, "cast_async"), "embed.md", "exec", ast.PyCF_ALLOW_TOP_LEVEL_AWAIT)

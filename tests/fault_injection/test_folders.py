@@ -96,6 +96,7 @@ def test_verification_ignores_os_junk_files_but_reports_unknown_record_file(befo
     assert {one.subject for one in audit_record("e/record").failures} == {"sums/old.json"}
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize(
     "step", ["integrity", "publish", pytest.param("close", marks=pytest.mark.resilience)]
 )
@@ -159,6 +160,7 @@ def test_files_written_by_root_keep_election_folders_owner(before, first) -> Non
     assert Path("e/record/end.json").stat().st_mode & 0o777 == 0o644
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize(
     "wrong", ["stick", *(pytest.param(one, marks=pytest.mark.resilience) for one in ("e/record", "mistyped"))]
 )
@@ -207,6 +209,7 @@ def test_world_readable_secrets_are_made_private_or_reported(before, monkeypatch
     assert Step("status e").run().err == ""
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le", "utf-16-be"])
 @pytest.mark.parametrize("step", ["roll import", "ceremony check", "tally finish e --signed"])
 def test_commands_accept_text_files_in_windows_notepad_encodings(before, step, encoding) -> None:

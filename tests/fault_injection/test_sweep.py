@@ -48,6 +48,7 @@ def try_faults(snapshots: list[Path], folder: Path, place: int, faults: int) -> 
             assert outcome in PASSED, (STEPS[place].name, point)
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("step", SAMPLE)
 def test_system_fault_in_main_election_steps_gives_normal_or_inconclusive_result(
     snapshots, tmp_path, step

@@ -41,6 +41,7 @@ def failing(name: str, call: str = "open", error: str = "EMFILE", within: str = 
     )
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize(
     ("step", "fault"),
     [
@@ -162,6 +163,7 @@ def test_damaged_share_destruction_statement_blocks_withdrawing_minutes(before) 
     assert "may have been destroyed" in step.run().err
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("act", ["open e", "amend apply", "close"])
 def test_interrupted_opening_amendment_or_closing_raises_no_alert_and_can_be_rerun(before, act) -> None:
     step = before(act)
@@ -206,6 +208,7 @@ def test_second_verifier_gives_no_verdict_on_html_response(status) -> None:
     assert (run.returncode, json.loads(run.stdout)["verified"]) == (3, None)
 
 
+@pytest.mark.resilience
 def test_second_verifier_gives_no_verdict_when_worker_is_killed(before) -> None:
     before("verify e/record --json")
 
@@ -259,6 +262,7 @@ def test_cli_exits_without_traceback_on_broken_streams_or_descriptor_limit(
     assert "Exception" not in run.stderr
 
 
+@pytest.mark.resilience
 @pytest.mark.parametrize("file", ["record/.checkpoint", "entries/000.p/."])
 @pytest.mark.parametrize("step", ["publish", "integrity"])
 def test_interrupted_publication_does_not_make_record_invalid(before, step, file) -> None:

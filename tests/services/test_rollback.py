@@ -148,6 +148,7 @@ def test_rollback_check_uses_consistent_snapshot_during_concurrent_cast(
         assert box.turnout() == {CONTEST: 2}
 
 
+@pytest.mark.resilience
 def test_casting_is_not_blocked_while_another_worker_counts_ballots_at_startup(tmp_path, monkeypatch) -> None:
     folder = polling_place(tmp_path / "e", VOTERS, ("", ""))
     ballots, count = encrypted(folder, 2), SqlBox.count

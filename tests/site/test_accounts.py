@@ -46,6 +46,7 @@ def load(site: LocalSite, people: object, *options: str) -> str:
         return str(refusal)
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("number", ["12345", "75-12345", "75/12 345", "10000000001", "8 10 000 000 001"])
 def test_sign_in_accepts_either_professional_number_in_common_formats(site: LocalSite, number: str) -> None:
     anna = Stranger(site)
@@ -68,6 +69,7 @@ def test_sign_in_form_asks_for_number_type_that_accounts_have(site: LocalSite) -
         assert stranger.enters(stranger.code_of(ANNA | {"number": ANNA[known]}))
 
 
+@pytest.mark.e2e
 def test_account_reload_signs_out_changed_and_removed_voters(site: LocalSite) -> None:
     browsers = [signed_in(site, one) for one in (ANNA, HUGO, LINA)]
     waiting = Stranger(site)
@@ -83,6 +85,7 @@ def test_account_reload_signs_out_changed_and_removed_voters(site: LocalSite) ->
     assert signed_in(site, HUGO)
 
 
+@pytest.mark.e2e
 def test_account_reload_can_swap_two_voter_ids(site: LocalSite) -> None:
     swapped = [
         ANNA | {"identifier": HUGO["identifier"]},
@@ -94,6 +97,7 @@ def test_account_reload_can_swap_two_voter_ids(site: LocalSite) -> None:
     assert all(signed_in(site, one) for one in swapped[:2])
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("column", ["voter", "identifier", "openid"])
 def test_duplicate_account_rows_are_reported_and_nothing_is_loaded(site: LocalSite, column: str) -> None:
     anna = signed_in(site, ANNA)
@@ -109,6 +113,7 @@ def test_added_account_conflicting_with_existing_account_is_rejected(site: Local
     assert f"Voter 1006 has the same {column} as the account of voter 1001. Nothing was loaded." in said
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("every", [29, pytest.param(1, marks=pytest.mark.e2e)])
 def test_account_table_loads_identically_in_every_spreadsheet_format(
     site: LocalSite, tmp_path: Path, every: int
@@ -174,6 +179,7 @@ def test_published_file_responses_have_security_headers_even_on_404(site: LocalS
         assert "script-src 'none'" in answer.headers["content-security-policy"]
 
 
+@pytest.mark.e2e
 def test_partial_account_table_requires_add_or_all_option(site: LocalSite) -> None:
     anna = signed_in(site, ANNA)
     new = PAUL | {"voter": "1005", "identifier": "ZOEA2B3C", "openid": "zoe"}
@@ -380,6 +386,7 @@ def test_mail_merge_is_sorted_by_last_name(site: LocalSite, tmp_path: Path) -> N
     ]
 
 
+@pytest.mark.e2e
 def test_recovered_voter_id_is_texted_only_to_voters_without_email(site: LocalSite) -> None:
     load(site, [ANNA | {"email": ""}, HUGO, LINA, PAUL])
     for one, by_text in ((ANNA, True), (HUGO, False)):

@@ -74,6 +74,7 @@ def test_session_code_and_page_token_of_one_vote_are_refused_by_another(
     assert "Hello Anna" in asking.visit("/e/a/sign-in/code/").fill(code=code).press("Sign in").text
 
 
+@pytest.mark.e2e
 def test_rate_limit_of_a_number_counts_within_its_vote(votes: ManyVotes, monkeypatch) -> None:
     monkeypatch.setattr("voting_site.sign_in.views.MAX_CODES", 1)
     first, second = votes.add("a"), votes.add("b")
@@ -134,6 +135,7 @@ def test_help_desk_cannot_act_on_an_account_of_another_vote(votes: ManyVotes) ->
     )
 
 
+@pytest.mark.e2e
 def test_organiser_sees_totals_and_help_desk_but_no_attendance(start_votes: Callable[..., ManyVotes]) -> None:
     votes = start_votes(root=True)
     vote, organiser = votes.add("a"), made_officer(votes, "organiser", "--role", "organiser")
@@ -185,6 +187,7 @@ def test_commands_work_on_the_named_vote_and_refuse_to_guess(votes: ManyVotes, c
     assert ("/e/b/: Voters without an account: 28 of 28" in said, "/e/a/" in said) == (True, False)
 
 
+@pytest.mark.e2e
 def test_later_vote_of_the_same_name_inherits_no_account_session_or_officer(votes: ManyVotes) -> None:
     from django.contrib.sessions.models import Session
 

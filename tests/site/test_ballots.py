@@ -65,6 +65,7 @@ def test_voter_casts_each_ballot_once_and_site_stores_no_receipt(
     assert anna.press(anna.page.select_one("main button.onward")).path == "/signed-out/"
 
 
+@pytest.mark.e2e
 def test_ballot_page_is_served_only_to_eligible_voters(site: LocalSite) -> None:
     address = f"/scrutins/{site.place}/csn/"
     assert Stranger(site).visit(address).path == "/sign-in/"
@@ -81,6 +82,7 @@ def test_ballot_page_is_served_only_to_eligible_voters(site: LocalSite) -> None:
     )  # of ballots that a browser keeps
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("stage", "moment", "told", "state"),
     [
@@ -144,6 +146,7 @@ def test_contest_is_marked_in_progress_only_after_ballot_page_is_opened(site: Lo
         assert colours(signed_in(site, ANNA))[1] == "progress"
 
 
+@pytest.mark.e2e
 def test_ballot_page_after_voting_confirms_vote_and_explains_no_receipt_reissue(
     site: LocalSite,
 ) -> None:
@@ -174,6 +177,7 @@ def test_sign_out_page_lists_recorded_and_missing_votes(site: LocalSite, meanwhi
     assert "Lemaire" not in anna.response.text
 
 
+@pytest.mark.e2e
 def test_sign_out_page_says_unknown_when_vote_status_is_unavailable(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -194,6 +198,7 @@ def test_sign_out_page_says_unknown_when_vote_status_is_unavailable(
     assert not hugo.is_signed_in()
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(("fields", "seconds"), [({}, 120), ({"idle": ""}, 720)])
 def test_sign_out_page_stops_listing_contests_after_timeout(
     site: LocalSite, fields: dict[str, str], seconds: int
@@ -218,6 +223,7 @@ def test_kiosk_sign_out_page_lists_only_contests_not_voted_then_returns_home(
     assert anna.post("/sign-out/", page_voter=token).url.path == "/"  # «back» sends the form again
 
 
+@pytest.mark.e2e
 def test_french_voter_pages_use_plain_voter_vocabulary(site: LocalSite) -> None:
     lina = signed_in(site, LINA).visit("/scrutins/?lang=fr")
     assert "Vous avez un vote à effectuer." in lina.text
@@ -228,6 +234,7 @@ def test_french_voter_pages_use_plain_voter_vocabulary(site: LocalSite) -> None:
     assert "Copier le code de vérification" in ballot
 
 
+@pytest.mark.e2e
 def test_suspended_contest_hides_ballot_form_and_shows_on_bureau_page(site: LocalSite) -> None:
     office = Office(site.election)
     office.suspend("csn", reason="A list was shown with the wrong name")
@@ -249,6 +256,7 @@ def test_copied_ballot_report_is_logged_without_voter_name(
     assert "Anna" not in caplog.text
 
 
+@pytest.mark.e2e
 def test_voter_session_expires_after_ten_idle_minutes(site: LocalSite) -> None:
     anna = signed_in(site, ANNA)
     for seconds, lasts in ((599, True), (599, True), (600, False)):
@@ -262,6 +270,7 @@ def test_session_cookie_is_httponly_secure_and_not_persistent(site: LocalSite) -
     assert cookie.split("; ")[1:] == ["HttpOnly", "Path=/", "SameSite=Lax", "Secure"]
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("fields", "told", "erased"),
     [
@@ -289,6 +298,7 @@ def test_expired_session_cannot_end_other_sessions(site: LocalSite) -> None:
     assert elsewhere.is_signed_in()
 
 
+@pytest.mark.e2e
 def test_profile_masks_phone_number_and_omits_voter_id(site: LocalSite) -> None:
     told = signed_in(site, ANNA).visit("/scrutins/").follow("My profile").text
     assert "+33 • •• •• •• 01" in told

@@ -121,6 +121,7 @@ def test_copied_ballot_emails_one_alert_without_voter_name(site: LocalSite, memb
     assert "Besson" not in alert.body
 
 
+@pytest.mark.e2e
 def test_attendance_lookup_needs_exact_number_and_is_logged_and_rate_limited(
     site: LocalSite, member: Stranger
 ) -> None:
@@ -145,6 +146,7 @@ def test_attendance_lookup_needs_exact_number_and_is_logged_and_rate_limited(
         assert anybody.post(LOOKS, voter="1003").url.path == "/office/sign-in/"
 
 
+@pytest.mark.e2e
 def test_attendance_lookup_is_rejected_after_closing(site: LocalSite, member: Stranger) -> None:
     close(site.folder)
     told = words(member.post(LOOKS, voter="1003"))
@@ -174,6 +176,7 @@ def test_bureau_page_highlights_current_election_step(
     assert [one.text for one in member.page.select(".way .now strong")] == ([step] if step else [])
 
 
+@pytest.mark.e2e
 def test_bureau_page_warns_of_missing_alert_address_and_overdue_check(
     start_site: Callable[..., LocalSite],
 ) -> None:
@@ -198,6 +201,7 @@ def test_interrupted_integrity_check_is_reported_as_inconclusive(
     assert site.mails_to(BUREAU)[0].subject.endswith("A check needs attention")
 
 
+@pytest.mark.e2e
 def test_integrity_check_runs_when_due_and_failed_alert_email_is_retried(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -289,6 +293,7 @@ def points(member: Stranger) -> list[tuple[str, bool]]:
     return [(text_of(one), bool(one.strong)) for one in member.visit("/bureau/").page.select(".notice li")]
 
 
+@pytest.mark.e2e
 def test_bureau_page_lists_recent_findings_with_severe_ones_first(site: LocalSite, member: Stranger) -> None:
     report(site, 3 * 86_400, "of an earlier check", actor="member")
     report(site, 2 * 86_400, "notice", actor="member")
@@ -329,6 +334,7 @@ def test_bureau_page_counts_unsent_sign_in_codes_and_recent_officer_actions(
     ]
 
 
+@pytest.mark.e2e
 def test_bureau_timeline_and_turnout_chart_end_at_closing(site: LocalSite) -> None:
     from voting_site.elections.registry import served_elections
     from voting_site.office.turnout import by_hour

@@ -175,6 +175,7 @@ def test_site_shows_organiser_name_colour_and_emblem(visitor: httpx.Client) -> N
     assert (emblem.content, emblem.headers["Content-Type"]) == (EMBLEM, "image/svg+xml")
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("path", "text"),
     [

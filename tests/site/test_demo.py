@@ -36,6 +36,7 @@ def mocks(monkeypatch: pytest.MonkeyPatch) -> Iterator[SimpleNamespace]:
         yield mocks
 
 
+@pytest.mark.e2e
 def test_site_demo_creates_and_serves_election(mocks: SimpleNamespace, tmp_path: Path) -> None:
     def visit(*_: object, host: str, port: int, **__: object) -> None:
         assert host == "127.0.0.1"

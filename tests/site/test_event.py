@@ -71,6 +71,7 @@ def test_multi_election_site_shows_status_of_open_election_with_earliest_deadlin
     assert first(("open", 1, 4), ("open", 1, 3)) == ("open", 1, 3)
 
 
+@pytest.mark.e2e
 def test_ballot_check_page_flags_which_elections_are_tallied(
     start_site: Callable[..., LocalSite],
 ) -> None:

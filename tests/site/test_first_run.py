@@ -75,6 +75,7 @@ def settings_page(first_page: Tab) -> Tab:
     return fill_in(first_page).press(SEND).follow("Settings")
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("options", "environment", "expected"),
     [
@@ -92,6 +93,7 @@ def test_serve_makes_site_in_empty_folder(tmp_path: Path, options, environment, 
     assert not [file for file in tmp_path.rglob("*") if file.is_file() and token in file.read_bytes()]
 
 
+@pytest.mark.e2e
 def test_serve_reports_unwritable_set_up_token_in_one_sentence(tmp_path: Path) -> None:
     serve(tmp_path)
     with (
@@ -111,6 +113,7 @@ def test_serve_refuses_other_files_bad_host_and_changed_host(tmp_path: Path) -> 
     assert [path.name for path in tmp_path.iterdir()] == ["site"]
 
 
+@pytest.mark.e2e
 def test_restart_before_set_up_replaces_the_address(tmp_path: Path) -> None:
     old, new = (address_in(serve(tmp_path, "--host", HOST)) for _ in range(2))
     with configured({FOLDER: str(tmp_path)}):
@@ -119,6 +122,7 @@ def test_restart_before_set_up_replaces_the_address(tmp_path: Path) -> None:
         assert "Set up your voting site" in tab.visit(new).text
 
 
+@pytest.mark.e2e
 def test_set_up_page_creates_organiser_and_works_once(
     first_page: Tab, smtp: ScriptedSmtp, tmp_path: Path
 ) -> None:
@@ -149,6 +153,7 @@ def test_restart_after_set_up_prints_no_set_up_address(tmp_path: Path) -> None:
     assert address_in(serve(tmp_path)) == "http://localhost:8000/office/"
 
 
+@pytest.mark.e2e
 def test_set_up_page_names_each_mistake_and_keeps_what_was_typed(first_page: Tab, smtp: ScriptedSmtp) -> None:
     for changed, said in (
         ({"code": ""}, "required"),
@@ -178,6 +183,7 @@ def test_set_up_page_names_each_mistake_and_keeps_what_was_typed(first_page: Tab
     assert first_page.press(SEND).path == "/office/desk/new/"
 
 
+@pytest.mark.e2e
 def test_changed_settings_apply_without_restart(settings_page: Tab, smtp: ScriptedSmtp) -> None:
     assert MAIL_PASSWORD not in settings_page.response.text
     assert "valid email" in settings_page.fill(alerts_to="a@example.org, b").press(SEND).text
@@ -197,6 +203,7 @@ def test_saved_mail_password_is_not_sent_to_another_server(settings_page: Tab, s
     assert "AUTH" not in smtp.verbs
 
 
+@pytest.mark.e2e
 def test_new_site_refuses_relay_without_tls(first_page: Tab, smtp: ScriptedSmtp) -> None:
     smtp.offers = []
     assert "no encryption" in fill_in(first_page, mail_user="", mail_port="25").press(SEND).text

@@ -300,6 +300,7 @@ def test_compare_command_fails_for_site_of_another_election(site: LocalSite) -> 
         assert "The site shows another election." in evote_site("compare", site.url, "0" * 64, status=1)
 
 
+@pytest.mark.e2e
 def test_software_page_digests_match_version_output_and_served_files(site: LocalSite) -> None:
     visitor = Stranger(site).http
     page = visitor.get("/program/").text

@@ -46,6 +46,7 @@ def window(page: pypdfium2.PdfPage) -> str:
     return words(page, 90, 34, 210, 100)
 
 
+@pytest.mark.e2e
 def test_each_page_has_one_voters_secrets_outside_the_window() -> None:
     with override_settings(SUPPORT_PHONE="01 99 00 12 34"), printed(ADA, BO) as document:
         assert [window(page) for page in document] == ["Ada Roy 3 rue Haute 69001 Lyon", "Bo Duc"]
@@ -90,6 +91,7 @@ def test_markup_stays_text() -> None:
     assert "= Title - #panic" in text
 
 
+@pytest.mark.e2e
 def test_letter_is_in_the_active_language() -> None:
     with translation.override("fr"), printed(BO) as document:
         assert "Dans le champ « Matricule »" in words(document[0])

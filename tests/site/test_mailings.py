@@ -92,6 +92,7 @@ def test_organisers_text_stays_text_in_headers_bodies_pages_and_letters(start_si
     assert MARKUP in letter.get_textpage().get_text_bounded()
 
 
+@pytest.mark.e2e
 def test_reminder_goes_to_those_who_have_not_voted_when_its_turn_comes(site) -> None:
     from voting_site.mailings.scheduling import start_due_mailings
     from voting_site.outbox.models import Message
@@ -110,6 +111,7 @@ def test_reminder_goes_to_those_who_have_not_voted_when_its_turn_comes(site) -> 
     assert "within an hour" in page.follow("Write a reminder").press(SEND).text
 
 
+@pytest.mark.e2e
 def test_reminder_leaves_no_trace_of_a_voter_even_if_it_bounces(site, caplog) -> None:
     from django.contrib.auth.models import User
 
@@ -149,6 +151,7 @@ def test_reminder_to_everybody_is_queued_once_despite_an_interruption(site, monk
     assert recipients() == ["anna", "hugo", "lina", "paul"]
 
 
+@pytest.mark.e2e
 def test_only_the_latest_of_two_overdue_reminders_is_sent(site) -> None:
     with patch("voting_site.mailings.control.LEAST_APART", timedelta()):
         for subject in ("First", "Second"):

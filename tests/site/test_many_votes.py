@@ -48,6 +48,7 @@ def run(coroutine) -> object:
         return pool.submit(asyncio.run, coroutine).result()
 
 
+@pytest.mark.e2e
 def test_vote_is_served_below_its_address_from_the_next_request_until_taken_offline(votes: ManyVotes) -> None:
     from voting_site.vote_removal import take_offline
 
@@ -71,6 +72,7 @@ def test_vote_is_served_below_its_address_from_the_next_request_until_taken_offl
     assert {visitor.http.get(path).status_code for path in ("/e/a/", f"{api}/election", minutes.url)} == {404}
 
 
+@pytest.mark.e2e
 def test_root_lists_current_and_past_votes_in_their_own_zones_without_opening_a_database(
     votes: ManyVotes,
 ) -> None:
@@ -158,6 +160,7 @@ def test_damaged_file_of_a_vote_never_raises_nor_gives_it_the_roots_accounts(vot
         assert (found := find_vote("a")) is None or len(found.key) == 12
 
 
+@pytest.mark.e2e
 def test_publication_tasks_follow_votes_and_finished_ones_keep_no_database_open(votes: ManyVotes) -> None:
     from voting_site.elections.ballot_publication_tasks import Publishers, publishing_all_votes
     from voting_site.elections.registry import close_unused_boxes
@@ -235,6 +238,7 @@ def test_election_that_a_released_desk_put_online_stays_at_the_root_with_its_acc
     assert (root_vote().number_name, anna.is_signed_in()) == ("Matricule", True)
 
 
+@pytest.mark.e2e
 def test_compare_command_finds_a_vote_by_its_address_or_in_the_list(votes: ManyVotes, monkeypatch) -> None:
     votes.add("a", "questions")
     vote = votes.add("b")
@@ -282,6 +286,7 @@ def test_server_held_key_is_stated_on_every_voter_page_and_nothing_promises_secr
     assert WARNING not in text_of(Stranger(votes.site).visit(votes.add("b").path).page.body)
 
 
+@pytest.mark.e2e
 def test_vote_shows_its_own_text_pages_or_else_the_sites(
     start_votes: Callable[..., ManyVotes], tmp_path
 ) -> None:

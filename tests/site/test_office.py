@@ -59,6 +59,7 @@ def test_initial_officer_password_is_single_use(site: LocalSite) -> None:
     assert signing_in(site, username="garnier", password=PASSWORD).path == "/bureau/"
 
 
+@pytest.mark.e2e
 def test_recreated_officer_loses_session_password_and_former_role(site: LocalSite, member: Stranger) -> None:
     made = site.manage("make_officer", "member", "--role", "help-desk", "--password-alone")
     assert member.visit("/bureau/").path == "/office/sign-in/"
@@ -103,6 +104,7 @@ def test_voter_and_officer_accounts_and_permissions_are_separate(
         assert anna.visit(path).path == "/office/sign-in/"
 
 
+@pytest.mark.e2e
 def test_site_cookies_use_host_prefix_without_domain(site: LocalSite) -> None:
     """Browsers take cookies with this prefix from the very host alone, by TLS."""
     cookies = "\n".join(signed_in(site, PEOPLE["anna"]).http.get("/sign-in/").headers.get_list("Set-Cookie"))
@@ -130,6 +132,7 @@ def test_help_desk_tracking_code_lookup_shows_no_voter_and_stores_nothing(
     assert not any(code.encode() in data.upper() for data in kept)
 
 
+@pytest.mark.e2e
 def test_help_desk_resends_voter_id_to_registered_email(
     site: LocalSite, member: Stranger, helper: Stranger
 ) -> None:
@@ -183,6 +186,7 @@ def test_mail_merge_file_lists_voter_ids_and_is_owner_only(site: LocalSite, tmp_
     assert rows == {one["name"]: one["identifier"] for one in PEOPLE.values()}
 
 
+@pytest.mark.e2e
 def test_kiosk_mode_disables_passkeys_openid_and_downloads(start_site: Callable[..., LocalSite]) -> None:
     lina = signed_in(start_site("voted", KIOSK="1", OPENID="https://id.example.org"), PEOPLE["lina"])
     assert "Passkeys" not in lina.visit("/profile/").text

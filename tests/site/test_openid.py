@@ -51,6 +51,7 @@ def served(serve_site: Callable[..., LocalSite], provider: Crooked) -> Iterator[
         yield serve_site(OPENID=provider.issuer, OPENID_SECRET="of this test")
 
 
+@pytest.mark.e2e
 def test_openid_sign_in_needs_voter_number_and_sign_out_ends_provider_session(
     site: LocalSite, provider: Provider, at_provider: httpx.Client
 ) -> None:
@@ -74,6 +75,7 @@ def test_cancelling_openid_sign_in_discards_verified_identity(
     assert anna.post("/sign-in/openid/number/", number=ANNA["number"]).url.path == "/sign-in/"
 
 
+@pytest.mark.e2e
 def test_openid_sign_in_is_rejected_for_blocked_account(site: LocalSite, at_provider: httpx.Client) -> None:
     helper = officer(site, "helper").follow("Voters’ accounts")
     helper.fill(number=ANNA["number"]).press("Find the voter").press("Block the account")
@@ -129,6 +131,7 @@ def test_invalid_or_stale_openid_identity_is_rejected(
     assert stranger.http.get("/sign-in/openid/number/").url.path == "/sign-in/"
 
 
+@pytest.mark.e2e
 def test_first_of_two_started_openid_sign_ins_can_be_completed(
     site: LocalSite, at_provider: httpx.Client
 ) -> None:
@@ -173,6 +176,7 @@ def test_cross_site_link_keeps_voter_signed_in(
     anna.heading("Sign in")
 
 
+@pytest.mark.e2e
 def test_sign_out_accepts_stale_csrf_token_only_from_same_origin(site: LocalSite) -> None:
     """Its form has a token that is none any more; another site's form signs nobody out."""
     shared = Stranger(site)
@@ -207,6 +211,7 @@ def test_unresponsive_openid_provider_gets_at_most_six_connections(tmp_path: Pat
         assert 1 <= asked <= 6
 
 
+@pytest.mark.e2e
 def test_request_to_hanging_openid_provider_fails_fast_when_six_are_pending(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -287,6 +292,7 @@ def test_pro_sante_connect_sign_in_checks_rpps_number_and_assurance_level(
         assert anna.is_signed_in() == enters
 
 
+@pytest.mark.e2e
 def test_openid_auth_time_tolerates_five_seconds_of_skew(
     site: LocalSite, provider: Crooked, at_provider: httpx.Client
 ) -> None:
@@ -294,6 +300,7 @@ def test_openid_auth_time_tolerates_five_seconds_of_skew(
     assert show_identity(Stranger(site), at_provider).path == "/sign-in/openid/number/"
 
 
+@pytest.mark.e2e
 def test_get_on_openid_start_url_redirects_without_signing_out(site: LocalSite) -> None:
     anna = Stranger(site)
     assert anna.enters(anna.code_of(ANNA))
@@ -302,6 +309,7 @@ def test_get_on_openid_start_url_redirects_without_signing_out(site: LocalSite) 
     assert not anna.is_signed_in()
 
 
+@pytest.mark.e2e
 def test_openid_returns_to_the_registered_root_addresses_and_reaches_the_right_vote(
     start_votes: Callable[..., ManyVotes], at_provider: httpx.Client
 ) -> None:

@@ -154,6 +154,7 @@ def test_server_guide_trial_installs_and_serves_set_up_page(home: Path) -> None:
         assert httpx.get(address, timeout=DEADLINE).status_code == 200
 
 
+@pytest.mark.e2e
 def test_providers_guide_settings_send_both_test_messages(home: Path) -> None:
     evote_site("setup", "site", "--desk", "--host", "vote.example.org", "--organiser", "X")
     file, (settings,) = home / "site" / "settings.toml", blocks("providers", "toml")

@@ -147,6 +147,7 @@ def test_bulk_leaves_part_of_the_daily_limit_to_codes(clock) -> None:
         assert sent()[10:] == ["code", "bulk", "bulk"]
 
 
+@pytest.mark.e2e
 def test_provider_that_is_down_is_tried_less_and_less_often(clock, monkeypatch) -> None:
     for name in "abc":
         put(name)
@@ -161,6 +162,7 @@ def test_provider_that_is_down_is_tried_less_and_less_often(clock, monkeypatch) 
     assert (sorted(sent()), list(status.problems())) == (["a", "b", "c"], [])
 
 
+@pytest.mark.e2e
 def test_deferred_recipient_delays_nobody_and_is_given_up_at_last(clock, monkeypatch) -> None:
     first, second = (put(name, is_tracked=True) for name in "ab")
     sending = failing(monkeypatch, [Deferred("450"), 1, *[Deferred("450")] * 99])
@@ -200,6 +202,7 @@ def test_only_a_code_is_repeated_when_its_outcome_is_unknown(clock, monkeypatch,
     assert (queue.state_of(reference), sending.call_count) == ("unknown", attempts)
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("error", [NotAuthorised("550 5.7.1"), Unavailable("552 5.2.2")])
 def test_one_recipient_halts_the_channel_only_once(clock, error) -> None:
     put("bad")
@@ -224,6 +227,7 @@ def test_message_from_before_a_new_secret_fails_without_blocking_others(clock) -
         assert (sent(), queue.state_of(reference)) == (["b"], "failed")
 
 
+@pytest.mark.e2e
 def test_code_that_waited_works_for_fifteen_minutes_after_it_leaves(start_site, monkeypatch) -> None:
     site = start_site(SEND_TEXT="none")
     anna = Stranger(site)
@@ -237,6 +241,7 @@ def test_code_that_waited_works_for_fifteen_minutes_after_it_leaves(start_site, 
     assert anna.enters(re.search(r"\d{8}", mail.outbox[0].body)[0])
 
 
+@pytest.mark.e2e
 def test_refused_code_does_not_count_against_the_rate_limit(start_site, monkeypatch) -> None:
     monkeypatch.setattr("voting_site.sign_in.views.MAX_CODES", 1)
     anna = Stranger(start_site(SEND_TEXT="none"))

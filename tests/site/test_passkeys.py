@@ -68,6 +68,7 @@ def test_passkey_with_voter_number_signs_in_until_removed(site: LocalSite, devic
     assert not works(site, device)
 
 
+@pytest.mark.e2e
 def test_ending_all_sessions_revokes_passkeys_and_sign_in_codes(
     site: LocalSite, device: Authenticator
 ) -> None:
@@ -105,6 +106,7 @@ def test_replayed_altered_or_other_browser_passkey_assertion_is_rejected(
     assert not accepted(anna, last)
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(("seconds", "good"), [(300, True), (301, False)])
 def test_passkey_challenge_expires_after_five_minutes(
     site: LocalSite, device: Authenticator, seconds: int, good: bool
@@ -126,6 +128,7 @@ def test_unverified_unknown_cloned_or_wrong_origin_passkey_is_rejected(
     assert not works(site, replace(device, uses=0, step=0))
 
 
+@pytest.mark.e2e
 def test_unverified_duplicate_or_eleventh_passkey_cannot_be_registered(
     site: LocalSite, device: Authenticator
 ) -> None:

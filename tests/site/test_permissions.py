@@ -109,6 +109,7 @@ def test_voter_with_password_cannot_sign_in_as_officer(site: LocalSite) -> None:
     assert not person.is_signed_in()
 
 
+@pytest.mark.e2e
 def test_officer_sign_out_everywhere_ends_only_current_session(site: LocalSite) -> None:
     here, elsewhere = officer(site, "member"), officer(site, "member")
     here.post("/sign-out/", everywhere="")

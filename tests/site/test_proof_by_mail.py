@@ -27,6 +27,7 @@ def send(voter: Stranger, recipient: str) -> str:
     return words(voter.post(f"/scrutins/{voter.site.place}/cspm-1/attendance/", recipient=recipient))
 
 
+@pytest.mark.e2e
 def test_proof_of_voting_email_to_other_addresses_is_limited_to_ten(anna: Stranger) -> None:
     send(anna, f" {OTHER} ")
     (sent,) = anna.site.mails_to(OTHER)

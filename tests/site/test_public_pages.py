@@ -68,6 +68,7 @@ def test_language_and_text_size_persist_across_requests(site: LocalSite) -> None
     assert reader.visit("/advice/?text=9&lang=de").page.html.attrs == {"lang": "en", "data-text": "1"}
 
 
+@pytest.mark.e2e
 def test_ballot_and_attendance_check_pages_ignore_session(site: LocalSite) -> None:
     anna = signed_in(site, PEOPLE["anna"])
     assert "Lemaire" in anna.http.get("/advice/").text

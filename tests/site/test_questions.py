@@ -265,6 +265,7 @@ def test_every_question_kind_is_accessible_and_tallied_as_chosen(
     assert {state: faults for state, faults in found.items() if faults} == {}
 
 
+@pytest.mark.e2e
 def test_ballot_page_shows_inputs_and_instruction_for_each_question_kind(
     start_site: Callable[..., LocalSite],
 ) -> None:

@@ -12,6 +12,7 @@ from django.test import override_settings
 from support.local_site import LocalSite
 
 
+@pytest.mark.e2e
 def test_readiness_check_reports_each_problem_only_when_present(
     site: LocalSite, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

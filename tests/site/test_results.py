@@ -36,6 +36,7 @@ from support.site_stages import (
 from voting_site.pages.seat_chart import draw_seat_chart
 
 
+@pytest.mark.e2e
 def test_results_are_not_shown_or_published_before_tally_is_finished(
     start_site: Callable[..., LocalSite],
 ) -> None:
@@ -47,6 +48,7 @@ def test_results_are_not_shown_or_published_before_tally_is_finished(
         site.manage("publish_results")
 
 
+@pytest.mark.e2e
 def test_results_page_shows_turnout_and_seats_after_tally(start_site: Callable[..., LocalSite]) -> None:
     visitor = Stranger(start_site("counted")).visit("/").follow("See the results")
     page = visitor.response.text
@@ -69,6 +71,7 @@ def test_publish_results_rejects_record_that_fails_verification(start_site: Call
     assert not (site.election / "published").exists()
 
 
+@pytest.mark.e2e
 def test_minutes_and_record_can_be_downloaded_and_record_verifies(
     start_site: Callable[..., LocalSite], tmp_path: Path
 ) -> None:
@@ -84,6 +87,7 @@ def test_minutes_and_record_can_be_downloaded_and_record_verifies(
     assert audit_record(tmp_path / "record").verified
 
 
+@pytest.mark.e2e
 def test_offline_check_page_embeds_log_only_after_closing(
     start_site: Callable[..., LocalSite],
 ) -> None:

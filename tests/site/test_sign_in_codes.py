@@ -40,6 +40,7 @@ def code_mailed(site: LocalSite, voter: dict[str, str]) -> str:
     return CODE.search(site.mails_to(voter["email"])[-1].body)[0]
 
 
+@pytest.mark.e2e
 def test_voter_signs_in_with_texted_sign_in_code(site: LocalSite) -> None:
     anna = Stranger(site).visit("/").follow("Vote")
     anna.fill({"Voter ID": ANNA["identifier"], "RPPS or Ordre number": ANNA["number"]})
@@ -56,6 +57,7 @@ def test_sign_in_code_page_redirects_without_pending_request(site: LocalSite) ->
     assert Stranger(site).visit("/sign-in/code/").path == "/sign-in/"
 
 
+@pytest.mark.e2e
 def test_site_without_sms_emails_sign_in_code_in_voter_language(
     start_site: Callable[..., LocalSite],
 ) -> None:
@@ -68,6 +70,7 @@ def test_site_without_sms_emails_sign_in_code_in_voter_language(
     assert anna.enters(code_mailed(site, ANNA))
 
 
+@pytest.mark.e2e
 def test_every_requested_sign_in_code_works_only_in_requesting_browser(site: LocalSite) -> None:
     for typed in (0, 1, 2):
         anna = Stranger(site)
@@ -82,6 +85,7 @@ def test_sign_in_code_field_accepts_whole_pasted_message(site: LocalSite) -> Non
     assert anna.enters(f"Vote 2027 – Your sign-in code for the vote: {code[:4]} {code[4:]}")
 
 
+@pytest.mark.e2e
 def test_sign_in_code_can_be_resubmitted_after_lost_response(site: LocalSite) -> None:
     anna = Stranger(site)
     code = anna.code_of(ANNA)
@@ -93,6 +97,7 @@ def test_sign_in_code_can_be_resubmitted_after_lost_response(site: LocalSite) ->
     assert not anna.enters(code)  # whoever sits down there next
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(("seconds", "good"), [(59, True), (60, False)])
 def test_used_sign_in_code_can_be_resubmitted_for_one_minute_only(
     site: LocalSite, seconds: int, good: bool
@@ -169,6 +174,7 @@ def test_sign_in_page_updates_to_announce_email_fallback_after_sms_failure(
         messages_sent()
 
 
+@pytest.mark.e2e
 def test_unsent_sign_in_code_is_reported_and_exempt_from_rate_limit(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -213,6 +219,7 @@ def test_flood_of_sign_in_code_requests_does_not_lock_voter_out(site: LocalSite)
     assert len(Stranger(site).code_of(LINA)) == 19  # she signs in once more
 
 
+@pytest.mark.e2e
 def test_rate_limited_voter_still_gets_one_longer_sign_in_code_every_ten_minutes(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -225,6 +232,7 @@ def test_rate_limited_voter_still_gets_one_longer_sign_in_code_every_ten_minutes
     assert [*map(len, codes_texted(site, ANNA))] == [8, 19, 19, 8]
 
 
+@pytest.mark.e2e
 def test_hanging_sms_provider_is_skipped_and_late_sign_in_code_works(
     site: LocalSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -54,6 +54,7 @@ def organiser(site) -> Stranger:
     return page.visit(PAGE)
 
 
+@pytest.mark.e2e
 def test_bounced_address_is_shown_corrected_logged_and_invited_again(site) -> None:
     load(site, VOTERS.replace("hugo@example.org", "hugo@exmaple.example"))
     invite("hugo@exmaple.example", PAUL["email"])
@@ -161,6 +162,7 @@ def test_no_import_brings_back_a_replaced_identifier_but_a_new_one_is_taken(site
     assert signed_in(site, PAUL | {"identifier": "CHOSEN99"})
 
 
+@pytest.mark.e2e
 def test_pressing_resend_twice_on_one_page_sends_once(site) -> None:
     shown = (page := find(officer(site, "helper"), "1004")).response
     for _ in range(2):
@@ -182,6 +184,7 @@ def test_search_ignores_accents_and_order_and_masks_addresses(site) -> None:
     assert page.post("/help-desk/letters.pdf", batch="all-0").status_code == 403
 
 
+@pytest.mark.e2e
 def test_pages_are_the_same_before_and_after_a_voter_votes(site) -> None:
     invite()
     page = organiser(site)

@@ -25,6 +25,7 @@ def errors(person: Stranger) -> list[str]:
     return [text_of(one) for one in person.page.select(".field .error")]
 
 
+@pytest.mark.e2e
 def test_home_page_before_opening_links_to_sign_in_and_id_recovery(start_site: StartSite) -> None:
     site = start_site("sealed")
     anna = Stranger(site).visit("/")
@@ -53,6 +54,7 @@ def test_security_advice_page_covers_https_antivirus_firewall_and_suspicious_ema
         assert [one for one in subjects if one not in advice] == []
 
 
+@pytest.mark.e2e
 def test_professional_number_with_department_prefix_is_rejected_with_hint(site: LocalSite) -> None:
     visitor = Stranger(site)
     for path, button in {"/sign-in/": "Send me a sign-in code", "/recover/": "Send me my"}.items():
@@ -61,6 +63,7 @@ def test_professional_number_with_department_prefix_is_rejected_with_hint(site: 
             assert ("Leave out the département" in errors(visitor)[-1]) == advised
 
 
+@pytest.mark.e2e
 def test_empty_required_fields_get_site_errors_instead_of_browser_validation(site: LocalSite) -> None:
     visitor = Stranger(site)
     visitor.ask(ANNA["identifier"], ANNA["number"])
@@ -84,6 +87,7 @@ def test_empty_required_fields_get_site_errors_instead_of_browser_validation(sit
     assert "could not be checked" not in without_a_file
 
 
+@pytest.mark.e2e
 def test_wrong_length_sign_in_code_shows_error_and_costs_no_attempt(site: LocalSite) -> None:
     anna = Stranger(site)
     code = anna.code_of(ANNA)
@@ -119,6 +123,7 @@ def test_french_titles_on_english_pages_are_marked_as_french(start_site: StartSi
     assert not anna.visit("/?lang=fr").page.select("h1 [lang]")
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(("name", "shown"), [("Compte agent", "Compte agent"), ("", "id.example.org")])
 def test_sign_in_page_names_identity_provider(start_site: StartSite, name: str, shown: str) -> None:
     site = start_site(OPENID="https://id.example.org", OPENID_NAME=name)
@@ -147,6 +152,7 @@ def test_messages_mention_help_desk_only_when_configured(
     assert (phone or "Hôpital Saint-Éloi") in text_of(anna.page.select_one("footer .help"))
 
 
+@pytest.mark.e2e
 def test_proof_of_voting_email_has_verification_link_and_no_cli_command(start_site: StartSite) -> None:
     site = start_site("voted")
     signed_in(site, ANNA).post(f"/scrutins/{site.place}/cspm-1/attendance/")
@@ -156,6 +162,7 @@ def test_proof_of_voting_email_has_verification_link_and_no_cli_command(start_si
     assert "the person below has voted" in Stranger(site).visit(link).text
 
 
+@pytest.mark.e2e
 def test_not_found_and_profile_pages_do_not_claim_vote_is_recorded(site: LocalSite) -> None:
     assert "recorded" not in Stranger(site).visit("/nowhere/").text
     assert "recorded" not in signed_in(site, ANNA).visit("/profile/").text

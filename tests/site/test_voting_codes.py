@@ -38,6 +38,7 @@ def test_pages_mention_voting_code_only_where_one_is_needed(start_site: Start, s
     assert not page.select(".commitment a, #opened a")
 
 
+@pytest.mark.e2e
 def test_key_that_encrypts_the_credential_lasts_one_session_and_fits_all_its_ballots(
     start_site: Start,
 ) -> None:
@@ -66,6 +67,7 @@ def test_giver_is_told_to_ask_for_a_new_letter_and_cannot_revoke_on_the_site(sta
     assert "Revoke my proxy" not in text
 
 
+@pytest.mark.e2e
 def test_marked_voter_is_told_whom_to_warn_and_gets_a_proof_of_voting(start_site: Start) -> None:
     site = start_site("letters")
     with BallotBox.open(site.election) as box:

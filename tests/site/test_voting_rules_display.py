@@ -49,6 +49,7 @@ def test_ballot_pages_show_question_seats_text_majority_and_quorum(site: LocalSi
     assert anna.http.get(other).headers["content-disposition"].startswith("attachment")
 
 
+@pytest.mark.e2e
 def test_kiosk_mentions_motion_attachment_without_link(start_site: Callable[..., LocalSite]) -> None:
     site = start_site("verdicts", KIOSK="1")
     page = signed_in(site, PEOPLE["anna"]).visit(f"/scrutins/{site.place}/assemblee/").page
@@ -56,6 +57,7 @@ def test_kiosk_mentions_motion_attachment_without_link(start_site: Callable[...,
     assert not page.select(".motion a")
 
 
+@pytest.mark.e2e
 def test_ballot_pages_show_list_affiliation_and_union_split(site: LocalSite) -> None:
     anna = signed_in(site, PEOPLE["anna"])
     for page in PAGES:
@@ -70,6 +72,7 @@ def test_lists_page_announces_contest_without_candidates(site: LocalSite) -> Non
         )
 
 
+@pytest.mark.e2e
 def test_results_show_motions_adopted_or_rejected_with_votes_needed(results) -> None:
     statutes, budget, agreement, committee = results("assemblee").select(".decided")
     assert [text_of(one.select_one(".notice")) for one in (statutes, budget, agreement)] == [
@@ -85,17 +88,20 @@ def test_results_show_motions_adopted_or_rejected_with_votes_needed(results) -> 
     assert "Valid votes: 6 Blank votes: 4" in text_of(committee)
 
 
+@pytest.mark.e2e
 def test_candidate_elected_as_full_member_is_not_shown_as_elected_substitute_member(results) -> None:
     substitutes = results("suppleants")
     assert f"{TWICE.name} (Syndicat A) is elected as a full member" in text_of(substitutes)
     assert text_of(substitutes.select_one("th:has(.mark)")) == f"{NEXT.name} elected"
 
 
+@pytest.mark.e2e
 def test_results_show_vacant_seats_for_contest_without_candidates(results) -> None:
     assert text_of(results("cadres").select_one(".notice")) == "No candidate stood. 2 seats remain vacant."
     assert not results("cadres").select(".figures")
 
 
+@pytest.mark.e2e
 def test_results_show_union_vote_shares_against_thresholds(results) -> None:
     assert [text_of(one) for one in results("audience").select("li")] == [
         "Syndicat B at least 10% Weight: 54.95%, more than 50% 5 votes, 50.00%",

@@ -107,6 +107,7 @@ def test_altered_ticket_and_stale_session_go_to_the_end(site: LocalSite) -> None
         assert "number 2" in words(visitor.http.get("/sign-in/", headers={"Cookie": cookies}))
 
 
+@pytest.mark.e2e
 def test_voters_under_way_officers_and_checks_are_not_queued(site: LocalSite) -> None:
     anna, president = navigating(Stranger(site)), navigating(officer(site, "president"))
     code = anna.code_of(ANNA)

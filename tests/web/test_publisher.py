@@ -80,6 +80,7 @@ def cast_until_due(site):
     return receipt
 
 
+@pytest.mark.e2e
 def test_background_publisher_publishes_due_ballots(site_of, rounds) -> None:
     site = site_of(sequencer=True)
     receipt = cast_until_due(site)
@@ -88,6 +89,7 @@ def test_background_publisher_publishes_due_ballots(site_of, rounds) -> None:
         assert presence(site.device(), receipt) == "found"
 
 
+@pytest.mark.e2e
 def test_background_publisher_is_off_by_default(site) -> None:
     receipt = cast_until_due(site)
 
@@ -100,6 +102,7 @@ def test_background_publisher_is_off_by_default(site) -> None:
     assert presence(site.device(), receipt) == "pending"
 
 
+@pytest.mark.e2e
 def test_publisher_started_by_host_app_publishes_ballot_at_scheduled_time(site, rounds) -> None:
     host = FastAPI(telemetry=SILENT, lifespan=lambda _: publishing(site.box, every=3))
     host.mount("/vote", site.app)

@@ -56,6 +56,7 @@ def test_restricted_record_is_bureau_only_until_closing(site) -> None:
         assert site.device().get(f"/record/{name}").content == (site.folder / "record" / name).read_bytes()
 
 
+@pytest.mark.e2e
 def test_public_record_can_be_downloaded_and_verified_anonymously(site_of, tmp_path) -> None:
     site = site_of("public")
     published(site)

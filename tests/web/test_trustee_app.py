@@ -115,6 +115,7 @@ def test_token_is_stored_as_hash_and_ends_when_replaced_revoked_or_renamed() -> 
     assert exchange.identify(new) == "alice"
 
 
+@pytest.mark.e2e
 def test_hooks_name_the_participant_and_follow_the_advance(hosted_at: HostedAt) -> None:
     hosted, stages = hosted_at("seal"), []
 
@@ -167,6 +168,7 @@ def test_revision_and_tag_change_with_the_files_and_not_with_time(hosted_at: Hos
     assert [name for name, found in alice.files().items() if found != files[name]] == ["manifest.json"]
 
 
+@pytest.mark.e2e
 def test_polling_looks_at_no_file_of_the_log_and_still_notices_ballots(
     hosted_at: HostedAt, monkeypatch: pytest.MonkeyPatch
 ) -> None:

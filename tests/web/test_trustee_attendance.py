@@ -38,6 +38,7 @@ def is_refused(hosted: HostedElection) -> bool:
     return hosted.client("alice").post("attendance").status_code == 409
 
 
+@pytest.mark.e2e
 def test_list_is_given_outside_the_vote_logged_once_and_voids_no_signature(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -35,6 +35,7 @@ __all__ = ["at"]
 REMARK = f"The check of the voting codes failed (ELG-11). The bureau's decision: {DECISION}"
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("stage", "session"),
     [("sealed", "office"), ("sealed", "trustee"), ("sealed", "station"), ("closed", "stick")],
@@ -64,6 +65,7 @@ def test_vote_for_abstainer_is_decrypted_only_with_a_decision_for_the_minutes(at
     assert Proposal.read(hosted.folder, "minutes").act.remarks.removeprefix("[Alice Martin] ") == REMARK
 
 
+@pytest.mark.e2e
 def test_vote_with_replaced_letter_waits_for_the_bureau(at) -> None:
     (issuer := Issuer(ORIGIN, "123456")).replace("1")
     issuer.write(Path("letters"))
@@ -72,6 +74,7 @@ def test_vote_with_replaced_letter_waits_for_the_bureau(at) -> None:
     assert not has_acted(hosted)
 
 
+@pytest.mark.e2e
 def test_decision_before_the_opening_is_sent_with_the_signature(at) -> None:
     sit(hosted := at("sealed"), "trustee", DECIDE)
     assert has_acted(hosted)
@@ -87,6 +90,7 @@ def test_sign_command_checks_the_keys(at) -> None:
     assert not has_acted(hosted)
 
 
+@pytest.mark.e2e
 def test_decrypt_command_has_three_answers_and_minutes_keep_decisions(at) -> None:
     hosted = at("stuffed")
     decrypt = "tally", "decrypt", hosted.folder
@@ -123,6 +127,7 @@ def test_command_fetches_list_from_the_server(at, monkeypatch) -> None:
     assert has_acted(hosted)
 
 
+@pytest.mark.e2e
 def test_trustee_is_warned_if_minutes_omit_a_decision(at) -> None:
     (hosted := at("closed").run_until("minutes")).office.export("copy")
     add_decisions(Path("copy"), hosted.office.election, [REMARK])

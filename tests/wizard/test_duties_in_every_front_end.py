@@ -147,6 +147,7 @@ def test_missing_ballot_is_remembered_until_the_minutes_have_the_decision(at, fr
     assert remarks.endswith(f"missing from the box: 1. The bureau's decision: {DECISION}")
 
 
+@pytest.mark.e2e
 def test_trustee_who_found_a_ballot_missing_is_reminded_before_signing_the_minutes(at) -> None:
     hosted = at("closed").run_until("minutes", players=("bruno", "chloe"))
     memory = TrusteeMemory(hosted.office.election, None)
@@ -183,6 +184,7 @@ def test_check_command_says_that_it_reads_only_the_last_of_several_receipts(at) 
     assert "Only the last" in evote("check", "--record", at("closed").folder / "record", both)
 
 
+@pytest.mark.e2e
 def test_decision_that_comes_after_the_minutes_is_reported(at) -> None:
     (hosted := at("closed")).office.export("copy")
     add_decisions(Path("copy"), hosted.office.election, [DECISION])
@@ -191,6 +193,7 @@ def test_decision_that_comes_after_the_minutes_is_reported(at) -> None:
     )
 
 
+@pytest.mark.e2e
 def test_sign_command_shows_the_fingerprint_and_remembers_it(at) -> None:
     said = act_through("command", hosted := at("closing"), "close", Inputs())
     assert TrusteeMemory(hosted.office.election, None).shown in said.split()
@@ -203,6 +206,7 @@ def test_exported_copy_has_the_closing_root_compared_aloud(at) -> None:
     assert has_acted(hosted)
 
 
+@pytest.mark.e2e
 def test_server_held_key_makes_every_check_and_waives_only_what_it_declares(monkeypatch) -> None:
     made = set()
 

@@ -43,6 +43,7 @@ def commands(page: Path) -> Iterator[tuple[str, list[str]]]:
             yield who, shlex.split(typed, comments=True)
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
 def test_every_command_in_trustee_guides_parses(page: Path) -> None:
     found = list(commands(page))
@@ -91,6 +92,7 @@ FRENCH_EXPORT = """Matricule,Nom,Sexe,Catégorie,Contrat,Date d'entrée
 """
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("folder", "council", "roll", "reason", "export"),
     [
