@@ -9,10 +9,12 @@ import struct
 import zipfile
 
 import pytest
+import xlrd
+from xlrd.compdoc import SIGNATURE
 
 from evote.errors import ParameterError
 from evote.tables import LAST_NAME, VOTER_ID, Faults, TableReader
-from evote.tables.formats import ods, xml_limits
+from evote.tables.formats import ods, xls, xml_limits
 from support.spreadsheets import TABLES
 
 SHEET = "xl/worksheets/sheet1.xml"
@@ -125,6 +127,44 @@ def test_xls_whose_directory_links_an_entry_twice_is_refused() -> None:
     struct.pack_into("<ii", data, xls_sector(data, 48) + 128 + 68, 2, 2)  # both siblings of entry 1
     with pytest.raises(ParameterError, match="damaged"):
         rows_of(bytes(data))
+
+
+def xls_record(kind: int, layout: str = "", *fields: object) -> bytes:
+    return struct.pack(f"<HH{layout}", kind, struct.calcsize(f"<{layout}"), *fields)
+
+
+def xls_of(common: bytes = b"", sheet: bytes = b"") -> bytes:
+    """Return a workbook of one sheet, with these records before the sheet and in it."""
+    book_start, sheet_start = (xls_record(0x809, "4H8x", 0x600, kind, 0, 1997) for kind in (5, 16))
+    end, place = xls_record(10), xls_record(0x85, "i2xHc", 37 + len(common), 1, b"S")
+    stream = book_start + place + common + end + sheet_start + sheet + end
+    header = struct.pack("<16x5H10x117i", 62, 3, 0xFFFE, 9, 6, 1, 1, 0, 4096, -2, 0, -2, 0, 0, *[-1] * 108)
+    sectors = struct.pack("<128i", -3, -2, *range(3, 10), -2, *[-1] * 118)
+    directory = b"".join(
+        struct.pack("<64sHBx3i36x2i4x", name.encode("utf-16-le"), 2 * len(name) + 2, kind, -1, -1, *links)
+        for name, kind, *links in (("Root Entry", 5, 1, -2, 0), ("Workbook", 2, -1, 2, 4096))
+    )
+    return SIGNATURE + header + sectors + directory.ljust(512, b"\0") + stream.ljust(4096, b"\0")
+
+
+@pytest.mark.parametrize("is_continued", [False, True])
+def test_xls_string_of_negative_length_is_refused(is_continued: bool) -> None:
+    def strings(count: int, phonetic_length: int) -> bytes:
+        if is_continued:
+            return xls_record(0xFC, "ii3x", 1, count + 1) + xls_record(0x3C, "HBi", 0, 4, phonetic_length)
+        return xls_record(0xFC, "iiHBi", 1, count, 0, 4, phonetic_length)
+
+    assert [*xls.read_sheets(xls_of(strings(1, 0)))] == ["S"]
+    with pytest.raises(ParameterError, match="damaged"):
+        rows_of(xls_of(strings(1000, -7)))
+
+
+def test_xls_names_and_hyperlinks_are_not_expanded() -> None:
+    name = xls_record(0x18, "3xBH9xc4s", 1, 4, b"n", b"\x17\1\0a")
+    link = xls_record(0x1B8, "4H16sii", 0, 9, 0, 9, bytes.fromhex("d0c9ea79f9bace118c8200aa004ba90b"), 2, 0)
+    data = xls_of(name, link)
+    books = xlrd.open_workbook(file_contents=data, logfile=io.StringIO()), xls.load_workbook(data)
+    assert [(len(one.name_obj_list), len(one[0].hyperlink_map)) for one in books] == [(1, 100), (0, 0)]
 
 
 @pytest.mark.parametrize("kind", ["xlsx", "xls", "ods"])
