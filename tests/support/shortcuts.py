@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache, lru_cache, partial, wraps
-from hashlib import sha256
+from hashlib import pbkdf2_hmac, sha256
+from types import ModuleType
 
 import httpx
 import pytest
@@ -42,6 +43,7 @@ def computing_once() -> Iterator[None]:
         patch.setattr(software, "_sources", cache(lambda: tuple(read_sources())))
         patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
         patch.setattr(password_sealing, "_derive_key", lru_cache(256)(password_sealing._derive_key))
+        patch.setattr("hashlib.pbkdf2_hmac", lru_cache(256)(pbkdf2_hmac))
         remembering = lru_cache(64)(audit.verify_drill)
         for module in (audit, quorum_decryption_drill, pre_sealing_checklist, seal_verification, sealing):
             patch.setattr(module, "verify_drill", remembering)
@@ -54,7 +56,7 @@ def computing_once() -> Iterator[None]:
         )
         patch.setattr(signing, "Ed25519PublicKey", _CachedVerifyingKey)
         for module in (ballot_validity, decryption):
-            patch.setattr(module, "_batch_holds", _cached_batch_test(module._batch_holds))
+            patch.setattr(module, "_batch_holds", _cached_batch_test(module))
         options = {"compiled_cache": _SharedStatements()}
         patch.setattr(
             sqlalchemy, "create_engine", partial(sqlalchemy.create_engine, execution_options=options)
@@ -120,13 +122,13 @@ def _by_identity(compute: Callable) -> Callable:
     return compute_once
 
 
-def _cached_batch_test(holds: Callable) -> Callable:
+def _cached_batch_test(module: ModuleType) -> Callable:
     """Accept a batch whose every proof has passed before. One new proof has the whole batch tested."""
-    valid: set[bytes] = set()
+    holds, challenge, valid = module._batch_holds, module.challenge, set()
 
     @wraps(holds)
     def test_once(items: Sequence[tuple], *options: object) -> bool:
-        if _is_bypassed:
+        if _is_bypassed or module.challenge is not challenge:  # a test has weakened the hash
             return holds(items, *options)
         # An item's `repr` has all fields of its statement and its proof.
         digests = {sha256(repr(item).encode()).digest() for item in items}

@@ -12,11 +12,13 @@
 from __future__ import annotations
 
 import inspect
+import linecache
 import sys
 from collections.abc import Callable
 from functools import cache, wraps
 from itertools import count
 from pathlib import Path
+from types import FunctionType
 
 import click
 import pytest
@@ -48,7 +50,11 @@ def note_test(item: pytest.Item) -> None:
 
 @cache
 def _source_of(function: Callable) -> str:
-    return inspect.getsource(function)
+    code = inspect.unwrap(function).__code__
+    if hasattr(function, "hypothesis"):  # its code is a generated wrapper
+        return inspect.getsource(function)
+    last = max(end or 0 for _, end, _, _ in code.co_positions())  # `getsource` would tokenize
+    return "".join(linecache.getlines(code.co_filename)[code.co_firstlineno - 1 : last])
 
 
 def start() -> None:
@@ -141,11 +147,12 @@ def _label_buttons() -> None:
 
 def _record_names() -> None:
     done: set[tuple[type, str]] = set()
+    functions: dict[Callable, Callable] = {}
     for name, value in inventory.exported().items():
         if not inventory.is_executable(value):
             continue
         if inspect.isfunction(value):
-            _record_calls(value, f"name {name}")
+            functions.setdefault(value, _noting_calls(value, f"name {name}"))
             continue
         _record_instances(value, f"name {name}")
         if inspect.isabstract(value):
@@ -153,6 +160,7 @@ def _record_names() -> None:
         for owner, method in set(inventory.methods(value)) - done:
             done.add((owner, method))
             _record_method(owner, method, f"name {owner.__name__}.{method}")
+    _replace_everywhere(functions)
 
 
 def _record_method(owner: type, method: str, item: str) -> None:
@@ -219,14 +227,15 @@ def _noting(function: Callable, item: str, when_often: Callable[[], object] = la
     return noting
 
 
-def _record_calls(function: Callable, item: str) -> None:
+def _noting_calls(function: Callable, item: str) -> Callable:
     """Note a function's calls, and get out of the way of one that is called very often."""
-    noting = _noting(function, item, lambda: _replace_everywhere(noting, function))
-    _replace_everywhere(function, noting)
+    noting = _noting(function, item, lambda: _replace_everywhere({noting: function}))
+    return noting
 
 
-def _replace_everywhere(old: Callable, new: Callable) -> None:
+def _replace_everywhere(replacements: dict[Callable, Callable]) -> None:
     for name, module in list(sys.modules.items()):
         if name.partition(".")[0] in ("evote", "voting_site", "support"):
-            for attribute in [attribute for attribute, value in vars(module).copy().items() if value is old]:
-                setattr(module, attribute, new)
+            for attribute, value in vars(module).copy().items():
+                if type(value) is FunctionType and value in replacements:
+                    setattr(module, attribute, replacements[value])
