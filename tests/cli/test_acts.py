@@ -132,7 +132,6 @@ def test_signed_test_election_needs_bureau_quorum_to_seal_open_close_and_finish(
     assert waits(folder) == []
 
 
-@pytest.mark.e2e
 def test_minutes_remarks_cannot_change_once_signed_unless_withdrawn(at, tmp_path) -> None:
     folder = at("quorum")
     refused("ACT-8", "tally", "finish", folder, "--signed", "--remarks", "One.")

@@ -89,7 +89,6 @@ def test_stolen_receipt_signing_key_can_be_replaced_while_vote_is_open(at) -> No
     assert thief.note_key != load_key(folder / "private" / "reference.key", NoteSigner).note_key
 
 
-@pytest.mark.e2e
 def test_lost_receipt_signing_key_can_be_replaced_by_amendment(at) -> None:
     folder = at("opened")
     before = cast(folder, "ada", "one")

@@ -285,7 +285,6 @@ def test_archive_request_repr_hides_activation_codes() -> None:
     assert CODE not in repr(order())
 
 
-@pytest.mark.e2e
 def test_archive_commands_create_verify_and_decrypt_roll(at, tmp_path) -> None:
     office, bundle = at("ended"), tmp_path / "bundle.tar"
     (tmp_path / "codes").write_text(f"president\t{CODE}\n")
@@ -309,6 +308,7 @@ def test_archive_commands_create_verify_and_decrypt_roll(at, tmp_path) -> None:
     assert run("purge", office, "--delete", "--yes").exit_code == 1
 
 
+@pytest.mark.e2e
 def test_archive_prompts_for_two_activation_codes_that_each_decrypt_roll(at, tmp_path) -> None:
     """ARC-2"""
     office, bundle, codes = (

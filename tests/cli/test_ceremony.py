@@ -67,7 +67,6 @@ def test_election_key_generation_rejects_duplicate_activation_codes(at, tmp_path
     assert not (tmp_path / "out").exists()
 
 
-@pytest.mark.e2e
 def test_opening_vote_is_rejected_when_key_was_regenerated_after_sealing(at, tmp_path) -> None:
     folder = at("sealed")
     assert deal(folder, tmp_path, "--again").exit_code == 0

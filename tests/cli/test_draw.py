@@ -347,7 +347,6 @@ def test_tie_broken_by_manual_drawing_of_lots_is_shown_to_signers_and_recorded(t
     assert (drawing.method, drawing.witnesses, drawing.order) == ("by-hand", PEOPLE, ("c", "a"))
 
 
-@pytest.mark.e2e
 def test_started_commit_reveal_drawing_must_be_cancelled_before_manual_drawing(tied: Path) -> None:
     """The office forgets what several people have announced, and draws by hand: the names stay in the drawing."""
     refusal("tally", "finish", tied)
@@ -366,7 +365,6 @@ def test_started_commit_reveal_drawing_must_be_cancelled_before_manual_drawing(t
     )
 
 
-@pytest.mark.e2e
 def test_finished_drawing_of_lots_cannot_be_redone_manually(tied: Path) -> None:
     refusal("tally", "finish", tied)
     draw(tied)

@@ -227,7 +227,6 @@ def test_amendments_are_rejected_after_results_are_published(at, stages) -> None
 # A real election
 
 
-@pytest.mark.e2e
 @pytest.mark.usefixtures("toy_key_in_real_mode")
 def test_suspending_real_election_requires_quorum_of_signatures(stages, tmp_path) -> None:
     folder, stick = tmp_path / "real", tmp_path / "stick"
@@ -263,7 +262,6 @@ def test_suspending_real_election_requires_quorum_of_signatures(stages, tmp_path
 # Software
 
 
-@pytest.mark.e2e
 def test_amendment_declaring_new_software_clears_software_changed_alert(at, monkeypatch) -> None:
 
     folder = at("voted")

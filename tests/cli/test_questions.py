@@ -191,6 +191,7 @@ def test_second_round_fills_vacant_seats_with_same_roll(council: Path, tmp_path:
     assert (refusal.exit_code, "BOX-21" in refusal.output, (tmp_path / "third").exists()) == (1, True, False)
 
 
+@pytest.mark.e2e
 def test_second_round_creation_uses_sealed_manifest_and_resumes_after_interrupt(
     council: Path, tmp_path: Path, monkeypatch
 ) -> None:

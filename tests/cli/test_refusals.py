@@ -221,7 +221,6 @@ def assert_is_one_sentence(stderr: str, check: str) -> None:
     assert (found.group(1) if found else "") == check, stderr
 
 
-@pytest.mark.e2e
 @pytest.mark.parametrize("name", CASES)
 def test_rejected_command_prints_one_sentence_and_changes_nothing(at, name, request) -> None:
     stage, arguments_of, check = CASES[name]

@@ -161,6 +161,7 @@ def test_lists_import_asks_before_removing_candidates(terminal, tmp_path: Path) 
     assert "Taken off the ballot: Cyd" in run("lists", "none", office.folder, "titulaires-a").output
 
 
+@pytest.mark.e2e
 def test_second_round_from_version_2_record_reassigns_seats_of_twice_elected_candidates(
     tmp_path: Path, monkeypatch
 ) -> None:

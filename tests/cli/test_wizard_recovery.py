@@ -111,6 +111,7 @@ def edit_in_this_process(editor: str, filename: str) -> None:
         file.write("\nedited")
 
 
+@pytest.mark.e2e
 @on_both_terminals(pytest.mark.resilience)
 def test_tally_wizard_keeps_typed_remarks_across_kills(sit, at, tmp_path, monkeypatch) -> None:
     folder, long = at("quorum"), "word " * 1000 + "end"

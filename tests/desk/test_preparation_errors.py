@@ -241,6 +241,7 @@ def chosen(at: Laptop) -> str:
     return at.page.select_one("[name=small][checked]")["value"]
 
 
+@pytest.mark.e2e
 def test_option_to_withhold_low_turnout_results_requires_ten_voters_on_roll(at: Laptop) -> None:
     office = at.open("meeting", QUESTION_TEMPLATES["referendum"](NOW))
     assert chosen(at.step("electors/").read(roll(*9 * [1])).press("Continue")) == "publish"

@@ -121,6 +121,7 @@ def test_each_refusal_is_one_sentence_at_its_field_and_keeps_the_form(at: Laptop
     assert at.office.draft == draft
 
 
+@pytest.mark.e2e
 def test_ballot_size_is_checked_on_reading_and_with_other_questions(at: Laptop) -> None:
     assert "at most 17." in at.begin("ranking", trial=False).read(f"Proposal\n{options(18)}".encode()).alert
     assert not at.save(fields(lines=options(17))).alert

@@ -57,6 +57,7 @@ def test_second_round_inherits_voter_emails_and_candidate_lists(stage) -> None:
         assert at.go(works_council.PAGE).follow("Go to the second round").path == second
 
 
+@pytest.mark.e2e
 def test_second_round_created_outside_desk_inherits_voter_emails(stage) -> None:
     with laptop(stage("council")) as at:
         create_second_round(at.folder / "second", at.go(works_council.PAGE).office.folder)

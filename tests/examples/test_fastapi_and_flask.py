@@ -142,7 +142,6 @@ NO_CREDENTIALS = {
 }
 
 
-@pytest.mark.e2e
 @pytest.mark.parametrize("example", SERVERS)
 def test_fastapi_and_flask_examples_reject_invalid_sign_in_requests(site) -> None:
     with site.browser() as browser:

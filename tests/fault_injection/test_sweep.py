@@ -180,14 +180,13 @@ def test_sources_check_file_existence_only_through_one_module() -> None:
     found = [
         f"{path.name}:{node.lineno}"
         for path, node in nodes_where(rf"\b({'|'.join(EXISTENCE_CHECKS)}|ignore_errors)\s*[(=]")
-        if path
-        not in (SOURCES / "storage" / "folder.py", SOURCES / "verify" / "specification_rule_lookup.py")
-        and isinstance(node, ast.Call)
+        if isinstance(node, ast.Call)
         and (
             getattr(node.func, "attr", "") in EXISTENCE_CHECKS
             or "ignore_errors" in [keyword.arg for keyword in node.keywords]
         )
         and ast.unparse(node.func) != "sa.exists"  # SQL
+        and path not in (SOURCES / "storage/folder.py", SOURCES / "verify/specification_rule_lookup.py")
     ]
     assert found == []
 

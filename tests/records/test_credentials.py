@@ -423,6 +423,7 @@ def test_web_api_gives_key_and_note_and_takes_the_signature_in_a_header(voting, 
     assert signature not in caplog.text
 
 
+@pytest.mark.e2e
 def test_commands_import_keys_vote_and_check_the_list(tmp_path):
     folder = set_up(
         tmp_path / "election", plan := draft([list_contest("council"), list_contest("board")]), ROLL

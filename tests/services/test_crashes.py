@@ -71,7 +71,6 @@ def test_crash_test_sampling_covers_more_than_100_kills() -> None:
     assert sum(kills(SAMPLED.get(key, 1), *key) for key in FEWEST) > 100
 
 
-@pytest.mark.resilience
 @pytest.mark.parametrize(("where", "every"), SIMULATED.items())
 def test_box_recovers_from_simulated_kill(tmp_path, where, every) -> None:
     folder = polling_place(tmp_path / "e", 20)
@@ -80,7 +79,6 @@ def test_box_recovers_from_simulated_kill(tmp_path, where, every) -> None:
     assert len(set(steps)) >= 2
 
 
-@pytest.mark.resilience
 @pytest.mark.parametrize("step", ["before create slot.key", "after commit"])
 def test_vote_can_close_after_simulated_kill_during_publication(tmp_path, step) -> None:
     folder = polling_place(tmp_path / "e", 2)

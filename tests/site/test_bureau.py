@@ -121,7 +121,6 @@ def test_copied_ballot_emails_one_alert_without_voter_name(site: LocalSite, memb
     assert "Besson" not in alert.body
 
 
-@pytest.mark.e2e
 def test_attendance_lookup_needs_exact_number_and_is_logged_and_rate_limited(
     site: LocalSite, member: Stranger
 ) -> None:

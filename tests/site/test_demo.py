@@ -98,6 +98,7 @@ def test_site_demo_fails_when_port_is_in_use(mocks: SimpleNamespace, tmp_path: P
     assert not (tmp_path / "demo").exists()
 
 
+@pytest.mark.e2e
 def test_site_demo_can_close_and_tally_vote_and_publish_results(
     mocks: SimpleNamespace, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:

@@ -210,6 +210,7 @@ def test_new_site_refuses_relay_without_tls(first_page: Tab, smtp: ScriptedSmtp)
     assert first_page.fill(mail_host="localhost").press(SEND).path == "/office/desk/new/"
 
 
+@pytest.mark.e2e
 def test_rate_and_bounce_mailbox_are_set_on_the_page(settings_page: Tab, tmp_path: Path) -> None:
     stored = json.loads((file := tmp_path / "site/site.json").read_text())
     del stored["bounces"], stored["mail_per_minute"]  # as an earlier version wrote it

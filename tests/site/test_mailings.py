@@ -137,6 +137,7 @@ def test_reminder_leaves_no_trace_of_a_voter_even_if_it_bounces(site, caplog) ->
     assert "did not confirm" not in page.text
 
 
+@pytest.mark.e2e
 def test_reminder_to_everybody_is_queued_once_despite_an_interruption(site, monkeypatch) -> None:
     from voting_site.mailings import scheduling
 

@@ -126,6 +126,7 @@ def test_resealed_election_is_served_at_the_next_request_and_opens_by_itself(vot
     assert device.cast(device.encrypt("csn")).code
 
 
+@pytest.mark.e2e
 @pytest.mark.parametrize("damaged", ["record/seal.json", "record/manifest.json", "private/register.db"])
 def test_broken_election_is_unavailable_and_leaves_other_votes_and_office_working(
     start_votes: Callable[..., ManyVotes], damaged: str

@@ -176,7 +176,6 @@ def test_cross_site_link_keeps_voter_signed_in(
     anna.heading("Sign in")
 
 
-@pytest.mark.e2e
 def test_sign_out_accepts_stale_csrf_token_only_from_same_origin(site: LocalSite) -> None:
     """Its form has a token that is none any more; another site's form signs nobody out."""
     shared = Stranger(site)

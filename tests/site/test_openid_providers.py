@@ -56,7 +56,6 @@ def trial(start_site: Callable[..., LocalSite], provider: Crooked, at_provider: 
     return Trial(start_site, provider, at_provider)
 
 
-@pytest.mark.e2e
 def test_accounts_without_subjects_match_by_verified_email(
     trial: Trial, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -73,7 +72,6 @@ def test_accounts_without_subjects_match_by_verified_email(
     assert "@" not in caplog.text
 
 
-@pytest.mark.e2e
 def test_email_does_not_match_if_shared_or_if_the_vote_lists_subjects(trial: Trial) -> None:
     trial.start(WITHOUT_SUBJECTS.replace("hugo@", "ANNA@"))
     assert not trial.admits(VERIFIED)
@@ -84,7 +82,6 @@ def test_email_does_not_match_if_shared_or_if_the_vote_lists_subjects(trial: Tri
     assert not trial.admits(VERIFIED)
 
 
-@pytest.mark.e2e
 def test_correcting_an_address_voids_a_sign_in_begun_with_it(trial: Trial) -> None:
     trial.start()
     trial.provider.changes = VERIFIED
@@ -93,7 +90,6 @@ def test_correcting_an_address_voids_a_sign_in_begun_with_it(trial: Trial) -> No
     assert "does not match the identity" in tab.fill(number=ANNA["number"]).press("Sign in").text
 
 
-@pytest.mark.e2e
 def test_email_claim_ignores_case_and_refuses_an_address_reported_as_unverified(trial: Trial) -> None:
     trial.provider.userinfo = {"sub": "opaque"}
     trial.start(VOTERS.replace(",anna,", ",anna@example.org,"), OPENID_CLAIM="email")
@@ -110,7 +106,6 @@ def test_userinfo_verifies_only_its_own_address(trial: Trial) -> None:
     assert not trial.admits({"email": HUGO["email"]}, HUGO)
 
 
-@pytest.mark.e2e
 def test_entra_id_matches_by_object_id_or_by_an_address_in_a_verified_domain(trial: Trial) -> None:
     asked = trial.start(OPENID_PROFILE="entra-id")
     assert (asked["scope"], asked["prompt"], "max_age" in asked) == ("openid profile email", "login", False)
@@ -122,7 +117,6 @@ def test_entra_id_matches_by_object_id_or_by_an_address_in_a_verified_domain(tri
     assert not trial.admits({"oid": "anna", "auth_time": None})
 
 
-@pytest.mark.e2e
 def test_google_needs_no_auth_time_and_vouches_only_for_addresses_that_it_hosts(trial: Trial) -> None:
     trial.provider.metadata = {"end_session_endpoint": None}
     asked = trial.start(
@@ -156,7 +150,6 @@ def test_issuer_may_end_in_a_slash(trial: Trial, ours: str, theirs: str) -> None
     assert trial.admits(VERIFIED | {"iss": ISSUER + theirs})
 
 
-@pytest.mark.e2e
 def test_provider_errors_are_logged_without_their_free_text(
     trial: Trial, caplog: pytest.LogCaptureFixture
 ) -> None:

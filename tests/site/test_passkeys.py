@@ -128,7 +128,6 @@ def test_unverified_unknown_cloned_or_wrong_origin_passkey_is_rejected(
     assert not works(site, replace(device, uses=0, step=0))
 
 
-@pytest.mark.e2e
 def test_unverified_duplicate_or_eleventh_passkey_cannot_be_registered(
     site: LocalSite, device: Authenticator
 ) -> None:

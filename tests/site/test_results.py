@@ -87,7 +87,6 @@ def test_minutes_and_record_can_be_downloaded_and_record_verifies(
     assert audit_record(tmp_path / "record").verified
 
 
-@pytest.mark.e2e
 def test_offline_check_page_embeds_log_only_after_closing(
     start_site: Callable[..., LocalSite],
 ) -> None:

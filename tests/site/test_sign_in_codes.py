@@ -70,7 +70,6 @@ def test_site_without_sms_emails_sign_in_code_in_voter_language(
     assert anna.enters(code_mailed(site, ANNA))
 
 
-@pytest.mark.e2e
 def test_every_requested_sign_in_code_works_only_in_requesting_browser(site: LocalSite) -> None:
     for typed in (0, 1, 2):
         anna = Stranger(site)
@@ -97,7 +96,6 @@ def test_sign_in_code_can_be_resubmitted_after_lost_response(site: LocalSite) ->
     assert not anna.enters(code)  # whoever sits down there next
 
 
-@pytest.mark.e2e
 @pytest.mark.parametrize(("seconds", "good"), [(59, True), (60, False)])
 def test_used_sign_in_code_can_be_resubmitted_for_one_minute_only(
     site: LocalSite, seconds: int, good: bool

@@ -65,7 +65,6 @@ def test_vote_for_abstainer_is_decrypted_only_with_a_decision_for_the_minutes(at
     assert Proposal.read(hosted.folder, "minutes").act.remarks.removeprefix("[Alice Martin] ") == REMARK
 
 
-@pytest.mark.e2e
 def test_vote_with_replaced_letter_waits_for_the_bureau(at) -> None:
     (issuer := Issuer(ORIGIN, "123456")).replace("1")
     issuer.write(Path("letters"))
@@ -90,7 +89,6 @@ def test_sign_command_checks_the_keys(at) -> None:
     assert not has_acted(hosted)
 
 
-@pytest.mark.e2e
 def test_decrypt_command_has_three_answers_and_minutes_keep_decisions(at) -> None:
     hosted = at("stuffed")
     decrypt = "tally", "decrypt", hosted.folder
@@ -127,7 +125,6 @@ def test_command_fetches_list_from_the_server(at, monkeypatch) -> None:
     assert has_acted(hosted)
 
 
-@pytest.mark.e2e
 def test_trustee_is_warned_if_minutes_omit_a_decision(at) -> None:
     (hosted := at("closed").run_until("minutes")).office.export("copy")
     add_decisions(Path("copy"), hosted.office.election, [REMARK])
