@@ -341,6 +341,25 @@ def test_resealing_names_the_void_id_and_the_old_election_is_not_counted(
     assert "another election" in alice.text()
 
 
+def test_withdrawn_seal_no_longer_calls_the_election_id_void(
+    hosted: HostedElection, serve: Callable, visitor: Visitor
+) -> None:
+    serve(hosted.run_until("scheduled"))
+    sealed = hosted.office.draft
+    hosted.exchange.unfreeze()
+    hosted.office.revise(sealed.replace(title="Corrected"))
+    hosted.exchange.submit("A name was misspelt")
+    alice = visitor(hosted.run_until("seal"), "alice")
+    alice.unlock()
+    alice.reads("former id is void")
+    hosted.exchange.unfreeze()
+    hosted.office.revise(sealed)
+    hosted.exchange.submit()
+    hosted.run_until("scheduled")
+    alice.reads("The opening is signed")
+    assert "void" not in alice.text()
+
+
 def test_share_check_hold_alert_and_amendments(
     hosted: HostedElection, serve: Callable, visitor: Visitor
 ) -> None:

@@ -54,8 +54,10 @@ export function reportWaiting(state) {
   report(settled ? notice("plain", text) : working(text));
 }
 
-/** Like `reportWaiting`, on a screen of its own if the visit has shown none yet. @param {State} state */
+/** Like `reportWaiting`, on a screen of its own if the visit has no current one. @param {State} state */
 export function showStatus(state) {
-  if (BEFORE_A_VISIT.includes(shown())) show("status", t("Where the election stands", "Où en est l'élection"));
+  // A proposed seal may have been withdrawn, and would go on calling the valid election id void.
+  const outdated = shown() === "seal" && state.stage !== "seal" && state.stage !== "opening";
+  if (outdated || BEFORE_A_VISIT.includes(shown())) show("status", t("Where the election stands", "Où en est l'élection"));
   reportWaiting(state);
 }
