@@ -195,7 +195,7 @@ def test_draft_is_deleted_only_after_confirmation(at: Laptop) -> None:
 
 def test_election_with_key_cannot_be_deleted_or_switched_to_real_mode(dealt: Laptop) -> None:
     at, office = dealt, dealt.office
-    assert "can no longer change" in at.step("name/").save({"trial": False}).alert
+    assert "is fixed once" in at.step("name/").save({"trial": False}).alert
     assert at.post("delete/").elections == ["dealt"]
     assert office.draft.mode == "TEST"
 

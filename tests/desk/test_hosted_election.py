@@ -237,7 +237,7 @@ def test_real_election_records_order_of_lists_on_review_and_opens_meeting_early(
     desk = prepare_lists(site.desk, BUREAU, trial=False).press("Open the key meeting now")
     assert "The key meeting is open." in next_step(desk)
     assert "To open the box: 2 of the 3 trustees." in desk.step("review/").text
-    assert "no longer change" in desk.step("name/").save({"trial": True}).alert
+    assert "once the key meeting has opened" in desk.step("name/").save({"trial": True}).alert
     desk.step("review/").fill({"small": "publish", "lot-0-0": "Ensemble", "lot-0-1": "Ensemble"})
     assert "each name once" in desk.press(SUBMIT).alert
     desk.fill({"lot-0-1": "Avenir", "witnesses": "Anne; Paul"}).press(SUBMIT)

@@ -177,7 +177,9 @@ def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
             changed = draft.replace(event=title, title=draft.title if own else organiser or title)
             if ("trial" in form) != status.is_test:
                 if status.has_begun_key:
-                    raise FormError(_("The key has been created, so this can no longer change."), "trial")
+                    raise FormError(
+                        _("This is fixed once the key meeting has opened or a key exists."), "trial"
+                    )
                 if draft.issuer:
                     words = _(
                         "Switch voting codes off first: a test and a real election must not share letters."
