@@ -36,10 +36,16 @@ MARIONETTE = {
     "screenshot": "TakeScreenshot",
 }
 FIND = """const [selector, text, anywhere] = arguments;
+// WebKit undoes a scroll made while the page loads, and the click then lands beside its target.
+if (document.readyState !== "complete" || document.fonts.status !== "loaded") throw new Error("the page is loading");
 const visible = [...document.querySelectorAll(selector)].filter((one) => one.checkVisibility());
 const found = visible.find((one) => (anywhere ? one.innerText?.includes(text) : one.textContent.trim().startsWith(text.trim())));
 if (!found) throw new Error(`no ${selector} with «${text}» in: ${document.body.innerText}`);
-if (found.matches("a, button, input, label, summary")) found.scrollIntoView({ block: "center" });
+if (found.matches("a, button, input, label, summary")) {
+  const { top } = found.getBoundingClientRect();
+  found.scrollIntoView({ block: "center" });
+  if (Math.abs(found.getBoundingClientRect().top - top) > 1) throw new Error(`${selector} is still moving`);
+}
 if (found.control) found.control.value = "";
 return found.control ?? found;"""
 
