@@ -94,6 +94,19 @@ def test_serve_makes_site_in_empty_folder(tmp_path: Path, options, environment, 
 
 
 @pytest.mark.e2e
+def test_check_says_that_it_sent_no_text_message_without_a_gateway(tmp_path: Path) -> None:
+    serve(tmp_path)
+    assert "No text message was sent" in evote_site("check", tmp_path, "--phone", "+33600000000", status=1)
+
+
+@pytest.mark.e2e
+def test_check_sends_no_email_to_an_invalid_address(tmp_path: Path) -> None:
+    serve(tmp_path)
+    said = evote_site("check", tmp_path, "--email", "nonsense", status=1)
+    assert "No email was sent: nonsense is not an email address." in said
+
+
+@pytest.mark.e2e
 def test_serve_reports_unwritable_set_up_token_in_one_sentence(tmp_path: Path) -> None:
     serve(tmp_path)
     with (

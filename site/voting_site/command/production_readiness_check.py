@@ -9,12 +9,14 @@ from contextlib import closing
 import click
 from django.conf import settings
 from django.contrib.auth.models import User
+from django.core.exceptions import ValidationError
 from django.core.mail import EmailMessage
 from django.utils.translation import override
 
 from evote import Office, RecordFolder
 from evote.software import software
 from voting_site import site_settings
+from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.models import voters_with_accounts
 from voting_site.command.provider_readiness_check import provider_problems
 from voting_site.elections.integrity_alert_emails import alert_recipients
@@ -157,8 +159,15 @@ def _messaging_problems(email: str, phone: str) -> Iterator[str]:
             with closing(TextConnection()) as texts:
                 texts.send(phone, TEST_MESSAGE, "")
             click.echo(f"A text message was sent to {phone}.")
+        elif phone:
+            yield "No text message was sent: SEND_TEXT names no provider."
     except DeliveryError as error:
         yield f"Text messages cannot be sent: {error}"
+    try:
+        email = email and mail_address(email)
+    except (ValueError, ValidationError):
+        yield f"No email was sent: {email} is not an email address."
+        return
     try:
         if email:
             with closing(MailConnection()) as mails:
