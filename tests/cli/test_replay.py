@@ -178,7 +178,7 @@ def test_scaled_down_simulation_of_2024_election_gives_official_seats(tmp_path: 
     assert "\nVERIFIED\n" in said
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_simulation_of_2024_election_fails_when_seats_differ_from_official_result(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

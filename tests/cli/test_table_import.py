@@ -56,7 +56,7 @@ SPELLINGS = {
 }
 
 
-sampled = pytest.mark.parametrize("every", [7, pytest.param(1, marks=pytest.mark.e2e)])
+sampled = pytest.mark.parametrize("every", [7, pytest.param(1, marks=pytest.mark.exhaustive)])
 
 
 def lists(ages, last="Dan Dumas"):

@@ -238,7 +238,10 @@ def test_server_commands_on_windows_are_refused_and_leave_election_unchanged(
 
 
 @pytest.mark.e2e
-@pytest.mark.parametrize("command", READING)
+@pytest.mark.parametrize(
+    "command",
+    [pytest.param(one, marks=pytest.mark.exhaustive if one == "selftest" else ()) for one in READING],
+)
 def test_read_only_commands_print_expected_output_on_windows(
     windows: WindowsMachine, at, tmp_path: Path, command: str
 ) -> None:

@@ -160,10 +160,8 @@ def open_second_tab(trustee: BrowserTrustee) -> None:
     first.tab.page.close()
 
 
-@pytest.mark.parametrize(
-    "interrupt",
-    [erase_storage, *(pytest.param(one, marks=pytest.mark.exhaustive) for one in (reload, open_second_tab))],
-)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("interrupt", [erase_storage, reload, open_second_tab])
 def test_election_goes_on_after_an_interruption_at_each_screen_from_the_seal(
     hosted: HostedElection, serve: Callable, visitor: Visitor, interrupt: Callable
 ) -> None:

@@ -184,7 +184,7 @@ def test_general_meeting_with_server_held_key_takes_at_most_12_screens(
 @pytest.mark.parametrize(
     "settings",
     [
-        pytest.param({"INVITATION_NONCE": SHORT_SEARCH}, id="short-search", marks=pytest.mark.e2e),
+        pytest.param({"INVITATION_NONCE": SHORT_SEARCH}, id="short-search", marks=pytest.mark.exhaustive),
         pytest.param({}, id="fresh-secrets", marks=pytest.mark.exhaustive),
     ],
 )

@@ -105,7 +105,7 @@ def test_mark_and_signature_stay_together_after_simulated_kill(tmp_path) -> None
 @pytest.mark.resilience
 @pytest.mark.parametrize(
     "where",
-    ["cast", "copy", *(pytest.param(slow, marks=pytest.mark.exhaustive) for slow in ("after-cast", "close"))],
+    ["cast", *(pytest.param(slow, marks=pytest.mark.exhaustive) for slow in ("copy", "after-cast", "close"))],
 )
 def test_mark_and_signature_stay_together_after_process_kill_at_every_step(tmp_path, stores, where) -> None:
     folder = polling_place(tmp_path / "e", FEW_VOTERS, stores, credentials=True)

@@ -114,7 +114,7 @@ def test_added_account_conflicting_with_existing_account_is_rejected(site: Local
 
 
 @pytest.mark.e2e
-@pytest.mark.parametrize("every", [29, pytest.param(1, marks=pytest.mark.e2e)])
+@pytest.mark.parametrize("every", [29, pytest.param(1, marks=pytest.mark.exhaustive)])
 def test_account_table_loads_identically_in_every_spreadsheet_format(
     site: LocalSite, tmp_path: Path, every: int
 ) -> None:

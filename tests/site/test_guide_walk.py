@@ -71,7 +71,7 @@ class Walk:
         expect(page.locator("footer .help")).to_contain_text(re.compile(r"0 800 00 00 00.*\b18\b"))
 
 
-@pytest.fixture(params=[PHONE, LARGE], ids=["390", "1440"])
+@pytest.fixture(params=[PHONE, pytest.param(LARGE, marks=pytest.mark.exhaustive)], ids=["390", "1440"])
 def walk(
     request: pytest.FixtureRequest, serve_site: Callable[..., LocalSite], browser: Browser, tmp_path: Path
 ) -> Iterator[Walk]:

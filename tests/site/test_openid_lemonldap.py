@@ -34,7 +34,7 @@ def authenticate(person: Person, user: str) -> None:
 
 @pytest.mark.parametrize(
     ("accounts", "settings"),
-    [(BY_SUBJECT, {}), (BY_EMAIL, {"OPENID_CLAIM": "email"})],
+    [pytest.param(BY_SUBJECT, {}, marks=pytest.mark.exhaustive), (BY_EMAIL, {"OPENID_CLAIM": "email"})],
     ids=["subject", "email"],
 )
 def test_two_voters_sign_in_and_out_in_one_browser_and_an_outsider_does_not(

@@ -75,8 +75,8 @@ def is_code(accepted) -> bool:
     return accepted.message["Subject"] == "Your sign-in code"
 
 
-@pytest.mark.resilience
-@pytest.mark.parametrize("name", ["brevo", pytest.param("twilio", marks=pytest.mark.exhaustive)])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("name", ["brevo", "twilio"])
 def test_thousand_invitations_arrive_once_across_a_kill_with_codes_first(tmp_path, name: str) -> None:
     prepare(tmp_path, 1050, 105)
     # The limits are checked over two seconds, since the run is shorter than the minute in which they are set.

@@ -108,7 +108,7 @@ def random_contest(source: random.Random, name: str, **fields: str):
     )
 
 
-@pytest.mark.parametrize("number", [25, pytest.param(1000, marks=pytest.mark.e2e)])
+@pytest.mark.parametrize("number", [25, pytest.param(1000, marks=pytest.mark.exhaustive)])
 def test_both_verifiers_never_give_a_reserved_seat_to_another_category(number: int) -> None:
     for source in map(random.Random, range(number)):
         manifest = _manifest(
