@@ -29,6 +29,7 @@ CHOICES = {
 def _submit(office: Organiser) -> str:
     """Submit a received draft on the server, and return the laptop's link."""
     office.press("Review and submit")
+    office.tick("publish")  # for a real election, the server asks again
     for draw in office.page.locator("fieldset.lots").all():
         for place, select in enumerate(draw.locator("select").all(), 1):
             select.select_option(index=place)
