@@ -9,7 +9,6 @@ from __future__ import annotations
 import secrets
 from collections.abc import Callable
 from dataclasses import dataclass
-from functools import cache
 from glob import escape
 from itertools import count
 from pathlib import Path
@@ -162,7 +161,7 @@ def _log_extends(saved: Checkpoint, current: Checkpoint, fetch: Fetch) -> bool:
     """Tell whether the log at checkpoint `current` extends `saved`, which must not be larger."""
     root = current.root
     if current.size > saved.size:
-        nodes = tile_nodes(current.size, cache(lambda path: fetch(path, TILE_BYTES)))
+        nodes = tile_nodes(current.size, lambda path: fetch(path, TILE_BYTES))
         root = tree_root(saved.size, nodes)
         proof = tree_consistency(saved.size, current.size, nodes)
         verify_consistency(saved.size, root, current.size, current.root, proof)

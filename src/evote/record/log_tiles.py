@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import Final, Self
 
 from evote.crypto.merkle import EMPTY_ROOT, HASH_BYTES, NodeSource, node_hash, root_of
@@ -259,11 +260,12 @@ def tile_nodes(size: int, read: Callable[[str], bytes]) -> NodeSource:
 
     The function refuses tiles of the wrong size (BRD-10).
     """
+    tile = lru_cache(16)(lambda level, number: _read_hashes(read, level, number, size))
 
     def node(height: int, index: int) -> bytes:
         level, rise = divmod(height, _TILE_HEIGHT)
         number, offset = divmod(index << rise, TILE_WIDTH)
-        return root_of(_read_hashes(read, level, number, size)[offset : offset + (1 << rise)])
+        return root_of(tile(level, number)[offset : offset + (1 << rise)])
 
     return node
 

@@ -53,11 +53,11 @@ def _definitions(page: str, rule: str) -> Iterator[str]:
     """Yield the section, paragraph or table row of the specification that defines a rule such as `SEL-4`."""
     if rule.partition("-")[0] + "-" not in page:
         return
-    section = re.search(rf"^(##+) {rule} .*?(?=^##|\Z)", page, re.DOTALL | re.MULTILINE)
-    paragraph = re.search(rf"^\*\*{rule} .*?(?=\n\n|\Z)", page, re.DOTALL | re.MULTILINE)
+    section = re.search(rf"\n##+ {rule} .*?(?=\n##|\Z)", page, re.DOTALL)
+    paragraph = re.search(rf"\n\*\*{rule} .*?(?=\n\n|\Z)", page, re.DOTALL)
     for found in filter(None, (section, paragraph)):
         yield found[0].strip()
-    symbols = re.search(rf"^\| {rule} \|(?:.+\n)+\n(\*Symbols\.\* (?:.+\n)+)", page, re.MULTILINE)
+    symbols = re.search(rf"\n\| {rule} \|(?:.+\n)+\n(\*Symbols\.\* (?:.+\n)+)", page)
     for row in _rows(page, rule):
         yield f"{row}\n\n{symbols[1]}".rstrip() if symbols else row
 
@@ -65,7 +65,7 @@ def _definitions(page: str, rule: str) -> Iterator[str]:
 def _rows(text: str, rule: str) -> Iterator[str]:
     """Yield the rows of the specification's tables that cover a rule or a family of rules."""
     prefix, _, number = rule.partition("-")
-    for row in re.findall(rf"^\| {prefix}-\d[^|]*\|.*$", text, re.MULTILINE):
+    for row in re.findall(rf"\n(\| {prefix}-\d[^|]*\|.*)", text):
         names = [int(digits) for digits in re.findall(rf"{prefix}-(\d+)", row.split("|")[1])]
         last = names[-1] if " to " in row.split("|")[1] else names[0]
         if not number or int(number) in names or names[0] <= int(number) <= last:
