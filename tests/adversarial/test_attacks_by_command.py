@@ -10,6 +10,7 @@ from __future__ import annotations
 import json
 import re
 import shutil
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -40,13 +41,20 @@ COUNTS = {"one-all": (0, 2, 1, 0), "two-x": (0, 1, 0, 1)}
 NAMES = {"moreau": "Philippe Moreau", "petit": "Claire Petit", "roux": "Samir Roux"}
 
 
+@cache
+def share_files(policy) -> dict[str, bytes]:
+    deal = dealt("toy-512", policy)[0]
+    return {
+        trustee: seal_key_share(deal.record, trustee, secret, f"code of {trustee}", TOY_COST).to_bytes()
+        for trustee, secret in deal.secrets.items()
+    }
+
+
 def seal_shares(folder: Path, policy=None) -> None:
     """Write the trustees' share files and codes."""
-    deal = dealt("toy-512", policy)[0]
     (folder / "shares").mkdir(parents=True)
-    for trustee, secret in deal.secrets.items():
-        file = seal_key_share(deal.record, trustee, secret, f"code of {trustee}", TOY_COST)
-        (folder / "shares" / f"{trustee}.share").write_bytes(file.to_bytes())
+    for trustee, file in share_files(policy).items():
+        (folder / "shares" / f"{trustee}.share").write_bytes(file)
         (folder / "shares" / f"{trustee}.code").write_text(f"code of {trustee}\n")
 
 

@@ -202,6 +202,7 @@ def test_module_paths_used_by_released_examples_still_resolve() -> None:
     assert all(callable(resolve_name(f"evote.{name}")) for name in released.split())
 
 
+@pytest.mark.e2e
 def test_generated_reference_pages_are_up_to_date() -> None:
     stale = runpy.run_path(str(ROOT / "scripts" / "make" / "reference.py"))["stale_pages"]()
     assert stale == [], "run: python scripts/make/reference.py"

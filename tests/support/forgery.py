@@ -47,6 +47,7 @@ from evote.record.ballot import Ballot, BallotProof, proof_bytes
 from evote.record.key_share import KeyShare
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 from evote.record.sealed_election_data import PublicElection
+from support import factored_powers
 from support.toy_keys import restated
 
 
@@ -71,11 +72,18 @@ def blum_prime(bits: int) -> mpz:
 
 def prime_of_order(bits: int, factor: int) -> mpz:
     """Return p = 2 factor p1 + 1 with p1 prime; `factor` odd."""
+    small_primes = gmpy2.primorial(1000)
     while True:
-        p1 = gmpy2.next_prime((mpz(3) << (bits - 2)) // (2 * factor) + random_below(mpz(1) << (bits - 20)))
-        p = 2 * factor * p1 + 1
-        if p.bit_length() == bits and is_prime(p):
-            return p
+        start = (mpz(3) << (bits - 2)) // (2 * factor) + random_below(mpz(1) << (bits - 20))
+        for p1 in range(start | 1, start + 1000, 2):
+            p = mpz(2 * factor * p1 + 1)
+            if (
+                p.bit_length() == bits
+                and gmpy2.gcd(p * p1, small_primes) == 1
+                and is_prime(p)
+                and is_prime(p1)
+            ):
+                return p
 
 
 def deal_by_hand(
@@ -95,6 +103,7 @@ def deal_by_hand(
         shifts: Trustee id -> what the dealer adds to this trustee's share.
         policy: By default the bureau's.
     """
+    factored_powers.register(p, q)
     key, policy = PublicKey(parameter_set("toy-512"), p * q), policy or sample_key_policy()
     order = (p >> 1) * (q >> 1)
     clearing = delta(max(group.size for group in policy.groups))

@@ -22,7 +22,11 @@ OLDEST = (20, 19)  # for Vite
 with_and_without_shortcuts = pytest.mark.parametrize(
     "options",
     [
-        pytest.param([_SHORTCUTS], marks=pytest.mark.smoke, id="cached"),
+        pytest.param(
+            [_SHORTCUTS, "--single-threaded", "--max-semi-space-size=32"],
+            marks=pytest.mark.smoke,
+            id="cached",
+        ),
         pytest.param([], marks=pytest.mark.e2e, id="plain"),
     ],
 )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Caches of pure functions that thousands of tests would call again with the same arguments.
+"""Caches of pure functions that thousands of tests would call again with the same arguments, and quicker powers.
 
 Only successes are cached, so whatever is refused is examined each time.
 """
@@ -9,25 +9,32 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache, lru_cache, partial, wraps
-from hashlib import pbkdf2_hmac, sha256
+from hashlib import pbkdf2_hmac
+from pathlib import PurePath
 from types import ModuleType
 
+import gmpy2
 import httpx
 import pytest
 import sqlalchemy
+import typst
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 from evote import software
 from evote.board import manifest_draft_file
+from evote.crypto import paillier_public_key, signing
 from evote.crypto import password_encryption as password_sealing
-from evote.crypto import signing
+from evote.crypto.modular_multiplication import PlainResidues
 from evote.encoding.canonical_document_base import Document, Part
+from evote.keys import dealer
+from evote.manifest import Contest, validation
 from evote.office.ceremony import quorum_decryption_drill
 from evote.office.setup import pre_sealing_checklist, sealing
-from evote.proofs import ballot_validity, decryption
-from evote.protocol import seal_verification
+from evote.proofs import ballot_validity, decryption, modulus_certificate
+from evote.protocol import drill_verification, seal_verification
 from evote.record.keys import Drill, KeyRecord
 from evote.verify import audit
+from support import factored_powers
 
 read_sources = software._sources
 """The original, for its own test."""
@@ -38,9 +45,10 @@ _is_bypassed = False
 
 @contextmanager
 def computing_once() -> Iterator[None]:
-    """Cache the digests of the sources, root certificates, keys from codes, drills, proofs, signatures, documents and SQL."""
+    """Install all the shortcuts."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(software, "_sources", cache(lambda: tuple(read_sources())))
+        patch.setattr(software, "framed_digest", lru_cache(4)(software.framed_digest))
         patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
         patch.setattr(password_sealing, "_derive_key", lru_cache(256)(password_sealing._derive_key))
         patch.setattr("hashlib.pbkdf2_hmac", lru_cache(256)(pbkdf2_hmac))
@@ -51,12 +59,15 @@ def computing_once() -> Iterator[None]:
         patch.setattr(Part, "from_edited_text", classmethod(_cached_parser(Part.from_edited_text.__func__)))
         patch.setattr(Part, "to_bytes", _cached_encoder(Part.to_bytes))
         patch.setattr(Document, "digest", _by_identity(Document.digest))
-        patch.setattr(
-            manifest_draft_file, "verify_election", _by_identity(manifest_draft_file.verify_election)
-        )
+        for module in (manifest_draft_file, validation):
+            patch.setattr(module, "verify_election", _by_identity(module.verify_election))
         patch.setattr(signing, "Ed25519PublicKey", _CachedVerifyingKey)
         for module in (ballot_validity, decryption):
             patch.setattr(module, "_batch_holds", _cached_batch_test(module))
+        _speed_up_arithmetic(patch)
+        patch.setattr(Contest, "questions", property(_by_identity(Contest.questions.fget)))
+        patch.setattr(PurePath, "__truediv__", _cached_join(PurePath.__truediv__))
+        _replace(patch, typst, "compile", partial(typst.compile, font_paths=typst.Fonts()))
         options = {"compiled_cache": _SharedStatements()}
         patch.setattr(
             sqlalchemy, "create_engine", partial(sqlalchemy.create_engine, execution_options=options)
@@ -73,6 +84,58 @@ def bypassed() -> Iterator[None]:
         yield
     finally:
         _is_bypassed = before
+
+
+def _replace(patch: pytest.MonkeyPatch, owner: object, name: str, quicker: Callable) -> None:
+    """Have a quicker function with the same results called, unless the shortcuts are bypassed."""
+    original = getattr(owner, name)
+
+    @wraps(original)
+    def either(*given: object, **named: object) -> object:
+        return (original if _is_bypassed else quicker)(*given, **named)
+
+    patch.setattr(owner, name, either)
+
+
+def _speed_up_arithmetic(patch: pytest.MonkeyPatch) -> None:
+    self_test = dealer._self_test
+
+    def registering(key: object, p: gmpy2.mpz, q: gmpy2.mpz) -> None:
+        self_test(key, p, q)
+        factored_powers.register(p, q)
+
+    patch.setattr(dealer, "_self_test", registering)
+    power = lru_cache(1 << 15)(factored_powers.power)
+    for name in ("powmod", "powmod_sec"):
+        _replace(patch, gmpy2, name, power)
+    _replace(patch, decryption, "multi_power", _product_of_powers)
+    hash_to_unit = lru_cache(1 << 14)(modulus_certificate.hash_to_unit)
+    for module in (modulus_certificate, drill_verification, paillier_public_key):
+        _replace(patch, module, "hash_to_unit", hash_to_unit)
+
+
+def _product_of_powers(bases: Sequence, exponents: Sequence, residues: PlainResidues) -> gmpy2.mpz:
+    """With toy keys, separate powers in C are quicker than shared squarings in Python."""
+    product = gmpy2.mpz(1)
+    for base, exponent in zip(bases, exponents, strict=True):
+        product = product * factored_powers.power(base, exponent, residues._modulus) % residues._modulus
+    return product
+
+
+def _cached_join(join: Callable) -> Callable:
+    """Paths are immutable, and parsing them costs more than reading the small files that they name."""
+    known: dict[tuple[type, str, str], PurePath] = {}
+
+    def join_once(folder: PurePath, name: object) -> PurePath:
+        if _is_bypassed or type(name) is not str:
+            return join(folder, name)
+        if not (found := known.get(key := (type(folder), str(folder), name))):
+            if len(known) > _DOCUMENTS:
+                known.clear()
+            found = known[key] = join(folder, name)
+        return found
+
+    return join_once
 
 
 def _is_cached(kind: type, data: object) -> bool:
@@ -130,12 +193,14 @@ def _cached_batch_test(module: ModuleType) -> Callable:
     def test_once(items: Sequence[tuple], *options: object) -> bool:
         if _is_bypassed or module.challenge is not challenge:  # a test has weakened the hash
             return holds(items, *options)
-        # An item's `repr` has all fields of its statement and its proof.
-        digests = {sha256(repr(item).encode()).digest() for item in items}
-        if digests <= valid:
+        # A ballot's statement holds dictionaries, so its `repr`, which has all its fields, stands for it.
+        claims = {
+            (statement if module is decryption else repr(statement), proof) for statement, proof in items
+        }
+        if claims <= valid:
             return True
         if is_valid := holds(items, *options):
-            valid.update(digests)
+            valid.update(claims)
         return is_valid
 
     return test_once

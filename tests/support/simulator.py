@@ -28,8 +28,9 @@ from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.board.operations_journal import Journal, publish_events
 from evote.board.record_folder import RecordFolder
 from evote.crypto.big_integer_arithmetic import mpz
-from evote.crypto.fixed_base_exponentiation import chain_power
+from evote.crypto.fixed_base_exponentiation import FixedBase, PowerOfBase, chain_power
 from evote.crypto.merkle import leaf_hash
+from evote.crypto.paillier_public_key import PublicKey
 from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json
@@ -98,7 +99,6 @@ ORIGIN = "vote.example.org/test"
 PROFESSION = b"Profession de foi.\n"
 LAWFUL = ("garnier", "moreau", "roux")
 Commitment = TypeVar("Commitment", bound=UnitCommitment)
-_chain_power = lru_cache(chain_power)  # a device would build it for each ballot
 
 
 def in_memory() -> StoragePath:
@@ -153,6 +153,12 @@ def post_signatures(
         message = act.signed_bytes()
         posted = ActSignature.make(act=message, trustee=trustee, signature=share.signing_key.sign(message))
         waiting.post_signature(name, posted)
+
+
+@lru_cache(16)
+def _powers(key: PublicKey, bits: int) -> PowerOfBase:
+    """A toy key serves thousands of ballots, which repay a whole table."""
+    return FixedBase(key.base, key.n, bits) if key.parameters.name == "toy-512" else chain_power(key, bits)
 
 
 def dealt(
@@ -455,7 +461,7 @@ class World:
         slot = Slot(where.contest, where.sections[0], unit, weight)
         choice = choice if isinstance(choice, Choice) else Choice(choice)
         key = self.election.key
-        powers = _chain_power(key, exponent_bits(key, self.election.plan(where.contest).clauses) + 2)
+        powers = _powers(key, exponent_bits(key, self.election.plan(where.contest).clauses) + 2)
         with patch.object(encrypting, "verify_slot", lambda *_: None):
             return encrypt_ballot(self.election, slot, choice, powers=powers).to_bytes()
 

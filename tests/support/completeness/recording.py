@@ -33,7 +33,7 @@ from support.completeness import inventory
 SOURCE = "data-source"
 """The attribute by which a button tells which line of a template it comes from."""
 used: set[str] = set()
-_OFTEN = 20_000
+_OFTEN = 20_000  # calls that cost as much as replacing a function in every module
 
 
 def note_button(source: str, status: int = 200) -> None:
@@ -164,7 +164,7 @@ def _record_names() -> None:
 
 
 def _record_method(owner: type, method: str, item: str) -> None:
-    """Note a method's calls, and get out of the way of one that is called very often."""
+    """Note a method's calls, then get out of its way."""
     member = vars(owner)[method]
 
     def restore() -> None:
@@ -214,13 +214,15 @@ def _first_use(kind: type, item: str) -> Callable:
     return once
 
 
-def _noting(function: Callable, item: str, when_often: Callable[[], object] = lambda: None) -> Callable:
-    calls = count()
+def _noting(
+    function: Callable, item: str, when_often: Callable[[], object] = lambda: None, often: int = 100
+) -> Callable:
+    calls = count(1)
 
     @wraps(function)
     def noting(*args: object, **kwargs: object) -> object:
         used.add(item)
-        if next(calls) == _OFTEN:
+        if next(calls) == often:
             when_often()
         return function(*args, **kwargs)
 
@@ -229,7 +231,7 @@ def _noting(function: Callable, item: str, when_often: Callable[[], object] = la
 
 def _noting_calls(function: Callable, item: str) -> Callable:
     """Note a function's calls, and get out of the way of one that is called very often."""
-    noting = _noting(function, item, lambda: _replace_everywhere({noting: function}))
+    noting = _noting(function, item, lambda: _replace_everywhere({noting: function}), _OFTEN)
     return noting
 
 
