@@ -234,3 +234,12 @@ def test_csp_allows_own_inline_style_and_blocks_injected_style(served: LocalSite
     )
     expect(page.locator("body")).to_have_css("color", "rgb(23, 35, 43)")
     assert "unsafe" not in httpx.get(served.url).headers["Content-Security-Policy"]
+
+
+def test_small_targets_are_reported_but_not_one_scrolled_under_a_bar(browser: Browser, axe: Path) -> None:
+    small = '<button style="display: block; width: 10px; height: 10px; padding: 0">x</button>'
+    with browser.new_page(viewport={"width": 400, "height": 400}) as page:
+        page.set_content(f"""<body style="height: 900px">{small * 2}
+            <button style="position: absolute; top: 340px; width: 30px; height: 30px">y</button>
+            <button style="position: fixed; bottom: 0; width: 300px; height: 50px">z</button>""")
+        assert dict(axe_faults(page, axe))["target-size"] == [small] * 2

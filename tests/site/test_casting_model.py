@@ -320,5 +320,5 @@ def test_injected_casting_bug_fails_its_minimal_scenario(start: Callable[..., Si
 def test_model_based_search_finds_injected_casting_bug(start: Callable[..., Sites], planted: str) -> None:
     """With -s, it prints the scenario that Hypothesis has shrunk the failure to."""
     with pytest.raises(AssertionError, match=r"is false|left by itself") as failure:
-        explore(start(planted), 200)
+        explore(start(planted), 1000)  # as long as the real search; it stops at the first failure
     print(planted, failure.value, *failure.value.__notes__, sep="\n")

@@ -14,6 +14,10 @@ from playwright.sync_api import Page
 from support.shared import built_once
 
 AXE = "axe-core@4.14.1"
+_IS_SMALL_IN_FULL_VIEW = """async (selector) => {
+  document.querySelector(selector).scrollIntoView({ block: "center", behavior: "instant" });
+  return (await axe.run(selector, { runOnly: ["target-size"] })).violations.length > 0;
+}"""
 
 
 @pytest.fixture(scope="module")
@@ -44,7 +48,12 @@ def axe_faults(page: Page, axe: Path) -> list[tuple[str, object]]:
         "axe.run({resultTypes: ['violations', 'incomplete'], rules: {'target-size': {enabled: true}}})"
     )
     assert found["passes"]
-    faults = [(one["id"], [node["html"] for node in one["nodes"]]) for one in found["violations"]]
+    faults = []
+    for one in found["violations"]:
+        nodes = one["nodes"]
+        if one["id"] == "target-size":  # a sticky bar covers part of whatever is scrolled under it
+            nodes = [node for node in nodes if page.evaluate(_IS_SMALL_IN_FULL_VIEW, node["target"][0])]
+        faults += [(one["id"], [node["html"] for node in nodes])] if nodes else []
     faults += [  # text of the colour of its ground is no violation to axe, but something to look at
         ("unseen", [node["html"]])
         for one in found["incomplete"]
