@@ -67,7 +67,7 @@ def computing_once() -> Iterator[None]:
         _speed_up_arithmetic(patch)
         patch.setattr(Contest, "questions", property(_by_identity(Contest.questions.fget)))
         patch.setattr(PurePath, "__truediv__", _cached_join(PurePath.__truediv__))
-        _replace(patch, typst, "compile", partial(typst.compile, font_paths=typst.Fonts()))
+        _replace(patch, typst, "compile", partial(_with_fonts, typst.compile, typst.Fonts()))
         options = {"compiled_cache": _SharedStatements()}
         patch.setattr(
             sqlalchemy, "create_engine", partial(sqlalchemy.create_engine, execution_options=options)
@@ -97,6 +97,11 @@ def _replace(patch: pytest.MonkeyPatch, owner: object, name: str, quicker: Calla
     patch.setattr(owner, name, either)
 
 
+def _with_fonts(render: Callable, fonts: typst.Fonts, *given: object, **named: object) -> object:
+    """Spare typst a search for the system's fonts, unless a test hides them."""
+    return render(*given, **named, **({} if named.get("ignore_system_fonts") else {"font_paths": fonts}))
+
+
 def _speed_up_arithmetic(patch: pytest.MonkeyPatch) -> None:
     self_test = dealer._self_test
 
@@ -106,8 +111,9 @@ def _speed_up_arithmetic(patch: pytest.MonkeyPatch) -> None:
 
     patch.setattr(dealer, "_self_test", registering)
     power = lru_cache(1 << 15)(factored_powers.power)
-    for name in ("powmod", "powmod_sec"):
-        _replace(patch, gmpy2, name, power)
+    strict = gmpy2.powmod_sec  # it must still raise for the arguments that it refuses
+    _replace(patch, gmpy2, "powmod", power)
+    _replace(patch, gmpy2, "powmod_sec", lambda x, e, n: (power if e > 0 and n % 2 else strict)(x, e, n))
     _replace(patch, decryption, "multi_power", _product_of_powers)
     hash_to_unit = lru_cache(1 << 14)(modulus_certificate.hash_to_unit)
     for module in (modulus_certificate, drill_verification, paillier_public_key):
@@ -118,6 +124,7 @@ def _product_of_powers(bases: Sequence, exponents: Sequence, residues: PlainResi
     """With toy keys, separate powers in C are quicker than shared squarings in Python."""
     product = gmpy2.mpz(1)
     for base, exponent in zip(bases, exponents, strict=True):
+        assert exponent >= 0
         product = product * factored_powers.power(base, exponent, residues._modulus) % residues._modulus
     return product
 

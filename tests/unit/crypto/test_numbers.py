@@ -372,3 +372,8 @@ def test_fixed_base_exponentiation_table_is_built_only_after_repeated_use(monkey
 
 def test_primorial_multiplies_all_primes_up_to_bound() -> None:
     assert primorial(12) == primorial(11) == 2 * 3 * 5 * 7 * 11
+
+
+def test_secret_power_uses_the_constant_time_function_of_gmp(monkeypatch) -> None:
+    monkeypatch.setattr("gmpy2.powmod_sec", lambda *given: given)
+    assert secret_power(mpz(2), mpz(5), mpz(77)) == (2, 5, 77)
