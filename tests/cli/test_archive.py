@@ -34,6 +34,7 @@ from evote.office.archive.writer import ArchiveSettings, RollKeeper, make_archiv
 from evote.record.archive import Archive
 from evote.storage.files import write_durably
 from evote.verify import audit_record
+from support.folders import DATA_ONLY
 from support.honest_server import copy, tree
 from support.shared import built_once
 
@@ -84,7 +85,7 @@ def test_archive_contains_verifiable_record_minutes_and_operations_log(made, kin
     folder = made[kind]
     if kind == "tar":
         with tarfile.open(made["tar"]) as tar:
-            tar.extractall(tmp_path, filter="data")
+            tar.extractall(tmp_path, **DATA_ONLY)
         folder = tmp_path / "bundle"
     assert audit_record(folder / "record").verified
     assert tree(folder / "record") == tree(made["office"] / "record")
@@ -428,7 +429,7 @@ def test_public_record_tar_hides_file_owners_and_modification_times(made, tmp_pa
     closed = read_purge(made["office"]).closed
     with tarfile.open(tmp_path / "record.tar") as tar:
         members = list(tar)
-        tar.extractall(tmp_path, filter="data")
+        tar.extractall(tmp_path, **DATA_ONLY)
     assert {(one.mtime, one.uid, one.gid, one.uname, one.gname) for one in members} == {
         (closed, 0, 0, "", "")
     }

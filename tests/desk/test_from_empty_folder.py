@@ -23,6 +23,7 @@ from support import webdriver
 from support.browser_trustee import BrowserTrustee, ChromiumTab, WebDriverTab
 from support.command_line_trustee import CommandLineTrustee
 from support.desk_data import text_of_pdf
+from support.folders import DATA_ONLY
 from support.form_client import Tab
 from support.hosted_leftovers import Cast, trustees_secrets, verify_no_link, verify_no_secret
 from support.hosted_preparation import TRUSTEES, VOTERS, Preparation, download_minutes, wait_for_stage
@@ -91,7 +92,7 @@ class Organiser:
         visitor = tab_of(self.server).visit(f"/e/{self.election.name}/results/")
         archive = visitor.http.get(visitor.page.select_one("a[href$='record.tar']")["href"]).content
         with tarfile.open(fileobj=BytesIO(archive)) as files:
-            files.extractall(folder, filter="data")
+            files.extractall(folder, **DATA_ONLY)
         (seal,) = folder.rglob("seal.json")
         verify_record(seal.parent)
         assert second_report(seal.parent).findings == []

@@ -16,6 +16,7 @@ from evote.errors import StateError
 from evote.manifest.templates import small_list_election
 from evote.storage import read_files
 from support.desk_client import NOW, Desk, laptop, server
+from support.folders import DATA_ONLY
 from voting_site.desk import encrypted_election_transfer
 from voting_site.desk.election_folders import DeskElection
 
@@ -149,7 +150,7 @@ def test_resealed_election_returns_with_its_password_and_voter_ids(stage, tmp_pa
 def test_file_of_released_desk_is_received_whole_and_its_sender_stays_frozen(tmp_path: Path) -> None:
     with tarfile.open(RELEASED) as stored:
         wanted = [one for one in stored if "handed-over" in one.name or one.name.endswith("known.json")]
-        stored.extractall(tmp_path, wanted, filter="data")
+        stored.extractall(tmp_path, wanted, **DATA_ONLY)
     known, sender = (
         json.loads((tmp_path / "known.json").read_text())["handed-over"],
         tmp_path / "desk/handed-over",

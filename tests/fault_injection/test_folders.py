@@ -22,6 +22,7 @@ from evote.verify.audit import audit_record
 from fault_injection.scenario import STEPS, Step, command, step_index
 from fault_injection.sweep import memoising
 from fault_injection.working_folder import read_working_folder
+from support.folders import DATA_ONLY
 from support.second_verifier import SECOND
 
 LEFTOVERS = (
@@ -89,7 +90,7 @@ def test_election_completes_despite_os_junk_files_and_fat_or_zip_copies(before) 
 @pytest.mark.e2e
 def test_verification_ignores_os_junk_files_but_reports_unknown_record_file(before) -> None:
     before("archive verify")
-    shutil.unpack_archive("bundle.tar", filter="data")
+    shutil.unpack_archive("bundle.tar", **DATA_ONLY)
     add_leftovers(Path("bundle"))
     assert command("archive verify bundle").status == 0
     shutil.copy("e/record/sums/one-all.json", "e/record/sums/old.json")

@@ -23,6 +23,7 @@ from released import commands, names, routes, visiting
 from released.visiting import evote
 from support import node
 from support.django_in_process import configured, site_environment
+from support.folders import DATA_ONLY
 
 HERE = Path(__file__).parent
 FIRST, SECOND, THIRD = RELEASES = HERE / "025168e", HERE / "2c6b6981", HERE / "22c658a1"
@@ -35,7 +36,7 @@ def lines(file: Path) -> list[str]:
 
 def unpack(archive: Path, folder: Path) -> Path:
     with tarfile.open(archive) as opened:
-        opened.extractall(folder, filter="data")
+        opened.extractall(folder, **DATA_ONLY)
     return folder
 
 

@@ -23,6 +23,7 @@ from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.record.attendance import AttendanceNote
 from evote.verify import audit_record
+from support.folders import DATA_ONLY
 from support.local_site import LocalSite
 from support.site_browser import PEOPLE
 from support.site_client import Stranger, changed, signed_in
@@ -83,7 +84,7 @@ def test_minutes_and_record_can_be_downloaded_and_record_verifies(
     assert "CSN, Médecine" in minutes[0].get_textpage().get_text_range()
     (tmp_path / "record.tar").write_bytes(http.get(names["record.tar"]).content)
     with tarfile.open(tmp_path / "record.tar") as archive:
-        archive.extractall(tmp_path, filter="data")
+        archive.extractall(tmp_path, **DATA_ONLY)
     assert audit_record(tmp_path / "record").verified
 
 

@@ -4,7 +4,11 @@
 from __future__ import annotations
 
 import os
+import tarfile
 from pathlib import Path
+
+DATA_ONLY = {"filter": "data"} if hasattr(tarfile, "data_filter") else {}
+"""Options for unpacking a tar file. Python 3.11.2, which Debian 12 has, knows no filters."""
 
 
 def copy_folder(source: Path | str, target: Path | str) -> Path:

@@ -28,7 +28,9 @@ _EVOTE = (  # the installed program, on a clock that is some seconds ahead
 @cache
 def pattern(language: str, template: str) -> str:
     """Return what a message looks like on the screen; its values are groups."""
-    return re.sub(r"\\\{\w+\\\}", "(.{1,400}?)", re.escape(flat(translate(language, template))))
+    text = re.escape(flat(translate(language, template)))
+    text = re.sub(r"\b(d|qu)e\\ (?=\\\{)", r"\1(?:e |’)", text)  # French elides before a vowel: «d’Anne»
+    return re.sub(r"\\\{\w+\\\}", "(.{1,400}?)", text)
 
 
 def flat(text: str) -> str:
