@@ -7,13 +7,10 @@ every commitment, because v cannot see the difference; uniform units can.
 
 from __future__ import annotations
 
-from functools import lru_cache
-
 import pytest
 
 from evote.crypto.big_integer_arithmetic import inverse, mpz, power
 from evote.crypto.paillier_public_key import PublicKey, delta, verification_base
-from evote.crypto.safe_prime_generation import safe_prime_pair
 from evote.errors import InvalidProof, ProtocolError
 from evote.keys.share_encryption import verify_key_share
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
@@ -21,14 +18,23 @@ from evote.protocol import drill_verification as drill_module
 from evote.protocol.drill_verification import verify_drill, verify_drill_shares
 from evote.record.key_verification import verify_key_record
 from evote.record.keys import Drill
-from support.forgery import deal_by_hand, prime_of_order, refused
+from support.forgery import deal_by_hand, refused
 from support.simulator import PLAN
 from support.toy_keys import TOY
 
 L = 5
+_BLIND = {  # p from `prime_of_order(256, L)`, and a safe prime q; the search takes seconds
+    True: (
+        0xC00089D17FA56F4A8978DE01787E24CFF50350E60BEB9B99459C33002FA06D2B,
+        0xDD5A82E8F2B437F15302F1075C1AB4282FC65B715DC56CFA987CE80644C02F27,
+    ),
+    False: (
+        0xC0004DA87E729958612D40C3080984F67C8F30BA7580CEB91D892BF321153E1B,
+        0xE8FAFA34566203FE121F8C30427C672B569389AABC93AA1A9B39FA456810BA2B,
+    ),
+}
 
 
-@lru_cache
 def blind_primes(*, seen: bool = True) -> tuple[mpz, mpz]:
     """Return p, q such that v has no part of order L modulo p.
 
@@ -36,14 +42,10 @@ def blind_primes(*, seen: bool = True) -> tuple[mpz, mpz]:
         seen: The combined shares enter a root as W^y with y 4 Delta^2 = 1 modulo n; whether L divides y or not
             decides if the root can be wrong at all.
     """
-    q, _ = safe_prime_pair(256)
-    while True:
-        p = prime_of_order(256, L)
-        n = p * q
-        if n.bit_length() != 512 or (inverse(mpz(4 * delta(4) ** 2), n) % L != 0) != seen:
-            continue
-        if power(verification_base(PublicKey(TOY, n), delta(4)), (p - 1) // L, p) == 1:
-            return p, q
+    p, q = map(mpz, _BLIND[seen])
+    assert (inverse(mpz(4 * delta(4) ** 2), p * q) % L != 0) == seen
+    assert power(verification_base(PublicKey(TOY, p * q), delta(4)), (p - 1) // L, p) == 1
+    return p, q
 
 
 def hidden() -> mpz:

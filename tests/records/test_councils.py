@@ -218,7 +218,9 @@ EXPECTED = {
 }  # fmt: skip
 
 
-@pytest.mark.parametrize("number", [100, pytest.param(5000, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize(
+    "number", [20, pytest.param(100, marks=pytest.mark.e2e), pytest.param(5000, marks=pytest.mark.exhaustive)]
+)
 def test_both_verifiers_match_independent_count_on_random_works_councils(number: int) -> None:
     """Each situation occurs in at least 1 % of the councils; `-s` prints how often."""
     seen = Counter()

@@ -71,7 +71,13 @@ def test_crash_test_sampling_covers_more_than_100_kills() -> None:
     assert sum(kills(SAMPLED.get(key, 1), *key) for key in FEWEST) > 100
 
 
-@pytest.mark.parametrize(("where", "every"), SIMULATED.items())
+@pytest.mark.parametrize(
+    ("where", "every"),
+    [
+        pytest.param(*one, marks=() if one[0] in ("cast", "publish") else pytest.mark.resilience)
+        for one in SIMULATED.items()
+    ],
+)
 def test_box_recovers_from_simulated_kill(tmp_path, where, every) -> None:
     folder = polling_place(tmp_path / "e", 20)
     steps = list(crashes(where, folder, every, die=simulate_death_in))

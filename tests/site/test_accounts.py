@@ -305,6 +305,7 @@ def brought_up_to_date(manage: Callable[..., str]) -> None:
     assert "No changes detected" in manage("makemigrations", "--check", "--dry-run")
 
 
+@pytest.mark.e2e
 def test_migrations_upgrade_old_accounts_in_sqlite(site: LocalSite) -> None:
     connection.close()
     (site.folder / "site.db").write_bytes(b"")

@@ -30,8 +30,6 @@ from support.local_site import SETTINGS, LocalSite
 from support.site_stages import CLOSES, FEW, MANY, SHORT_GRACE
 from support.tabs import CHOICES, FATES, ROUTES, Fault, Tabs
 
-pytestmark = pytest.mark.smoke
-
 TABS = st.sampled_from("ab")
 FAULTS = st.none() | st.builds(
     Fault, st.sampled_from(ROUTES), st.sampled_from(FATES), st.sampled_from([True, False])
@@ -241,6 +239,7 @@ def test_page_status_matches_ballot_box_in_random_casting_scenarios(
     explore(start(), runs, number)
 
 
+@pytest.mark.e2e
 def test_page_status_matches_ballot_box_in_fixed_scenarios_and_at_closing(
     start: Callable[..., Sites],
 ) -> None:

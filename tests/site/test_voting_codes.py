@@ -57,6 +57,7 @@ def test_key_that_encrypts_the_credential_lasts_one_session_and_fits_all_its_bal
     assert first[0] not in keys()
 
 
+@pytest.mark.e2e
 def test_giver_is_told_to_ask_for_a_new_letter_and_cannot_revoke_on_the_site(start_site: Start) -> None:
     site = start_site("letters")
     giver = signed_in(site, FEW[0])

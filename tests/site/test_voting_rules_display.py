@@ -65,6 +65,7 @@ def test_ballot_pages_show_list_affiliation_and_union_split(site: LocalSite) -> 
             assert BACKING in text_of(anna.visit(f"/{page}/{site.place}/{contest}/").page.main)
 
 
+@pytest.mark.e2e
 def test_lists_page_announces_contest_without_candidates(site: LocalSite) -> None:
     for path in ("/lists/", f"/lists/{site.place}/cadres/"):
         assert "There are no candidates, so there is no vote." in text_of(

@@ -112,7 +112,7 @@ def test_minutes_contain_required_figures_and_elected_names(reading) -> None:
                 assert name in said
 
 
-@pytest.mark.parametrize("language", ["fr", "en"])
+@pytest.mark.parametrize("language", ["fr", pytest.param("en", marks=pytest.mark.e2e)])
 def test_pdf_and_html_minutes_both_contain_all_text_within_the_margins(reading, language) -> None:
     """DOC-1"""
     document = plain(reading, language)
