@@ -105,7 +105,7 @@ def names(place: Path) -> dict[str, str]:
     return {member.id: member.name for _, member in read_draft(place / "election").policy.members}
 
 
-@pytest.mark.e2e
+@pytest.mark.smoke
 @on_a_real_terminal
 def test_ceremony_wizard_on_real_terminal_opens_vote(start, tmp_path: Path) -> None:
     folder, called = tmp_path / "election", {"lefevre": "Anne Lefèvre", "garnier": "Paul Garnier"}
