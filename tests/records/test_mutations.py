@@ -49,6 +49,11 @@ FREE = ("actor", "reason", "detail")  # the service's own words; of an event, wh
 
 # Which check of meaning must catch a change that was carried upwards: file, field, checks. First match counts.
 EXPECTED = [
+    # These files have a version 2, which is well formed but wrong for a contest of lists.
+    (r"sums/.*", r"version", r"SUM-3"),
+    (r"shares/.*", r"version", r"SHR-1"),
+    (r"results/.*", r"version", r"RES-1"),
+    (r"lots/.*", r"version", r"LOT-1"),
     (r".*\.json|ballot", r"type|version", r"ENC-5"),
     (r".*\.json|ballot", r".*\+key", r"ENC-5"),
     (r"seal\.json", r"manifest|keys|drill", r"ACT-1"),
