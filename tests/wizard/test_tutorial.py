@@ -222,9 +222,7 @@ def _finish(told: Tutorial) -> None:
 
 
 @pytest.mark.parametrize(
-    "real",
-    [pytest.param(False, marks=pytest.mark.e2e), pytest.param(True, marks=pytest.mark.exhaustive)],
-    ids=["scripted", "real"],
+    "real", [False, pytest.param(True, marks=pytest.mark.exhaustive)], ids=["scripted", "real"]
 )
 def test_french_tutorial_matches_terminal_transcript(tmp_path: Path, real: bool) -> None:
     told = Tutorial(tmp_path, "fr", real=real)
