@@ -72,18 +72,11 @@ def blum_prime(bits: int) -> mpz:
 
 def prime_of_order(bits: int, factor: int) -> mpz:
     """Return p = 2 factor p1 + 1 with p1 prime; `factor` odd."""
-    small_primes = gmpy2.primorial(1000)
     while True:
-        start = (mpz(3) << (bits - 2)) // (2 * factor) + random_below(mpz(1) << (bits - 20))
-        for p1 in range(start | 1, start + 1000, 2):
-            p = mpz(2 * factor * p1 + 1)
-            if (
-                p.bit_length() == bits
-                and gmpy2.gcd(p * p1, small_primes) == 1
-                and is_prime(p)
-                and is_prime(p1)
-            ):
-                return p
+        p1 = gmpy2.next_prime((mpz(3) << (bits - 2)) // (2 * factor) + random_below(mpz(1) << (bits - 20)))
+        p = 2 * factor * p1 + 1
+        if p.bit_length() == bits and is_prime(p):
+            return p
 
 
 def deal_by_hand(
