@@ -31,9 +31,10 @@ from support.site_stages import CLOSES, FEW, MANY, SHORT_GRACE
 from support.tabs import CHOICES, FATES, ROUTES, Fault, Tabs
 
 TABS = st.sampled_from("ab")
-FAULTS = st.none() | st.builds(
-    Fault, st.sampled_from(ROUTES), st.sampled_from(FATES), st.sampled_from([True, False])
-)
+FAULT = st.builds(Fault, st.sampled_from(ROUTES), st.sampled_from(FATES), st.sampled_from([True, False]))
+FAULTS = st.none() | FAULT
+# Only confirming uses the ballot's route. Among all faults, each lasting one of that route would be drawn too seldom.
+CONFIRM_FAULTS = FAULTS | st.sampled_from([Fault("ballot", fate) for fate in FATES])
 RETRY, IDLE = 70, 601
 NEIGHBOUR = MANY[0]
 VOTERS = {"many-voters": MANY[1:], "letters": FEW[1:]}  # by stage
@@ -106,7 +107,7 @@ class Casting(RuleBasedStateMachine):
             self.tabs.press(tab, "back")
             self.tabs.press(tab, "review", CHOICES[tab])
 
-    @rule(tab=TABS, fault=FAULTS)
+    @rule(tab=TABS, fault=CONFIRM_FAULTS)
     def confirm(self, tab: str, fault: Fault | None = None) -> None:
         if self.tabs.stage(tab) != "reviewing":
             self.review(tab)
@@ -125,7 +126,7 @@ class Casting(RuleBasedStateMachine):
             assert self.tabs.pages[tab].view["opening"].startswith("evote-o:")
             self.tabs.press(tab, "again")
 
-    @rule(first=FAULTS, second=FAULTS)
+    @rule(first=CONFIRM_FAULTS, second=CONFIRM_FAULTS)
     def confirm_in_both(self, first: Fault | None = None, second: Fault | None = None) -> None:
         """Three steps that chance seldom puts together."""
         self.review("b")
@@ -319,5 +320,5 @@ def test_injected_casting_bug_fails_its_minimal_scenario(start: Callable[..., Si
 def test_model_based_search_finds_injected_casting_bug(start: Callable[..., Sites], planted: str) -> None:
     """With -s, it prints the scenario that Hypothesis has shrunk the failure to."""
     with pytest.raises(AssertionError, match=r"is false|left by itself") as failure:
-        explore(start(planted), 1000)  # as long as the real search; it stops at the first failure
+        explore(start(planted), 200)
     print(planted, failure.value, *failure.value.__notes__, sep="\n")
