@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import re
 import time
 from collections.abc import Iterator
 from contextlib import suppress
@@ -24,13 +23,13 @@ from evote.box import Phase
 from evote.errors import NotEligible, NotOpen
 from evote.frontend.wizards import is_past_grace
 from evote.manifest import AnyContest
-from voting_site import site_settings
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
 from voting_site.elections.registry import ServedElection, served_elections
 from voting_site.middleware import TEXT_SIZES
 from voting_site.question_text import Subject, subject_of
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
 from voting_site.suspended_contests import is_wholly_suspended, suspension_reasons
+from voting_site.support import support_for
 from voting_site.time_formatting import from_timestamp, in_language, zone_words
 from voting_site.votes import current_vote
 
@@ -274,7 +273,6 @@ def messages_go_to_desk() -> bool:
 
 def base_context(request: HttpRequest) -> dict[str, Any]:
     """Django context processor: return the variables that `base.html` and most pages use."""
-    dial = re.sub(r"\(0\)|[^+0-9]", "", site_settings.current().support_phone)
     vote, voter = current_vote(), voter_id(request.user)
     return {
         **_event_context(),
@@ -286,11 +284,7 @@ def base_context(request: HttpRequest) -> dict[str, Any]:
         "on_the_desk": messages_go_to_desk(),
         "zone": get_current_timezone_name(),
         "zone_words": zone_words(),
-        "support": {
-            "phone": site_settings.current().support_phone,
-            "hours": in_language(settings.SUPPORT_HOURS),
-            "dial": dial,
-        },
+        "support": support_for(vote),
         "assistance": support_contact(),
         "voter_contests": voter_contests(request),
         "who": salted_hmac("page", request.session.session_key or "").hexdigest()[:16],

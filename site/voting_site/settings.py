@@ -30,6 +30,7 @@ if not (ELECTIONS or DESK):
     config.required("ELECTIONS")
 HOST = config.required("HOST")
 SITE_ADDRESS = f"{'http' if WITHOUT_TLS else 'https'}://{HOST}"
+SUPPORT_EMAIL = config.text("SUPPORT_EMAIL")
 SUPPORT_PHONE = config.text("SUPPORT_PHONE")
 SUPPORT_HOURS = config.text("SUPPORT_HOURS")
 PROOFS_AT_ONCE = config.number("PROOFS_AT_ONCE", 2)

@@ -50,6 +50,7 @@ class Vote:
         organiser: Shown at the top of its pages and in its messages; empty for the site's.
         alerts_to: Who is emailed its integrity alerts, besides the site's ALERTS_TO.
         rehearsal: Whether it is a rehearsal, which is not listed and sends no message.
+        support_email: Where its voters write for help; empty for the site's SUPPORT_EMAIL.
     """
 
     name: str = ""
@@ -61,6 +62,7 @@ class Vote:
     organiser: str = ""
     alerts_to: tuple[str, ...] = ()
     rehearsal: bool = False
+    support_email: str = ""
 
     @property
     def path(self) -> str:
@@ -153,6 +155,7 @@ def put_online(
     organiser: str = "",
     alerts_to: Sequence[str] = (),
     rehearsal: bool = False,
+    support_email: str = "",
 ) -> Vote:
     """Serve a sealed election from the next request on, in every worker, and return its vote. Safe to repeat.
 
@@ -188,6 +191,7 @@ def put_online(
             organiser,
             tuple(alerts_to),
             rehearsal,
+            support_email,
         )
         if vote != before:
             _write(vote)
@@ -252,6 +256,7 @@ def _parse(data: bytes, name: str, desk: Path) -> Vote | None:
             str(stored.get("organiser", "")),
             tuple(map(str, stored.get("alerts_to", ()))),
             bool(stored.get("rehearsal")),
+            str(stored.get("support_email", "")),
         )
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
         log.error("%s cannot be read. Remove it, then put the election online again.", _file_of(name))  # noqa: TRY400

@@ -22,6 +22,7 @@ from voting_site import site_settings
 from voting_site.middleware import ANONYMOUS_PATHS, TEXT_SIZES
 from voting_site.overload.admission_queue import Place
 from voting_site.security_headers import CSP_HEADER, HEADERS, page_policy
+from voting_site.support import support_for
 from voting_site.votes import Vote
 
 POLL_PATH: Final = "/waiting/"
@@ -75,7 +76,7 @@ class Visit:
                 "is_form": self.request.method == "POST",
                 "fields": parse_qsl(self.form.decode(errors="replace"), keep_blank_values=True),
                 "organiser": self.vote.organiser or site.organiser,
-                "phone": site.support_phone,
+                "support": support_for(self.vote),
                 "text_size": size if size in TEXT_SIZES else "1",
                 "query": urlencode(
                     [pair for pair in self.request.query_params.multi_items() if pair[0] != "lang"]
