@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE, BOM_UTF32_BE, BOM_UTF32_LE
-from itertools import islice
+from itertools import filterfalse, islice
 from typing import Final
 
 from evote.errors import ParameterError
@@ -110,5 +110,8 @@ def name_key(name: str) -> tuple[str, ...]:
 
 def _fold(text: str) -> str:
     """Lower-case a text, expand ligatures, and remove accents and invisible marks."""
-    lower = strip_invisible_marks(text).casefold().replace("œ", "oe").replace("æ", "ae")
-    return "".join(char for char in unicodedata.normalize("NFKD", lower) if not unicodedata.combining(char))
+    if text.isascii():
+        return text.lower()
+    # Signs such as № and ™ expand to capitals, so the case is lowered once more.
+    lower = unicodedata.normalize("NFKD", strip_invisible_marks(text).casefold()).casefold()
+    return "".join(filterfalse(unicodedata.combining, lower)).replace("œ", "oe").replace("æ", "ae")

@@ -69,6 +69,7 @@ LAST_NAME: Final = Column(
         _BIRTH_NAME,
     ),
     fallback=_BIRTH_NAME,  # payroll software leaves the «nom d'usage» empty where it is the same
+    substitutes=(f"{_MAIL}s?{_USE}({_OF} {_PERSON})?", r".*\b(tel|telephone|portable|mobile|phone)\b.*"),
 )
 """The column of last names, or of whole names."""
 FIRST_NAME: Final = Column(

@@ -39,6 +39,8 @@ class Column:
         possible: A pattern for part of a heading that may be this column, but is not read unless it is chosen.
         fallback: A pattern for the heading of a column that fills this one's empty cells.
         unless: The name of a column that makes this one needless.
+        substitutes: Patterns for headings. If a table lacks this column, and all its unread headings match one of them,
+            the column that matches the first is read instead.
     """
 
     name: str
@@ -50,6 +52,7 @@ class Column:
     possible: str = ""
     fallback: str = ""
     unless: str = ""
+    substitutes: tuple[str, ...] = ()
 
 
 def heading_words(heading: str) -> str:
@@ -81,6 +84,7 @@ class Header:
         positions: Column name -> index.
         doubts: Name of a column that is not read -> the indices at which it may be.
         fallbacks: Index of a column -> index of the one that fills its empty cells.
+        substituted: The names of the columns for which a substitute is read.
         missing: The names of the required columns that are not read.
         twice: The names of the columns whose heading, or whose chosen index, appears twice.
         score: Greater for a row that is more likely to be the header.
@@ -99,7 +103,10 @@ class Header:
         self.doubts: dict[str, list[int]] = {}
         self.twice: list[str] = []
         self.fallbacks: dict[int, int] = {}
-        self._match(columns, choices or {}, {place: heading_words(cells[place]) for place in named})
+        self.substituted: list[str] = []
+        words = {place: heading_words(cells[place]) for place in named}
+        self._match(columns, choices or {}, dict(words))
+        self._match_alternatives(columns, words)
         self.missing = [
             column.name for column in columns if not column.optional and column.name not in self.positions
         ]
@@ -111,7 +118,9 @@ class Header:
         labels = sum(cells[place].rstrip().endswith(":") for place in named)
         is_form = 0 < labels < len(named) <= 2 * labels
         self.score = (
-            0 if is_form else len(self.positions) + len(self.twice) - len(self.missing) + len(columns),
+            0
+            if is_form
+            else len(set(self.positions.values())) + len(self.twice) - len(self.missing) + len(columns),
             len(named),
         )
 
@@ -151,9 +160,22 @@ class Header:
                 place for place in free if column.possible and re.search(column.possible, free[place])
             ]:
                 self.doubts[column.name] = places
-        for column in (column for column in columns if column.fallback and column.name in self.positions):
-            others = (place for place in free if re.fullmatch(column.fallback, free[place]))
-            self.fallbacks.update((self.positions[column.name], place) for place in others)
+
+    def _match_alternatives(self, columns: Sequence[Column], words: Mapping[int, str]) -> None:
+        """Find the fallbacks and the substitutes, which may also be read as columns of their own."""
+
+        def matching(*patterns: str) -> set[int]:
+            return {place for place in words for pattern in patterns if re.fullmatch(pattern, words[place])}
+
+        for column in columns:
+            if (own := self.positions.get(column.name)) is not None:
+                if column.fallback and (others := matching(column.fallback) - {own}):
+                    self.fallbacks[own] = max(others)
+            elif len(places := matching(*column.substitutes[:1])) == 1:
+                unread = words.keys() - self.positions.values()
+                if unread <= matching(*column.substitutes):
+                    self.positions[column.name] = places.pop()
+                    self.substituted.append(column.name)
 
     def _places_of(self, choice: str | int) -> list[int]:
         """Return the indices that a choice names: by index, heading as written, letter, or heading in any spelling."""

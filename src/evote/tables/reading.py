@@ -16,12 +16,17 @@ from evote.notices import notice
 from evote.phrases import Joined, Phrase, printable
 from evote.tables.formats.delimited_text import read_csv
 from evote.tables.formats.detection import read_workbook
+from evote.tables.formats.merged_cells import Covered
 from evote.tables.formats.sheet import Rows, Sheet, Unreadable
 from evote.tables.header import TITLE_LINES, Column, Header, column_letter, find_header, heading_key
 from evote.tables.row_errors import BadLine, Faults
 
 _PREVIEW_ROWS: Final = 3
 _MAX_HEADINGS_SHOWN: Final = 60
+_NEVER_SHARED: Final = frozenset(
+    {"voter_id", "voter", "name", "first_name", "candidate", "giver", "weight", "email", "phone"}
+)
+"""The columns in which a cell merged across rows counts once, since a repetition would add a person or votes."""
 
 
 @dataclass
@@ -79,6 +84,11 @@ class TableReader:
             )
         except Unreadable as error:
             raise faults.error(error.phrase) from None
+        for name in self.header.substituted:
+            notice(
+                "The table has no names, so people are shown under their {heading!r}.",
+                heading=self.header.heading_of(name),
+            )
         rows = self._rows(sheet, faults)
         first = list(islice(rows, _PREVIEW_ROWS))
         self.preview = [[printable(" ".join(cell[:60].split())) for cell in cells] for _line, cells in first]
@@ -129,9 +139,21 @@ class TableReader:
                 ):
                     self.hidden_rows += line in sheet.hidden
                     if not (self.skip_hidden and line in sheet.hidden):
-                        yield line, self._with_fallbacks(cells, used)
+                        yield line, self._with_fallbacks(self._with_merged(cells), used)
         except Unreadable as error:
             raise faults.error(error.phrase) from None
+
+    def _with_merged(self, cells: list[str]) -> list[str]:
+        """Give a row the values of the cells that it shares with the rows above, as the sheet shows them."""
+        if Covered not in map(type, cells):
+            return cells
+        own = {place for name, place in self.header.positions.items() if name in _NEVER_SHARED}
+        return [
+            cell.shown
+            if isinstance(cell, Covered) and cell.top > self.header.line and place not in own
+            else str(cell)
+            for place, cell in enumerate(cells)
+        ]
 
     def _with_fallbacks(self, cells: list[str], used: set[int]) -> list[str]:
         for place, other in self.header.fallbacks.items():

@@ -6,6 +6,7 @@ from __future__ import annotations
 import io
 import struct
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from typing import Any, Final
 
 from xlrd import Book, biffh
@@ -16,15 +17,28 @@ from evote.tables.formats.sheet import DAMAGED, Unreadable
 _EXCEL_5: Final = 50  # the first version that was stored in a container
 _SKIPPED: Final = {biffh.XL_NAME, biffh.XL_HLINK, biffh.XL_QUICKTIP, biffh.XL_SHEETHDR}
 """They hold no cell. Names can expand exponentially, links cover 2^32 cells, and a header point backwards."""
+_SHORT_TABLE: Final = 60  # where the header gives the first sector of the mini FAT, and then its length
 _FOLDER: Final = 1  # the kind of directory entry that has children
 
 
 def load_workbook(data: bytes) -> Any:
     """Return what `xlrd.open_workbook` would; each sheet is parsed on first use."""
+    data = _with_true_sector_count(data)
     container = _CheckedContainer(data, io.StringIO())
     if not container.locate_named_stream("Workbook")[0]:
         container.locate_named_stream("Book")
     return _CheckedBook(data)
+
+
+def _with_true_sector_count(data: bytes) -> bytes:
+    """Correct the length of the mini FAT, which some generators misstate. Spreadsheets follow its chain instead."""
+    container = _CheckedContainer.__new__(_CheckedContainer)
+    with suppress(AssertionError):  # xlrd compares that length last, having read the FAT
+        CompDoc.__init__(container, data, io.StringIO())
+        return data
+    (first,) = struct.unpack_from("<i", data, _SHORT_TABLE)
+    length = _verify_tree(first, lambda sector: [container.SAT[sector]])
+    return data[: _SHORT_TABLE + 4] + struct.pack("<i", length) + data[_SHORT_TABLE + 8 :]
 
 
 class _CheckedContainer(CompDoc):  # type: ignore[misc]
@@ -45,8 +59,8 @@ class _CheckedContainer(CompDoc):  # type: ignore[misc]
         return stream
 
 
-def _verify_tree(root: int, linked: Callable[[int], Iterable[int]]) -> None:
-    """Raise if the links reach a node twice. A negative number stands for no node."""
+def _verify_tree(root: int, linked: Callable[[int], Iterable[int]]) -> int:
+    """Count the nodes; raise if the links reach a node twice. A negative number stands for no node."""
     seen, waiting = set(), [root]
     while waiting:
         if (node := waiting.pop()) in seen:
@@ -54,6 +68,7 @@ def _verify_tree(root: int, linked: Callable[[int], Iterable[int]]) -> None:
         if node >= 0:
             seen.add(node)
             waiting += linked(node)
+    return len(seen)
 
 
 class _CheckedBook(Book):  # type: ignore[misc]

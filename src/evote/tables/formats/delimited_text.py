@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import csv
 import io
+import re
 from collections.abc import Callable, Iterable, Sequence
 from itertools import islice
 from typing import Final
@@ -12,18 +13,22 @@ from typing import Final
 from evote.encoding.text_decoding import decode_text, encoding_of
 from evote.notices import notice
 from evote.phrases import Phrase
-from evote.tables.formats.sheet import Rows, Sheet
+from evote.tables.formats.sheet import MAX_ROWS, Rows, Sheet, Unreadable, too_many_lines
 from evote.tables.header import TITLE_LINES, Header
 from evote.tables.row_errors import BadLine, Faults
 
 _SEPARATORS: Final = ",;\t|"
 _HEADER_LINES: Final = 15  # headings may be wrapped
 _LONGEST_HEADER: Final = 1 << 13
+_MAX_WIDTH: Final = 1 << 14  # the limit of spreadsheets
+_MAX_EMPTY_CELLS: Final = 16_000_000
+_NO_SEPARATOR: Final = "\x1f"
 
 
 def read_csv(data: bytes, find_header: Callable[[Rows], Header], faults: Faults) -> tuple[Header, Sheet]:
     """Detect the separator and the header; return the header and the rows below it."""
     text = _decode(data, faults)
+    _verify_size(text)
     lines = io.StringIO(text)
     top = [line[:_LONGEST_HEADER] for line in islice(lines, TITLE_LINES)]
 
@@ -41,9 +46,30 @@ def read_csv(data: bytes, find_header: Callable[[Rows], Header], faults: Faults)
     headers = {separator: find_header(rows_with(separator)) for separator in present or ","}
     separator, header = max(headers.items(), key=lambda found: found[1].score)
     lines.seek(0)
-    return header, Sheet(
-        _rows_below(header, islice(lines, header.line, None), separator, faults), text.count("\n") + 1
-    )
+    below: Iterable[str] = islice(lines, header.line, None)
+    if len(header.headings) == 1 and separator in ",;" and separator not in top[header.line - 1]:
+        # In a single column, a comma is punctuation.
+        below, separator = (line.rstrip(",; \n") for line in below), _NO_SEPARATOR
+    return header, Sheet(_rows_below(header, below, separator, faults), text.count("\n") + 1)
+
+
+def _verify_size(text: str) -> None:
+    """Count lines and cells before any is made, so that a refusal is quick."""
+    if text.count("\n") > MAX_ROWS:
+        raise Unreadable(too_many_lines(MAX_ROWS))
+    if (
+        len(text) > _MAX_EMPTY_CELLS
+        and 2 * max(text.count(2 * sign) for sign in _SEPARATORS) > _MAX_EMPTY_CELLS
+    ):
+        raise Unreadable(
+            Phrase(
+                "the file exceeds the limit of {most:,} empty cells; delete the unused columns and rows",
+                most=_MAX_EMPTY_CELLS,
+            )
+        )
+    for line in re.finditer(f"(?m)^.{{{_MAX_WIDTH},}}", text):
+        if max(text.count(sign, *line.span()) for sign in _SEPARATORS) >= _MAX_WIDTH:
+            raise Unreadable(Phrase("the file exceeds the limit of {most:,} columns", most=_MAX_WIDTH))
 
 
 def _decode(data: bytes, faults: Faults) -> str:

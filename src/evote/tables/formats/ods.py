@@ -11,6 +11,7 @@ from zipfile import ZipFile
 
 from defusedxml.ElementTree import iterparse
 
+from evote.tables.formats.merged_cells import MAX_MERGES, Merge, without_covered
 from evote.tables.formats.sheet import (
     ENCRYPTED,
     MAX_CELLS,
@@ -30,6 +31,7 @@ _OFFICE, _STYLE, _TABLE, _TEXT = (
     f"{{urn:oasis:names:tc:opendocument:xmlns:{name}:1.0}}" for name in ("office", "style", "table", "text")
 )
 _SHEET, _ROW, _DEFINITION = f"{_TABLE}table", f"{_TABLE}table-row", f"{_STYLE}style"
+_COVERED, _HEIGHT = f"{_TABLE}covered-table-cell", f"{_TABLE}number-rows-spanned"
 _SPACES: Final = {f"{_TEXT}s": " ", f"{_TEXT}tab": " ", f"{_TEXT}line-break": "\n"}
 _ZERO_PADDED: Final = re.compile(r"[^0-9]*0(?![.,]0*$)[-0-9 ./]+")
 
@@ -42,10 +44,12 @@ def read_sheets(archive: ZipFile, limit: int) -> dict[str, Sheet]:
     hidden_styles = set()
     rows: list[tuple[int, list[str]]] = []
     hidden: set[int] = set()
+    merges: list[Merge] = []
     line = cells_read = 0
     for element in _elements(archive):
         if element.tag == _ROW:
-            cells, times = _cells(element), max(1, int(element.get(f"{_TABLE}number-rows-repeated", 1)))
+            cells = _cells(element, line + 1, merges)
+            times = max(1, int(element.get(f"{_TABLE}number-rows-repeated", 1)))
             lines, line = range(line + 1, line + 1 + times * bool(cells)), line + times
             cells_read += len(lines) * max(len(cells), 10)  # a row takes as much memory as ten cells
             limit -= len(lines) * sum(map(len, cells))
@@ -57,9 +61,9 @@ def read_sheets(archive: ZipFile, limit: int) -> dict[str, Sheet]:
         elif element.tag == _SHEET:
             if element.get(f"{_TABLE}style-name") not in hidden_styles:
                 sheets[element.get(f"{_TABLE}name", "")] = Sheet(
-                    iter(rows), rows[-1][0] if rows else 0, hidden
+                    without_covered(iter(rows), merges), rows[-1][0] if rows else 0, hidden
                 )
-            rows, hidden, line = [], set(), 0
+            rows, merges, hidden, line = [], [], set(), 0
         elif any(properties.get(f"{_TABLE}display") == "false" for properties in element):
             hidden_styles.add(element.get(f"{_STYLE}name"))
     return sheets
@@ -79,13 +83,16 @@ def _verify_limits(data: bytes) -> None:
     verify_items(data, 0, len(data), item=b"table:table-row", cell=b"table:table-cell", most=MAX_ROWS)
 
 
-def _cells(row: Element) -> list[str]:
+def _cells(row: Element, line: int, merges: list[Merge]) -> list[str]:
+    """Return a row's visible cells, and add to `merges` the ranges that go on below it."""
     cells: list[str] = []
     place = 0
     for cell in row:
         times = min(max(1, int(cell.get(f"{_TABLE}number-columns-repeated", 1))), MAX_COLUMNS - place)
-        if times and (text := _cell_text(cell)):
+        if times and cell.tag != _COVERED and (text := _cell_text(cell)):
             cells += [""] * (place - len(cells)) + [text] * times
+            if (height := int(cell.get(_HEIGHT, 1))) > 1 and len(merges) <= MAX_MERGES:
+                merges.append(Merge(line, line + height - 1, place, place + 1))
         place += times
     return cells
 

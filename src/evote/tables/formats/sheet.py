@@ -27,7 +27,17 @@ _EXACT: Final = 10**15  # spreadsheets keep fifteen digits
 _FORMAT: Final = re.compile(r'"([^"]*)"|\\(.)|[_*].|\[[^]]*\]|([-+ ()/])|(.)')
 DAMAGED: Final = Phrase("the file is damaged, or is no spreadsheet; open it, and save it as .xlsx")
 ENCRYPTED: Final = Phrase("the workbook has a password; save a copy without one")
-TOO_LARGE: Final = Phrase("the workbook has too many cells, styles or sheets; save its table as CSV")
+TOO_LARGE: Final = Phrase(
+    "the workbook has too many cells, styles or sheets (at most {cells:,} cells, counting the empty ones between "
+    "others, and {sheets} sheets); copy its table to a new workbook, or save it as CSV",
+    cells=MAX_CELLS,
+    sheets=MAX_SHEETS,
+)
+
+
+def too_many_lines(most: int) -> Phrase:
+    """Say that a table has more lines than this limit."""
+    return Phrase("the file exceeds the limit of {most:,} lines", most=most)
 
 
 class Unreadable(Exception):

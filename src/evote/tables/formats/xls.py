@@ -9,6 +9,7 @@ from typing import Any
 import xlrd
 
 from evote.tables.formats._xls_loading import load_workbook
+from evote.tables.formats.merged_cells import Merge, without_covered
 from evote.tables.formats.sheet import (
     ENCRYPTED,
     MAX_CELLS,
@@ -41,7 +42,9 @@ def read_sheets(data: bytes) -> dict[str, Sheet]:
             raise Unreadable(TOO_LARGE)
         if not sheet.visibility:
             hidden = {row + 1 for row, info in sheet.rowinfo_map.items() if info.hidden}
-            sheets[sheet.name] = Sheet(guarded(_rows(book, sheet)), sheet.nrows, hidden)
+            merges = (Merge(above + 1, *others) for above, *others in sheet.merged_cells)
+            rows = guarded(_rows(book, sheet))
+            sheets[sheet.name] = Sheet(without_covered(rows, merges), sheet.nrows, hidden)
     return sheets
 
 

@@ -10,17 +10,21 @@ from __future__ import annotations
 import io
 import re
 from collections.abc import Iterable, Iterator
+from functools import reduce
 from itertools import chain
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 from xml.etree.ElementTree import Element, SubElement, tostring
 from zipfile import ZIP_DEFLATED, ZipFile
 
 from defusedxml.ElementTree import fromstring
 from openpyxl import load_workbook
+from openpyxl.cell.read_only import EMPTY_CELL
 
 from evote.notices import notice
+from evote.tables.formats.merged_cells import Merge, without_covered
 from evote.tables.formats.sheet import (
     DAMAGED,
+    MAX_CELLS,
     MAX_COLUMNS,
     MAX_ROWS,
     MAX_SHEETS,
@@ -44,8 +48,20 @@ _HIDDEN: Final = re.compile(rb"""\shidden=["'](?:1|true)""")
 _LINE: Final = re.compile(rb"""\sr=["']([0-9]{1,9})""")
 _NOT_COMPUTED: Final = re.compile(rb'>(?<!t="str">)<f\b[^<]*</f>(<v ?/>|<v></v>)?</c>')
 _INLINE_TEXT: Final = re.compile(rb't="inlineStr"><is><t(?: xml:space="preserve")?>([^<]*)</t></is>')
+_COLUMN: Final = re.compile(rb"""[^<>]*?\sr=["']([A-Z]{1,3})""")
+_MERGE: Final = re.compile(rb"""mergeCell\s+ref=["']([A-Z]{1,3})([0-9]{1,7}):([A-Z]{1,3})([0-9]{1,7})""")
+_ESCAPE: Final = re.compile("_x([0-9A-Fa-f]{4})_")
 _CHUNK: Final = 1 << 20
 _MAX_STRINGS: Final = 3_000_000
+
+
+class _Layout(NamedTuple):
+    """A sheet's last line, hidden lines and merged ranges, and whether most rows reach past the columns read."""
+
+    length: int
+    hidden: set[int]
+    merges: Iterable[Merge]
+    is_wide: bool
 
 
 def read_sheets(archive: ZipFile) -> dict[str, Sheet]:
@@ -60,21 +76,33 @@ def read_sheets(archive: ZipFile) -> dict[str, Sheet]:
             target.writestr(path, tostring(root))
     book = load_workbook(copy, read_only=True, data_only=True)
     return {
-        name: Sheet(guarded(_rows(sheet)), *sheets[name])
-        for name, sheet in zip(sheets, book.worksheets, strict=True)
+        name: Sheet(
+            without_covered(guarded(_rows(sheet, layout)), layout.merges), layout.length, layout.hidden
+        )
+        for (name, layout), sheet in zip(sheets.items(), book.worksheets, strict=True)
     }
 
 
-def _rows(sheet: Any) -> Rows:
+def _rows(sheet: Any, layout: _Layout) -> Rows:
     sheet.reset_dimensions()
-    for line, row in enumerate(sheet.iter_rows(), 1):
-        yield line, [_text(cell) for cell in row[:MAX_COLUMNS]]
+    gap = None  # openpyxl repeats one object for all the rows that the file omits
+    for line, row in enumerate(sheet.iter_rows(max_col=MAX_COLUMNS if layout.is_wide else None), 1):
+        if row is not gap and any(cell is not EMPTY_CELL for cell in row):
+            yield line, ["" if cell is EMPTY_CELL else _text(cell) for cell in row[:MAX_COLUMNS]]
+        else:
+            gap = row
+
+
+def _unescaped(text: str) -> str:
+    """Decode the `_xHHHH_` escapes of ECMA-376, once. Each stands for one UTF-16 code unit."""
+    units = _ESCAPE.sub(lambda found: chr(int(found[1], 16)), text).replace("\r", "")
+    return units.encode("utf-16-le", "surrogatepass").decode("utf-16-le", "replace")
 
 
 def _text(cell: Any) -> str:
     value = cell.value
     if value is None or isinstance(value, str):
-        return (value or "").replace("_x000D_", "")
+        return _unescaped(value) if value and "_x" in value else value or ""
     return cell_text(value, cell.number_format)
 
 
@@ -95,7 +123,7 @@ class _Package:
             relation = next(value for key, value in sheet.items() if key.endswith("}id"))
             kind, path = self._parts.get(relation, ("", ""))
             if kind == "worksheet" and sheet.get("state", "visible") == "visible":
-                self.sheets[sheet.attrib["name"]] = path
+                self.sheets[_unescaped(sheet.attrib["name"])] = path
         if len(self.sheets) > min(MAX_SHEETS, len(set(self.sheets.values()))):
             raise Unreadable(TOO_LARGE)
 
@@ -174,13 +202,15 @@ def _write(target: ZipFile, path: str, root: re.Match[bytes], pieces: Iterable[b
 
 
 def _copy_strings(data: bytes, target: ZipFile) -> None:
-    root = _root_of(data := data or b"<sst/>")
+    # openpyxl decodes this one escape, in upper case only; `_unescaped` would then decode a second time.
+    root = _root_of(data := data.replace(b"_x005F_", b"_x005f_") or b"<sst/>")
     verify_items(data, root.end(), len(data), item=root[1] + b"si", cell=root[1] + b"si", most=_MAX_STRINGS)
     _write(target, "xl/strings.xml", root, [memoryview(data)[root.end() :]])
 
 
-def _copy_sheet(data: bytes, target: ZipFile, path: str) -> tuple[int, set[int]]:
-    """Copy a sheet's cells; return its last line and its hidden lines."""
+def _copy_sheet(data: bytes, target: ZipFile, path: str) -> _Layout:
+    """Copy a sheet's cells, and return what else is needed of it."""
+    data = data.replace(b' s=""', b"")  # some generators write this for the default style
     root = _root_of(data)
     prefix = root[1]
     start = data.index(b">", data.index(b"<%bsheetData" % prefix)) + 1
@@ -190,17 +220,37 @@ def _copy_sheet(data: bytes, target: ZipFile, path: str) -> tuple[int, set[int]]
         notice(
             "Some formulas were never computed, and read as empty; open the workbook in a spreadsheet and save it."
         )
-    line, hidden = 0, set()
-    for row in re.compile(rb"<%brow\b[^<>]*" % prefix).finditer(data, start, end):
-        previous, line = line, int(found[1]) if (found := _LINE.search(row[0])) else line + 1
-        if not previous < line <= MAX_ROWS:  # openpyxl would drop a row that is out of order
-            raise Unreadable(DAMAGED)
-        if _HIDDEN.search(row[0]):
-            hidden.add(line)
+    layout = _layout(data, prefix, start, end)
     # Without a dimension, openpyxl parses the whole sheet once more to look for one.
     before = b'<%bdimension ref="A1"/><%bsheetData>' % (prefix, prefix)
     # It reads a plain value much faster than inline text. A cell that two chunks share just stays as it is.
     chunks = (data[first : min(first + _CHUNK, end)] for first in range(start, end, _CHUNK))
     cells = (_INLINE_TEXT.sub(lambda text: b't="str"><v>%b</v>' % text[1], chunk) for chunk in chunks)
     _write(target, path, root, chain([before], cells, [b"</%bsheetData></%bworksheet>" % (prefix, prefix)]))
-    return line, hidden
+    return layout
+
+
+def _layout(data: bytes, prefix: bytes, start: int, end: int) -> _Layout:
+    """Scan the rows. A cell far to the right takes a few bytes, but openpyxl makes all those before it."""
+    line, hidden, cell = 0, set(), b"<%bc " % prefix
+    rows = spanned = read = 0
+    for row in re.compile(rb"<%brow\b[^<>]*" % prefix).finditer(data, start, end):
+        previous, line = line, int(found[1]) if (found := _LINE.search(row[0])) else line + 1
+        if not previous < line <= MAX_ROWS:  # openpyxl would drop a row that is out of order
+            raise Unreadable(DAMAGED)
+        if _HIDDEN.search(row[0]):
+            hidden.add(line)
+        last_above, start, rows = data.rfind(cell, start, row.start()), row.end(), rows + 1
+        if last_above >= 0 and (found := _COLUMN.match(data, last_above + 1)):
+            spanned += (width := _column_number(found[1]))
+            if (read := read + min(width, MAX_COLUMNS)) > MAX_CELLS:
+                raise Unreadable(TOO_LARGE)
+    merges = (
+        Merge(int(found[2]), int(found[4]), _column_number(found[1]) - 1, _column_number(found[3]))
+        for found in _MERGE.finditer(data[end:])
+    )
+    return _Layout(line, hidden, merges, spanned > rows * MAX_COLUMNS)
+
+
+def _column_number(letters: bytes) -> int:
+    return reduce(lambda number, letter: 26 * number + letter - ord("A") + 1, letters, 0)
