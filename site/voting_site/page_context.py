@@ -28,8 +28,8 @@ from voting_site.elections.registry import ServedElection, served_elections
 from voting_site.middleware import TEXT_SIZES
 from voting_site.question_text import Subject, subject_of
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
-from voting_site.suspended_contests import is_wholly_suspended, suspension_reasons
 from voting_site.support import support_for
+from voting_site.suspended_contests import is_wholly_suspended, suspension_reasons
 from voting_site.time_formatting import from_timestamp, in_language, zone_words
 from voting_site.votes import current_vote
 

@@ -70,7 +70,7 @@ class TablePreview:
     @property
     def menus(self) -> list[Menu]:
         """The file's columns, in order."""
-        chosen = {place: name for name, place in self.positions.items()}
+        chosen = {place: name for name, place in reversed(self.positions.items())}  # a substitute comes last
         doubted = {place for places in self.doubts.values() for place in places}
         return [
             Menu(place, column_letter(place), heading, chosen.get(place, ""), place in doubted)

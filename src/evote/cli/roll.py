@@ -51,6 +51,11 @@ def roll() -> None:
 @click.option(
     "--keys", "keys_file", type=FILE_PATH, help="The issuer's keys.csv: voters then need their voting code."
 )
+@click.option(
+    "--month-first/--day-first",
+    default=None,
+    help="How VOTERS writes the dates that the rules compare, such as 9/3/2026.",
+)
 @click.option("--dry-run", is_flag=True, help="Show how the file is understood, and import nothing.")
 @table_options
 @actor_option
@@ -64,6 +69,7 @@ def import_(
     actor: str,
     *,
     dry_run: bool,
+    month_first: bool | None,
     **options: Any,
 ) -> None:
     """Import the roll from a CSV, .xlsx, .xls or .ods file, such as a personnel export.
@@ -85,7 +91,7 @@ def import_(
     ):
         reader.progress = progress
         rules = EligibilityRules.read(rules_file) if rules_file else default_rules(directory, reader)
-        prepared = read_roll(reader, draft, rules, numbering=True)
+        prepared = read_roll(reader, draft, rules, numbering=True, month_first=month_first)
     _report(prepared, draft, names_excluded=excluded is None)
     if excluded:
         write_durably(excluded, prepared.exclusions_csv(language_in_use()), mode=0o600)

@@ -12,6 +12,7 @@ if TYPE_CHECKING:
         RollBuilder, TableCandidate, TableContest, TableList, id_from_cell, is_total_row, option_kind,
         parse_reserved_seats, read_candidates, read_roll, seat_kind,
     )  # fmt: skip
+    from evote.office.setup.stray_rows import StrayRows
     from evote.tables import (
         EMAIL, FIRST_NAME, LAST_NAME, PHONE, POSTAL_COLUMNS, POSTAL_NAMES, SEX, VOTER_ID, BadLine, Column, Faults,
         Header, TableReader, UnknownName, clean_cell, column_letter, contains_date, find_postal_columns,
@@ -23,7 +24,8 @@ __all__ = [
     "EMAIL", "FIRST_NAME", "FIRST_VOTER_NUMBER", "LAST_NAME", "LIST_COLUMNS", "MAX_LISTS_BYTES",
     "MAX_PROXIES_BYTES", "MAX_ROLL_BYTES", "MAX_RULES_BYTES", "PHONE", "POSTAL_COLUMNS", "POSTAL_NAMES",
     "ROLL_COLUMNS", "SEX", "VOTER_ID", "AgeColumn", "BadLine", "CandidateTarget", "Column", "EligibilityRule",
-    "EligibilityRules", "Exclusion", "Faults", "Header", "PreparedRoll", "RollBuilder", "TableCandidate",
+    "EligibilityRules", "Exclusion", "Faults", "Header", "PreparedRoll", "RollBuilder",
+    "StrayRows", "TableCandidate",
     "TableContest", "TableList", "TableReader", "UnknownName", "clean_cell", "column_letter", "contains_date",
     "find_postal_columns", "id_from_cell", "is_total_row", "option_kind", "parse_birth_date",
     "parse_reserved_seats", "postal_address", "read_candidates", "read_id", "read_roll", "read_rows", "read_sex",

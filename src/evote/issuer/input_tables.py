@@ -12,13 +12,14 @@ from evote.box.proxies import Proxy, ProxyChecker
 from evote.encoding.text_decoding import name_key
 from evote.issuer.state import Recipient, State
 from evote.notices import notice
-from evote.office.setup.proxy_import import MAX_PROXIES_BYTES, PROXY_COLUMNS, VoterIndex
+from evote.office.setup.proxy_import import VoterIndex, read_proxy_table
 from evote.office.setup.roll_import import FIRST_VOTER_NUMBER, MAX_ROLL_BYTES, person_id, person_name
+from evote.office.setup.stray_rows import StrayRows
 from evote.office.setup.table_input import Table, table_reader
 from evote.phrases import Phrase
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter
-from evote.tables import FIRST_NAME, LAST_NAME, VOTER_ID, BadLine, Column, Faults, read_rows
+from evote.tables import FIRST_NAME, LAST_NAME, VOTER_ID, BadLine, Column, Faults
 from evote.tables.postal_columns import POSTAL_COLUMNS, find_postal_columns, postal_address
 
 _VOTERS: Final = (
@@ -98,20 +99,10 @@ def read_mandates(table: Table, state: State, limit: int, *, check_contests: boo
     ]
     index, checker, signed = VoterIndex(voters), ProxyChecker(voters, limit), state.proxies()
     checker.add_stored(Proxy.make(giver=giver, holder=holder, names=()) for giver, holder in signed.items())
-    rows = list(
-        read_rows(table_reader(table, MAX_PROXIES_BYTES), PROXY_COLUMNS, faults, MAX_PROXIES_BYTES, least=1)
-    )
-    for line, row in rows:
-        try:
-            proxy = Proxy.make(giver=index.find(row["giver"]), holder=index.find(row["holder"]), names=())
-        except BadLine as fault:
-            faults.add(line, fault)
-            continue
+    for line, giver, holder in read_proxy_table(table, index, faults):
+        proxy = Proxy.make(giver=giver, holder=holder, names=())
         if checker.accepted.get(proxy.giver) != proxy and (reason := checker.add(proxy)):
             faults.add(line, BadLine("{fault}", fault=reason))
-    faults.refuse_if_any()
-    if not rows:
-        raise faults.error(Phrase("it names no voter"))
     return {giver: proxy.holder for giver, proxy in checker.accepted.items() if giver not in signed}
 
 
@@ -133,8 +124,9 @@ def _people(table: Table, columns: Sequence[Column], faults: Faults) -> Iterator
     header.missing += ["voter_id"] * (is_numbered and "voter_id" in header.doubts)
     least = 2 if LAST_NAME in columns and not is_numbered else 1
     lines: dict[str, int] = {}
+    strays = StrayRows(header)
     for number, (line, row) in enumerate(
-        reader.clean_rows(iter(rows.items()), faults, least), FIRST_VOTER_NUMBER
+        reader.clean_rows(strays.watch(iter(rows.items())), faults, least), FIRST_VOTER_NUMBER
     ):
         try:
             voter, name = _id_and_name({"voter_id": str(number), **row})
@@ -147,6 +139,7 @@ def _people(table: Table, columns: Sequence[Column], faults: Faults) -> Iterator
             {column: rows[line][at] for column, at in postal.items() if at < len(rows[line])}
         )
         yield line, voter, Recipient(name, address, _contests(row.get("contests", "")))
+    strays.refuse(faults)
     faults.refuse_if_any()
     if not lines:
         raise faults.error(Phrase("it names no voter"))

@@ -56,10 +56,10 @@ if TYPE_CHECKING:
         FIRST_VOTER_NUMBER,
         MAX_ROLL_BYTES,
         RollBuilder,
-        is_total_row,
         read_roll,
     )
     from evote.office.setup.sealing import seal_election
+    from evote.office.setup.stray_rows import is_total_row
     from evote.office.setup.table_input import Table
     from evote.office.setup.works_council import WorksCouncil
     from evote.office.status_and_next_step import Agenda, Wait

@@ -358,6 +358,7 @@ class Office(Generic[LocationT_co]):
             add=add,
             seats=seats,
             reserved=reserved,
+            voters=self.voters,
             clock=self.clock,
         )
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from evote.errors import ParameterError
+from evote.notices import collect_notices, notice
 from evote.office.organiser_api import Office
 from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_details import default_rules
@@ -17,16 +18,23 @@ from evote.wizard.prompts import choose, confirm, tell, tell_each
 
 
 def read_roll_asking(office: Office, file: Path) -> PreparedRoll:
-    """Read a roll and show its effect. Ask for an unclear sheet or column, and before weighting votes."""
+    """Read a roll and show its effect. Ask about whatever is unclear, and before weighting votes."""
     reader, draft = table_reader(file, MAX_ROLL_BYTES), office.draft
     rules = default_rules(office.folder, reader)
+    month_first = None
     while True:
         try:
-            prepared = read_roll(reader, draft, rules, numbering=True)
+            with collect_notices(alone=True) as notices:  # those of a reading that is given up would mislead
+                prepared = read_roll(reader, draft, rules, numbering=True, month_first=month_first)
         except ParameterError:
             if _ask_what_is_unclear(reader):
                 continue
             raise
+        if dates := prepared.describe_dates():
+            tell(dates)
+            days = [Phrase("9 March: the day comes first"), Phrase("3 September: the month comes first")]
+            month_first = bool(choose("In this file, which day is 9/3?", days))
+            continue
         tell(reader.describe_columns())
         if weights := prepared.describe_weights():
             tell(weights)
@@ -37,6 +45,8 @@ def read_roll_asking(office: Office, file: Path) -> PreparedRoll:
                 reader.choices = {**reader.choices, "weight": ""}
                 continue
         tell_each([*prepared.describe_colleges(draft), *prepared.describe_exclusions()])
+        for remark in notices.sentences.values():
+            notice("{remark}", remark=remark)
         return prepared
 
 

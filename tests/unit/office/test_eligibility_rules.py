@@ -28,6 +28,12 @@ LEAVES = (
     "de proche aidant",
     "de maternité",
     "d'adoption",
+    "maladie ordinaire",
+    "longue maladie",
+    "de présence parentale",
+    "pour proches aidant",
+    "maternité",
+    "adoption",
 )
 HOSTS = ("Etat", "Collectivité territoriale", "Autorité indépendante")
 OTHER_CONTRACTS = (
@@ -55,13 +61,17 @@ CASES = {
     **{f"PH;Mis à disposition;60%;{host}": "csn-ph-chirurgie cd-chirurgie" for host in HOSTS},
     **{f"PU-PH;Mis à disposition;60;{host}": "csn-hu-chirurgie" for host in HOSTS},
     **{f"{who};Mis à disposition;60 %;Établissement de santé": BALLOTS[who] for who in ("PH", "PU-PH")},
-    **{f"{who};{position}": BALLOTS[who] for who in BALLOTS for position in ("En activité", "Détachement")},
+    **{
+        f"{who};{position}": BALLOTS[who]
+        for who in BALLOTS
+        for position in ("En activité", "Détachement", "En détachement")
+    },
     **{f"{who};Congé {leave}": BALLOTS[who] for who in BALLOTS for leave in LEAVES},
     **{f"{who};Congé de changement de spécialité": BALLOTS[who] for who in ("PH", "Praticien contractuel")},
     **{
         f"{who};{past}": BALLOTS[who]
         for who in ("PH", "PU-PH")
-        for past in ("Recul de limite d'âge", "Prolongation d'activité")
+        for past in ("Recul de limite d'âge", "Prolongation d'activité", "recul", "prolongation")
     },
     "PH;Recherche d'affectation": PH,
     "PU-PH;Délégation": HU,
@@ -131,7 +141,7 @@ def electors(rules: str, *values: str) -> list[str]:
 
 def test_unknown_value_does_not_slip_past_an_exclusion_and_is_named_once() -> None:
     with pytest.raises(ParameterError, match=r"imported: line 2: no rule covers X = 'Stage'\.$"):
-        electors("Stagiaire,none\n,board", *["Stage"] * 2000)
+        electors("Stagiaire,none\nCDI,board", *["Stage"] * 2000)
     assert electors("Stagiaire,none\n*,board", "STAGIAIRES", "CDI") == ["CDI"]
 
 
@@ -256,7 +266,7 @@ def test_date_may_be_far_ahead_but_its_century_is_not_guessed(time_machine) -> N
 def test_empty_leaving_date_is_covered_by_any_value_and_a_garbled_one_is_not() -> None:
     staff, rules = "id;nom;sortie\n1;A;\n2;B;01/01/2020\n", "sortie;scrutins\n< 27/12/2026;aucun\n{};cspm-3\n"
     with pytest.raises(ParameterError, match=r"write \(empty\)"):
-        read_roll(staff, CSPM, EligibilityRules.read(rules.format("")))
+        read_roll(staff, CSPM, EligibilityRules.read(rules.format(">= 27/12/2026")))
     covering = EligibilityRules.read(rules.format("*"))
     assert [person.voter for person in read_roll(staff, CSPM, covering).excluded] == ["2"]
     with pytest.raises(ParameterError, match="not written like"):

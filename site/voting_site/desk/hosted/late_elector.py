@@ -118,6 +118,8 @@ def _fields(change: RollChange) -> list[Field]:
         "sex": {"F": _("Woman"), "M": _("Man")},
     }
     labels = table.labels | ({"voter_id": in_language(table.number_name)} if table.number_name else {})
+    for name in rules.date_columns if rules and table.month_first else ():
+        labels[name] = _("%s (month/day/year)") % labels[name]
     fields = []
     for name in (name for name in labels if name in columns):
         values = set() if name in free else {row.get(name, "") for row in rows} - {""}

@@ -94,6 +94,8 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
         return False
     elif table:
         table.asks_weights &= "weighted" not in form
+        if "month-first" in form or "day-first" in form:
+            table.month_first = "month-first" in form
         assign_colleges(table, _chosen_colleges(form, desk_election.election))
         apply_corrections(table, form)
     elif Office(desk_election.folder).voters() and not voter_import.rules_differ(desk_election):
@@ -167,6 +169,8 @@ def _pending_context(desk_election: DeskElection, table: VoterTable) -> dict[str
             return {"weights_refused": fault.text}
     if table.asks_weights:
         return {"weights": None if errors else prepared.describe_weights()}
+    if dates := prepared.describe_dates():
+        return {"dates": dates}
     unknown = [error for error in errors if error.unknown is not None]
     if values := Counter(
         error.unknown

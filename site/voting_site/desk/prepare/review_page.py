@@ -19,6 +19,7 @@ from evote.frontend.drafts import (
     candidate_errors,
     candidates_in_both,
     describe_overlong_list,
+    ineligibility_warnings,
     is_second_round,
     motion_answers,
     namesake_warnings,
@@ -86,6 +87,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
             "faults": list(_blocking_errors(desk_election, draft, long_lists_stay=long_lists_stay)),
             "doubts": [
                 *_warnings(desk_election, draft, long_lists_stay=long_lists_stay),
+                *map(as_sentence, ineligibility_warnings(draft, lambda: voters)),
                 *map(as_sentence, small_ranking_warnings(draft, lambda: voters)),
                 *map(as_sentence, small_publication_warnings(draft, lambda: voters)),
             ],

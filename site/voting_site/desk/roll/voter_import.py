@@ -59,7 +59,7 @@ def rules_differ(desk_election: DeskElection) -> bool:
 def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool = False) -> bool:
     """Import a spreadsheet of voters as the electoral roll, and return whether that succeeded.
 
-    If it has errors or unconfirmed weights, or removes voters and `agreed` is false, store it as pending instead.
+    If it has errors or unconfirmed weights or dates, or removes voters and `agreed` is false, store it as pending.
     """
     desk_election.mark_step("electors", done=False)
     table = issued_numbers.renumbered(desk_election, table)
@@ -68,9 +68,10 @@ def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool
         prepared, errors = check_rows(table, desk_election.election)
     except ParameterError:  # the page of electors says which rule no longer fits the ballots
         return False
-    if errors or table.asks_weights or not prepared.roll.entries:
+    if errors or table.asks_weights or prepared.date_doubts or not prepared.roll.entries:
         return False
-    table = without_excluded(table, prepared)
+    # The date that proves the order may be on a row that is dropped now.
+    table = replace(without_excluded(table, prepared), month_first=bool(table.month_first))
     if not agreed and removed_voters(desk_election, table):
         return False
     before = weights_of(Office(desk_election.folder).voters())

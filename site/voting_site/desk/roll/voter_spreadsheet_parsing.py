@@ -24,6 +24,7 @@ from evote.frontend.tables import (
     EligibilityRules,
     PreparedRoll,
     RollBuilder,
+    StrayRows,
     TableReader,
     clean_cell,
     find_postal_columns,
@@ -51,12 +52,14 @@ class VoterTable:
     """The rows of an uploaded spreadsheet of voters, which may still contain errors.
 
     Attributes:
-        rows: The rows by their line in the file. The key `doubt` marks a row whose cells did not fit the columns.
+        rows: The rows by their line in the file. The key `doubt` marks a row whose cells did not fit the columns,
+            and `stray` one that looks like a heading or a count.
         numbered: Whether the desk assigned the voters' numbers, because the file has none.
         number_name: The label for the voters' number that the heading implies, if any.
         rules: The eligibility rules that apply to the rows, as CSV.
         excluded: The fields of an `Exclusion` for each person who was taken out of `rows` as no elector.
         asks_weights: Whether the organiser has yet to confirm that a column holds numbers of votes.
+        month_first: Whether its dates have the month first; None while the organiser may have to be asked.
     """
 
     file: str
@@ -66,6 +69,7 @@ class VoterTable:
     rules: str = ""
     excluded: list[list[Any]] = field(default_factory=list)
     asks_weights: bool = False
+    month_first: bool | None = False
 
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> VoterTable:
@@ -86,7 +90,12 @@ class VoterTable:
     def labels(self) -> dict[str, object]:
         """The name to show for each column."""
         rules = self.eligibility_rules
-        return {**VOTER_HEADINGS, **(rules.headings if rules else {})}
+        tested = (
+            {rules.own_columns.get(name, name): text for name, text in rules.headings.items()}
+            if rules
+            else {}
+        )
+        return {**VOTER_HEADINGS, **tested}
 
     @property
     def are_doctors(self) -> bool:
@@ -107,13 +116,13 @@ class RowError:
     @property
     def is_total(self) -> bool:
         """Whether this row of the voters' spreadsheet is a line of totals rather than a voter."""
-        return is_total_row(self.row)
+        return "stray" in self.row or is_total_row(self.row)
 
 
 def read_table(name: str, reader: TableReader, election: Election, rules: str = "") -> VoterTable:
     """Parse a spreadsheet of voters, keeping invalid rows for correction. If `reader.is_unclear`, no row is read."""
     faults = FaultsWithHeadings("The roll was not imported: {reason}.", "", "", headings=VOTER_HEADINGS)
-    table = VoterTable(name, rules=rules)
+    table = VoterTable(name, rules=rules, month_first=None)
     builder = RollBuilder(election, table.eligibility_rules)
     # The college is read even for a single ballot, since others may be added later.
     more = [EMAIL, PHONE, *(column for column in ROLL_COLUMNS if column.name == "college" and not rules)]
@@ -142,11 +151,11 @@ def read_table(name: str, reader: TableReader, election: Election, rules: str = 
 def _read_rows(
     table: VoterTable, reader: TableReader, lines: Iterator[tuple[int, list[str]]], postal: Mapping[str, int]
 ) -> None:
-    header = reader.header
+    header, strays = reader.header, StrayRows(reader.header)
     table.numbered = "voter_id" not in header.positions
     heading = plain_words(header.heading_of("voter_id"))
     table.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
-    for number, (line, cells) in enumerate(lines, FIRST_VOTER_NUMBER):
+    for number, (line, cells) in enumerate(strays.watch(lines), FIRST_VOTER_NUMBER):
         row = {
             column: _tidied(cells[index]) if index < len(cells) else ""
             for column, index in header.positions.items()
@@ -155,6 +164,8 @@ def _read_rows(
         if header.is_too_long(cells):
             row["doubt"] = " ; ".join(cells)[:300]
         table.rows[str(line)] = {"voter_id": str(number)} | row
+    for line in strays.find():
+        table.rows[str(line)]["stray"] = "yes"
     table.asks_weights = any(row.get("weight", "1") != "1" for row in table.rows.values())
 
 
@@ -177,6 +188,7 @@ def apply_corrections(table: VoterTable, form: Mapping[str, Any]) -> None:
     for line in [column for column in table.rows if f"{column}-name" in form]:
         row = table.rows[line]
         row.pop("doubt", None)
+        row.pop("stray", None)
         row |= {column: _tidied(form[key]) for column in columns if (key := f"{line}-{column}") in form}
         if f"{line}-remove" in form:
             del table.rows[line]
@@ -209,7 +221,7 @@ def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, lis
 
     Raises `ParameterError` if its rules name a ballot that the election no longer has.
     """
-    builder, errors = RollBuilder(election, table.eligibility_rules), []
+    builder, errors = RollBuilder(election, table.eligibility_rules, month_first=table.month_first), []
     doctors, lines = table.are_doctors, dict[object, str]()
     texts: dict[object, str] = {}
     for line, row in table.rows.items():
@@ -218,18 +230,29 @@ def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, lis
             _verify_cells(cells)
             if builder.add(int(line), cells) is None:
                 continue
+            if "stray" in row:
+                raise _stray_error()
             number = _validate_account(defaultdict(str, row), doctors=doctors)
             if table.numbered and (first := lines.setdefault(name_and_contacts(row), line)) != line:
                 raise FormError(_("This person is already on line %(line)s.") % {"line": first}, "name")
             if (first := lines.setdefault(number, line)) != line:
                 raise FormError(_("This number is already on line %(line)s.") % {"line": first}, "voter_id")
         except BadLine as fault:
+            if "stray" in row:  # its empty college is not what is wrong with it
+                errors.append(RowError(line, cells, "name", str(_stray_error())))
+                continue
             if (key := line if fault.unknown is None else (fault.column, fault.unknown)) not in texts:
                 texts[key] = as_sentence(with_headings(fault, VOTER_HEADINGS).phrase)
             errors.append(RowError(line, cells, fault.column, texts[key], fault.unknown))
         except FormError as form_error:
             errors.append(RowError(line, cells, form_error.field_id, str(form_error)))
     return builder.result(), errors
+
+
+def _stray_error() -> FormError:
+    return FormError(
+        _("This looks like a heading or a count. If it is a person, untick the box below."), "name"
+    )
 
 
 def _verify_cells(row: Row) -> None:

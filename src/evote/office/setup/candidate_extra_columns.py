@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import replace
+from itertools import islice
 from typing import Final
 
 from evote._internal.clock import Clock
@@ -17,7 +18,13 @@ from evote.errors import ParameterError
 from evote.manifest import Draft
 from evote.notices import collect_notices, notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
-from evote.office.setup.candidate_table import LIST_COLUMNS, MAX_LISTS_BYTES, TableContest, read_candidates
+from evote.office.setup.candidate_table import (
+    LIST_COLUMNS,
+    MAX_CANDIDATES,
+    MAX_LISTS_BYTES,
+    TableContest,
+    read_candidates,
+)
 from evote.office.setup.candidate_targets import CandidateTarget, college_in, seat_kind
 from evote.office.setup.contest_names import find_college, id_from_cell, name_words
 from evote.office.setup.contests_from_table import targets_of, with_contests
@@ -39,7 +46,9 @@ def columns_to_ignore(reader: TableReader, draft: Draft, *, second_round: bool, 
         with collect_notices():
             rows = [
                 {name: cells[place] for name, place in probe.header.positions.items() if place < len(cells)}
-                for _, cells in probe.open(columns, Faults("{reason}", "", ""), MAX_LISTS_BYTES)
+                for _, cells in islice(
+                    probe.open(columns, Faults("{reason}", "", ""), MAX_LISTS_BYTES), MAX_CANDIDATES
+                )
             ]
     except ParameterError:
         return set()  # the import itself says why

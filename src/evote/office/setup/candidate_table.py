@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache
 from hashlib import sha256
+from itertools import islice
 from typing import Final
 
 from evote._internal.clock import Clock, system_clock
@@ -20,7 +21,7 @@ from evote.notices import notice
 from evote.office.setup.candidate_cells import parse_rank, parse_reserved_seats, parse_seats, parse_unions
 from evote.office.setup.candidate_targets import PROPOSALS, CandidateTarget, TargetFinder
 from evote.office.setup.contest_names import id_from_cell, name_words
-from evote.office.setup.roll_import import is_total_row
+from evote.office.setup.stray_rows import is_total_row
 from evote.params import MAX_OPTIONS
 from evote.phrases import Phrase
 from evote.tables import (
@@ -35,9 +36,11 @@ from evote.tables import (
     parse_birth_date,
     read_sex,
 )
+from evote.tables.header import heading_words
 
 MAX_LISTS_BYTES: Final = 16 << 20
 """The size limit of a table of candidates."""
+MAX_CANDIDATES: Final = 20_000
 _UNION: Final = "syndicat|organisation( syndicale)?|etiquette( syndicale)?|(trade )?union"
 LIST_COLUMNS: Final = (
     Column("contest", ("scrutin",), filled=True, similar=("ballot",)),
@@ -109,7 +112,9 @@ LIST_COLUMNS: Final = (
 )
 """The columns of a table of candidates, for `evote.tables.read_rows`."""
 _ONE_UNION: Final = re.compile("(?!.* (et|and|-) )[^;:,%/+&]+")
-_PROPOSAL_HEADING: Final = "proposals?|propositions?"
+_PROPOSAL_HEADING: Final = (
+    "((nom|titre|intitule|libelle) (du|de la) )?(proposal|proposition|projec?t|idee|idea)s?"
+)
 _OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
 _Row = tuple[int, dict[str, str]]  # its line, and its cells by column
 
@@ -253,13 +258,41 @@ def _rows(reader: TableReader, targets: Sequence[CandidateTarget], faults: Fault
     more = (_PROPOSAL_HEADING, "options?") * any(target.options for target in targets)
     only_lists = all(target.kind for target in targets)
     reader.open(columns(contest=False, lists=False), replace(faults, found=[]), MAX_LISTS_BYTES)
+    if more and not any(target.kind for target in targets):
+        _choose_proposals_or_names(reader, targets)
     present = reader.header.positions.keys()
     needed = columns(
         contest=len(targets) > 1 and present.isdisjoint({"college", "seat"}),
         lists=only_lists and "name" not in present,
     )
-    rows = _without_totals(reader.open(needed, faults, MAX_LISTS_BYTES), reader, faults)
-    return reader.clean_rows(rows, faults, least=1 + only_lists)
+    rows = list(islice(reader.open(needed, faults, MAX_LISTS_BYTES), MAX_CANDIDATES + 1))
+    if len(rows) > MAX_CANDIDATES:
+        raise faults.error(Phrase("the file exceeds the limit of {most:,} candidates", most=MAX_CANDIDATES))
+    return reader.clean_rows(_without_totals(iter(rows), reader, faults), faults, least=1 + only_lists)
+
+
+def _choose_proposals_or_names(reader: TableReader, targets: Sequence[CandidateTarget]) -> None:
+    """A table with both lists proposals and their authors, or people and their programmes: its subject comes first."""
+    header, chosen = reader.header, set(map(heading_words, reader.choices))
+    places = [
+        place
+        for place, heading in enumerate(header.headings)
+        if re.fullmatch(f"{_PROPOSAL_HEADING}|options?", heading_words(heading))
+    ]
+    if not places or (read := header.positions.get("candidate")) is None:
+        return
+    if read not in places and chosen.isdisjoint({"candidate", "candidat", "nom", "last name"}):
+        other = places[0]
+        if other < read or all(target.options == PROPOSALS for target in targets):
+            read, other = other, read
+            reader.choices = {**reader.choices, "candidate": read}
+        notice(
+            "The options were read from {heading!r}; if the vote is on {other!r}, choose that column as the candidate.",
+            heading=header.headings[read],
+            other=header.headings[other],
+        )
+    if read in places:
+        reader.choices = {**reader.choices, "first_name": ""}
 
 
 def _without_totals(
@@ -311,10 +344,11 @@ def _add_proposal(lists: dict[str, TableList], line: int, row: dict[str, str]) -
     )
 
 
-def _id_of_person(name: str) -> str:
-    """Derive an id from a name in any script, since the table of people who stand alone has no column for one."""
-    words = id_from_cell(name)
-    if re.fullmatch("[a-z0-9-]{0,64}", words):
+def _id_of(name: str) -> str:
+    """Derive a valid id from a name of any length and script."""
+    words = id_from_cell(name) or name
+    # «Blank» may be a surname; `blank` is meant as the blank vote's id, and is refused as such later.
+    if re.fullmatch("(?!-)[a-z0-9-]{1,64}(?<!-)", words) and (words != "blank" or name == words):
         return words
     latin = "-".join(re.findall("[a-z0-9]+", words))[:40].rstrip("-")
     return f"{latin or 'option'}-{sha256(words.encode()).hexdigest()[:6]}"
@@ -325,12 +359,12 @@ def _add_candidate(lists: dict[str, TableList], line: int, row: dict[str, str], 
         f"{row['first_name']} {row['candidate']}".strip(),
         row["list"] or row.get("name", "") * has_lists,
     )
-    list_id = id_from_cell(label)
+    list_id = _id_of(label)
     if not label:
         if has_lists:
             raise BadLine("{column} is empty; fill it in on every line, without merged cells", column="list")
         label, row["name"] = name, row["name"] or name
-        list_id = _id_of_person(name)
+        list_id = _id_of(name)
         if earlier := lists.get(list_id):
             raise BadLine("{name} is also on line {line}", name=name, line=earlier.line)
     row["list"] = label

@@ -24,6 +24,7 @@ from evote.errors import StateError
 from evote.manifest import DEFAULT_PARAMETERS, Draft, RollCommitment, verify_election
 from evote.notices import notice
 from evote.office.setup.candidate_list_editing import profession_files
+from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.eligibility_rules import MAX_RULES_BYTES, RULES_FILE
 from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_details import forget_details, save_details
@@ -138,12 +139,15 @@ def import_roll(
             keys = stored_keys(context, read_draft(directory).issuer)
         else:
             verify_new_keys(context, roll, keys)
+        doubts = list(ineligibility_warnings(read_draft(directory), lambda: roll.entries))
         detail = f"{roll.voters} voters, {roll.entitlements} ballots to cast."
         context.record_operation("roll-imported", actor=actor, detail=detail)
         forget_details(directory)
         kept = context.register.roll_salt() if keep_salt else b""
         store_roll(context, roll, kept or secrets.token_bytes(_SALT_BYTES), keys)
         save_details(directory, prepared)
+    for doubt in doubts:
+        notice("{doubt}.", doubt=doubt)
     if prepared is not data and (weights := prepared.describe_weights()):
         notice("{remark}", remark=weights)
     return roll

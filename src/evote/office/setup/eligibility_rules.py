@@ -38,6 +38,8 @@ _OUTCOME: Final = (
     Column("section", optional=True),
     Column("reason", ("raison", "motif"), optional=True),
 )
+_OF_A_PERSON: Final = {column.name: column for column in (*ROLL_COLUMNS, EMAIL, PHONE)}
+_STEM: Final = 4  # letters that «stage» and «stagiaire» share
 _NOT_CONDITIONS: Final = Phrase(
     "the columns Section and Reason are no conditions, so test yours under another heading"
 )
@@ -110,6 +112,9 @@ class EligibilityRules:
     Attributes:
         headings: Column name -> the heading under which the rules test it.
         rules: In the table's order.
+        date_columns: The names of the columns that are compared with a date.
+        own_columns: Column name -> the name of a further column, which is tested instead if the roll has both, as it
+            may have «Nom de naissance» beside the «Nom d'usage» under which people are shown.
     """
 
     def __init__(self, headings: Mapping[str, str], rules: Sequence[EligibilityRule]) -> None:
@@ -128,8 +133,19 @@ class EligibilityRules:
             name: {key for condition in self._by_column[name] for key in condition.values}
             for name in headings
         }
-        for name in filter(_PERSONAL.fullmatch, headings):
-            self._known[name].add(ANY)  # an exception for one person need not list all the others
+        self._has_catch_all = any(not rule.conditions for rule in rules[-1:])
+        for name in headings:  # an exception for one person need not list all the others
+            if self._has_catch_all or _PERSONAL.fullmatch(name):
+                self._known[name].add(ANY)
+        self.date_columns = [
+            name for name in headings if any(each.has_dates for each in self._by_column[name])
+        ]
+        self.own_columns = {
+            name: f"rule_{name}"
+            for name, heading in headings.items()
+            if name in _OF_A_PERSON.keys() - {"college", "sex"}
+            and heading_key(heading) not in map(heading_key, (name, *_OF_A_PERSON[name].also[-1:]))
+        }
         self._holds = lru_cache(1 << 16)(self._test)  # a roll has few distinct values
 
     @classmethod
@@ -217,13 +233,25 @@ class EligibilityRules:
             is_required = all(name in rule for rule in self._conditions) or [name] in map(
                 list, self._conditions
             )
-            found[name] = replace(
-                column, also=(*column.also, heading), optional=not is_required and name != "name"
-            )
+            is_optional = not is_required and name != "name"
+            if own := self.own_columns.get(name):
+                # Matched last and by pattern, the rule's heading takes no column from the roll.
+                found[name] = found.get(name, _OF_A_PERSON[name])
+                found[own] = Column(own, optional=True, similar=(" ?".join(heading_key(heading)),))
+                if name not in ("email", "phone"):  # several addresses may be in doubt
+                    found[name] = replace(found[name], optional=is_optional)
+            else:
+                found[name] = replace(column, also=(*column.also, heading), optional=is_optional)
         return list(found.values())
+
+    def tested_cells(self, row: Mapping[str, str]) -> Mapping[str, str]:
+        """Return a row with the cells of `own_columns` in place of those that they stand beside."""
+        own = {name: row[column] for name, column in self.own_columns.items() if column in row}
+        return {**row, **own} if own else row
 
     def rule_for(self, row: Mapping[str, str]) -> EligibilityRule:
         """Return the rule that decides on a person, given their cells by column name; raise `BadLine` if none does."""
+        row = self.tested_cells(row)
         for rule, conditions in zip(self.rules, self._conditions, strict=True):
             unknown = []
             for name, condition in conditions.items():
@@ -242,6 +270,16 @@ class EligibilityRules:
             yield from sorted(
                 self._known[name] - {ANY, "", *(value_key(cell, is_name=True) for cell in cells[name])}
             )
+
+    def near_misses(self, cells: Mapping[str, AbstractSet[str]]) -> list[str]:
+        """Return some values that are left to a last rule without conditions, but begin like a listed one."""
+        found = []
+        for name, known in self._known.items() if self._has_catch_all else ():
+            stems = {key[:_STEM] for key in known if key[:_STEM].isalpha()}
+            if stems and not _PERSONAL.fullmatch(name):
+                keys = ((cell, value_key(cell)) for cell in cells[name])
+                found += [cell[:100] for cell, key in keys if key not in known and key[:_STEM] in stems]
+        return sorted(found)[:30]
 
     def publishable(self, identifying: AbstractSet[str]) -> Self | None:
         """Return the rules that name no individual, if any. `identifying` has further columns whose values do."""

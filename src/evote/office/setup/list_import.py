@@ -6,7 +6,7 @@ Spec: MAN-16
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import chain, count
 from typing import Final
@@ -45,11 +45,13 @@ from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together
 from evote.office.setup.candidate_extra_columns import columns_to_ignore, read_with_ages
 from evote.office.setup.candidate_list_editing import in_drawn_order, verify_lists_editable
 from evote.office.setup.candidate_table import TableContest, TableList
+from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.contests_from_table import set_seats, with_contests
 from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
 from evote.office.setup.list_balance import ListBalance
 from evote.office.setup.works_council import WorksCouncil
 from evote.phrases import Joined, Phrase
+from evote.record.roll import RegisteredVoter
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.tables import BadLine, Faults, TableReader
 
@@ -87,6 +89,7 @@ def import_lists(
     seats: Mapping[str, int] | None = None,
     reserved: Mapping[str, Mapping[str, int]] | None = None,
     clock: Clock = system_clock,
+    voters: Callable[[], Iterable[RegisteredVoter]] = tuple,
 ) -> ImportedLists:
     """Import candidate lists from a spreadsheet into the draft manifest, for the contests that the file names.
 
@@ -100,6 +103,7 @@ def import_lists(
             first round's lists are deemed maintained. A template's invented lists never stay in a first round.
             When adding, lines for an existing list are appended to it, unless they repeat one of its names.
         clock: Dates of birth lie before its time.
+        voters: Returns the roll, on which a works council's candidates are looked for.
 
     Raises:
         ParameterError: There are bad lines, of which up to ten are named (MAN-16), `removing` said no (MAN-16), or
@@ -132,6 +136,7 @@ def import_lists(
         named = Joined("; ", twice[:_MAX_NAMESAKES_SHOWN])
         raise faults.error(Phrase("{named}; if these are different people, add --namesakes", named=named))
     doubts = [*reelection_warnings(directory, changed), *missing_fonts(printed_texts(changed))]
+    doubts += ineligibility_warnings(changed, voters)
     removed = _save_draft(directory, draft, changed, contests, removing)
     _save_sexes(directory, changed, entered)
     doubts += [*_contest_changes(draft, changed), *_left_waiting(changed, contests)]

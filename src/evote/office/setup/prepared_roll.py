@@ -12,11 +12,12 @@ from evote._internal.translatable_count_phrases import voters_in_words
 from evote.languages import Language, translate
 from evote.manifest import Election
 from evote.office.setup.eligibility_rules import EligibilityRules
-from evote.phrases import Phrase
+from evote.phrases import Joined, Phrase
 from evote.record.roll import Roll
 from evote.tables import write_table
 
 _MAX_REASONS_SHOWN: Final = 30
+_MAX_PEOPLE_SHOWN: Final = 50
 
 
 class Exclusion(NamedTuple):
@@ -43,12 +44,14 @@ class PreparedRoll:
         excluded: Those whom the rules leave out. The reasons are personal data.
         rules: The rules that were applied, without those that name individuals.
         sexes: (contest, "F", "M" or "" for unknown) -> number of electors; empty if the table has no such column.
+        date_doubts: Those whose ballots would differ if the table's dates had the month first, as they may.
     """
 
     roll: Roll
     excluded: tuple[Exclusion, ...] = ()
     rules: EligibilityRules | None = None
     sexes: Mapping[tuple[str, str], int] = field(default_factory=dict)
+    date_doubts: tuple[str, ...] = ()
 
     def describe_colleges(self, election: Election) -> Iterator[Phrase]:
         """Say how many electors each college has, empty ones included."""
@@ -62,15 +65,52 @@ class PreparedRoll:
             yield Phrase("{college}: {voters}", college=college, voters=voters_in_words(voters[college]))
 
     def describe_weights(self) -> Phrase | None:
-        """Say how many votes the electors have, each at their greatest weight; None if each has one."""
+        """Say how many votes the electors have, each at their greatest weight, with warnings; None if each has one."""
         weights = [max(slot.weight for slot in voter.slots) for voter in self.roll.entries]
         if max(weights, default=1) == 1:
             return None
-        return Phrase(
+        votes = Phrase(
             "Votes are weighted: {total:,} in all, from {least:,} to {most:,} for one elector.",
             total=sum(weights),
             least=min(weights),
             most=max(weights),
+        )
+        limit = Phrase(
+            "Majorities then count votes, not people: one that also needs a majority of the members, as under "
+            "article 26 of the French law on co-ownership, is not supported."
+        )
+        return Joined(" ", [votes, limit, *self._describe_majority_holders()])
+
+    def _describe_majority_holders(self) -> Iterator[Phrase]:
+        totals = Counter[str]()
+        for voter in self.roll.entries:
+            for slot in voter.slots:
+                totals[slot.contest] += slot.weight
+        holders = dict.fromkeys(
+            (voter.name or voter.id, slot.weight, totals[slot.contest])
+            for voter in self.roll.entries
+            for slot in voter.slots
+            if slot.weight < totals[slot.contest] < 2 * slot.weight
+        )
+        for name, votes, total in holders:
+            yield Phrase(
+                "{name} holds more than half of the votes, {votes:,} of {total:,}. In a French co-ownership, "
+                "article 22 reduces them to {others:,}, the sum of the others: if it applies, write that in the table.",
+                name=name,
+                votes=votes,
+                total=total,
+                others=total - votes,
+            )
+
+    def describe_dates(self) -> Phrase | None:
+        """Name those whose ballots depend on the order of day and month; None if there is nobody."""
+        if not (people := self.date_doubts):
+            return None
+        more = len(people) - _MAX_PEOPLE_SHOWN
+        return Phrase(
+            "Dates were read day first, but none proves that order. With the month first, the rules decide "
+            "otherwise for: {people}.",
+            people=", ".join(people[:_MAX_PEOPLE_SHOWN]) + f" (+{more})" * (more > 0),
         )
 
     def describe_exclusions(self) -> Iterator[Phrase]:

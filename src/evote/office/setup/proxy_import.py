@@ -18,26 +18,56 @@ from evote.box.proxies import Proxy, ProxyChecker, read_proxies, write_proxies
 from evote.box.shared_box_resources import BoxContext
 from evote.encoding.text_decoding import name_key
 from evote.errors import ParameterError, StateError
+from evote.notices import notice
 from evote.office.setup.table_input import Table, table_reader
 from evote.phrases import Phrase
 from evote.record.roll import RegisteredVoter
-from evote.tables import BadLine, Column, Faults, read_rows
+from evote.tables import LAST_NAME, VOTER_ID, BadLine, Column, Faults, read_rows
 
 MAX_PROXIES_BYTES: Final = 16 << 20
 """The size limit of a table of proxies."""
-PROXY_COLUMNS: Final = (
+_MAX_NAMED: Final = 10
+_MANDATE: Final = "(pouvoir|procuration|mandat|proxy)"
+_GIVER: Final = (
+    f"mandant( ?e)?|giver|grantor|delegant|donneur( d[eu] {_MANDATE})?"
+    f"|{_MANDATE} (de|donnee? par|from|given by)"
+)
+_HOLDER: Final = (
+    f"mandataire|(proxy )?holder|delegataire|representant|(porteur|detenteur|beneficiaire)( d[eu]( la)? {_MANDATE})?"
+    f"|((a )?donne )?{_MANDATE}( donnee?| confiee?| given)? (a|to)|represente( ?e)? par|represented by"
+)
+_NAME: Final = "(nom( (et )?prenom)?|(last )?name)"
+_FIRST_NAME: Final = "(prenom|first name)"
+_NUMBER: Final = "(n|no|numero|matricule|number|id)"
+
+
+def _of(detail: str, person: str) -> str:
+    return f"{detail}( du| of)? ({person})|({person})( s)? {detail}"
+
+
+_COLUMNS: Final = (
     Column(
         "giver",
         ("grantor", "représenté", "mandant"),
         filled=True,
-        similar=("(n|numero|matricule)( du)? mandant", "nom( du)? mandant"),
+        similar=(
+            _of(_NUMBER, _GIVER),
+            _of(_NAME, _GIVER),
+            _GIVER,
+            # In a list of all members, each line's own person is the giver.
+            f"voter id|{VOTER_ID.similar[0]}",
+            _NAME,
+            *LAST_NAME.similar,
+            "(adherent|membre|electeur|associe|coproprietaire|societaire)( ?e)?s?|member|voter",
+        ),
     ),
     Column(
         "holder",
         ("proxy", "proxy holder", "représenté par", "mandataire"),
-        filled=True,
-        similar=("(n|numero|matricule)( du)? mandataire", "nom( du)? mandataire"),
+        similar=(_of(_NUMBER, _HOLDER), _of(_NAME, _HOLDER), _HOLDER),
     ),
+    Column("giver_first_name", optional=True, similar=(_of(_FIRST_NAME, _GIVER), f"{_FIRST_NAME}s?")),
+    Column("holder_first_name", optional=True, similar=(_of(_FIRST_NAME, _HOLDER),)),
 )
 
 
@@ -51,14 +81,43 @@ class VoterIndex:
             self._ids.add(voter.id)
             self._by_name[name_key(voter.name)].append(voter.id)
 
-    def find(self, cell: str) -> str:
-        """Return the id that a cell names, or raise `BadLine`."""
-        found = [str(cell)] if cell in self._ids else name_key(cell) and self._by_name.get(name_key(cell))
+    def find(self, cell: str, first_name: str = "") -> str:
+        """Return the id that a cell names, with the first name beside it if it lacks that; or raise `BadLine`."""
+        if cell in self._ids:
+            return str(cell)
+        if not set(name_key(first_name)) < set(name_key(cell)):
+            cell = f"{first_name} {cell}".strip()
+        found = name_key(cell) and self._by_name.get(name_key(cell))
         if not found:
             raise BadLine("{voter} is not on the roll", voter=repr(cell[:100]))
         if len(found) > 1:
             raise BadLine("several electors are called {name}; give the number", name=cell[:100])
         return found[0]
+
+
+def read_proxy_table(table: Table, index: VoterIndex, faults: Faults) -> Iterator[tuple[int, str, str]]:
+    """Yield each proxy's line, giver and holder. At the end, refuse the table if there are faults, the caller's too."""
+    reader, skipped, is_empty = table_reader(table, MAX_PROXIES_BYTES), [], True
+    for line, row in read_rows(reader, _COLUMNS, faults, MAX_PROXIES_BYTES, least=1):
+        if not (row["holder"] or row["holder_first_name"]):
+            skipped.append(line)
+            continue
+        try:
+            giver, holder = (index.find(row[who], row[f"{who}_first_name"]) for who in ("giver", "holder"))
+        except BadLine as fault:
+            faults.add(line, fault)
+        else:
+            is_empty = False
+            yield line, giver, holder
+    faults.refuse_if_any()
+    if is_empty:
+        raise faults.error(Phrase("no line names a proxy holder") if skipped else Phrase("it names no voter"))
+    if skipped:
+        notice(
+            "These lines name no proxy holder, and were left out: {lines}.",
+            lines=", ".join(map(str, skipped[:_MAX_NAMED]))
+            + f"… ({len(skipped)})" * (len(skipped) > _MAX_NAMED),
+        )
 
 
 @contextmanager
@@ -106,17 +165,11 @@ def add_proxy(context: BoxContext, giver: str, holder: str, actor: str) -> Proxy
 def import_proxies(context: BoxContext, table: Table, actor: str) -> list[Proxy]:
     """Register the proxies of a table; see `Office.import_proxies`."""
     faults, added = Faults("The proxies were not imported: {reason}.", "PRX-2", "proxies"), []
-    rows = list(
-        read_rows(table_reader(table, MAX_PROXIES_BYTES), PROXY_COLUMNS, faults, MAX_PROXIES_BYTES, least=1)
-    )
     with _registering(context, actor) as checker:
         index = VoterIndex(checker.voters.values())
-        for line, row in rows:
+        for line, giver, holder in read_proxy_table(table, index, faults):
             try:
-                added.append(_add(checker, index, row["giver"], row["holder"]))
+                added.append(_add(checker, index, giver, holder))
             except BadLine as fault:
                 faults.add(line, fault)
-        faults.refuse_if_any()
-        if not added:
-            raise faults.error(Phrase("it names no voter"))
     return added

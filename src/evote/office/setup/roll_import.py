@@ -6,14 +6,13 @@ Spec: BOX-1
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
-from evote.encoding.text_decoding import name_key, plain_words
+from evote.encoding.text_decoding import name_key
 from evote.manifest import AnyContest, Election, is_second_round
 from evote.notices import notice
 from evote.office.setup.contest_names import (
@@ -25,9 +24,11 @@ from evote.office.setup.contest_names import (
     split_names,
     unknown_contest,
 )
+from evote.office.setup.date_order import DateOrder
 from evote.office.setup.eligibility_rules import EligibilityRule, EligibilityRules
 from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
 from evote.office.setup.roll_columns import ROLL_COLUMNS
+from evote.office.setup.stray_rows import StrayRows, is_total_row
 from evote.office.setup.table_input import Table, table_reader
 from evote.phrases import Phrase
 from evote.record.attendance import MAX_VOTER_ID_LENGTH
@@ -42,28 +43,7 @@ FIRST_VOTER_NUMBER: Final = 1001
 """The id of the first voter of a table that has no ids."""
 MAX_WEIGHT: Final = 10**6
 _MAX_NAME: Final = 200
-_FOOTER: Final = re.compile(
-    r"(sous |sub ?)total.*|(grand |effectif |nombre )?(total|totaux|effectif)( general)?( [0-9].*)?|nombre de? .*"
-    r"|[0-9]+ (adherent|salarie|membre|personne|agent|electeur|ligne|enregistrement|member|row|record)s?( .*)?"
-    r"|page [0-9]+( .*)?|(edite|imprime|exporte|genere|printed|exported|generated)e? (le|par|on|by) .*"
-)
-_TOTAL_LABEL: Final = re.compile("((sous |sub ?)?total|nombre|nb|effectif|somme)( .*)?|.* total")
 _MIN_ROWS_TO_TELL_IDS: Final = 8
-
-
-def is_total_row(row: Mapping[str, str]) -> bool:
-    """Tell whether a row, given by column name, is a total, a subtotal or a footer rather than a person."""
-    name = row.get("name", "")
-    if row.get("first_name", "")[:1].isalpha() or row.get("contests") or "@" in row.get("email", ""):
-        return False
-    words = {
-        column: " ".join(plain_words(cell)) for column, cell in row.items() if not isinstance(cell, Verbatim)
-    }
-    if any(_FOOTER.fullmatch(words.get(column, "")) for column in ("voter_id", "name")):
-        return True
-    if name[:1].isalpha():  # «Total Immobilier» may be a member
-        return words.get("name", "").startswith("total ") and not all(row.values())
-    return any(map(_TOTAL_LABEL.fullmatch, words.values()))  # a label beside a count
 
 
 def person_name(row: Mapping[str, str]) -> str:
@@ -88,16 +68,19 @@ def person_id(row: Mapping[str, str], name: str) -> str:
 class RollBuilder:
     """Turns rows into an electoral roll, one at a time, so that a front end can offer each bad row for correction.
 
-    Raises `ParameterError` if the rules name a contest that the election lacks.
+    Raises `ParameterError` if the rules name a contest that the election lacks. `month_first` is that of `read_roll`.
 
     Attributes:
         columns: The columns to read from the table.
     """
 
-    def __init__(self, election: Election, rules: EligibilityRules | None = None) -> None:
+    def __init__(
+        self, election: Election, rules: EligibilityRules | None = None, *, month_first: bool | None = None
+    ) -> None:
         if rules:
             rules.verify_contests(election)
         self._election, self._rules = election, rules
+        self._dates = rules and DateOrder(rules, month_first)
         self._colleges = list(dict.fromkeys(contest.college for contest in election.contests))
         unused = {"college"} if len(election.contests) == 1 and not is_second_round(election) else set()
         if not rules and all(len(contest.sections) == 1 for contest in election.contests):
@@ -129,11 +112,12 @@ class RollBuilder:
         Ids that differ in letter case are one voter entered twice, unless `exact_id`. Raises `BadLine`.
         """
         name = person_name(row)
+        tested = self._rules.tested_cells(row) if self._rules else row
         for column, cells in self._tested.items():
-            cells.add(row.get(column, ""))
-        rule = self._rules.rule_for(row) if self._rules else None
+            cells.add(tested.get(column, ""))
+        rule = self._dates.rule_for(name, tested) if self._dates else None
         if self._rules and rule and rule.excludes:
-            values = self._rules.describe_values(row, list(rule.conditions))
+            values = self._rules.describe_values(tested, list(rule.conditions))
             self._excluded.append(
                 Exclusion(line, row["voter_id"], name, rule.reason or str(values), rule.line)
             )
@@ -153,6 +137,11 @@ class RollBuilder:
         rules, people = self._rules, max(len(self._voters) + len(self._excluded), _MIN_ROWS_TO_TELL_IDS)
         if rules and self._voters and (nobody := ", ".join(rules.unmatched_people(self._tested))):
             notice("The rules name people who are not in the table: {names}.", names=nobody)
+        if rules and (near := ", ".join(rules.near_misses(self._tested))):
+            notice(
+                "No rule lists these values, although they resemble one that is listed: {values}.",
+                values=near,
+            )
         # Whatever its heading, a column in which nearly everybody differs identifies them.
         identifying = {column for column, cells in self._tested.items() if len(cells) > 0.9 * people}
         return PreparedRoll(
@@ -160,6 +149,7 @@ class RollBuilder:
             tuple(self._excluded),
             rules and rules.publishable(identifying),
             dict(self._sexes),
+            self._dates.doubts if self._dates else (),
         )
 
     def _slots_of(self, row: Mapping[str, str], rule: EligibilityRule | None) -> tuple[Slot, ...]:
@@ -248,6 +238,7 @@ def read_roll(
     *,
     numbering: bool = False,
     verbatim: bool = False,
+    month_first: bool | None = None,
 ) -> PreparedRoll:
     """Read an electoral roll, and change nothing: look at the result, then give it to `Office.import_roll`.
 
@@ -256,13 +247,16 @@ def read_roll(
         rules: Decide who is an elector, and for which ballots.
         numbering: Number the voters from 1001 if no column even resembles their ids, or none is chosen.
         verbatim: Leave ids and names untidied, to compare them with a roll imported that way.
+        month_first: Whether 9/3/2026 in the table is 3 September. By default it is 9 March, and a notice names those
+            for whom that matters, unless another date proves it.
 
     Raises:
         ParameterError: There are bad lines; up to ten are named (BOX-1).
 
     Spec: BOX-1
     """
-    faults, reader, builder = roll_faults(), table_reader(table, MAX_ROLL_BYTES), RollBuilder(election, rules)
+    faults, reader = roll_faults(), table_reader(table, MAX_ROLL_BYTES)
+    builder = RollBuilder(election, rules, month_first=month_first)
     columns = builder.columns
     if verbatim:
         columns = [replace(column, tidy=lambda cell: Verbatim(cell.strip())) for column in columns]
@@ -271,8 +265,10 @@ def read_roll(
     header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))
     header.missing += ["contests"] * builder.lacks_colleges(reader)
     unknown: set[tuple[str, str | None]] = set()
+    strays = StrayRows(header)
     for number, (line, row) in enumerate(
-        reader.clean_rows(rows, faults, 2 - is_numbered), FIRST_VOTER_NUMBER
+        reader.clean_rows(rows if verbatim else strays.watch(rows), faults, 2 - is_numbered),
+        FIRST_VOTER_NUMBER,
     ):
         try:
             builder.add(line, {"voter_id": str(number), **row}, exact_id=verbatim)
@@ -280,8 +276,11 @@ def read_roll(
             if fault.unknown is None or (fault.column, fault.unknown) not in unknown:  # name each value once
                 unknown.add((fault.column, fault.unknown))
                 faults.add(line, fault)
-    faults.refuse_if_any()
     prepared = builder.result()
+    strays.refuse(faults, [person.line for person in prepared.excluded])
+    if dates := prepared.describe_dates():
+        notice("{remark} To choose, add --month-first or --day-first.", remark=dates)
+    faults.refuse_if_any()
     if not prepared.roll.entries:
         raise faults.error(
             Phrase("the rules exclude everybody") if prepared.excluded else Phrase("it names no voter")

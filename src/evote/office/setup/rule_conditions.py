@@ -27,16 +27,21 @@ _OPERATORS: Final = {
 }
 _COMPARISON: Final = re.compile(f"({'|'.join(_OPERATORS)})")
 _NUMBER: Final = re.compile(r"(-?[0-9]{1,15}(?:[.,][0-9]{1,20})?) ?(%?)")
+_LINKING_WORDS: Final = re.compile(r"\b(?:(?:d|de|du|des|en|l|la|pour) ){1,2}(?=[a-z]{3})")
 _END_OF_9999: Final = 253_402_214_400
 _TEN_YEARS: Final = 10 * 365 * 86_400
 
 
 def value_key(text: str, *, is_name: bool = False) -> str:
-    """Reduce a value for comparison, ignoring case, accents, punctuation, leading zeros and, but in a name, plurals."""
+    """Reduce a value for comparison, ignoring case, accents, punctuation and leading zeros.
+
+    Except in a name, also ignore plurals and linking words: «congé maternité» is «congé de maternité».
+    """
     if found := _NUMBER.fullmatch(text):
         return f"{Decimal(found[1].replace(',', '.')).normalize():f}"
     words = (word if is_name or len(word) < 5 else word.removesuffix("s") for word in plain_words(text))
-    return " ".join(words) + "+" * text.count("+") or text  # «A+» is not «A»
+    key = " ".join(words) if is_name else _LINKING_WORDS.sub("", " ".join(words))
+    return key + "+" * text.count("+") or text  # «A+» is not «A»
 
 
 def _day(text: str) -> Decimal | None:
@@ -120,6 +125,11 @@ class Condition:
             is_known = key in known or (not key and ANY in known)
             return None if not is_known and any(None in result for result in results) else False
         return False if key in known or ANY in known else None
+
+    @property
+    def has_dates(self) -> bool:
+        """Whether it compares with a date."""
+        return any(bound.unit == "day" for bounds in self.ranges for bound in bounds)
 
     def compares(self, cell: str) -> bool:
         """Tell whether a value is a number or a date that this condition can compare."""

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether a works council's candidates are electors of the college for which they stand (Code du travail, L2314-19)."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator
+
+from evote.documents.works_council_details import council_contests
+from evote.encoding.text_decoding import name_key
+from evote.manifest import Draft
+from evote.manifest.candidate_checks import is_stand_in
+from evote.phrases import Phrase
+from evote.record.roll import RegisteredVoter
+
+
+def ineligibility_warnings(draft: Draft, voters: Callable[[], Iterable[RegisteredVoter]]) -> Iterator[Phrase]:
+    """Yield warnings about a works council's candidates who are not on the roll, or vote in another college.
+
+    They are no errors, since spellings differ. `voters` is called only if there are such candidates to look for.
+    """
+    standing = dict.fromkeys(
+        (candidate.name, contest.college)
+        for contest in council_contests(draft)
+        for option in contest.questions[0].options
+        if not is_stand_in(option, second_round=False)
+        for candidate in option.candidates
+    )
+    if not standing or not (roll := list(voters())):
+        return
+    college_of = {contest.id: contest.college for contest in draft.contests}
+    keys, colleges = {name_key(name) for name, _ in standing}, defaultdict[object, set[str]](set)
+    for voter in roll:
+        if (key := name_key(voter.name)) in keys:
+            colleges[key].update(
+                college_of[slot.contest] for slot in voter.slots if slot.contest in college_of
+            )
+    for name, college in standing:
+        if (own := colleges.get(name_key(name))) and college not in own:
+            yield Phrase(
+                "{name} stands in the college “{college}”, but votes in “{own}”",
+                name=name,
+                college=college,
+                own=", ".join(sorted(own)),
+            )
+    if absent := dict.fromkeys(name for name, _ in standing if name_key(name) not in colleges):
+        yield Phrase(
+            "Candidates must be electors, but these are not on the roll, or are spelt otherwise there: {names}",
+            names=", ".join(absent),
+        )

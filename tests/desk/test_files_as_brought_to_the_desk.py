@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The desk reads the files of `test_files_as_brought` as the library does, and asks where that gives a notice."""
+
+from __future__ import annotations
+
+import pytest
+
+from evote.manifest.templates import QUESTION_TEMPLATES
+from support.desk_client import NOW, Laptop
+from support.rolls import voter_ids
+from support.spreadsheets import TABLES
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.roll import voter_import, voter_upload
+
+
+def read(at: Laptop, name: str, roll: str, rules: str = "") -> Laptop:
+    at.open(name, QUESTION_TEMPLATES["referendum"](NOW))
+    if rules:
+        voter_upload.set_rules(DeskElection(at.office.folder), (TABLES / rules).read_bytes())
+    at.step("electors/").read((TABLES / roll).read_bytes())
+    return at.press("Use these columns")
+
+
+def test_head_counts_are_offered_for_removal(at: Laptop) -> None:
+    assert "2 lines to correct" in read(at, "head-counts", "roll-with-head-counts.csv").text
+    at.press("Save the corrections")
+    assert sorted(voter_ids(at.office.folder)) == ["2041", "2042", "2043", "2044"]
+
+
+@pytest.mark.parametrize(
+    ("answer", "voter"),
+    [("9 March: the day comes first", "2042"), ("3 September: the month comes first", "2043")],
+)
+def test_order_of_dates_is_asked(at: Laptop, answer: str, voter: str) -> None:
+    read(at, f"dates-{voter}", "roll-dates-either-way.csv", "rules-seniority.csv")
+    assert "Benali (9/3/2026), Carrel (2/10/2026)" in at.text
+    assert not voter_ids(at.office.folder)
+    at.press(answer)
+    assert sorted(voter_ids(at.office.folder)) == ["2041", voter, "2044"]
+
+
+@pytest.mark.e2e
+def test_addresses_alone_give_voters_who_are_reached_at_them(at: Laptop) -> None:
+    read(at, "addresses-only", "roll-emails-only.csv")
+    account = voter_import.accounts_of(DeskElection(at.office.folder))["1001"]
+    assert account["email"] == account["last_name"] == "maelle@example.org"
+    assert "shown under their" in at.text
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("rules", ["rules-by-birth-name", "rules-empty-catch-all"])
+def test_rules_leave_the_names_alone(at: Laptop, rules: str) -> None:
+    read(at, rules, "roll-birth-and-usual-names.csv", f"{rules}.csv")
+    assert [voter.name for voter in at.office.voters()] == ["Maëlle Aubert", "Yanis Benali", "Odile Carrel"]
