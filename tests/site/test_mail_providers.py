@@ -22,12 +22,14 @@ from support.provider_settings import provider_site
 from support.scripted_mail import ScriptedSmtp, bounce, scripted_imap, scripted_smtp
 from support.text_gateways import http_answer
 from voting_site.command.provider_readiness_check import provider_problems
-from voting_site.outbox.bounces import parse_bounce, read_bounces
+from voting_site.outbox.bounces import read_bounces
 from voting_site.outbox.mail import MailConnection, mail_fingerprint, mail_limits
+from voting_site.providers.bounces import parse_bounce
 from voting_site.providers.oauth import uses_oauth
 from voting_site.providers.outcomes import (
     Deferred,
     Limits,
+    MessageRefused,
     NotAuthorised,
     OutcomeUnknown,
     Rejected,
@@ -87,6 +89,17 @@ def send(connection: MailConnection | None = None, *, wants_report: bool = True,
             Unavailable,
         ),
         ("MESSAGE", "554 5.2.252 SendAsDenied", NotAuthorised),
+        *(
+            (stage, "552 5.3.4 Message size exceeds fixed limit", MessageRefused)
+            for stage in ("MAIL", "RCPT", "MESSAGE")
+        ),
+        ("MESSAGE", "552 5.2.3 Your message exceeded Google's message size limits", MessageRefused),
+        ("RCPT", "550 Message too large", MessageRefused),
+        ("MESSAGE", "550 Line length limit exceeded", MessageRefused),
+        ("MESSAGE", "554 Too many hops", MessageRefused),
+        ("MESSAGE", "552 5.2.2 Mailbox over quota", Deferred),
+        ("RCPT", "550 SPF check failed", Deferred),
+        ("RCPT", "550 Invalid HELO name", Deferred),
         ("MESSAGE", "550 Looks like spam", Deferred),
         ("MESSAGE", "", OutcomeUnknown),
         ("MESSAGE", "nonsense", OutcomeUnknown),

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import re
 from concurrent.futures import Future
-from smtplib import SMTPAuthenticationError
+from smtplib import SMTPAuthenticationError, SMTPDataError
 from unittest.mock import Mock
 
 import pytest
@@ -212,6 +212,27 @@ def test_one_recipient_halts_the_channel_only_once(clock, error) -> None:
             clock.shift(10)
             put("code", Priority.CODE)
             assert (sent(), list(status.problems())) == (["code"] * count, [])
+
+
+def test_oversized_email_fails_alone_and_blames_no_address(clock) -> None:
+    reference = put("big", is_tracked=True)
+    with refusing("big@example.org", error=SMTPDataError(552, b"5.3.4 Message size exceeds fixed limit")):
+        drain()
+        put("code", Priority.CODE)
+        assert (sent(), queue.state_of(reference)) == (["code"], "failed")
+
+
+@pytest.mark.parametrize("error", [KeyError(), SMTPDataError(550, b"Some limit was exceeded")])
+def test_lone_message_that_keeps_failing_stops_pausing_the_channel(clock, error) -> None:
+    put("bad")
+    with refusing("bad@example.org", error=error):
+        for _ in range(3):
+            clock.shift(2)
+            drain()
+        put("code", Priority.CODE)
+        assert sent() == ["code"]
+    clock.shift(60)
+    assert sent() == ["code", "bad"]
 
 
 def test_message_that_a_dead_process_was_sending_becomes_unknown(clock) -> None:

@@ -22,6 +22,7 @@ from voting_site.providers.deadline import Deadline
 from voting_site.providers.outcomes import (
     Deferred,
     Limits,
+    MessageRefused,
     NotAuthorised,
     OutcomeUnknown,
     Rejected,
@@ -137,6 +138,33 @@ def test_odd_answers_are_neither_success_nor_leaked() -> None:
         ):
             send()
     assert raised.value.retry_after == 7
+
+
+@pytest.mark.parametrize(
+    ("gateway", "answer", "error", "status"),
+    [
+        ("twilio", {"code": 21212}, NotAuthorised, "21212, TEXT_FROM"),
+        ("twilio", {"code": 21606}, NotAuthorised, "21606, TEXT_FROM"),
+        ("twilio", {"code": 21617}, MessageRefused, "21617"),
+        ("twilio", {"code": 21408}, MessageRefused, "21408"),
+        ("brevo", {"message": "Invalid sender"}, NotAuthorised, "TEXT_FROM"),
+    ],
+    indirect=["gateway"],
+)
+@pytest.mark.usefixtures("gateway")
+def test_our_own_fault_is_not_blamed_on_the_number(answer: dict, error: type, status: str) -> None:
+    with (
+        patch("requests.Session.send", return_value=http_answer(400, answer)),
+        pytest.raises(error, match=status),
+    ):
+        send()
+
+
+def test_report_of_our_own_fault_blames_no_number(gateway: TextGateway) -> None:
+    bodies = {"brevo": b'{"msg_status": "rejected"}', "twilio": b"MessageStatus=failed&ErrorCode=30002"}
+    with patch("voting_site.providers.twilio._verify_signature"):
+        report = parse(bodies[gateway.name], {})
+    assert (report.delivered, report.blames_address) == (False, False)
 
 
 def test_reports_are_parsed(gateway: TextGateway) -> None:

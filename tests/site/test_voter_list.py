@@ -9,9 +9,11 @@ from unittest.mock import patch
 import pypdfium2
 import pytest
 from django.core import mail
+from django.test import override_settings
 
 from support import site_stages
 from support.outbox import refusing, send_due
+from support.scripted_mail import bounce, scripted_imap
 from support.site_browser import PEOPLE
 from support.site_client import Stranger, officer, signed_in
 from support.text_gateways import gateway_in_process
@@ -268,3 +270,28 @@ def test_bounce_from_the_mailbox_marks_the_voter_and_a_wrong_password_is_not_rep
         shown = officer(site, "helper").visit(PAGE).text
     assert reading.call_count == 2
     assert all(words in shown for words in ("Anna Lemaire 1001 Bounced", "cannot be read (refused)"))
+
+
+def test_office_sees_bounces_that_are_our_fault_unclear_or_unmatched(site) -> None:
+    from voting_site.outbox import reports, status
+    from voting_site.outbox.models import Mailing
+
+    invite()
+    first, second = (message.extra_headers["Message-ID"] for message in mail.outbox[:2])
+    inbox = [
+        bounce(first).replace(b"5.1.1", b"5.7.26"),
+        f"From: postmaster@example.org\n\nHuomio.\n\nMessage-ID: {second}\n".encode(),
+        bounce("<replaced@example.org>"),
+    ]
+    with override_settings(BOUNCE_HOST="imap.example.org"), scripted_imap(inbox):
+        for _ in range(2):
+            reports.collect_bounces()
+        shown = officer(site, "helper").visit(PAGE).text
+        assert "Could not be sent (1) Unknown whether sent (1) Sent (2)" in shown
+        assert all(words in shown for words in ("right: 1 (5.7.26)", "understand: 1.", "voter: at least 1."))
+        reminder = Mailing.objects.create(kind="reminder")
+        assert len(list(status.problems())) == 2  # the third might now tell who abstains
+        reminder.delete()
+        inbox.pop()
+        reports.collect_bounces()
+        assert len(list(status.problems())) == 2

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the bounces of the site's emails (RFC 3464) from the sender's mailbox, by IMAP over TLS."""
+"""Reads the bounces of the site's emails from the sender's mailbox, by IMAP over TLS."""
 
 from __future__ import annotations
 
@@ -7,28 +7,27 @@ import imaplib
 import re
 import ssl
 import time
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from contextlib import contextmanager, suppress
-from email import message_from_bytes
-from email.message import Message
 from typing import Any, Final
 
 from django.conf import settings
 
 from voting_site import site_settings
 from voting_site.providers import oauth
-from voting_site.providers.mail_headers import REPORTED_ID, UNREPORTED_ID
+from voting_site.providers.bounces import examine
 from voting_site.providers.outcomes import NotAuthorised, Report, Unavailable
 from voting_site.site_settings import Mailbox
 
 _MAX_BYTES: Final = 262_144
 _MAX_AGE_SECONDS: Final = 30 * 86_400
-_AUTOMATIC: Final = (
-    "OR OR HEADER Content-Type delivery-status HEADER Auto-Submitted auto-replied "
-    "OR FROM mailer-daemon FROM postmaster"
+_CANDIDATES: Final = (
+    "OR OR OR HEADER Content-Type delivery-status HEADER Auto-Submitted auto-replied "
+    "OR FROM mailer-daemon FROM postmaster OR HEADER X-Failed-Recipients @ TEXT .evote"
 )
-_examined: dict[tuple[Mailbox, str], int] = {}
-"""The last UID examined, by mailbox and UIDVALIDITY. Mail that is not ours gets no flag, and is skipped by this."""
+"""What looks automatic, and whatever quotes one of our Message-IDs: a bounce can come from any address."""
+_examined: dict[tuple[Mailbox, str], dict[int, bool]] = {}
+"""By mailbox and UIDVALIDITY, the UIDs that were examined, and whether each is a bounce that names no message."""
 
 
 def reads_bounces() -> bool:
@@ -51,10 +50,18 @@ def read_bounces() -> Iterator[Report]:
     with open_inbox(mailbox) as imap:
         key = mailbox, str(imap.response("UIDVALIDITY")[1])
         since = imaplib.Time2Internaldate(time.time() - _MAX_AGE_SECONDS).strip('" ').split()[0]
-        for uid in _search(imap, f"UNFLAGGED SINCE {since} {_AUTOMATIC}"):
-            if uid > _examined.get(key, 0):
-                yield from _handle(imap, uid)
-                _examined[key] = uid
+        found = _search(imap, f"UNFLAGGED UNDELETED SINCE {since} {_CANDIDATES}")
+        earlier = _examined.get(key, {})
+        _examined.clear()
+        examined = _examined[key] = {uid: earlier[uid] for uid in found if uid in earlier}
+        for uid in found:
+            if uid not in examined:
+                examined[uid] = yield from _handle(imap, uid)
+
+
+def unmatched_bounces() -> int:
+    """Return how many bounces the last `read_bounces` left in the inbox, because they name no message of the site."""
+    return sum(sum(examined.values()) for examined in _examined.values())
 
 
 @contextmanager
@@ -78,49 +85,22 @@ def open_inbox(mailbox: Mailbox) -> Iterator[imaplib.IMAP4]:
         raise Unavailable(f"IMAP {type(error).__name__}") from None
 
 
-def parse_bounce(data: bytes) -> Report | None:
-    """Return the failure that an untrusted email reports for one of the site's messages, or None."""
-    try:
-        bounce = message_from_bytes(data)
-        parts = list(bounce.walk())
-    except (ValueError, RecursionError):
-        return None
-    failures = [
-        fields
-        for part in parts
-        if part.get_content_type() == "message/delivery-status"
-        for fields in part.walk()
-        if str(fields["Action"]).strip().lower().startswith("failed")
-    ]
-    if not failures or not (ours := REPORTED_ID.search(_returned_text(parts))):
-        return None
-    status = re.match(r"\s*([45]\.[0-9]\.[0-9]{1,3})\b", str(failures[0]["Status"]))
-    return Report(ours[1], delivered=False, status=status[1] if status else "")
-
-
-def _returned_text(parts: list[Message]) -> str:
-    """Return the places in which a bounce names the original message."""
-    return " ".join(
-        str(part.get_payload(decode=True))
-        if part.get_content_type() == "text/rfc822-headers"
-        else f"{part['Message-ID']} {part['In-Reply-To']}"
-        for part in parts
-    )
-
-
-def _handle(imap: imaplib.IMAP4, uid: int) -> Iterator[Report]:
+def _handle(imap: imaplib.IMAP4, uid: int) -> Generator[Report, None, bool]:
+    """Yield an email's report, if it has one; return whether it is a bounce that names no message."""
     fetched = _checked(imap.uid("FETCH", str(uid), f"(BODY.PEEK[]<0.{_MAX_BYTES}>)"))
     data = next((item[1] for item in fetched if isinstance(item, tuple)), b"")
-    if UNREPORTED_ID.search(data.decode("latin-1")):  # in any format: even a notice of delay names a voter
+    mail = examine(data)
+    if mail.is_unwanted:  # even a notice of delay names a voter
         _checked(imap.uid("STORE", str(uid), "+FLAGS.SILENT", r"(\Deleted)"))
         if b"UIDPLUS" in _checked(imap.capability())[-1].upper().split():
             _checked(imap.uid("EXPUNGE", str(uid)))
         elif _search(imap, "DELETED") == [uid]:
             _checked(imap.expunge())
-    elif report := parse_bounce(data):
-        yield report
+    elif mail.report and mail.report.reference:
+        yield mail.report
         # Not every server keeps custom keywords, and a person who opens the bounce sets \Seen.
         _checked(imap.uid("STORE", str(uid), "+FLAGS.SILENT", r"(\Flagged)"))
+    return bool(mail.report and not mail.report.reference)
 
 
 def _sign_in(imap: imaplib.IMAP4, mailbox: Mailbox) -> None:

@@ -28,7 +28,11 @@ class Priority(models.IntegerChoices):
 
 
 class State(models.TextChoices):
-    """What is known of a message. SENT means that the provider accepted it; FAILED, that it never left."""
+    """What is known of a message.
+
+    SENT means that the provider accepted it; BOUNCED, that the address was
+    refused; FAILED, that it did not arrive for another reason.
+    """
 
     QUEUED = "queued"
     SENDING = "sending"
@@ -152,6 +156,7 @@ class Channel(models.Model):
         failures: How many attempts in a row have failed; `status` is the last one's reason.
         stopped_for: The fingerprint of the settings that the provider refused.
         usage: Messages by hour since the epoch, kept for a day if there is a daily limit.
+        unmatched: For the bounce mailbox, how many bounces in it name none of the site's messages.
     """
 
     name = models.CharField(max_length=5, primary_key=True)
@@ -160,6 +165,7 @@ class Channel(models.Model):
     status = models.CharField(max_length=100, blank=True)
     stopped_for = models.CharField(max_length=64, blank=True)
     usage = models.JSONField(default=dict)
+    unmatched = models.PositiveIntegerField(default=0)
 
     class Meta:
         default_permissions = ()

@@ -21,10 +21,12 @@ from voting_site.outbox.queue import LIFETIMES
 from voting_site.providers.outcomes import (
     Deferred,
     DeliveryError,
+    MessageRefused,
     NotAuthorised,
     OutcomeUnknown,
     Rejected,
     Unavailable,
+    Unexplained,
 )
 
 MAX_DEFERRALS: Final = 16
@@ -46,24 +48,35 @@ def content_of(message: Message) -> Content:
 def record_failure(message: Message, error: DeliveryError) -> None:
     """Record that a provider did not accept a message, or did not say."""
     status, is_code = str(error)[:100], message.priority == Priority.CODE
-    if isinstance(error, NotAuthorised):
-        channels.stop(message.channel, status)
-    elif isinstance(error, Unavailable):
-        channels.pause(message.channel, status, error.retry_after)
-    elif isinstance(error, OutcomeUnknown):  # or a provider that has stopped answering would use up the queue
-        silent = SILENT_GATEWAY_SECONDS if is_code and message.channel == TEXT and message.has_fallback else 0
-        channels.pause(message.channel, status, silent)
+    # If it is itself the cause, its retries would keep the channel paused for everybody.
+    waits_alone = isinstance(error, Unexplained) and message.attempts > 1 and message.status == status
+    if not waits_alone:
+        _hold_channel(message, error, status)
     is_brief = isinstance(error, Unavailable) and 0 < error.retry_after <= channels.DOWN_SECONDS
-    if not is_brief and fall_back(message, even_if_down=isinstance(error, Rejected)):
+    if not is_brief and fall_back(message, even_if_down=isinstance(error, Rejected | MessageRefused)):
         return
     if isinstance(error, Rejected):
         finish(message, State.BOUNCED, status)
     elif isinstance(error, OutcomeUnknown):
         record_unknown(message, status)
-    elif isinstance(error, Deferred) and message.attempts >= MAX_DEFERRALS and not is_code:
+    elif isinstance(error, MessageRefused) or (
+        isinstance(error, Deferred) and message.attempts >= MAX_DEFERRALS and not is_code
+    ):
         finish(message, State.FAILED, status)
+    elif isinstance(error, Deferred):
+        record_delay(message, status, longest=3600)
     else:
-        record_delay(message, status, backs_off=isinstance(error, Deferred))
+        record_delay(message, status, longest=channels.MAX_BACK_OFF_SECONDS if waits_alone else 0)
+
+
+def _hold_channel(message: Message, error: DeliveryError, status: str) -> None:
+    if isinstance(error, NotAuthorised):
+        channels.stop(message.channel, status)
+    elif isinstance(error, Unavailable):
+        channels.pause(message.channel, status, error.retry_after)
+    elif isinstance(error, OutcomeUnknown):  # or a provider that has stopped answering would use up the queue
+        can_be_mailed = message.priority == Priority.CODE and message.channel == TEXT and message.has_fallback
+        channels.pause(message.channel, status, SILENT_GATEWAY_SECONDS if can_be_mailed else 0)
 
 
 def record_unknown(message: Message, status: str) -> None:
@@ -93,10 +106,14 @@ def fall_back(message: Message, *, even_if_down: bool = False) -> bool:
     return True
 
 
-def record_delay(message: Message, status: str, *, backs_off: bool = False) -> None:
-    """Queue a message again, behind those that have not failed, in case it is itself the cause."""
-    longest = 30 if message.priority == Priority.CODE else 3600
-    delay = min(2 ** min(message.attempts + 1, 12), longest) if backs_off else 0
+def record_delay(message: Message, status: str, *, longest: int = 0) -> None:
+    """Queue a message again, behind those that have not failed, in case it is itself the cause.
+
+    It waits twice as long each time, up to `longest` seconds.
+    """
+    if message.priority == Priority.CODE:
+        longest = min(longest, 30)
+    delay = min(2 ** min(message.attempts + 1, 12), longest)
     _pending(message).update(
         state=State.QUEUED,
         status=status,

@@ -14,9 +14,9 @@ from django.views.decorators.http import require_POST
 
 from voting_site.accounts.models import SignInCode
 from voting_site.outbox import channels
-from voting_site.outbox.bounces import read_bounces, reads_bounces
-from voting_site.outbox.models import CodeReports, Message, State
-from voting_site.providers.outcomes import DeliveryError, NotAuthorised, Report
+from voting_site.outbox.bounces import read_bounces, reads_bounces, unmatched_bounces
+from voting_site.outbox.models import Channel, CodeReports, Message, State
+from voting_site.providers.outcomes import NOT_UNDERSTOOD, DeliveryError, NotAuthorised, Report
 from voting_site.providers.texts import parse_report, phone_country
 
 BOUNCE_MAILBOX: Final = "imap"
@@ -48,6 +48,7 @@ def collect_bounces() -> None:
         channels.pause(BOUNCE_MAILBOX, str(error)[:100], seconds)
     else:
         channels.resume(BOUNCE_MAILBOX)
+        Channel.objects.update_or_create(name=BOUNCE_MAILBOX, defaults={"unmatched": unmatched_bounces()})
 
 
 @transaction.atomic
@@ -55,7 +56,7 @@ def apply_report(report: Report) -> None:
     """Record a provider's final word on a message. It may come before the sender has recorded its own."""
     tracked = Message.objects.filter(reference=report.reference, is_tracked=True)
     tracked.filter(state__in=(State.SENDING, State.SENT, State.UNKNOWN)).update(
-        state=State.DELIVERED if report.delivered else State.BOUNCED,
+        state=_state_after(report),
         status="" if report.delivered else report.status[:100],
         content="",
     )
@@ -71,3 +72,11 @@ def apply_report(report: Report) -> None:
         )
         column = "delivered" if report.delivered else "undelivered"
         CodeReports.objects.filter(pk=total.pk).update(**{column: F(column) + 1})
+
+
+def _state_after(report: Report) -> State:
+    if report.delivered:
+        return State.DELIVERED
+    if report.status == NOT_UNDERSTOOD:
+        return State.UNKNOWN
+    return State.BOUNCED if report.blames_address else State.FAILED

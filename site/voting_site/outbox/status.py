@@ -5,15 +5,18 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from datetime import timedelta
 
 from django.conf import settings
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from voting_site.outbox import channels
 from voting_site.outbox.bounces import reads_bounces
-from voting_site.outbox.models import EMAIL, NOT_WRITTEN, TEXT, Channel, Message, Priority, State
+from voting_site.outbox.models import EMAIL, NOT_WRITTEN, TEXT, Channel, Mailing, Message, Priority, State
 from voting_site.outbox.reports import BOUNCE_MAILBOX
+from voting_site.providers.outcomes import NOT_UNDERSTOOD
 from voting_site.votes import current_vote
 
 
@@ -33,9 +36,38 @@ def problems() -> Iterator[str]:
         yield _("The site could not write some messages, and keeps trying. Tell its administrator.")
     if reads_bounces() and (health := channels.health_of(BOUNCE_MAILBOX)).failures:
         yield _("The mailbox for returned emails cannot be read (%(status)s).") % {"status": health.status}
+    yield from _invitation_problems()
     if minutes := code_wait_minutes():
         words = _("At the provider’s rate limit, a sign-in code now waits for %(time)s.")
         yield words % {"time": duration(minutes)}
+
+
+def _invitation_problems() -> Iterator[str]:
+    invitations = Message.objects.filter(vote=current_vote().key, account__identifier__isnull=False)
+    refused = invitations.filter(state=State.FAILED).exclude(status="")
+    if count := refused.count():
+        statuses = refused.order_by("status").values_list("status", flat=True).distinct()[:5]
+        yield _(
+            "Invitations that failed although the address may be right: %(count)s (%(status)s). Tell the site’s "
+            "administrator."
+        ) % {"count": count, "status": ", ".join(statuses)}
+    if count := invitations.filter(state=State.UNKNOWN, status=NOT_UNDERSTOOD).count():
+        yield _(
+            "Returned emails that the site could not understand: %(count)s. Their voters are listed under "
+            "“Unknown whether sent”."
+        ) % {"count": count}
+    if reads_bounces() and (count := _unmatched_bounces()):
+        yield _(
+            "Returned emails that the site could not match to a voter: at least %(count)s. Ask its administrator to "
+            "read them in the sender’s inbox, and then to move them out of it."
+        ) % {"count": count}
+
+
+def _unmatched_bounces() -> int:
+    """Count in tens after a reminder: one more could tell that the voter with a known bad address abstains."""
+    now, count = timezone.now(), channels.health_of(BOUNCE_MAILBOX).unmatched
+    recent = Mailing.objects.filter(start__range=(now - timedelta(days=40), now))
+    return count // 10 * 10 if count and any(mailing.is_confidential for mailing in recent) else count
 
 
 def _channel_problems(health: Channel) -> Iterator[str]:
@@ -57,6 +89,9 @@ def _channel_problems(health: Channel) -> Iterator[str]:
 def resume_all() -> None:
     """Try every provider again at once."""
     for name in (EMAIL, TEXT, BOUNCE_MAILBOX):
+        if status := channels.health_of(name).status:
+            held = Message.objects.filter(state=State.QUEUED, channel=name, status=status)
+            held.filter(due__gt=timezone.now()).update(due=timezone.now())
         channels.resume(name)
 
 

@@ -14,17 +14,8 @@ from voting_site.providers.gsm import is_gsm
 from voting_site.providers.http_api import json_object, post, status_text
 from voting_site.providers.outcomes import Deferred, NotAuthorised, OutcomeUnknown, Rejected, Report
 
-_FAILED: Final = (
-    "hard_bounce",
-    "soft_bounce",
-    "rejected",
-    "rej",
-    "blocked",
-    "blacklisted",
-    "bl",
-    "skipped",
-    "skip",
-)
+_WRONG_NUMBER: Final = ("hard_bounce", "soft_bounce", "blacklisted", "bl")
+_FAILED: Final = (*_WRONG_NUMBER, "rejected", "rej", "blocked", "skipped", "skip")
 
 
 def send(session: requests.Session, number: str, text: str, report_url: str) -> None:
@@ -43,7 +34,7 @@ def send(session: requests.Session, number: str, text: str, report_url: str) -> 
         if "messageId" not in answer:
             raise OutcomeUnknown(status)
     elif code != 400 or re.search("credit|account|permission|unauthorized|sender", f"{status} {reason}"):
-        raise NotAuthorised(status)
+        raise NotAuthorised(f"{status}, TEXT_FROM" if "sender" in reason else status)
     else:  # one error code serves for every parameter
         raise Rejected(status) if re.search("recipient|phone|mobile", reason) else Deferred(status)
 
@@ -56,4 +47,6 @@ def parse_report(request: HttpRequest, reference: str) -> Report | None:
     state = re.sub("[ _]?bounces?$", "_bounce", state.lower())
     if state == "delivered":
         return Report(reference, delivered=True)
-    return Report(reference, delivered=False, status=state) if state in _FAILED else None
+    if state in _FAILED:
+        return Report(reference, delivered=False, status=state, blames_address=state in _WRONG_NUMBER)
+    return None

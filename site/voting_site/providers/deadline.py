@@ -8,7 +8,7 @@ from concurrent.futures import Future, wait
 from threading import BoundedSemaphore, Thread
 from typing import TypeVar
 
-from voting_site.providers.outcomes import DeliveryError, OutcomeUnknown, Unavailable
+from voting_site.providers.outcomes import DeliveryError, OutcomeUnknown, Unavailable, Unexplained
 
 _Result = TypeVar("_Result")
 
@@ -41,6 +41,6 @@ class Deadline:
         except DeliveryError as error:
             outcome.set_exception(error)
         except (Exception, SystemExit) as error:  # noqa: BLE001 - its text may hold an address or a key
-            outcome.set_exception(Unavailable(type(error).__name__))
+            outcome.set_exception(Unexplained(type(error).__name__))
         finally:
             self._threads.release()

@@ -11,7 +11,7 @@ import requests
 from urllib3.exceptions import MaxRetryError
 
 from voting_site.providers.deadline import Deadline
-from voting_site.providers.outcomes import NotAuthorised, OutcomeUnknown, Unavailable
+from voting_site.providers.outcomes import MessageRefused, NotAuthorised, OutcomeUnknown, Unavailable
 
 MAX_BYTES: Final = 65_536
 _deadline = Deadline(30)  # the time-outs of `requests` cover neither DNS nor an answer that trickles in
@@ -56,6 +56,8 @@ def _post(session: requests.Session, url: str, request: dict[str, Any]) -> tuple
         status, wait = answer.status_code, answer.headers.get("Retry-After", "")
         if status in (408, 425, 429, 503):
             raise Unavailable(str(status), min(int(wait), 3600) if re.fullmatch("[0-9]{1,9}", wait) else 0)
+        if status == 413:
+            raise MessageRefused(str(status))
         if status >= 500:  # the provider may have failed after it queued the message
             raise OutcomeUnknown(str(status))
         return status, json_object(_body(answer))

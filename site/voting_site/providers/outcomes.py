@@ -4,6 +4,10 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import Final
+
+NOT_UNDERSTOOD: Final = "bounce not understood"
+"""The status of a message that a mail system answered, without saying clearly that it failed."""
 
 
 class DeliveryError(Exception):
@@ -14,7 +18,11 @@ class DeliveryError(Exception):
 
 
 class Rejected(DeliveryError):
-    """The recipient or the message was refused for good."""
+    """The recipient's address was refused for good."""
+
+
+class MessageRefused(DeliveryError):
+    """One message was refused for good, as for its size. The address is not at fault, and other messages may go."""
 
 
 class Deferred(DeliveryError):
@@ -27,6 +35,10 @@ class Unavailable(DeliveryError):
     def __init__(self, status: str, retry_after: float = 0) -> None:
         super().__init__(status)
         self.retry_after = retry_after
+
+
+class Unexplained(Unavailable):
+    """Nothing was sent, and the cause may be the provider or this one message."""
 
 
 class NotAuthorised(DeliveryError):
@@ -48,8 +60,12 @@ class Limits:
 
 @dataclass(frozen=True)
 class Report:
-    """A provider's final word on the message with this `reference`; `status` is as in `DeliveryError`."""
+    """A provider's final word on the message with this `reference`; `status` is as in `DeliveryError`.
+
+    A failure that lies with the sender, the content or the route has `blames_address` false.
+    """
 
     reference: str
     delivered: bool
     status: str = ""
+    blames_address: bool = True

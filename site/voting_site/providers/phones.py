@@ -14,8 +14,11 @@ _FRENCH_PLAN: Final = (33, 262, 590, 594, 596)
 """France and its overseas departments share one plan of ten digits, under different country codes."""
 _TEXTABLE: Final = (PhoneNumberType.MOBILE, PhoneNumberType.FIXED_LINE_OR_MOBILE, PhoneNumberType.UNKNOWN)
 """A range that the library does not know may have been allotted since its release."""
-_MAINLAND_MOBILE: Final = re.compile(r"(0|\+33)((?:6[0-24-8]|7[3-8])[0-9]{7})")
-"""Most of a French roll. The library would take seconds to parse a large one."""
+_MAINLAND_MOBILE: Final = re.compile(r"(0|\+33)((?:6[0-24-8]|7[3-8])[0-9]{7}|63998[0-9]{4})")
+"""Most of a French roll. The library would take seconds to parse a large one.
+
+06 39 98 is kept for examples, although it lies in the range of Mayotte.
+"""
 
 
 def mobile_e164(phone: str) -> str:
@@ -37,9 +40,14 @@ def phone_country(phone: str) -> str:
     return f"+{number.country_code}" if number else ""
 
 
+def phone_region() -> str:
+    """Return the country of numbers that are written without a country code."""
+    return getattr(settings, "PHONE_REGION", "FR")  # the laptop's desk has no such setting
+
+
 def _parse(phone: str) -> tuple[PhoneNumber | None, int]:
     """Return the number and its PhoneNumberType."""
-    region = getattr(settings, "PHONE_REGION", "FR")  # the laptop's desk has no such setting
+    region = phone_region()
     if region == "FR" and (common := _MAINLAND_MOBILE.fullmatch(phone.replace(" ", "").replace(".", ""))):
         return PhoneNumber(33, int(common[2])), PhoneNumberType.MOBILE
     if not (number := _possible(phone, region) or _possible(f"+{phone}", region)):  # spreadsheets drop the +

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decides whose fault a failed email is: the recipient's, the server's or the account's.
+"""Decides whose fault a failed email is: the recipient's, the message's, the server's or the account's.
 
-Servers use the same codes for all three, so the stage, the enhanced status (RFC 3463) and the wording all count. A
+Servers use the same codes for all four, so the stage, the enhanced status (RFC 3463) and the wording all count. A
 refusal that stays unclear is `Deferred`, which neither blames an address nor stops other messages.
 """
 
@@ -15,23 +15,38 @@ from typing import Final
 from voting_site.providers.outcomes import (
     Deferred,
     DeliveryError,
+    MessageRefused,
     NotAuthorised,
     OutcomeUnknown,
     Rejected,
     Unavailable,
+    Unexplained,
 )
 
 _QUOTA_WAIT_SECONDS: Final = 300
 _ADDRESS_STATUSES: Final = ("1.1", "1.2", "1.3", "1.6", "1.10")
-_RATE: Final = re.compile(
-    r"\brate\b|ratelimit|throttl|too many|too much|too fast|quota|\blimits?\b|per (hour|day)"
+_MESSAGE_STATUS: Final = re.compile(r"2\.3|3\.4|4\.6|6\.[0-9]+")
+"""Too large, in a loop, or with a content that cannot be carried."""
+_MESSAGE: Final = re.compile(
+    r"\bsize\b|messagesize|too (large|big)|\blines?\b.{0,20}(long|length|limit)|\bhops?\b"
 )
-_MAILBOX: Final = re.compile(r"mailbox|inbox|over quota|receiving mail")
+_RATE: Final = re.compile(
+    r"\brate\b|ratelimit|throttl|too fast|per (minute|hour|day)|hourly|daily|sending (quota|limit)|submissionquota"
+    r"|too (many|much) (messages|e?mail|connections)"
+)
+_LIMIT: Final = re.compile(rf"{_RATE.pattern}|too many|too much|quota|\blimits?\b")
+"""Beyond `_RATE`, these words do not say whose limit it is."""
+_MAILBOX: Final = re.compile(r"mailbox|inbox|over quota|receiving mail|receive limit")
+_NO_SUCH_USER: Final = re.compile(r"(unknown|no such|invalid) (user|recipient|mailbox)|user unknown")
+_SENDER: Final = re.compile(r"sender (address|verif|domain|rejected|denied)|send ?as\b|storedrv\.submission")
 _ACCOUNT: Final = re.compile(
     r"authenticat|sender|send ?as|from address|client host|starttls|not verified"
     r"|suspended|not (yet )?activated|storedrv"
 )
-_POLICY: Final = re.compile("relay|rcpthosts|authori[sz]|block|spam|listed|policy")
+_POLICY: Final = re.compile(
+    r"relay(ing)?\b|rcpthosts|authori[sz]|authenticat|block|spam|virus|blacklist|(?<!not )listed|policy|prohibit"
+    r"|banned|reputation|reverse|\b(spf|dkim|dmarc|helo|ehlo|ptr|rdns|rbl|dnsbl|tls|your ip)\b"
+)
 """A relay may serve only some domains, so that one mistyped address is refused in the words of a wrong set-up."""
 
 
@@ -50,16 +65,40 @@ def classify(error: Exception) -> DeliveryError:
             return NotAuthorised("invalid TLS certificate")
         case smtplib.SMTPServerDisconnected() | TimeoutError():
             return OutcomeUnknown("no answer")
-    return Unavailable("no connection" if isinstance(error, ConnectionError) else type(error).__name__)
+        case ConnectionError():
+            return Unavailable("no connection")
+    return (Unavailable if isinstance(error, OSError) else Unexplained)(type(error).__name__)
+
+
+def bounce_blames_address(status: str, reason: str) -> bool:
+    """Return whether a bounce shows no sign that the sender, the message or the route was at fault."""
+    detail, words = status.partition(".")[2], _words(reason)
+    if detail in ("1.7", "1.8") or _SENDER.search(words):
+        return False
+    if detail in (*_ADDRESS_STATUSES, "2.1", "2.2") or _NO_SUCH_USER.search(words):
+        return True
+    if status.startswith("4") or detail.startswith(("3.", "7.")) or detail in ("4.5", "4.7"):
+        return False
+    is_our_limit = _RATE.search(words) and not _MAILBOX.search(words)
+    return not (_is_about_message(detail, words) or is_our_limit or _POLICY.search(words))
+
+
+def _words(text: str) -> str:
+    """Drop addresses and links, which may contain any word."""
+    return " ".join(word for word in text.split() if "@" not in word and "://" not in word)
+
+
+def _is_about_message(detail: str, words: str) -> bool:
+    return bool(_MESSAGE_STATUS.fullmatch(detail) or (detail != "2.2" and _MESSAGE.search(words)))
 
 
 def _refusal(stage: Exception, code: int, answer: bytes | str) -> DeliveryError:
     text = (answer.decode("ascii", "replace") if isinstance(answer, bytes) else answer)[:1000].lower()
     enhanced = re.match(r"[45]\.([0-9]\.[0-9]{1,3})\b", text)
     status = f"{code} {enhanced[0]}" if enhanced else str(code)
-    words = " ".join(word for word in text.split() if "@" not in word)  # an address may contain any word
+    words = _words(text)
     kind = _kind(stage, code, enhanced[1] if enhanced else "", words)
-    if kind is Unavailable and code >= 500 and _RATE.search(words):
+    if kind is Unavailable and code >= 500 and _LIMIT.search(words):
         return Unavailable(status, _QUOTA_WAIT_SECONDS)
     return kind(status)
 
@@ -67,11 +106,15 @@ def _refusal(stage: Exception, code: int, answer: bytes | str) -> DeliveryError:
 def _kind(stage: Exception, code: int, detail: str, words: str) -> type[DeliveryError]:
     if code in (421, 432) or code // 100 not in (4, 5):
         return Unavailable
+    if _is_about_message(detail, words) and isinstance(
+        stage, smtplib.SMTPSenderRefused | smtplib.SMTPRecipientsRefused | smtplib.SMTPDataError
+    ):
+        return MessageRefused if code >= 500 else Deferred
     match stage:
         case smtplib.SMTPAuthenticationError():
             return NotAuthorised if code >= 500 else Unavailable
         case smtplib.SMTPSenderRefused():
-            return NotAuthorised if code >= 500 and not _RATE.search(words) else Unavailable
+            return NotAuthorised if code >= 500 and not _LIMIT.search(words) else Unavailable
         case smtplib.SMTPRecipientsRefused():
             return _transaction_kind(code, detail, words, at_recipient=True)
         case smtplib.SMTPDataError():
@@ -83,8 +126,10 @@ def _transaction_kind(code: int, detail: str, words: str, *, at_recipient: bool)
     is_mailbox = at_recipient and (detail == "2.2" or (detail == "2.1" and _MAILBOX.search(words)))
     if (detail in _ADDRESS_STATUSES or is_mailbox) and not re.search("sender|storedrv", words):
         return Rejected if code >= 500 else Deferred
-    if _RATE.search(words):
-        return Deferred if at_recipient and _MAILBOX.search(words) else Unavailable
+    if _LIMIT.search(words):
+        if _MAILBOX.search(words) and "storedrv" not in words and (at_recipient or not _RATE.search(words)):
+            return Deferred
+        return Unavailable if _RATE.search(words) or "storedrv" in words else Unexplained
     if code < 500:
         return Deferred
     if code in (530, 535) or detail in ("1.7", "1.8") or _ACCOUNT.search(words):

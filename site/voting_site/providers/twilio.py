@@ -17,6 +17,7 @@ from django.utils.crypto import constant_time_compare
 from voting_site.providers.http_api import post, status_text
 from voting_site.providers.outcomes import (
     Deferred,
+    MessageRefused,
     NotAuthorised,
     OutcomeUnknown,
     Rejected,
@@ -24,14 +25,18 @@ from voting_site.providers.outcomes import (
     Unavailable,
 )
 
+_WRONG_NUMBER: Final = ("21211", "21217", "21610", "21614", "30003", "30004", "30005", "30006")
+"""The number is invalid, unknown or switched off, has unsubscribed, or is no mobile."""
+_WRONG_SENDER: Final = ("21212", "21603", "21606", "21659", "21660", "21701")
 _ERRORS: Final = {
-    # The number is invalid, has unsubscribed or is no mobile, or the text is too long.
-    **dict.fromkeys(("21211", "21217", "21610", "21614", "21617"), Rejected),
-    # The sender or the callback's address is invalid, or the account is on trial.
-    **dict.fromkeys(("21603", "21608", "21609", "21659", "21660", "21701"), NotAuthorised),
+    **dict.fromkeys(_WRONG_NUMBER, Rejected),
+    # The account or the sender may not write to that country, or the text is too long.
+    **dict.fromkeys(("21408", "21612", "21617"), MessageRefused),
+    # The account is on trial, or the callback's address is invalid.
+    **dict.fromkeys(("21608", "21609"), NotAuthorised),
     "21611": Unavailable,  # the sender's queue is full
 }
-"""Any other refusal, such as for a country that the sender cannot reach, holds back only its own message."""
+"""Any other refusal holds back only its own message."""
 
 
 def send(session: requests.Session, number: str, text: str, report_url: str) -> None:
@@ -42,6 +47,8 @@ def send(session: requests.Session, number: str, text: str, report_url: str) -> 
     code, answer = post(session, url, data=form, auth=(settings.TEXT_ACCOUNT, settings.TEXT_KEY))
     status = status_text(code, answer.get("code"))
     if code // 100 != 2:
+        if str(answer.get("code")) in _WRONG_SENDER:
+            raise NotAuthorised(f"{status}, TEXT_FROM")
         raise _ERRORS.get(str(answer.get("code")), Deferred if code == 400 else NotAuthorised)(status)
     if "sid" not in answer:
         raise OutcomeUnknown(status)
@@ -58,7 +65,13 @@ def parse_report(request: HttpRequest, reference: str) -> Report | None:
         case "delivered" | "read":
             return Report(reference, delivered=True)
         case "undelivered" | "failed" | "canceled" as state:
-            return Report(reference, delivered=False, status=status_text(state, event.get("ErrorCode")))
+            code = event.get("ErrorCode")
+            return Report(
+                reference,
+                delivered=False,
+                status=status_text(state, code),
+                blames_address=code in _WRONG_NUMBER,
+            )
     return None
 
 

@@ -19,7 +19,14 @@ from voting_site.outbox import channels, outcomes
 from voting_site.outbox.content import Route
 from voting_site.outbox.mail import MailConnection
 from voting_site.outbox.models import EMAIL, NOT_WRITTEN, Message, Priority, State
-from voting_site.providers.outcomes import Deferred, DeliveryError, NotAuthorised, Rejected, Unavailable
+from voting_site.providers.outcomes import (
+    Deferred,
+    DeliveryError,
+    MessageRefused,
+    NotAuthorised,
+    Rejected,
+    Unavailable,
+)
 from voting_site.providers.texts import TextConnection
 
 RECORDING_ATTEMPTS: Final = 300
@@ -90,7 +97,7 @@ def _failed(message: Message, error: DeliveryError, *, is_probe: bool) -> None:
     if isinstance(error, Unavailable | NotAuthorised) and not is_probe and message.status == str(error):
         error = Deferred(message.status)
     # A mailing's refusal could point to one known address.
-    if not (isinstance(error, Rejected | Deferred) and message.mailing_id):
+    if not (isinstance(error, Rejected | MessageRefused | Deferred) and message.mailing_id):
         log.error("A message could not be sent: %s", error)
     _record(partial(outcomes.record_failure, message, error))
 
