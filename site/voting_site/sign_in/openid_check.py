@@ -54,6 +54,11 @@ def _setting_problems(client: RelyingParty) -> Iterator[str]:
             f"{client.profile.name} does not ask for the password again, so whoever finds a voter's session open "
             "there needs only their number to vote."
         )
+    if client.profile.may_reuse_session:
+        yield (
+            f"{client.profile.name} may reuse an earlier sign-in and not ask for the password again. On a shared "
+            "computer the previous person may be admitted, or a voter refused: see docs/how-to/openid.md."
+        )
 
 
 def _document_problems(document: dict[str, Any], *, pkce: bool) -> Iterator[str]:
