@@ -15,6 +15,7 @@ import time_machine
 
 from evote.box import BallotBox
 from evote.credentials import Credential
+from evote.notices import collect_notices
 from support.django_in_process import site_application
 from support.form_client import Tab
 from support.site_commands import evote_site
@@ -90,6 +91,15 @@ def test_hospital_demo_offers_pro_sante_connect_sign_in(
     evote_site("demo", folder)
     mocks.site.assert_called_once()
     mocks.provider.assert_called_once_with(demo.PROVIDER_PORT, folder / "voters.csv")
+
+
+def test_demo_voting_codes_are_made_for_its_election(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for step in ("bind_professions", "hold_ceremony", "seal_election"):
+        monkeypatch.setattr(demo, step, Mock())
+    voters = "\n".join(demo.VOTERS.splitlines()[:2])
+    with collect_notices() as noticed:
+        demo.make_election(tmp_path / "election", "toy-512", voters, opens_in=60, credentials=True)
+    assert "These keys were made for" not in " ".join(noticed.sentences)
 
 
 def test_site_demo_fails_when_port_is_in_use(mocks: SimpleNamespace, tmp_path: Path) -> None:

@@ -189,6 +189,7 @@ def problems(folder: Path, **settings: str) -> list[str]:
         ({}, {"OPENID_SECRET": ""}, "OPENID_SECRET"),
         ({}, {"OPENID_SCOPE": "email"}, "OPENID_SCOPE"),
         ({}, {"OPENID_PROFILE": "google"}, "does not ask for the password again"),
+        ({}, {"OPENID_PROFILE": "proconnect"}, "ProConnect may reuse an earlier sign-in"),
     ],
 )
 def test_check_names_exactly_the_one_problem(
@@ -213,3 +214,8 @@ def test_check_command_says_that_an_unreachable_provider_could_not_be_checked(tm
 def test_profile_without_an_issuer_is_refused(tmp_path: Path) -> None:
     with pytest.raises(SettingError, match="needs the setting OPENID"):
         problems(tmp_path, OPENID="", OPENID_PROFILE="entra-id")
+
+
+@pytest.mark.parametrize("headers", [{"Accept-Language": "fr-FR,en"}, {"Cookie": "django_language=fr"}])
+def test_stand_in_speaks_the_voters_language(at_provider: httpx.Client, headers: dict[str, str]) -> None:
+    assert "Qui êtes-vous" in at_provider.get(f"{ISSUER}/authorize", headers=headers).text

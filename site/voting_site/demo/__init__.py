@@ -116,7 +116,9 @@ def make_election(
     roll = "".join(f"{row['voter']},{row['name']},{row['contests']}\n" for row in rows)
     import_roll(folder, _roll_by_rules(staff, crowd, draft) if staff else crowd.roll() + roll.encode())
     issuer = (
-        DemoIssuer((row["voter"] for row in rows), [*crowd.choices, *crowd.absent]) if credentials else None
+        DemoIssuer(draft.origin, (row["voter"] for row in rows), [*crowd.choices, *crowd.absent])
+        if credentials
+        else None
     )
     if issuer:
         office.import_keys(issuer.keys)

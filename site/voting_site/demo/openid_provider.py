@@ -9,6 +9,7 @@ from __future__ import annotations
 import base64
 import csv
 import hashlib
+import re
 import secrets
 import threading
 import time
@@ -26,6 +27,16 @@ from starlette.responses import HTMLResponse, JSONResponse, RedirectResponse, Re
 from starlette.routing import Route
 
 COOKIE = "provider"
+_TEXTS = {  # it runs without Django, and so without the site's catalogue
+    "en": (
+        "Who are you?",
+        "This stands in for an identity provider such as Pro Santé Connect, in the demonstration only.",
+    ),
+    "fr": (
+        "Qui êtes-vous\u00a0?",
+        "Pour la démonstration, cette page remplace un fournisseur d’identité tel que Pro Santé Connect.",
+    ),
+}
 
 
 class Provider:
@@ -63,7 +74,7 @@ class Provider:
             browser = secrets.token_urlsafe()
             self.signed_in[browser] = (subject, int(time.time()))
         elif query.get("prompt") == "login" or browser not in self.signed_in:
-            return self.account_chooser(query)
+            return self.account_chooser(query, _language_of(request))
         code = secrets.token_urlsafe()
         self.granted[code] = query | dict(zip(("subject", "auth_time"), self.signed_in[browser], strict=True))
         response = RedirectResponse(
@@ -72,7 +83,7 @@ class Provider:
         response.set_cookie(COOKIE, browser)
         return response
 
-    def account_chooser(self, query: dict[str, str]) -> HTMLResponse:
+    def account_chooser(self, query: dict[str, str], language: str) -> HTMLResponse:
         """Return a page that lists the voters; clicking one signs in as that voter."""
         with self.voters.open(encoding="utf-8", newline="") as lines:
             people = {
@@ -81,11 +92,11 @@ class Provider:
         links = "".join(
             f'<li><a href="?{escape(link)}">{escape(name)}</a></li>' for name, link in people.items()
         )
-        head = '<!doctype html><html lang="en"><meta charset="utf-8"><title>Test provider</title>'
+        title, warning = _TEXTS[language]
+        head = f'<!doctype html><html lang="{language}"><meta charset="utf-8"><title>{title}</title>'
         head += '<link rel="icon" href="data:,">'
         head += '<meta name="viewport" content="width=device-width"><body style="font: 1.2rem/2 system-ui">'
-        head += "<p>This stands in for an identity provider such as Pro Santé Connect, in the demonstration only.</p>"
-        return HTMLResponse(f"{head}<main><h1>Who are you?</h1><ul>{links}</ul></main></html>")
+        return HTMLResponse(f"{head}<p>{warning}</p><main><h1>{title}</h1><ul>{links}</ul></main></html>")
 
     async def token(self, request: Request) -> JSONResponse:
         """Token endpoint: exchange a single-use authorization code for an ID token, checking PKCE."""
@@ -136,6 +147,12 @@ class Provider:
                 Route("/keys", self.keys),
             ]
         )
+
+
+def _language_of(request: Request) -> str:
+    """Follow the site's cookie, which comes here too since only the port differs, or else the browser."""
+    wishes = f"{request.cookies.get('django_language')} {request.headers.get('Accept-Language')}"
+    return found[0] if (found := re.search(r"\b(fr|en)\b", wishes)) else "en"
 
 
 def serve_in_thread(port: int, voters: Path) -> None:

@@ -25,8 +25,8 @@ _FILE = "voting-codes.json"
 class DemoIssuer:
     """Gives voting codes to the voters who can sign in, and bare keys to the synthetic ones."""
 
-    def __init__(self, voters: Iterable[str], synthetic: Iterable[str]) -> None:
-        issuer = NoteSigner.generate("vote.example.org/demonstration/issuer").note_key.to_text()
+    def __init__(self, origin: str, voters: Iterable[str], synthetic: Iterable[str]) -> None:
+        issuer = NoteSigner.generate(f"{origin}/issuer").note_key.to_text()
         self._codes = {voter: new_voting_code() for voter in voters}
         self._credentials = {voter: Credential(secrets.token_bytes(32)) for voter in synthetic}
         self._credentials |= {

@@ -88,9 +88,12 @@ def demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:
         lists: Lists in the CSPM contests, 3 to 10; the others have 3 and 5.
     """
     names = [*_LISTS_OF_2024, *((f"liste-{place}", f"Liste {place}") for place in range(6, lists + 1))]
-    cspm_lists, college = invent_lists(names[:lists], 5), _CSN_COLLEGES[1][1]
-    plan = [(outline, cspm_lists) for outline in _outlines_of_2024() if outline.id.startswith("cspm")]
-    plan.append((Outline("csn", "CSN, Médecine", _CSN, college, 6), invent_lists(names[:3], 6)))
-    plan.append((Outline("cd", "CD, Médecine", _CD, college, 6), invent_lists(names[:5], 6)))
-    contests = tuple(list_contest(outline, standing, accept_small=True) for outline, standing in plan)
+    plan = [(outline, lists) for outline in _outlines_of_2024() if outline.id.startswith("cspm")]
+    plan.append((Outline("csn", "CSN, Médecine", _CSN, "Collège unique", 6), 3))
+    plan.append((Outline("cd", "CD, Médecine", _CD, _CSN_COLLEGES[1][1], 6), 5))
+    contests = tuple(
+        # No contest has 100 candidates, so nobody stands in two.
+        list_contest(outline, invent_lists(names[:count], outline.seats, 1 + 100 * place), accept_small=True)
+        for place, (outline, count) in enumerate(plan)
+    )
     return template_draft("Démonstration", parameters, opens, 1, contests, sample_key_policy())

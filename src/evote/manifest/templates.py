@@ -65,14 +65,16 @@ def invent_candidates(first_rank: int, count: int) -> tuple[Candidate, ...]:
     )
 
 
-def invent_lists(names: Iterable[tuple[str, str]], size: int) -> tuple[CandidateList, ...]:
+def invent_lists(
+    names: Iterable[tuple[str, str]], size: int, first_rank: int = 1
+) -> tuple[CandidateList, ...]:
     """Build a candidate list of `size` fictitious candidates for each (id, name)."""
     return tuple(
         CandidateList.make(
             id=list_id,
             name=name,
             unions=_equal_parts(name),
-            candidates=invent_candidates(1 + place * size, size),
+            candidates=invent_candidates(first_rank + place * size, size),
         )
         for place, (list_id, name) in enumerate(names)
     )

@@ -59,3 +59,9 @@ def test_small_election_template_allows_small_counts_and_cspm_2024_template_does
     """SUM-2"""
     assert not any(one.accept_small for one in cspm_2024(OPENS).contests)
     assert all(one.accept_small for one in small_list_election(OPENS).contests)
+
+
+def test_demonstration_has_distinct_candidates_and_one_college_for_the_csn() -> None:
+    contests = demonstration_draft(OPENS, "toy-512", 10).contests
+    names = [candidate.name for contest in contests for one in contest.lists for candidate in one.candidates]
+    assert (len(set(names)), contests[3].college) == (len(names), "Collège unique")
