@@ -62,6 +62,18 @@ def test_roll_import_marks_each_kind_of_invalid_cell(at: Laptop) -> None:
     assert faults(at) == ["2-name", "3-voter_id", "5-phone", "6-name"]
 
 
+def test_roll_gives_accounts_their_ordre_number_and_corrected_phone(at: Laptop) -> None:
+    table = "RPPS;N° ordinal;Nom;Portable\n10000000001;75/12345;A;639980004\n10000000002;;B;0612345678\n"
+    colleges(at, "doctors", ("Conseil", "Tous")).read(table.encode())
+    accounts = voter_import.accounts_of(DeskElection(at.office.folder)).values()
+    assert [(one["professional_number"], one["phone"]) for one in accounts] == [
+        ("12345", "+33639980004"),
+        ("", "0612345678"),
+    ]
+    assert "A (639980004 → +33639980004)" in at.text
+    assert faults(at.read(table.replace("75/12345", "12").encode())) == ["2-ordre_number"]
+
+
 def test_roll_import_marks_too_short_rpps_number(at: Laptop) -> None:
     table = b"RPPS;Nom;Mail\n10000000001;A;a@example.org\n10000000002;B;b@example.org\n1000000003;C;c@example.org\n"
     assert faults(colleges(at, "doctors", ("Conseil", "Tous")).read(table)) == ["4-voter_id"]

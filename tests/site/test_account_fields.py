@@ -4,6 +4,8 @@
 from __future__ import annotations
 
 import pytest
+from django.test import override_settings
+from django.utils.translation import override
 
 from evote.notices import collect_notices
 from evote.tables import BadLine
@@ -63,6 +65,34 @@ def test_phone_number_possibly_missing_plus_sign_gives_warning() -> None:
         with collect_notices() as noticed:
             assert phone_number(cell) == cell
         assert bool(noticed.sentences) == noted
+
+
+def test_phone_cell_is_repaired_with_a_notice() -> None:
+    for cell, number in {
+        "06\u201139\u201198\u201100\u201101": "+33639980001",
+        "06 39 98 00 02 (perso)": "+33639980002",
+        "06 39 98 00 03 / 01 99 00 00 03": "+33639980003",
+        "639980004": "+33639980004",
+        "Fixe : 01.99.00.00.03, mobile : +33 (0)6 39 98 00 05": "+33639980005",
+        "01 99 00 00 03 06 39 98 00 06": "+33639980006",
+        "\u202a06\u202f39–98–00–07\u202c": "+33639980007",
+        "692123456.0": "+262692123456",
+        "01 99 00 00 03 (bureau)": "0199000003",
+    }.items():
+        with collect_notices() as noticed:
+            assert (phone_number(cell), len(noticed.sentences)) == (number, 1)
+
+
+def test_doubtful_phone_cell_is_refused() -> None:
+    for cell, region, reason in (
+        ("06 39 98 00 01 ou 06 39 98 00 02", "FR", "several phone numbers"),
+        ("06 39 98 00 0O", "FR", "not a valid"),
+        ("06 39 98 00 01 ou 02", "FR", "not a valid"),
+        ("639980004", "BE", "lost its 0"),
+    ):
+        with override("en"), override_settings(PHONE_REGION=region), pytest.raises(BadLine) as raised:
+            read(phone=cell)
+        assert reason in str(raised.value.phrase)
 
 
 def test_staff_number_allows_ten_characters_after_leading_zeros() -> None:

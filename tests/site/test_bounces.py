@@ -93,7 +93,11 @@ FAILURES = {
         "554",
     ),
     "smail": (
-        email(DAEMON, "Notice", "|--- Failed addresses follow: ---|\n <a@example.net> ... unknown host\n|--- Message text follows: ---|"),
+        email(
+            DAEMON,
+            "Notice",
+            "|--- Failed addresses follow: ---|\n a@example.net ... unknown host\n|--- Message text follows: ---|",
+        ),
         "",
     ),
 }

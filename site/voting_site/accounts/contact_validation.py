@@ -4,15 +4,26 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
+import unicodedata
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 
 from django.core.exceptions import ValidationError
 from django.core.validators import validate_email
+from django.utils.translation import gettext as _
 
 from evote.frontend.tables import BadLine, verify_not_rounded
 from evote.frontend.text import notice
+from voting_site.accounts.identifier_normalisation import strip_invisible
+from voting_site.providers.phones import mobile_e164, phone_country, phone_region
 
 _LONGEST_ADDRESS = 254
+_LONGEST_PHONE_CELL = 100
+_PHONES_NAMED = 10
+_DECIMALS = re.compile(r"^([0-9][0-9 ]*)[.,]00?$")
+_PUNCTUATION = re.compile(r"[ ./()-]")
+_DIGITS = re.compile(r"\+?[0-9]{8,17}")
+_WRITTEN_NUMBER = re.compile(r"(?:\+ ?)?[0-9](?:[0-9 ./()-]*[0-9])?")
 
 
 def read_cell(row: Mapping[str, str], column: str, normal: Callable[[str], str]) -> str:
@@ -21,11 +32,16 @@ def read_cell(row: Mapping[str, str], column: str, normal: Callable[[str], str])
     A ".0" that the spreadsheet added to a number is dropped. An empty cell gives an empty string.
     """
     verify_not_rounded(row[column], column)
-    cell = re.sub(r"^([0-9][0-9 ]*)[.,]00?$", r"\1", row[column])
+    cell = without_decimals(row[column])
     try:
         return cell and normal(cell)
     except (ValueError, ValidationError):
         raise BadLine("{cell!r} is not a valid {column}", cell=cell[:60], column=column) from None
+
+
+def without_decimals(cell: str) -> str:
+    """Drop the ".0" that a spreadsheet added to a number."""
+    return _DECIMALS.sub(r"\1", cell)
 
 
 def mail_address(cell: str) -> str:
@@ -38,19 +54,81 @@ def mail_address(cell: str) -> str:
 
 
 def phone_number(cell: str) -> str:
-    """Validate a phone number and return it as written, which is how a SEND_TEXT function receives it."""
-    digits = re.sub(r"[ ./()-]", "", cell)
-    if not re.fullmatch(r"\+?[0-9]{8,17}", digits):
-        raise ValueError(cell)
+    """Validate a phone number and return it as written, which is how a SEND_TEXT function receives it.
+
+    A cell with unusual dashes, a label, a landline beside the mobile, or a French mobile without its 0 is repaired,
+    with a notice. Its mobile is returned in E.164.
+    """
+    digits = _PUNCTUATION.sub("", cell := without_decimals(cell))
+    if _needs_repair(digits):
+        number = _repaired(cell)
+        words = _(
+            "Some phone numbers were corrected: unusual dashes, labels and a landline beside a mobile are dropped, "
+            "and a missing 0 is restored."
+        )
+        notice("{remark}", remark=words)
+        return number
     if digits[0] not in "+0":
         if len(digits) < 10:  # too short to begin with a country
-            raise BadLine(
-                "phone {cell} has lost its 0; format that column as text and enter it again", cell=cell
-            )
-        notice(
+            words = _("phone %(cell)s has lost its 0; format that column as text and enter it again")
+            raise BadLine("{remark}", remark=words % {"cell": cell})
+        words = _(
             "Some phone numbers begin with neither 0 nor +. If the spreadsheet dropped that, make the column text."
         )
+        notice("{remark}", remark=words)
     return cell if len(cell) <= 20 else digits
+
+
+def describe_phone_repairs(people: Iterable[tuple[str, str]]) -> str:
+    """Name the first of these people, given with their phone cells, whose number is repaired; "" if there is none."""
+    cells = ((name, without_decimals(cell)) for name, cell in people if cell)
+    changed = [(name, cell) for name, cell in cells if _needs_repair(_PUNCTUATION.sub("", cell))]
+    named = []
+    for name, cell in changed[:_PHONES_NAMED]:
+        with suppress(ValueError, BadLine):  # the cell of somebody who is no elector was not validated
+            named.append(f"{name} ({cell} → {_repaired(cell)})")
+    more = f" (+{len(changed) - _PHONES_NAMED})" * (len(changed) > _PHONES_NAMED)
+    return _("Corrected phone numbers: %s.") % (", ".join(named) + more) if named else ""
+
+
+def _needs_repair(digits: str) -> bool:
+    return not _DIGITS.fullmatch(digits) or _has_lost_zero(digits)
+
+
+def _has_lost_zero(digits: str) -> bool:
+    return len(digits) == 9 and digits[0] in "67" and phone_region() == "FR"
+
+
+def _repaired(cell: str) -> str:
+    """Return a cell's only mobile, or else its only number. Every digit must belong to a possible number."""
+    if len(cell) > _LONGEST_PHONE_CELL or "@" in cell:
+        raise ValueError(cell)
+    text = strip_invisible(unicodedata.normalize("NFKC", cell))
+    text = "".join("-" if unicodedata.category(character) == "Pd" else character for character in text)
+    numbers = {number for written in _WRITTEN_NUMBER.findall(text) for number in _numbers_in(written)}
+    if len(chosen := set(filter(None, map(mobile_e164, numbers))) or numbers) > 1:
+        words = _("“%(cell)s” holds several phone numbers; keep one mobile number")
+        raise BadLine("{remark}", remark=words % {"cell": cell})
+    if not chosen:
+        raise ValueError(cell)
+    return chosen.pop()
+
+
+def _numbers_in(written: str) -> list[str]:
+    """Read one number or two: the signs that part two numbers also group the digits of one."""
+    if number := _possible_number(written):
+        return [number]
+    for gap in _PUNCTUATION.finditer(written):
+        if all(pair := [_possible_number(written[: gap.start()]), _possible_number(written[gap.end() :])]):
+            return pair
+    raise ValueError(written)
+
+
+def _possible_number(written: str) -> str:
+    digits = _PUNCTUATION.sub("", written)
+    digits = "0" * _has_lost_zero(digits) + digits
+    is_whole = _DIGITS.fullmatch(digits) and (digits[0] in "+0" or len(digits) >= 10)
+    return digits if is_whole and phone_country(digits) else ""
 
 
 def masked_phone(phone: str) -> str:

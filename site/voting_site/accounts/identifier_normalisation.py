@@ -8,6 +8,10 @@ import unicodedata
 
 _DASHES = re.compile("[\u2010-\u2015\u2212]")
 _NUMBER = re.compile("(?=[0-9]{4,6}[A-Za-z]?$)0*([1-9][0-9]*)[A-Za-z]?")
+ORDRE_HEADING = (
+    r"((n|no|num|numero) (d )?)?((inscription )?ordinale?|cnom|inscription( \w+){0,2} ordre)( number)?"
+)
+"""The words of a heading above Ordre numbers. A bare «N° d'ordre» mostly numbers the rows."""
 _DEPARTMENT = r"(?:[0-9]{2}|2[ABab]|9[78][0-9])"
 
 
@@ -21,7 +25,7 @@ def normal_number(typed: str) -> str:
     Raises:
         ValueError: The text is not a professional number.
     """
-    text = re.sub(r"[\s.]+", " ", _strip_invisible(typed)).strip()
+    text = re.sub(r"[\s.]+", " ", strip_invisible(typed)).strip()
     whole = text.replace(" ", "").rpartition("/")[2]
     if found := _NUMBER.fullmatch(whole) or re.fullmatch("([0-9]{11})", whole):
         return found[1]
@@ -65,10 +69,10 @@ def number_field(number: str) -> str:
 
 def normal_identifier(typed: str) -> str:
     """Return a voter's typed sign-in identifier in capitals, without spaces and hyphens."""
-    return re.sub(r"[\s-]", "", _strip_invisible(typed)).upper()
+    return re.sub(r"[\s-]", "", strip_invisible(typed)).upper()
 
 
-def _strip_invisible(typed: str) -> str:
+def strip_invisible(typed: str) -> str:
     """Remove invisible formatting characters, and replace every kind of dash with a hyphen."""
     return _DASHES.sub(
         "-", "".join(character for character in typed if unicodedata.category(character) != "Cf")

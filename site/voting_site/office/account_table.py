@@ -21,9 +21,15 @@ from evote.frontend.tables import (
     postal_address,
     read_id,
 )
+from evote.frontend.text import notice
 from evote.record import MAX_VOTER_ID_LENGTH
-from voting_site.accounts.contact_validation import mail_address, phone_number, read_cell
-from voting_site.accounts.identifier_normalisation import normal_identifier, number_field
+from voting_site.accounts.contact_validation import (
+    describe_phone_repairs,
+    mail_address,
+    phone_number,
+    read_cell,
+)
+from voting_site.accounts.identifier_normalisation import ORDRE_HEADING, normal_identifier, number_field
 from voting_site.accounts.models import read_number
 from voting_site.accounts.voter_usernames import voter_id, voter_users
 from voting_site.office.account_import import CLEARED_FIELDS, Fields, account_of, stored_fields
@@ -32,7 +38,7 @@ from voting_site.votes import current_vote
 
 COLUMNS = (
     Column("identifier", ("identifiant",), optional=True),
-    Column("number", ("numéro", "numéro ordinal"), optional=True),
+    Column("number", ("numéro", "numéro ordinal"), optional=True, similar=(ORDRE_HEADING,)),
     Column("rpps", ("numéro RPPS",), optional=True),
     # Not tidied, so that `RollIndex.find` can try the exact text first.
     replace(VOTER_ID, name="voter", also=("voter_id", "électeur", *VOTER_ID.also), tidy=str.strip),
@@ -90,6 +96,7 @@ def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = Fa
     """
     faults = Faults("The table of accounts is refused: {reason}.", "", "accounts")
     found: dict[str, Fields] = {}
+    phones: list[tuple[str, str]] = []
     lines: dict[tuple[str, str | None], int] = {}
     rows, header = reader.open(COLUMNS, faults, MAX_BYTES), reader.header
     # Without their addresses, everybody would be reached by letter.
@@ -119,9 +126,13 @@ def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = Fa
                 if value and (first := lines.setdefault((column, value), line)) != line:
                     raise BadLine("it has the same {column} as line {first}", column=column, first=first)
             found[voter] = {**fields, "postal_address": addresses[line]}
+            if fields["phone"] != row["phone"]:
+                phones.append((f"{row['first_name']} {row['name']}".strip(), row["phone"]))
         except BadLine as fault:
             faults.add(line, fault)
     faults.refuse_if_any()
+    if repairs := describe_phone_repairs(phones):
+        notice("{remark}", remark=repairs)
     return found
 
 

@@ -78,8 +78,8 @@ class CorrectionForm(forms.Form):
         """Refuse a number that cannot receive text messages."""
         typed = " ".join(self.cleaned_data["phone"].split())
         try:
-            if not is_landline(typed):
-                return typed and phone_number(typed)
+            if not is_landline(phone := typed and phone_number(typed)):
+                return phone
         except (ValueError, BadLine):
             pass
         raise ValidationError(_("This is not a mobile number. Begin a foreign one with + and its country."))

@@ -53,7 +53,7 @@ def _trial_site_context(status: LaptopStatus) -> dict[str, Any]:
     return {
         "site": site,
         "voters": voters[: MANUAL_VOTERS if status.notes.rehearsal else _VOTERS_SHOWN],
-        "number_name": in_language(voter_import.number_name(desk_election) or "RPPS"),
+        "number_name": in_language(voter_import.number_name(desk_election) or "RPPS / Ordre"),
     }
 
 

@@ -24,7 +24,7 @@ from evote.frontend.tables import BadLine, PreparedRoll, RollBuilder, postal_add
 from evote.frontend.text import name_key
 from evote.record import MAX_VOTER_ID_LENGTH
 from voting_site.accounts.contact_validation import mail_address, phone_number
-from voting_site.accounts.identifier_normalisation import number_field
+from voting_site.accounts.identifier_normalisation import normal_number, number_field
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.roll import issued_numbers, voter_upload
 from voting_site.desk.roll.vote_weight_privacy_check import weights_of, withdraw_consent
@@ -186,6 +186,7 @@ def _derive_accounts(desk_election: DeskElection, key: bytes, *_digests: bytes) 
     for cells_by_column in table.rows.values():
         row = defaultdict(str, cells_by_column)
         number = sign_in_number(row["voter_id"], doctors=doctors)
+        ordre_number = row["ordre_number"] and normal_number(row["ordre_number"])
         derived = hmac.digest(key, f"{number} {row['email']} {row['phone']}".encode(), "sha256")
         found[read_id(row["voter_id"], "voter_id", MAX_VOTER_ID_LENGTH)] = {
             "first_name": row["first_name"],
@@ -195,7 +196,7 @@ def _derive_accounts(desk_election: DeskElection, key: bytes, *_digests: bytes) 
             "postal_address": postal_address(row),
             "identifier": base64.b32encode(derived).decode()[:10].translate(_LETTERS),
             **dict.fromkeys(("professional_number", "rpps", "openid_subject"), ""),
-            number_field(number): number,
+            **{number_field(one): one for one in (ordre_number, number) if one},
         }
     return found
 

@@ -34,8 +34,13 @@ from evote.frontend.tables import (
 )
 from evote.frontend.text import name_key, plain_words
 from evote.manifest import Election
-from voting_site.accounts.contact_validation import mail_address, phone_number
-from voting_site.accounts.identifier_normalisation import plain_number
+from voting_site.accounts.contact_validation import (
+    describe_phone_repairs,
+    mail_address,
+    phone_number,
+    without_decimals,
+)
+from voting_site.accounts.identifier_normalisation import ORDRE_HEADING, normal_number, plain_number
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS, FaultsWithHeadings, with_headings
 from voting_site.form_validation import FormError, as_sentence
@@ -155,15 +160,25 @@ def _read_rows(
     table.numbered = "voter_id" not in header.positions
     heading = plain_words(header.heading_of("voter_id"))
     table.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
+    ordre = [
+        place
+        for place, words in enumerate(map(plain_words, header.headings))
+        if re.fullmatch(ORDRE_HEADING, " ".join(words)) and place not in header.positions.values()
+    ]
     for number, (line, cells) in enumerate(strays.watch(lines), FIRST_VOTER_NUMBER):
         row = {
             column: _tidied(cells[index]) if index < len(cells) else ""
             for column, index in header.positions.items()
         }
         row |= {name: tidy_postal_cell(cells[index]) for name, index in postal.items() if index < len(cells)}
+        if ordre and ordre[0] < len(cells):
+            row["ordre_number"] = without_decimals(_tidied(cells[ordre[0]]))
         if header.is_too_long(cells):
             row["doubt"] = " ; ".join(cells)[:300]
         table.rows[str(line)] = {"voter_id": str(number)} | row
+    if ordre and not table.are_doctors:  # they sign in with a staff number
+        for row in table.rows.values():
+            row.pop("ordre_number", None)
     for line in strays.find():
         table.rows[str(line)]["stray"] = "yes"
     table.asks_weights = any(row.get("weight", "1") != "1" for row in table.rows.values())
@@ -274,6 +289,8 @@ def _validate_account(row: Row, *, doctors: bool) -> str:
     column = "voter_id"
     try:
         number = sign_in_number(row["voter_id"], doctors=doctors)
+        if row[column := "ordre_number"]:
+            normal_number(row[column])
         for column, read in _CONTACTS.items():
             if row[column]:
                 read(clean_cell(row[column]))
@@ -282,6 +299,7 @@ def _validate_account(row: Row, *, doctors: bool) -> str:
     except (ValueError, ValidationError):
         words = {
             "voter_id": _("The number is missing, or is not one: up to ten letters and digits."),
+            "ordre_number": _("An Ordre registration number has 4 to 6 digits."),
             "email": _("This is not an email address."),
             "phone": _("This is not a phone number."),
         }
@@ -297,7 +315,10 @@ def sign_in_number(cell: str, *, doctors: bool) -> str:
 
 
 def table_warnings(table: VoterTable) -> Iterator[str]:
-    """Yield warnings about voters who have no email address, or who share one."""
+    """Yield warnings about voters who have no email address, who share one, or whose phone number is repaired."""
+    phones = ((full_name(row), row["phone"]) for row in table.rows.values() if row.get("phone"))
+    if repairs := describe_phone_repairs(phones):
+        yield repairs
     by_address: dict[str, list[str]] = defaultdict(list)
     by_letter: list[str] = []
     for row in table.rows.values():

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from django.core.management.base import CommandError
+from django.utils.translation import override
 
 from evote import Office
 from evote.errors import EvoteError
@@ -48,7 +49,7 @@ class Command(VoteCommand):
 
     def handle(self, *, file: Path, add: bool, all: bool, vote: str, **options: Any) -> None:
         """Import a vote's accounts atomically, and report voters on the roll who have none."""
-        with using_vote(chosen_vote(vote)):
+        with using_vote(chosen_vote(vote)), override("en"):
             self._load(file, options, partial=add, complete=all)
 
     def _load(self, file: Path, options: dict[str, Any], *, partial: bool, complete: bool) -> None:
