@@ -16,7 +16,7 @@ import { Session } from "./session.js";
 /** @typedef {{ election: string, files: string[], phone: string, log: string, closed: boolean }} Settings */
 
 const NAME = t("Ballot checker", "Application de contrôle");
-const UNRELATED = t("This is not a commitment code, an opening code or a whole receipt.", "Ce n'est ni un code d'engagement, ni un code d'ouverture, ni un accusé de réception complet.");
+const UNRELATED = t("This is not a commitment code, an opening code or a whole receipt.", "Ce n'est ni le QR code du récapitulatif, ni un code d'ouverture, ni un accusé de réception complet.");
 const MISCOPIED = t("This text is incomplete or not valid for this election. Copy all of it again. If this message returns, do not vote on that computer, and tell the bureau.", "Ce texte est incomplet ou n'est pas valable pour cette élection. Copiez-le de nouveau en entier. Si ce message revient, ne votez pas sur cet ordinateur et prévenez le bureau de vote.");
 const SAME = t("You have already scanned this QR code. Continue on the computer first.", "Vous avez déjà scanné ce QR code. Poursuivez d'abord sur l'ordinateur.");
 const NO_STORAGE = t("This browser's storage failed. You can audit while this page stays open, but the check after the closing may leave out ballots.", "Le stockage de ce navigateur est défaillant. Vous pouvez contrôler tant que cette page reste ouverte, mais le contrôle après la clôture pourra omettre des bulletins.");

@@ -22,12 +22,12 @@ import { REFUSALS } from "./states.js";
 
 export const UNCHECKED = t("Could not be checked", "Le contrôle n'a pas pu être fait");
 const WRONG = t("Something is wrong", "Anomalie détectée");
-const SCAN_COMMITMENT = t("Scan the commitment code", "Scanner le code d'engagement");
+const SCAN_COMMITMENT = t("Scan the commitment code", "Scanner le QR code du récapitulatif");
 const BACK = t("Back to the start", "Revenir au début");
 
 /** @type {Record<import("./states.js").Refusal, Phrase>} */
 const REASONS = {
-  "invalid-commitment": t("This commitment code is not for the election named above. Make sure that you opened the right checker.", "Ce code d'engagement ne relève pas de l'élection indiquée ci-dessus. Assurez-vous d'avoir ouvert la bonne application de contrôle."),
+  "invalid-commitment": t("This commitment code is not for the election named above. Make sure that you opened the right checker.", "Ce QR code ne relève pas de l'élection indiquée ci-dessus. Assurez-vous d'avoir ouvert la bonne application de contrôle."),
   "invalid-opening": t("The computer opened something that is not a valid ballot of this election.", "Ce que l'ordinateur a ouvert n'est pas un bulletin valable pour cette élection."),
   reused: t("The computer used the same ballot twice.", "L'ordinateur a utilisé deux fois le même bulletin."),
   "other-opening": t("The computer had prepared something else than the ballot that it opened.", "L'ordinateur avait préparé un autre bulletin que celui qu'il a ouvert."),
@@ -40,8 +40,8 @@ const REASONS = {
 };
 
 const DOUBTS = {
-  "no-commitment": t("Scan each ballot's commitment code first, before you press a button on the computer. If it shows none, tell the bureau.", "Scannez d'abord le code d'engagement de chaque bulletin, avant d'appuyer sur un bouton de l'ordinateur. S'il n'en affiche pas, prévenez le bureau de vote."),
-  "not-rescanned": t("The computer made a new ballot, which you had not scanned. Scan the commitment code every time it changes.", "L'ordinateur a préparé un nouveau bulletin, que vous n'aviez pas scanné. Scannez le code d'engagement chaque fois qu'il change."),
+  "no-commitment": t("Scan each ballot's commitment code first, before you press a button on the computer. If it shows none, tell the bureau.", "Scannez d'abord le QR code du récapitulatif, pour chaque bulletin, avant d'appuyer sur un bouton de l'ordinateur. S'il n'en affiche pas, prévenez le bureau de vote."),
+  "not-rescanned": t("The computer made a new ballot, which you had not scanned. Scan the commitment code every time it changes.", "L'ordinateur a préparé un nouveau bulletin, que vous n'aviez pas scanné. Scannez le QR code du récapitulatif chaque fois qu'il change."),
   "unknown-key": t("The receipt names your ballot, but is not signed with the expected key. Either the bureau has replaced that key, or the receipt is forged. Keep it.", "L'accusé de réception désigne votre bulletin, mais n'est pas signé avec la clé attendue. Soit le bureau de vote a remplacé cette clé, soit l'accusé est faux. Conservez-le."),
   unreachable: t("The public log could not be read. Check your connection, or come back once the bureau has published it.", "Le journal public n'a pas pu être lu. Vérifiez votre connexion, ou revenez lorsque le bureau de vote l'aura publié."),
   damaged: t("This copy of the public log is damaged or belongs to another election.", "Cette copie du journal public est endommagée ou relève d'une autre élection."),
@@ -88,7 +88,7 @@ function offerLog({ checkLog, hasBallots }) {
 export function viewOf(screen, context) {
   const { election, phone, input, apply, restart } = context;
   const noCode = button(t("The computer shows an error, no QR code, or asks to start again", "L'ordinateur affiche une erreur, aucun QR code, ou demande de recommencer"), () => apply({ type: "refuse", reason: "no-code" }), "link");
-  const rescan = small(t("If the commitment code changes, scan it again before you press anything.", "Si le code d'engagement change, scannez-le de nouveau avant d'appuyer sur un bouton."));
+  const rescan = small(t("If the commitment code changes, scan it again before you press anything.", "Si le QR code du récapitulatif change, scannez-le de nouveau avant d'appuyer sur un bouton."));
   switch (screen.name) {
     case "start":
     case "recorded":
@@ -99,7 +99,7 @@ export function viewOf(screen, context) {
           lead(t("Test whether the computer on which you vote encrypts what you chose.", "Testez si l'ordinateur sur lequel vous votez chiffre bien votre choix.")),
           bullets([
             t("Make your choice on the computer. Do not confirm it yet.", "Faites votre choix sur l'ordinateur, sans le confirmer."),
-            t("Scan the QR code that it shows: the commitment code.", "Scannez le QR code qu'il affiche : le code d'engagement."),
+            t("Scan the QR code that it shows: the commitment code.", "Scannez le QR code qu'il affiche sur le récapitulatif."),
             t("This phone tosses a coin, and tells you to audit or to vote.", "Ce téléphone tire au sort, et vous invite à contrôler ou à voter."),
           ], "ol"),
           input(SCAN_COMMITMENT),
