@@ -56,7 +56,7 @@ def site_digest() -> bytes:
 
 
 def grouped_hex(digest: bytes) -> str:
-    """Format a digest as hexadecimal in groups of four digits, as on the election's posters."""
+    """Format a digest as hexadecimal in groups of four digits, for people to compare."""
     return digest.hex(" ", 2)
 
 

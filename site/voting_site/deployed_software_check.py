@@ -92,7 +92,7 @@ def verify_served(address: str, election: str, session: str = "") -> int:
         SiteAltered: The site serves something that was not sealed; the message says what.
         CheckInconclusive: The site does not answer, or this installation is of another version.
     """
-    election = "".join(election.split()).lower()  # posters have it in groups
+    election = "".join(election.split()).lower()  # pages show it in groups
     if not re.fullmatch("[0-9a-f]{64}", election):
         raise CheckInconclusive("An election ID has 64 digits and letters from a to f.")
     address = address if "://" in address else f"https://{address}"

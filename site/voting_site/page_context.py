@@ -15,8 +15,10 @@ from typing import Any, cast
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.http import HttpRequest
+from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils.crypto import salted_hmac
+from django.utils.html import format_html
 from django.utils.timezone import get_current_timezone_name
 
 from evote.box import Phase
@@ -271,6 +273,14 @@ def messages_go_to_desk() -> bool:
     return bool(current_vote().rehearsal or settings.EMAIL_BACKEND.endswith(".MailToDesk"))
 
 
+def _assistance() -> str:
+    """Return whom to contact and how, as HTML, for every sentence that sends a voter to them."""
+    if not (support := support_for()):
+        return support_contact()
+    links = render_to_string("parts/contact.html", {"support": support})
+    return format_html("{} ({})", support_contact(), links)
+
+
 def base_context(request: HttpRequest) -> dict[str, Any]:
     """Django context processor: return the variables that `base.html` and most pages use."""
     vote, voter = current_vote(), voter_id(request.user)
@@ -285,8 +295,9 @@ def base_context(request: HttpRequest) -> dict[str, Any]:
         "zone": get_current_timezone_name(),
         "zone_words": zone_words(),
         "support": support_for(vote),
-        "assistance": support_contact(),
+        "assistance": _assistance(),
         "voter_contests": voter_contests(request),
+        "may_finish": any(one.open and one.vote_status.phase == "grace" for one in voter_contests(request)),
         "who": salted_hmac("page", request.session.session_key or "").hexdigest()[:16],
         "openid": settings.OPENID
         and not vote.rehearsal

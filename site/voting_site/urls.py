@@ -33,6 +33,7 @@ from voting_site.pages.candidate_and_motion_downloads import printed_lists, prof
 
 _BALLOT = "scrutins/<slug:election>/<slug:contest>"
 
+handler500 = "voting_site.pages.views.server_error"
 urlpatterns = [
     path("", views.home, name="home"),
     path("e/", require_GET(vote_list.vote_list), name="votes"),

@@ -8,6 +8,9 @@ import { test } from "node:test";
 import { initial, isSettled, next, view } from "../../site/voting_site/static/casting.js";
 
 const refusals = ["NotSignedIn", "AnotherVoter", "NotOpen", "InvalidBallot"].map((kind) => ({ name: "ServiceError", kind }));
+const SUSPENDED = { name: "ServiceError", kind: "NotOpen", check: "BOX-16" };
+const REVOKED = { name: "ServiceError", kind: "NotEligible", check: "PRX-3" };
+refusals.push(SUSPENDED, REVOKED);
 const failures = [
   ...["REF-6", "ACT-7", "BAL-3", "WGT-4", "ELG-6", "ELG-9"].map((check) => ({ name: "Refused", check })),
   { kind: "Unsupported" },
@@ -76,6 +79,12 @@ test("the page is held from the confirmation until its last word, and while a re
     const { held, part, offersFile } = view(state);
     return held === ((state.confirmed && !isSettled(state)) || ((part === "receipt" || offersFile) && !state.taken));
   }));
+
+for (const error of [SUSPENDED, REVOKED])
+  test(`${error.check} is named as the cause, before and after confirming`, () => {
+    assert.deepEqual(said(after({}, "ready", "review", ["failed", { error }])), ["NothingSent", error.check]);
+    assert.deepEqual(said(after({}, ...CONFIRMED, ["refused", { error }])), ["NotRecorded", error.check]);
+  });
 
 test("the last word stands", () => {
   for (const [before, , now] of STEPS) if (isSettled(before)) assert.deepEqual(said(now), said(before));

@@ -87,12 +87,12 @@ def test_ballot_page_is_served_only_to_eligible_voters(site: LocalSite) -> None:
     ("stage", "moment", "told", "state"),
     [
         ("sealed", OPENS - 1, "Voting opens on Tuesday 17 March 2026 at 10:00 (Paris time)", "Not open yet"),
-        ("sealed", OPENS, "The election committee will open it shortly.", "Not open yet"),
+        ("sealed", OPENS, "It has not opened yet.", "Not open yet"),
         ("open", NOW, "Voting is open until Tuesday 17 March 2026 at 11:00 (Paris time)", "Not voted yet"),
         (
             "open",
             GRACE_ENDS,
-            "you can finish until Tuesday 17 March 2026 at 11:20",
+            "It is too late to start a ballot.",
             "Closed; you did not vote",
         ),
         ("open", GRACE_ENDS + 1, "Voting has ended.", "Closed; you did not vote"),
@@ -229,7 +229,7 @@ def test_french_voter_pages_use_plain_voter_vocabulary(site: LocalSite) -> None:
     assert "Vous avez un vote à effectuer." in lina.text
     assert "Le vote est ouvert jusqu’au" in lina.text
     ballot = lina.follow("Voter").text
-    assert "Vous votez au nom de Lina Garcia" in ballot
+    assert "Électeur : Lina Garcia" in ballot
     assert "Enregistrer mon accusé de réception" in ballot
     assert "Copier le code de vérification" in ballot
 

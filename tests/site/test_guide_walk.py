@@ -372,7 +372,7 @@ def finish_in_the_grace_period(walk: Walk, person: Person, late: Person) -> None
     person.sign_in()
     walk.site.clock.move_to(CLOSES + 60)
     person.open_ballot("csn")
-    person.reads("Voting closed on %(closes)s. If")
+    person.reads("Voting closed on %(closes)s. You had")
     person.choose("jeunes-medecins")
     walk.look(person)
     person.confirm()
@@ -414,4 +414,5 @@ def download_the_minutes(walk: Walk, person: Person) -> None:
     person.click("See the results")
     person.heading("Minutes and downloads")
     walk.look(person)
-    assert "CSN, Médecine" in pdf_behind(person, person.find("Minutes in French (PDF)"))
+    minutes = "Minutes in French (PDF)" if person.language == "fr" else "Minutes in English (PDF)"
+    assert "CSN, Médecine" in pdf_behind(person, person.find(minutes))

@@ -103,7 +103,7 @@ def test_only_already_connected_voter_can_vote_after_closing_time(
     expect(hugo.page.locator(".cards a:visible")).to_have_text("Vote – CSN, Médecine")
     hugo.open_ballot("csn")
     hugo.open_ballot("cspm-2")
-    hugo.reads("Voting closed on %(closes)s. If")
+    hugo.reads("Voting closed on %(closes)s. It is too late")
     expect(hugo.page.locator("#choice")).to_have_count(0)
     hugo.open_ballot("csn")
     hugo.choose("blank")
@@ -242,7 +242,7 @@ def test_ballot_rejection_stays_visible_after_automatic_sign_out(served: LocalSi
     anna = Person(browser.new_context(**LARGE), served, "anna", "en")
     at_the_recap(anna, "csn")
     expect(anna.page.locator(".as:visible")).to_have_text(
-        "You are voting as Anna Lemaire, no. 1001 on the roll. Your choice stays secret."
+        "Voter: Anna Lemaire, no. 1001 on the roll. Your choice stays secret."
     )
     expect(anna.page.locator(".rare")).to_be_hidden()
     signed_out_while_sending(anna, arrives=False).continue_()
@@ -297,7 +297,7 @@ def test_ballot_page_shows_voter_weight_and_reason_for_ballot_rejection(
     paul.page.add_init_script(CLIENT % json.dumps(answers))
     at_the_recap(paul, "csn")
     expect(paul.page.locator(".as:visible")).to_have_text(
-        "You are voting as Paul Besson, no. 1004 on the roll, with 64 votes."
+        "Voter: Paul Besson, no. 1004 on the roll, with 64 votes."
     )
     paul.reads("Few voters have the same voting weight as you")
     paul.click("Confirm my vote")

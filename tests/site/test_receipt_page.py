@@ -33,7 +33,7 @@ def test_receipt_survives_slow_request_and_language_switch_until_sign_out(
     anna.visit(f"/scrutins/{served.place}/{CONTEST}/")
     anna.choose(CHOICES["a"])
     expect(anna.page.locator(".confirm")).to_be_visible()
-    assert anna.text(".as:visible").startswith("Vous votez au nom d’Anna Lemaire")
+    assert anna.text(".as:visible").split()[:4] == ["Électeur", ":", "Anna", "Lemaire,"]
 
     held = []
     anna.page.route("**/v1/ballot", lambda route: held.append(route), times=1)  # noqa: PLW0108 - no builtin

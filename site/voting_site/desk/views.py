@@ -33,7 +33,7 @@ _DOCUMENTS: Final = {
     "minutes-en.html": gettext_lazy("Minutes in English (web page)"),
     "results-fr.csv": gettext_lazy("Results in French, for a spreadsheet"),
     "results-en.csv": gettext_lazy("Results in English, for a spreadsheet"),
-    "results.csv": gettext_lazy("Results, for programs (CSV)"),
+    "results.csv": gettext_lazy("Raw data (CSV)"),
     "cerfa.csv": gettext_lazy("Figures for the State’s works council form"),
     "record.tar": gettext_lazy("The public record, for anybody to verify"),
 }

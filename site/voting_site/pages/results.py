@@ -9,10 +9,10 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET
 
 from evote.record import MinutesAct, paths
-from voting_site.elections.registry import served_elections
+from voting_site.elections.registry import ServedElection, served_elections
 from voting_site.page_context import overall_phase
 from voting_site.pages.result_view_models import audience_context, contest_context
-from voting_site.time_formatting import from_timestamp
+from voting_site.time_formatting import from_timestamp, language
 
 FILES = {
     "minutes-fr.pdf": _("Minutes in French (PDF)"),
@@ -22,8 +22,8 @@ FILES = {
     "results-fr.csv": _("Results in French, for a spreadsheet (CSV)"),
     "results-en.csv": _("Results in English, for a spreadsheet (CSV)"),
     "cerfa.csv": _("Figures for the works council’s Cerfa form (CSV)"),
-    "results.csv": _("Results for programs (CSV)"),
-    "results.json": _("Results for programs (JSON)"),
+    "results.csv": _("Raw data (CSV)"),
+    "results.json": _("Raw data (JSON)"),
     "record.tar": _("The public record, to verify everything"),
 }
 
@@ -40,7 +40,7 @@ def results(request: HttpRequest) -> HttpResponse:
                 for contest in served.public.manifest.contests
             ],
             "audience": audience_context(served.record, served.public),
-            "files": [(name, words) for name, words in FILES.items() if (served.published / name).is_file()],
+            **_downloads(served),
         }
         for served in counted
     ]
@@ -50,4 +50,17 @@ def results(request: HttpRequest) -> HttpResponse:
         if served.record.has(paths.MINUTES)
     ]
     ended = from_timestamp(max(act.time for act in acts)) if acts else None
-    return render(request, "results.html", {"elections": elections, "ended": ended})
+    has_other_files = any(election["other_files"] for election in elections)
+    context = {"elections": elections, "ended": ended, "has_other_files": has_other_files}
+    return render(request, "results.html", context)
+
+
+def _downloads(served: ServedElection) -> dict[str, dict[str, str]]:
+    """Split the published files into the minutes, in the reader's language if they exist in it, and the rest."""
+    files = {name: str(words) for name, words in FILES.items() if (served.published / name).is_file()}
+    minutes = [name for name in files if name.startswith("minutes-")]
+    preferred = [name for name in minutes if name.startswith(f"minutes-{language()}.")] or minutes
+    return {
+        "minutes": {name: files[name] for name in preferred},
+        "other_files": {name: words for name, words in files.items() if name not in preferred},
+    }

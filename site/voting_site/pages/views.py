@@ -10,6 +10,7 @@ from contextlib import suppress
 from django.contrib.auth.decorators import login_required
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.template.loader import render_to_string
 from django.utils.crypto import salted_hmac
 from django.views.decorators.http import require_GET, require_POST
 
@@ -26,6 +27,7 @@ from voting_site.pages.visited_ballot_pages import mark_opened, opened_urls
 from voting_site.question_text import subject_of
 from voting_site.sign_in.ballot_status_after_sign_out import delete_summary_cookie
 from voting_site.sign_in.views import SIGN_OUT_REASONS, signed_out_url
+from voting_site.support import support_for
 from voting_site.time_formatting import language
 
 log = logging.getLogger("voting_site")
@@ -161,3 +163,11 @@ def copied(request: HttpRequest) -> HttpResponse:
 def advice(request: HttpRequest) -> HttpResponse:
     """Show advice on recognising the genuine site and keeping a device safe."""
     return render(request, "advice.html", {"served_elections": served_elections()})
+
+
+def server_error(request: HttpRequest) -> HttpResponse:
+    """Show the error page with whom to contact, but without the usual context, which needs the databases."""
+    support = None
+    with suppress(Exception):  # the settings may be what failed
+        support = support_for()
+    return HttpResponse(render_to_string("500.html", {"support": support}), status=500)

@@ -66,11 +66,12 @@ async function factsOf(one, ballot) {
 }
 
 /** Of what a verdict can say, keep what holds for a ballot. Without its contest, that is what holds for the election. */
-function keepTrue(said, { counted, withheld }, { contest, closingSigner, waiting }) {
+function keepTrue(said, { counted, withheld }, { contest, closingSigner, waiting, due }) {
   const states = {
     counted: !withheld ? "unknown" : withheld.includes(contest) ? "withheld" : counted,
     signer: closingSigner,
     waiting: waiting === "found",
+    due,
   };
   for (const [name, state] of Object.entries(states))
     for (const one of said.querySelectorAll(`[data-${name}]:not([data-${name}="${state}"])`)) one.remove();
@@ -124,7 +125,9 @@ async function check(typed) {
       const found = await one.client.check(typed);
       const kind = kindOf(one, found);
       const said = about(kind, ...(await keptCopies(one, typed)), await factsOf(one, found));
-      keepTrue(said, one, found);
+      // The closing publishes every ballot. A deadline beyond it only says from when a ballot is late.
+      const due = found.publishBy >= (await one.opened).inForce.graceEnds ? "closing" : "hour";
+      keepTrue(said, one, { ...found, due });
       find("time", said)?.append(written(new Date(found.publishBy * 1000)));
       if (found.by === "service" && !["unread", "listed", "absent", "unconfirmed"].includes(kind)) said.append(text("service"));
       return said;

@@ -179,6 +179,13 @@ function drawNotice({ tone, notice, check }) {
   alert.className = `notice ${tone}`;
   alert.hidden = !notice.length;
   if (notice.length) scrollTo(0, 0);
+  if (notice.includes("BOX-16")) drawSuspensionReason().catch(() => {}); // the notice is true without it
+}
+
+/** The suspension is newer than this page, so its reason is taken from a fresh copy. */
+async function drawSuspensionReason() {
+  const page = new DOMParser().parseFromString(await (await fetch(location.pathname)).text(), "text/html");
+  find("#alert").append(find("#suspension-reason", page)?.textContent ?? "");
 }
 
 function drawActivity(activity) {
@@ -215,6 +222,7 @@ function show(part) {
   find("#heading").hidden = part === "receipt";
   find(".steps")?.toggleAttribute("hidden", part === "state");
   const step = STEPS[part];
+  find("#grace")?.toggleAttribute("hidden", !step);
   for (const one of all("[data-step]")) one.removeAttribute("aria-current");
   find(`[data-step="${step}"]`)?.setAttribute("aria-current", "step");
   find("[data-step=choice]")?.classList.toggle("done", step !== "choice");
