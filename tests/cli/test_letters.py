@@ -163,6 +163,13 @@ def test_late_voters_get_their_own_batch_and_a_new_name_needs_confirmation() -> 
     assert keys().keys == first | printed_keys(2)
 
 
+def test_letters_say_that_the_election_is_a_test_and_where_to_write() -> None:
+    evote(MAKE + PRINT + " --test --email bureau@example.org")
+    page = pages(1)[0]
+    assert "Test election: Council" in page
+    assert "bureau@example.org" in page
+
+
 @pytest.mark.e2e
 def test_pdf_has_one_page_per_letter_and_only_missing_parts_are_written(
     monkeypatch: pytest.MonkeyPatch,

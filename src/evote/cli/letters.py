@@ -41,7 +41,7 @@ from evote.record import paths
 from evote.record.sealed_election_data import PublicElection
 from evote.storage import exists, read_bounded
 
-_TEXT_OPTIONS: Final = ("title", "site", "phone", "checker", "language")
+_TEXT_OPTIONS: Final = ("title", "site", "phone", "email", "checker", "language", "test")
 _issuer_options = combined(
     click.option("--out", required=True, type=FOLDER_PATH, help="The issuer's folder."),
     click.option("--origin", help="The election's origin; by default the one last used."),
@@ -51,12 +51,14 @@ _issuer_options = combined(
 )  # fmt: skip
 _print_options = combined(
     click.option("--print", "as_pdf", is_flag=True,
-                 help="Also write the letters as PDF. The next five options are remembered."),
+                 help="Also write the letters as PDF. The next seven options are remembered."),
     click.option("--title", help="The election's name on the letters."),
     click.option("--site", help="The voting site's address."),
     click.option("--phone", help="The number to call for help."),
+    click.option("--email", help="The address to write to for help."),
     click.option("--checker", help="The checker's address; one letter in fifty then asks for an audit."),
     click.option("--language", type=click.Choice(LANGUAGES), help="The language of the letters."),
+    click.option("--test/--no-test", default=None, help="Say that it is a test election. --record tells by itself."),
 )  # fmt: skip
 
 
@@ -262,6 +264,8 @@ def _pop_text(options: dict[str, Any], issuer: Issuer, election: PublicElection 
     values |= (vars(issuer.text) if issuer.text else {}) | given
     # Never the remembered id: a resealing or a second round changes it.
     values["election_id"] = format_digest(election.id) if election and election.manifest.issuer else ""
+    is_test = values.pop("test", values.get("is_test", False))
+    values["is_test"] = election.manifest.mode == "TEST" if election else is_test
     if not {"title", "site"} <= set(values):
         raise Misuse("The first time, --print needs --title and --site.")
     return LetterText(**values)

@@ -25,6 +25,8 @@ class LetterText:
         phone: The number to call for help.
         checker: The checker's address. With it, one letter in fifty asks its voter specially to audit a ballot.
         election_id: In hexadecimal, to compare with what the checker shows; it exists once the election is sealed.
+        email: The address to write to for help.
+        is_test: Whether the first line says that the election is a test.
     """
 
     title: str
@@ -33,11 +35,14 @@ class LetterText:
     phone: str = ""
     checker: str = ""
     election_id: str = ""
+    email: str = ""
+    is_test: bool = False
 
     def __post_init__(self) -> None:
         if self.language not in LANGUAGES:
             raise ParameterError("Letters are written in French (fr) or English (en).")
-        for value in (self.title, self.site, *filter(None, (self.phone, self.checker, self.election_id))):
+        optional = (self.phone, self.email, self.checker, self.election_id)
+        for value in (self.title, self.site, *filter(None, optional)):
             if (
                 len(value) > _MAX_LENGTH
                 or len(value.strip().splitlines()) != 1
@@ -84,9 +89,18 @@ def wording(text: LetterText, made: int, *, is_replacement: bool) -> dict[str, s
             "will audit."
         ),
         "compare": Phrase("The checker must show this election id:"),
-        "help": Phrase("For help, or if somebody has seen your voting code, call {phone}.", phone=text.phone)
-        if text.phone
-        else Phrase("For help, or if somebody has seen your voting code, contact the bureau."),
+        "help": _help(text),
         "made": Phrase("Voting code issued on {time}", time=hour_in_words(made)),
     }
+    if text.is_test:
+        phrases["title"] = Phrase("Test election: {title}", title=text.title)
     return vars(text) | {name: translate(text.language, phrase) for name, phrase in phrases.items()}
+
+
+def _help(text: LetterText) -> Phrase:
+    if text.email:
+        contact = ", ".join(filter(None, (text.email, text.phone)))
+        return Phrase("For help, or if somebody has seen your voting code: {contact}", contact=contact)
+    if text.phone:
+        return Phrase("For help, or if somebody has seen your voting code, call {phone}.", phone=text.phone)
+    return Phrase("For help, or if somebody has seen your voting code, contact the bureau.")
