@@ -19,9 +19,9 @@ from django.conf import settings
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from voting_site import site_settings
 from voting_site.asset_digests import PACKAGE
 from voting_site.setting_dependent_phrases import organiser_name
+from voting_site.support import help_line
 from voting_site.time_formatting import day_and_time, in_language, language
 from voting_site.votes import current_vote
 
@@ -39,6 +39,7 @@ class Letter:
         password: Typed in place of the sign-in code, by a voter whom no such code can reach.
         number: Their number, only if they cannot know it because the desk assigned it.
         address: Their postal address, on several lines.
+        last_step: Replaces the instruction to vote, for a voter who cannot.
     """
 
     name: str
@@ -47,10 +48,17 @@ class Letter:
     password: str = field(default="", repr=False)
     number: str = ""
     address: str = field(default="", repr=False)
+    last_step: str = ""
 
 
 def letters_pdf(
-    letters: Sequence[Letter], *, event: str, hours: str, text: str, needs_voting_code: bool = False
+    letters: Sequence[Letter],
+    *,
+    event: str,
+    hours: str,
+    text: str,
+    needs_voting_code: bool = False,
+    test_notice: str = "",
 ) -> bytes:
     """Render letters for the current vote in the active language, for envelopes with a window on the right.
 
@@ -62,10 +70,11 @@ def letters_pdf(
         hours: A sentence that says when to vote.
         text: The organiser's message, which stays legible up to 2,000 characters and 40 lines.
         needs_voting_code: Whether the bureau sends a letter too, which this one must not seem to replace.
+        test_notice: The first line, for a test election.
     """
     if not letters:
         raise ValueError("There is no letter to print.")
-    vote, phone = current_vote(), site_settings.current().support_phone
+    vote = current_vote()
     number_name = _one_line(in_language(vote.number_name)) or _("RPPS or Ordre number")
     made = _("Made on %(time)s. It replaces any earlier letter.")
     if needs_voting_code:
@@ -74,6 +83,7 @@ def letters_pdf(
     data = {
         "language": language(),
         "accent": settings.ACCENT,
+        "test": test_notice,
         "organiser": _one_line(organiser_name()),
         "address": vote.url,
         "event": _one_line(event),
@@ -83,9 +93,7 @@ def letters_pdf(
         "footer": [
             made % {"time": day_and_time(timezone.now())},
             _("This letter is personal. Keep it until you have voted, and show it to nobody."),
-            _("Need help? Call %(phone)s.") % {"phone": _one_line(phone)}
-            if phone
-            else _("Need help? Contact the organiser."),
+            _one_line(help_line()),
         ],
     }
     # Typst reads a PDF only from a file. Only this user can read the folder.
@@ -125,12 +133,13 @@ def _steps(letter: Letter, url: str, number_name: str) -> list[tuple[str, str]]:
         if letter.password
         else _("Press “%(button)s”, and enter the sign-in code that you receive by text message or email.")
     )
+    vote = _("Make your choice and confirm it. Wait until the site says that your vote is recorded.")
     return [
         (_("Scan the QR code, or open this address to sign in:"), url),
         (_("Enter your voter ID, unless it is already filled in:"), _one_line(letter.identifier)),
         (number % {"name": number_name}, _one_line(letter.number)),
         (code % {"button": _("Send me a sign-in code")}, _one_line(letter.password)),
-        (_("Make your choice and confirm it. Wait until the site says that your vote is recorded."), ""),
+        (_one_line(letter.last_step) or vote, ""),
     ]
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
@@ -231,9 +231,14 @@ def has_voting_codes() -> bool:
 
 
 def event_topics() -> list[str]:
-    """Return the home page's list of what is voted on: the body that each contest elects, or else its questions."""
+    """Return the home page's list of what is voted on."""
+    return topics_of(contest for served in served_elections() for contest in served.manifest.contests)
+
+
+def topics_of(contests: Iterable[AnyContest]) -> list[str]:
+    """Return the body that each contest elects, or else its questions."""
     titles: list[str] = []
-    for contest in (contest for served in served_elections() for contest in served.manifest.contests):
+    for contest in contests:
         first, *others = contest.questions
         elects_body = first.seats and not others
         titles += [contest.body] if elects_body else [question.title for question in contest.questions]

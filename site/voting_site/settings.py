@@ -13,6 +13,7 @@ from voting_site import theme_colour_contrast
 from voting_site.configuration import PAGE_SETTINGS_FILE, Configuration, SettingError
 from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting
 from voting_site.providers.settings import provider_settings
+from voting_site.reply_address import reply_address
 from voting_site.sign_in.openid_settings import openid_settings
 
 HERE = Path(__file__).parent
@@ -30,7 +31,10 @@ if not (ELECTIONS or DESK):
     config.required("ELECTIONS")
 HOST = config.required("HOST")
 SITE_ADDRESS = f"{'http' if WITHOUT_TLS else 'https'}://{HOST}"
-SUPPORT_EMAIL = config.text("SUPPORT_EMAIL")
+try:
+    SUPPORT_EMAIL = config.text("SUPPORT_EMAIL") and reply_address(config.text("SUPPORT_EMAIL"))
+except ValueError:
+    raise SettingError("The setting SUPPORT_EMAIL must be one email address.") from None
 SUPPORT_PHONE = config.text("SUPPORT_PHONE")
 SUPPORT_HOURS = config.text("SUPPORT_HOURS")
 PROOFS_AT_ONCE = config.number("PROOFS_AT_ONCE", 2)

@@ -7,6 +7,7 @@ import re
 from dataclasses import dataclass
 
 from django.conf import settings
+from django.utils.translation import gettext as _
 
 from voting_site import site_settings
 from voting_site.time_formatting import in_language
@@ -41,3 +42,11 @@ def support_for(vote: Vote | None = None) -> Support:
     """Return the contact details of a vote, by default the current one. Its own address replaces the site's."""
     email = (vote or current_vote()).support_email or settings.SUPPORT_EMAIL
     return Support(email, site_settings.current().support_phone)
+
+
+def help_line() -> str:
+    """Return the last line of the current vote's emails and letters."""
+    if not (support := support_for()):
+        return _("Need help? Contact the organiser.")
+    hours = f" ({support.hours})" if support.phone and support.hours else ""
+    return f"{_('Need help?')} {support}{hours}"

@@ -20,6 +20,14 @@ def suspension_reasons(public: PublicElection) -> dict[str, str]:
     return {contest: reasons[contest] for contest in contests if contest in reasons}
 
 
+def resumed_at(public: PublicElection) -> int:
+    """Return the time of the last resumption; 0 if there is none, or if a suspension has followed it."""
+    for amendment in reversed(public.amendments):
+        if isinstance(amendment.change, SuspendChange | ResumeChange):
+            return amendment.time if isinstance(amendment.change, ResumeChange) else 0
+    return 0
+
+
 def is_wholly_suspended(public: PublicElection) -> bool:
     """Tell whether a suspension leaves no contest in which anybody can vote."""
     suspended = public.in_force.suspended

@@ -198,6 +198,14 @@ def put_online(
     return vote
 
 
+def set_support_email(folder: Path, address: str) -> None:
+    """Change where the voters of an election write for help, if the desk has put it online."""
+    make_folder(settings.DESK / _VOTES_FOLDER, mode=0o700)
+    with hold_lock(settings.DESK / _VOTES_FOLDER / "lock"):
+        if (vote := vote_of(folder)) and vote.desk_id:
+            _write(replace(vote, support_email=address))
+
+
 def stop_serving(vote: Vote) -> None:
     """Stop serving a vote that the desk put online. `vote_removal.take_offline` also deletes its accounts."""
     remove_file(_file_of(vote.name))

@@ -140,7 +140,7 @@ def test_sign_in_code_works_once_in_one_browser_and_voter_is_notified(site: Loca
     planted = {"Cookie": f"__Host-sessionid={anna.cookie('sessionid')}"}
     assert anna.enters(code)
     (notice,) = site.mails_to(ANNA["email"])
-    assert "Your voting account has just been used to sign in" in notice.body
+    assert "Your voting account was used to sign in" in notice.body
     assert thief.http.get("/scrutins/", headers=planted).url.path == "/sign-in/"
     anna.http.cookies.clear()
     assert not anna.enters(code)
@@ -308,7 +308,7 @@ def test_attendance_proof_emails_and_downloads_are_rate_limited(
     assert [answer.status_code for answer in asked] == [200] * 20 + [429]
     assert ANNA["email"] in asked[0].text
     assert "Too many attempts." in asked[-1].text
-    assert [one.subject for one in site.mails_to(ANNA["email"])].count("Your proof of voting") == 20
+    assert sum("Your proof of voting: " in one.subject for one in site.mails_to(ANNA["email"])) == 20
     assert [voter.http.get(f"{address}.pdf").status_code for _ in range(21)] == [200] * 20 + [429]
 
 

@@ -97,7 +97,7 @@ def next_step(desk: Desk) -> str:
 
 
 def invitations() -> list[mail.EmailMessage]:
-    return [message for message in mail.outbox if message.subject.startswith("Your voter ID: ")]
+    return [message for message in mail.outbox if "Vote: " in message.subject]
 
 
 @pytest.fixture

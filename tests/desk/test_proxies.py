@@ -24,7 +24,7 @@ from support.hosted_preparation import wait_for_stage
 
 def signed_in(desk: Desk, number: str) -> Tab:
     address, identifier = re.search(
-        r"(?s)(/e/[\w-]+/).*voter ID is (\w+)", mails_to(f"m{number}@example.org")[0]
+        r"(?s)(/e/[\w-]+/).*voter ID is (\w+)", "".join(mails_to(f"m{number}@example.org"))
     ).groups()
     tab = Tab(desk.application).visit(f"{address}sign-in/")
     tab.fill({"Voter ID": identifier, "number": number}).press("Send me")

@@ -41,7 +41,7 @@ def test_invitation_is_previewed_tested_and_sent_once_at_its_date(start_site) ->
     site = start_site("sealed")
     page = officer(site, "member").follow("Invitation, reminders").follow("Write the invitation")
     page.fill(text="Dear colleague,", start="2026-03-16T10:05").press("Update the preview")
-    assert "Dear colleague,\n\nYou can vote from" in page.visit(f"{page.path}?lang=en").page.pre.text
+    assert "Dear colleague,\n\nWhat is voted on:" in page.visit(f"{page.path}?lang=en").page.pre.text
     assert "Nothing was sent" in page.fill(recipient="me").press("Send me a test").text
     assert (
         "The test was sent to me@example.org"
@@ -83,7 +83,7 @@ def test_organisers_text_stays_text_in_headers_bodies_pages_and_letters(start_si
     page.press(SEND)
     send_due()
     received = message_from_bytes(mail.outbox[0].message().as_bytes(), policy=policy.default)
-    assert received["Subject"].strip() == f"{MARKUP} Bcc: spy@example.com = ?utf-8?q?=0A?="
+    assert received["Subject"].strip() == f"[Test] {MARKUP} Bcc: spy@example.com = ?utf-8?q?=0A?="
     assert (received["Bcc"], received.get_content_type()) == (None, "text/plain")
     (sender,) = received["From"].addresses
     assert (sender.display_name, sender.domain) == ('Club "É", <boss@example.com>', "vote.example.org")
@@ -158,7 +158,7 @@ def test_only_the_latest_of_two_overdue_reminders_is_sent(site) -> None:
         for subject in ("First", "Second"):
             writing(site, "reminder", subject=subject).press(SEND)
     send_due()
-    assert [message.subject for message in mail.outbox] == ["Second"] * 4
+    assert [message.subject for message in mail.outbox] == ["[Test] Second"] * 4
 
 
 def test_reminder_needs_a_date_within_the_vote_and_can_be_cancelled(start_site) -> None:

@@ -72,7 +72,7 @@ def ask_for_code(site, number: int) -> None:
 
 
 def is_code(accepted) -> bool:
-    return accepted.message["Subject"] == "Your sign-in code"
+    return "Your sign-in code: " in accepted.message["Subject"]
 
 
 @pytest.mark.exhaustive

@@ -278,7 +278,7 @@ def test_proof_of_voting_email_attaches_pdf_and_signed_note(start_site: Callable
     assert "Your proof of voting was sent to" in anna.press("Send the proof").text
     sent = site.mails_to("anna@example.org")[-1]
     (_, pdf, _), (_, note, _) = sent.attachments
-    assert (sent.subject, pdf[:4]) == ("Your proof of voting", b"%PDF")
+    assert (sent.subject.partition(":")[0], pdf[:4]) == ("[Test] Your proof of voting", b"%PDF")
     found = AttendanceNote.from_note(note.encode(), RecordFolder(site.election / "record").election())
     assert (found.voter, found.contest, found.minute) == ("1001", "cspm-1", NOW)
     assert anna.post(f"/scrutins/{site.place}/csn/attendance/").status_code == 404

@@ -166,7 +166,6 @@ FOR_STAFF = re.compile(r"/(desk|office)/|/(models|form_validation)\.py$")
 EXCEPTED = {
     "Election bureau",
     "Help desk",
-    "Help desk: %(phone)s",
     "the help desk",
 }  # menus of staff; with a number
 

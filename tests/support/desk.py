@@ -97,6 +97,8 @@ def server(folder: Path) -> Iterator[tuple[VotingSite, str]]:
         "setup",
         site,
         "--desk",
+        "--support-email",
+        "vote@ateliers.example",
         "--host",
         f"localhost:{port}",
         "--without-tls",

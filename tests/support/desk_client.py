@@ -204,6 +204,7 @@ def server(folder: Path, role: str = "organiser") -> Iterator[Desk]:
             call_command("make_officer", role, role=role, password_alone=True, stdout=StringIO())
             officer = User.objects.get(username=role)
             officer.set_password("chosen at the first sign-in")
+            officer.email = f"{role}@ateliers.example"
             officer.last_login = timezone.now()
             officer.save()
         desk = Desk(site_application(), f"https://{HOST}", "/office/desk")

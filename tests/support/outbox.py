@@ -48,11 +48,14 @@ def drain() -> None:
 
 def send_due() -> None:
     """Do what the sender does by the clock: start mailings, and try again."""
+    from voting_site.mailings.proxy_notices import announce_proxy_changes
     from voting_site.mailings.scheduling import start_due_mailings
 
     start_due_mailings()
     messages_sent()
     drain()
+    announce_proxy_changes()
+    messages_sent()
 
 
 @contextmanager

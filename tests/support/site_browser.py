@@ -438,7 +438,7 @@ class Person:
         text = re.sub(r"(?m)^Text message to .*\n", "", text)  # printed by another thread, in between
         message = message_from_bytes(text.encode(), policy=policy.default)
         assert message["To"] == self.identity["email"]
-        assert message["Subject"] == self.word(subject)
+        assert message["Subject"].strip().removeprefix("[Test] ").startswith(self.word(subject))
         return "\n".join(
             part.get_content() for part in message.walk() if part.get_content_maintype() == "text"
         )

@@ -157,6 +157,7 @@ def desk(folder: Path | None, no_browser: bool, sticks: Path | None) -> None:
 @click.option("--organiser", required=True, help="Shown at the top of every page.")
 @click.option("--emblem", type=existing_file, help="The organiser's emblem: SVG, PNG or JPEG.")
 @click.option("--accent", default="", help="The organiser's colour, such as '#0b4a63'.")
+@click.option("--support-email", default="", help="Where voters write for help, and where their replies go.")
 @click.option("--support-phone", default="", help="The help desk's number.")
 @click.option("--alerts-to", multiple=True, help="An email address of the bureau, for alerts. Repeatable.")
 @click.option("--accounts", type=existing_file, help="The voters' accounts, as CSV or .xlsx.")
@@ -332,9 +333,10 @@ def invite(**options: Any) -> None:
 @click.option(
     "--all", "to_everybody", is_flag=True, help="Write to everybody, so that mail logs reveal nothing."
 )
-def remind(**options: Any) -> None:
+@click.option("--resumed", is_flag=True, help="Instead, tell everybody that a suspended vote has resumed.")
+def remind(resumed: bool, **options: Any) -> None:
     """Remind those who have not voted, without showing who they are."""
-    _order_mailing("reminder", **options)
+    _order_mailing("resumption" if resumed else "reminder", **options)
 
 
 @main.command()

@@ -33,6 +33,7 @@ from voting_site.pages.custom_pages import TITLES, page_text
 from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.texts import TextConnection
 from voting_site.sign_in.openid_check import openid_problems
+from voting_site.support import support_for
 from voting_site.votes import Vote, all_votes, current_vote, using_vote
 
 MAX_EMBLEM_BYTES = 15_000  # bytes; with more, a first visit weighs over 80 kB
@@ -116,9 +117,10 @@ def _setting_problems() -> Iterator[str]:
 
 
 def _appearance_problems() -> Iterator[str]:
-    for name in ("ORGANISER", "SUPPORT_PHONE"):
-        if not getattr(site_settings.current(), name.lower()):
-            yield f"{name} is empty."
+    if not site_settings.current().organiser:
+        yield "ORGANISER is empty."
+    if not all(support_for(vote) for vote in all_votes() if not vote.rehearsal):
+        yield "SUPPORT_PHONE is empty. So is SUPPORT_EMAIL, so voters cannot contact anybody."
     if settings.OPENID and not settings.OPENID_NAME:
         yield "OPENID_NAME is empty, so the sign-in page calls the provider by its host name."
     if len(site_settings.current().organiser) > MAX_ORGANISER_LENGTH:

@@ -39,6 +39,7 @@ class SetupOptions:
     organiser: str = ""
     emblem: Path | None = None
     accent: str = ""
+    support_email: str = ""
     support_phone: str = ""
     alerts_to: tuple[str, ...] = ()
     postgresql: str = ""

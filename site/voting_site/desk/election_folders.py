@@ -62,6 +62,8 @@ class DeskNotes:
         trustee_emails: Trustee id -> their private address, for those who have one.
         stores_shares: Whether the server keeps the trustees' encrypted share files (RMT-7).
         invites_voters: Whether the invitations start when the election first goes online.
+        invitation_subject: The organiser's own, as is `invitation_text`, until then.
+        support_email: Where voters write for help; empty for the site's address.
         language: The language of the messages that the site sends by itself.
         seal_notice: Identifies a submission whose seal the trustees are asked by email to sign.
         may_keep_key: Whether the open key meeting may be called off, because the present key is held as chosen.
@@ -83,6 +85,9 @@ class DeskNotes:
     language: str = ""
     seal_notice: str = ""
     may_keep_key: bool = False
+    invitation_subject: str = ""
+    invitation_text: str = ""
+    support_email: str = ""
 
 
 def read_json(path: Path) -> Any:

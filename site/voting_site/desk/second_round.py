@@ -82,5 +82,14 @@ def complete_if_needed(desk_election: DeskElection) -> None:
 def _carry_over(first: DeskElection, second: DeskElection) -> None:
     voter_import.carry_over(first, second)
     notes = first.notes
-    kept = ("zone", "organiser", "number_name", "key_holder", "trustee_emails", "stores_shares", "language")
+    kept = (
+        "zone",
+        "organiser",
+        "support_email",
+        "number_name",
+        "key_holder",
+        "trustee_emails",
+        "stores_shares",
+        "language",
+    )
     second.update_notes(id=secrets.token_hex(16), **{name: getattr(notes, name) for name in kept})

@@ -31,6 +31,7 @@
 }
 
 #let shared = {
+  frame(20mm, 9mm, 170mm, 5mm, strong(data.test))
   frame(20mm, 15mm, 170mm, 11mm, size: 15pt, strong(breakable(data.organiser)))
   place(dx: 20mm, dy: 28mm, line(length: 170mm, stroke: 1.5pt + accent))
   frame(20mm, 40mm, 66mm, 50mm, {

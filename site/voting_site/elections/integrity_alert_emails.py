@@ -22,6 +22,7 @@ from evote.frontend.text import translate, translate_event_detail
 from voting_site import site_settings
 from voting_site.integrity_check_subprocess import NOTICE, REFUSED, UNCHECKED, Finding
 from voting_site.models import IntegrityReport
+from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.messaging import send_alert
 from voting_site.time_formatting import language
 from voting_site.votes import Vote, current_vote, using_vote, vote_with_key
@@ -121,7 +122,7 @@ def _alert_mail(report: IntegrityReport) -> EmailMessage:
                 "address": current_vote().url,
             }
             bodies.append(render_to_string("office/alert.txt", context))
-    return EmailMessage(" / ".join(subjects), "\n".join(bodies), to=alert_recipients())
+    return Letterhead.current().unsigned_mail(" / ".join(subjects), "\n".join(bodies), alert_recipients())
 
 
 def _describe_kind(kind: str) -> str:

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Final
 
 from django.db import transaction
@@ -57,8 +57,8 @@ def save_wording(mailing: Mailing) -> None:
 
 
 @transaction.atomic
-def schedule(mailing: Mailing) -> None:
-    """Store a mailing, to start at its date. Raise MailingRefused if another is too near."""
+def schedule(mailing: Mailing, *, since: datetime | None = None) -> None:
+    """Store a mailing, to start at its date. Raise MailingRefused if another, not before `since`, is too near."""
     if mailing.kind == Mailing.Kind.INVITATION:
         save_wording(mailing)
         if mailing.start > timezone.now():
@@ -70,6 +70,8 @@ def schedule(mailing: Mailing) -> None:
         _not_started(mailing.kind).delete()
         mailing.pk = None
     near = {"start__gt": mailing.start - LEAST_APART, "start__lt": mailing.start + LEAST_APART}
+    if since:
+        near["start__gte"] = since
     if vote_mailings(mailing.kind).exclude(stage=Mailing.Stage.STOPPED).filter(**near).exists():
         raise MailingRefused(
             _("Another such message is sent within an hour of this time, so this one was not added.")

@@ -3,18 +3,14 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
-
 from django.utils import timezone
 
-from evote.box import Phase
-from evote.errors import NotEligible
 from voting_site.accounts.models import active_accounts
 from voting_site.accounts.voter_usernames import voter_id
-from voting_site.elections.registry import served_elections
 from voting_site.mailings import control, scheduling, wording
 from voting_site.outbox.content import Route
 from voting_site.outbox.models import NOT_WRITTEN, Mailing, Message, State
+from voting_site.page_context import ballots_of
 from voting_site.votes import using_vote, vote_with_key
 
 
@@ -72,8 +68,5 @@ def _verify_still_wanted(mailing: Mailing) -> None:
 
 
 def _has_yet_to_vote(voter: str) -> bool:
-    for served in served_elections():
-        with suppress(NotEligible):
-            if served.phase == Phase.OPEN and set(served.box.status(voter).values()) - {"voted"}:
-                return True
-    return False
+    """Tell whether a voter can cast a ballot now, their own or by proxy."""
+    return any(ballot.open for ballot in ballots_of(voter))

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Final, Literal
 
 from django.conf import settings
@@ -22,7 +22,9 @@ from voting_site.mailings.reach import channel_of, provider_of
 from voting_site.outbox import queue
 from voting_site.outbox.content import Content
 from voting_site.outbox.models import Mailing, Message, Priority, State
-from voting_site.page_context import overall_status
+from voting_site.page_context import overall_status, vote_status_of
+from voting_site.suspended_contests import resumed_at
+from voting_site.time_formatting import from_timestamp
 from voting_site.votes import current_vote, using_vote, vote_with_key
 
 BATCH_SIZE: Final = 500
@@ -40,8 +42,23 @@ def when_allowed(kind: str) -> Literal["now", "later", "never"]:
         return "never"
     if kind == Mailing.Kind.REMINDER:
         return "now" if status.phase == "open" and not status.suspended else "later"
+    if kind == Mailing.Kind.RESUMPTION:
+        return "now" if last_resumption() else "never"
     is_settled = not vote.desk_id or import_string(settings.DESK_IS_READY)(vote.folders[0])
     return "now" if is_settled and not status.missed else "later"
+
+
+def last_resumption() -> datetime | None:
+    """Return when the current vote resumed, if it is open and was not suspended again."""
+    running = (served for served in served_elections() if vote_status_of(served).phase == "open")
+    moment = max((resumed_at(served.public) for served in running), default=0)
+    return from_timestamp(moment) if moment else None
+
+
+def is_resumption_unannounced() -> bool:
+    """Tell whether the current vote has resumed, and no mailing says so or is going to."""
+    mailings = control.vote_mailings(Mailing.Kind.RESUMPTION).exclude(stage=Mailing.Stage.STOPPED)
+    return bool((moment := last_resumption()) and not mailings.filter(start__gte=moment).exists())
 
 
 def order(mailing: Mailing) -> None:
@@ -49,6 +66,9 @@ def order(mailing: Mailing) -> None:
     status = overall_status()
     if current_vote().rehearsal:
         raise control.MailingRefused(_("A rehearsal sends no mailing."))
+    is_resumption = mailing.kind == Mailing.Kind.RESUMPTION
+    if is_resumption and status.phase in ("before", "open") and not last_resumption():
+        raise control.MailingRefused(_("This message can be sent only once a suspended vote has resumed."))
     if when_allowed(mailing.kind) == "never":
         raise control.MailingRefused(_("Voting is over."))
     if mailing.start < timezone.now() - timedelta(minutes=5):
@@ -57,7 +77,7 @@ def order(mailing: Mailing) -> None:
         raise control.MailingRefused(_("Choose a time before the vote closes."))
     if mailing.kind == Mailing.Kind.REMINDER and mailing.start < status.opens:
         raise control.MailingRefused(_("Choose a time after the vote opens."))
-    control.schedule(mailing)
+    control.schedule(mailing, since=last_resumption() if is_resumption else None)
 
 
 def start_due_mailings() -> None:

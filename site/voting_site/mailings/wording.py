@@ -3,8 +3,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager
+from typing import Final, NamedTuple
 from urllib.parse import quote
 
 from django.conf import settings
@@ -12,17 +13,22 @@ from django.contrib.auth.models import User
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
+from evote.box import Proxy
+from evote.manifest import Election
 from voting_site.accounts.models import Account
-from voting_site.accounts.voter_usernames import username_of, voter_id
+from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
 from voting_site.elections.registry import served_elections
 from voting_site.letters import Letter, letters_pdf
+from voting_site.mailings.voting_hours import current_hours, planned_hours
 from voting_site.outbox.content import Route
-from voting_site.outbox.messaging import by_mail, by_text
+from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import Mailing
-from voting_site.page_context import has_voting_codes, overall_status
+from voting_site.page_context import has_voting_codes, overall_phase, topics_of
 from voting_site.sign_in.codes import letter_password
-from voting_site.time_formatting import day_and_time, in_language, time_with_zone, zone_words
+from voting_site.time_formatting import from_timestamp, in_language
 from voting_site.votes import current_vote
+
+_MAX_TOPICS: Final = 12
 
 
 def in_its_language(mailing: Mailing) -> AbstractContextManager[None]:
@@ -49,90 +55,154 @@ def routes_for(mailing: Mailing, account: Account, *, is_personal: bool = True) 
 
     Without `is_personal` a reminder leaves the identifier out, as it must if that came by letter.
     """
+    letterhead, elections = Letterhead.current(), [served.manifest for served in served_elections()]
     with in_its_language(mailing):
-        values = {"event": _event(), "link": personal_link(account) if is_personal else current_vote().url}
+        link = personal_link(account) if is_personal else current_vote().url
         if mailing.kind == Mailing.Kind.INVITATION:
-            subject, lines, short = _invitation(mailing, account, values)
-        elif mailing.kind == Mailing.Kind.REMINDER:
-            subject = _("Reminder: %(event)s") % values
-            short = _("Voting closes on %(time)s.") % {"time": time_with_zone(overall_status().closes)}
-            lines = [
-                short,
-                _("To vote: %(link)s") % values,
-                _voting_code_notice(),
-                _("If you have already voted, ignore this message."),
-            ]
-            short = " ".join(filter(None, (short, _voting_code_notice(), values["link"])))
-        else:
-            subject = _("Results: %(event)s") % values
-            short = _("The results of the vote are published: %(link)s") % {
+            hours = _lines(current_hours(), _proxies_given(account))
+            wording = _invitation(mailing, account, elections, hours, link)
+        elif mailing.kind == Mailing.Kind.RESULTS:
+            text = _("The results of the vote are published: %(link)s") % {
                 "link": f"{current_vote().url}results/"
             }
-            lines = [short]
-        name = account.user.get_full_name()  # two voters may share a mailbox
-        heading = "\n".join(filter(None, (values["event"], name and _("For %(name)s") % {"name": name})))
-        body = "\n\n".join(filter(None, (heading, mailing.text, *lines)))
-        return by_mail(account, mailing.subject or subject, body) + by_text(account, short)
+            wording = _Wording(_("Results: %(event)s") % {"event": letterhead.event}, [text], text)
+        else:
+            wording = _reminder(mailing, account, elections, link)
+        return _routes(mailing, account, letterhead, wording)
 
 
-def _invitation(mailing: Mailing, account: Account, values: dict[str, str]) -> tuple[str, list[str], str]:
-    """Return an invitation's subject, its paragraphs, and its wording as a text message."""
+def invitation_preview(invitation: Mailing, draft: Election) -> Route:
+    """Return the email that will invite the voters of a draft, as the current vote would sign it."""
+    account, timetable = example_account(), draft.timetable
+    with in_its_language(invitation):
+        hours = planned_hours(from_timestamp(timetable.opens), from_timestamp(timetable.closes))
+        wording = _invitation(invitation, account, [draft], hours, personal_link(account))
+        return _routes(invitation, account, Letterhead.of(draft), wording)[0]
+
+
+class _Wording(NamedTuple):
+    subject: str
+    paragraphs: list[str]
+    text_message: str
+
+
+def _routes(mailing: Mailing, account: Account, letterhead: Letterhead, wording: _Wording) -> list[Route]:
+    name = account.user.get_full_name()  # two voters may share a mailbox
+    heading = _lines(letterhead.event, name and _("For %(name)s") % {"name": name})
+    body = "\n\n".join(filter(None, (heading, mailing.text, *wording.paragraphs)))
+    subject = mailing.subject or wording.subject
+    return letterhead.by_mail(account, subject, body) + letterhead.by_text(account, wording.text_message)
+
+
+def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election], link: str) -> _Wording:
+    """Word a reminder or the news of a resumption. Neither depends on whether the voter has voted."""
+    subject, hours = _("Reminder: %(event)s"), current_hours(closing_only=True)
+    if mailing.kind == Mailing.Kind.RESUMPTION:
+        subject = _("Voting has resumed: %(event)s")
+        hours = _lines(_("Voting has resumed after a suspension."), hours)
+    subject %= {"event": elections[0].event}
+    if given := _proxies_given(account):
+        return _Wording(subject, [hours, given, link], _lines(hours, given, link))
+    held = _lines(
+        *(
+            _("You also vote in place of %(name)s, who gave you a proxy.")
+            % {"name": full_name_of(giver) or giver}
+            for giver in dict.fromkeys(proxy.giver for _election, proxy in _proxies(account))
+        )
+    )
+    code, ignore = (
+        _voting_code_notice(elections),
+        _("If you have cast all your ballots, ignore this message."),
+    )
+    paragraphs = [hours, held, _("To vote: %(link)s") % {"link": link}, code, ignore]
+    return _Wording(subject, paragraphs, _lines(hours, held, code, link))
+
+
+def _invitation(
+    mailing: Mailing, account: Account, elections: Sequence[Election], hours: str, link: str
+) -> _Wording:
     field = {
         "name": in_language(current_vote().number_name) or _("RPPS or Ordre number"),
         "number": voter_id(account.user),
     }
     number = _("%(name)s: %(number)s") % field if mailing.gives_number else ""
     update = _("The election has changed: check its hours. This message replaces any earlier one.")
-    lines = [
+    link, code = _("Your personal link: %(link)s") % {"link": link}, _voting_code_notice(elections)
+    paragraphs = [
         update if mailing.is_update else "",
-        _hours(),
-        _("Your personal link: %(link)s") % values,
+        _topics(elections),
+        hours,
+        link,
         _("Your voter ID is %(identifier)s.") % {"identifier": account.identifier},
         number or _("To sign in, you will also need to fill in the field “%(name)s”.") % field,
-        _voting_code_notice(),
+        code,
     ]
-    short = "\n".join(filter(None, (*lines[1:3], number, lines[-1])))
-    return _("Your voter ID: %(event)s") % values, lines, short
+    subject = _("Vote: %(event)s") % {"event": elections[0].event}
+    return _Wording(subject, paragraphs, _lines(hours, link, number, code))
 
 
 def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
     """Return an invitation as a PDF with one page for each voter."""
-    letters = [
-        Letter(
-            account.user.get_full_name(),
-            account.identifier or "",
-            personal_link(account),
-            letter_password(account),
-            # With the password beside it, the letter alone would be enough to vote.
-            voter_id(account.user) if invitation.gives_number and not account.is_reached_by_letter else "",
-            account.postal_address,
-        )
-        for account in accounts
-    ]
+    letterhead = Letterhead.current()
     with in_its_language(invitation):
+        over = "" if overall_phase() in ("before", "open") else _("Voting is over.")
+        letters = [
+            Letter(
+                account.user.get_full_name(),
+                account.identifier or "",
+                personal_link(account),
+                letter_password(account),
+                # With the password beside it, the letter alone would be enough to vote.
+                voter_id(account.user)
+                if invitation.gives_number and not account.is_reached_by_letter
+                else "",
+                account.postal_address,
+                over or _proxies_given(account),
+            )
+            for account in accounts
+        ]
         return letters_pdf(
             letters,
-            event=_event(),
-            hours=_hours(),
+            event=letterhead.event,
+            hours=current_hours(),
             text=invitation.text,
             needs_voting_code=has_voting_codes(),
+            test_notice=letterhead.test_notice,
         )
 
 
-def _voting_code_notice() -> str:
+def _topics(elections: Sequence[Election]) -> str:
+    contests = (contest for election in elections for contest in election.contests if contest.has_candidates)
+    topics = topics_of(contests)
+    if len(topics) > _MAX_TOPICS:
+        topics[_MAX_TOPICS - 1 :] = [_("and %(count)s more") % {"count": len(topics) - _MAX_TOPICS + 1}]
+    return _lines(_("What is voted on:"), *(f"- {topic}" for topic in topics)) if topics else ""
+
+
+def _proxies(account: Account) -> Iterator[tuple[Election, Proxy]]:
+    """Yield the proxies in force that a voter has given or holds. An example account has none."""
+    for served in served_elections() if account.pk else ():
+        for proxy in served.box.proxies(voter_id(account.user)) if served.manifest.proxy_limit else ():
+            if not proxy.revoked:
+                yield served.manifest, proxy
+
+
+def _proxies_given(account: Account) -> str:
+    text = _("%(name)s holds your proxy, and votes in your place.")
+    return _lines(
+        *(
+            f"{election.title} – " * (len(current_vote().folders) > 1)
+            + text % {"name": full_name_of(proxy.holder) or proxy.holder}
+            for election, proxy in _proxies(account)
+            if proxy.giver == voter_id(account.user)
+        )
+    )
+
+
+def _voting_code_notice(elections: Sequence[Election]) -> str:
     notice = _("You also need the voting code that the election committee sends by letter.")
-    return notice if has_voting_codes() else ""
+    return notice if any(election.issuer for election in elections) else ""
 
 
-def _event() -> str:
-    return served_elections()[0].public.manifest.event
-
-
-def _hours() -> str:
-    status = overall_status()
-    values = {
-        "opens": day_and_time(status.opens),
-        "closes": day_and_time(status.closes),
-        "zone": zone_words(),
-    }
-    return _("You can vote from %(opens)s to %(closes)s (%(zone)s).") % values
+def _lines(*lines: str) -> str:
+    return "\n".join(filter(None, lines))

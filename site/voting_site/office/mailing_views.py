@@ -22,6 +22,7 @@ from voting_site.mailings import control, reach, scheduling, wording
 from voting_site.mailings.forms import MailingForm
 from voting_site.office.officer_sign_in import bureau_or_organiser
 from voting_site.outbox import status as outbox
+from voting_site.outbox.letterhead import as_test
 from voting_site.outbox.messaging import send_and_wait
 from voting_site.outbox.models import NOT_WRITTEN, PENDING, TEXT, Mailing, State
 from voting_site.providers.texts import can_receive_texts, text_parts
@@ -30,6 +31,7 @@ from voting_site.votes import current_vote
 TITLES: Final = {
     "invitation": gettext_lazy("Invitation"),
     "reminder": gettext_lazy("Reminder"),
+    "resumption": gettext_lazy("Announcement of the resumption"),
     "results": gettext_lazy("Announcement of the results"),
 }
 SMALLEST_TOTAL: Final = 10
@@ -54,6 +56,8 @@ def mailings(request: HttpRequest) -> HttpResponse:
         "invitation": _describe(control.invitation()),
         "totals": reach.totals(),
         "reminders": [*map(_describe, control.vote_mailings(Mailing.Kind.REMINDER))],
+        "resumptions": [*map(_describe, control.vote_mailings(Mailing.Kind.RESUMPTION))],
+        "offers_resumption": scheduling.is_resumption_unannounced(),
         "announcements": [*map(_describe, control.vote_mailings(Mailing.Kind.RESULTS))],
     }
     return render(request, "office/mailings.html", context)
@@ -129,9 +133,7 @@ def _send_test(mailing: Mailing, recipient: str, officer: str) -> tuple[bool, st
         return False, _("Too many attempts. Try again in an hour.")
     if current_vote().rehearsal:
         return False, _("A rehearsal sends no mailing.")
-    state = send_and_wait(
-        replace(routes[0], subject=_("[Test] %(subject)s") % {"subject": routes[0].subject})
-    )
+    state = send_and_wait(replace(routes[0], subject=as_test(routes[0].subject)))
     if state == State.SENT:
         return True, _("The test was sent to %(recipient)s.") % {"recipient": recipient}
     if state in PENDING:

@@ -23,6 +23,7 @@ from voting_site.office.voter_correction_form import CorrectionForm
 from voting_site.officer_permissions import ORGANISER, has_permission
 from voting_site.outbox import messaging, queue
 from voting_site.outbox import status as outbox
+from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import Mailing, Message, Priority, State
 from voting_site.page_context import overall_phase
 from voting_site.setting_dependent_phrases import support_contact
@@ -140,8 +141,7 @@ def apply_correction(request: HttpRequest, account: Account, form: CorrectionFor
             "Your contact details or your voter ID for the vote have been replaced. If you did not expect this, "
             "contact %(assistance)s now."
         ) % {"assistance": support_contact()}
-        warnings = messaging.by_mail(account, _("Your voting account has changed"), text)
-        for route in warnings + messaging.by_text(account, text):
+        for route in Letterhead.current().routes(account, _("Your voting account has changed"), text):
             if not (earlier and earlier.state == State.BOUNCED and earlier.channel == route.channel):
                 queue.enqueue([route], Priority.REQUESTED)
     is_due = (

@@ -25,6 +25,7 @@ class Route:
     subject: str = ""
     sender_name: str = ""
     attachments: list[list[str]] = field(default_factory=list)
+    reply_to: list[str] = field(default_factory=list)
 
     @classmethod
     def from_mail(cls, mail: EmailMessage) -> Route:
@@ -34,12 +35,12 @@ class Route:
             for name, data, media_type in mail.attachments
         ]
         subject, sender = one_line(str(mail.subject)), one_line(organiser_name())
-        return cls(EMAIL, list(mail.to), str(mail.body), subject, sender, attachments)
+        return cls(EMAIL, list(mail.to), str(mail.body), subject, sender, attachments, list(mail.reply_to))
 
     def to_mail(self) -> EmailMessage:
         """Return the email. The connection puts in the sender's address."""
         sender = formataddr((self.sender_name, "sender@example.invalid"))
-        mail = EmailMessage(self.subject, self.body, sender, self.to)
+        mail = EmailMessage(self.subject, self.body, sender, self.to, reply_to=self.reply_to)
         for name, data, media_type in self.attachments:
             mail.attach(name, base64.b64decode(data), media_type)
         return mail

@@ -12,15 +12,14 @@ from django.core.mail import EmailMessage
 from django.db import DatabaseError
 from django.utils.translation import gettext as _
 
-from voting_site import site_settings
 from voting_site.accounts.models import Account, SignInCode
 from voting_site.outbox import queue
 from voting_site.outbox.content import Route
+from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.mail import MailConnection
-from voting_site.outbox.models import TEXT, Priority, State, new_reference
+from voting_site.outbox.models import Priority, State, new_reference
 from voting_site.providers.outcomes import DeliveryError
-from voting_site.setting_dependent_phrases import organiser_name, support_contact
-from voting_site.votes import current_vote
+from voting_site.setting_dependent_phrases import support_contact
 
 ALERT_WAIT_SECONDS: Final = 45
 PAGE_WAIT_SECONDS: Final = 5
@@ -42,9 +41,11 @@ def send_code(code: SignInCode, digits: str, limit_key: str) -> None:
         limit_key: The rate-limit key to refund if nothing can be sent.
     """
     account, text = code.account, _("Your sign-in code for the vote: %(code)s") % {"code": digits}
-    routes = (
-        by_text(account, text) + by_mail(account, _("Your sign-in code"), text) if account and digits else []
-    )
+    letterhead, routes = Letterhead.current(), []  # read for an unknown voter too, to take as long (A54)
+    if account and digits:
+        # Phones and voters copy the digits from the text, so it has no others. The page shows the contact.
+        routes = letterhead.by_text(account, text, with_contact=False)
+        routes += letterhead.by_mail(account, letterhead.subject(_("Your sign-in code")), text)
     lost = SignInCode.objects.filter(
         account=account.pk if account else 0, news=SignInCode.DeliveryStatus.LOST
     )
@@ -58,18 +59,18 @@ def send_code(code: SignInCode, digits: str, limit_key: str) -> None:
     )
 
 
-def send_notice(account: Account, subject: str, text: str, *, phone_first: bool = False) -> None:
+def send_notice(account: Account, topic: str, text: str, *, phone_first: bool = False) -> None:
     """Queue a notice to a voter by email, or by SMS if that fails; `phone_first` reverses the order."""
-    if routes := by_mail(account, subject, text) + by_text(account, text):
+    if routes := Letterhead.current().routes(account, topic, text):
         queue.enqueue(routes[::-1] if phone_first else routes, Priority.NOTICE)
 
 
 def send_identifier(account: Account | None, limit_key: str) -> None:
     """Queue a voter's identifier by email and a warning by SMS; with no email address, the identifier by SMS."""
-    routes: list[Route] = []
+    letterhead, routes = Letterhead.current(), []
     if account:
         text = _("Your voter ID is %(identifier)s.") % {"identifier": account.identifier}
-        routes = by_mail(account, _("Your voter ID"), text) or by_text(account, text)
+        routes = letterhead.routes(account, _("Your voter ID"), text)[:1]
     queue.enqueue(routes, Priority.REQUESTED, limit_key=limit_key)
     warn_of_resending(account)
 
@@ -77,8 +78,9 @@ def send_identifier(account: Account | None, limit_key: str) -> None:
 def warn_of_resending(account: Account | None) -> None:
     """Tell a voter by SMS that their identifier is emailed again, in case somebody else reads their mailbox."""
     text = _("Your voter ID is being emailed to you. If you did not ask for it, contact %(assistance)s.")
-    has_email = account and account.user.email
-    routes = by_text(account, text % {"assistance": support_contact()}) if account and has_email else []
+    letterhead, routes = Letterhead.current(), []
+    if account and account.user.email:
+        routes = letterhead.by_text(account, text % {"assistance": support_contact()})
     queue.enqueue(routes, Priority.NOTICE)
 
 
@@ -115,22 +117,3 @@ def _send_without_outbox(route: Route) -> bool:
         log.error("A message could not be sent: %s", error)  # noqa: TRY400 - no traceback
         return False
     return True
-
-
-def with_signature(text: str) -> str:
-    """Append the organiser's name, the vote's address and the help desk's number to an email's text."""
-    phone = site_settings.current().support_phone
-    call = phone and _("Help desk: %(phone)s") % {"phone": phone}
-    return "\n".join(filter(None, (f"{text}\n\n-- ", organiser_name(), current_vote().url.rstrip("/"), call)))
-
-
-def by_mail(account: Account, subject: str, text: str) -> list[Route]:
-    """Return the route of a signed email to a voter, or none if they have no address."""
-    address = account.user.email
-    return [Route.from_mail(EmailMessage(subject, with_signature(text), to=[address]))] if address else []
-
-
-def by_text(account: Account, text: str) -> list[Route]:
-    """Return the route of a text message to a voter, or none if they cannot get one."""
-    signed = " – ".join(filter(None, (organiser_name(), text)))
-    return [Route(TEXT, [account.phone], signed)] if account.gets_texts else []

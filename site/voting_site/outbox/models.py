@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Django models of the outbox. Only an invitation names its voter, so no row shows who signed in or voted."""
+"""Django models of the outbox. Of messages, only an invitation names its voter: none shows who signed in or voted."""
 
 from __future__ import annotations
 
@@ -70,6 +70,7 @@ class Mailing(models.Model):
         INVITATION = "invitation"
         REMINDER = "reminder"
         RESULTS = "results"
+        RESUMPTION = "resumption"
 
     class Stage(models.TextChoices):
         """A STARTED mailing has all its messages in the outbox, or had them."""
@@ -147,6 +148,26 @@ class Message(models.Model):
 
     def __str__(self) -> str:
         return f"Message {self.pk}"
+
+
+class AnnouncedProxy(models.Model):
+    """A proxy of which a notice was queued for `account`, its giver's or its holder's, and none of its revocation.
+
+    Attributes:
+        origin: Names the election, even across a resealing.
+        giver: An id on the roll, as is `holder`.
+    """
+
+    account = models.ForeignKey(Account, models.CASCADE, related_name="+")
+    origin = models.TextField()
+    giver = models.TextField()
+    holder = models.TextField()
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"Announced proxy {self.pk}"
 
 
 class Channel(models.Model):

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Sequence
-from datetime import timedelta
+from datetime import datetime, timedelta
 from threading import Condition, Event
 from typing import Any, Final
 
@@ -35,6 +35,7 @@ def enqueue(
     *,
     limit_key: str = "",
     is_fallback: bool = False,
+    expires: datetime | None = None,
     **fields: Any,
 ) -> str:
     """Queue a message of the current vote, and return its reference. See `Content` and `Message` for the rest.
@@ -47,13 +48,14 @@ def enqueue(
         keep_message(vote, ", ".join(routes[0].to), routes[0].body)
     is_queued = bool(routes) and not vote.rehearsal
     content = Content(list(routes), limit_key=limit_key, is_fallback=is_fallback) if is_queued else Content()
+    expires = expires or timezone.now() + LIFETIMES[priority]
     message = Message.objects.create(
         vote=vote.key,
         channel=routes[0].channel if routes else EMAIL,
         has_fallback=len(routes) > 1,
         priority=priority,
         state=State.QUEUED if is_queued else State.SENT if routes else State.FAILED,
-        expires=timezone.now() + (LIFETIMES[priority] if is_queued else timedelta(minutes=1)),
+        expires=expires if is_queued else timezone.now() + timedelta(minutes=1),
         content=content.encrypt(),
         **fields,
     )

@@ -14,7 +14,6 @@ import typst
 from django.conf import settings
 from django.contrib.auth.decorators import login_required
 from django.core.exceptions import ValidationError
-from django.core.mail import EmailMessage
 from django.core.validators import validate_email
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
@@ -34,7 +33,8 @@ from voting_site.asset_digests import PACKAGE, grouped_hex
 from voting_site.elections.registry import ServedElection, election_or_404, served_elections
 from voting_site.letters import qr_code
 from voting_site.outbox.content import Route
-from voting_site.outbox.messaging import send_and_wait, with_signature
+from voting_site.outbox.letterhead import Letterhead
+from voting_site.outbox.messaging import send_and_wait
 from voting_site.outbox.models import PENDING, State
 from voting_site.pages.custom_pages import emblem_file
 from voting_site.setting_dependent_phrases import organiser_name
@@ -169,8 +169,11 @@ def by_mail(request: HttpRequest, election: str, contest: str) -> HttpResponse:
         elsewhere and not within_limit(f"{limit_key} to others", MAX_PROOFS_TO_OTHERS)
     ):
         return _outcome_page(request, "limit")
-    text = with_signature(render_to_string("attendance.txt", {"proof": proof}))
-    mail = EmailMessage(_("Your proof of voting"), text, to=[recipient])
+    letterhead, text = (
+        Letterhead.of(proof.served.manifest),
+        render_to_string("attendance.txt", {"proof": proof}),
+    )
+    mail = letterhead.mail(letterhead.subject(_("Your proof of voting")), text, recipient)
     mail.attach(_file_name(proof), as_pdf(proof), "application/pdf")
     mail.attach("attendance.txt", proof.signed.decode(), "text/plain")
     state = send_and_wait(Route.from_mail(mail), limit_key)

@@ -18,6 +18,7 @@ from django.db import connection
 
 from evote.box import log_for_operator
 from evote.frontend.files import make_folder, try_lock
+from voting_site.mailings.proxy_notices import announce_proxy_changes
 from voting_site.mailings.scheduling import start_due_mailings
 from voting_site.outbox.models import EMAIL, TEXT
 from voting_site.outbox.queue import POLL_SECONDS, attempt_ended, work_arrived
@@ -26,7 +27,7 @@ from voting_site.sending.delivery import release_database
 from voting_site.sending.dispatcher import Dispatcher
 
 SHUTDOWN_SECONDS: Final = 10
-_PERIODIC: Final = ((start_due_mailings, 2), (collect_bounces, 30))
+_PERIODIC: Final = ((start_due_mailings, 2), (announce_proxy_changes, 5), (collect_bounces, 30))
 
 
 @asynccontextmanager

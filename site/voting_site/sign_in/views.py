@@ -141,9 +141,7 @@ def complete_sign_in(request: HttpRequest, account: Account, *, mailed: bool = F
     send_notice(
         account,
         _("You signed in to vote"),
-        _(
-            "Your voting account has just been used to sign in. If this was not you, contact %(assistance)s now."
-        )
+        _("Your voting account was used to sign in. If this was not you, contact %(assistance)s now.")
         % {"assistance": support_contact()},
         phone_first=mailed,
     )

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from evote.frontend.text import display_zone
 from evote.software import software
 from voting_site.desk.election_folders import LAPTOP, SERVER
-from voting_site.desk.hosted import lots_form, trustee_mail, voter_invitations
+from voting_site.desk.hosted import contact_form, lots_form, trustee_mail, voter_invitations
 from voting_site.desk.hosted.election import INVITING_STAGES, HostedElection
 from voting_site.desk.prepare import timetable_form
 from voting_site.desk.status import ElectionStatus
@@ -48,6 +48,7 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         "unfreeze": is_before and progress.frozen,
         "hold": is_before and progress.frozen and not progress.hold,
         "lift-hold": is_before and progress.hold,
+        "contact": status.vote,
         "invite": stage in INVITING_STAGES,
         "sealed-roll": has_trustees and is_before and stage in INVITING_STAGES,
         "extend": terms and time.time() < terms.timetable.closes,
@@ -175,6 +176,7 @@ ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
     "unfreeze": lambda status, _form: status.desk_election.exchange.unfreeze(),
     "hold": lambda status, _form: status.desk_election.exchange.hold(True),
     "lift-hold": lambda status, _form: status.desk_election.exchange.hold(False),
+    "contact": contact_form.save,
     "invite": _invite,
     "extend": _extend,
     "suspend": partial(_suspend_or_resume, "suspend"),

@@ -11,7 +11,6 @@ from collections.abc import Iterable
 from typing import Final
 
 from django.conf import settings
-from django.core.mail import EmailMessage
 from django.utils import translation
 from django.utils.translation import gettext as _
 
@@ -19,6 +18,7 @@ from evote.errors import EvoteError
 from voting_site import site_settings
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.form_validation import FormError, translated
+from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.messaging import send_alert
 
 _FILE: Final = "alerts-mailed.json"
@@ -38,7 +38,8 @@ def send_due_alerts(desk_election: DeskElection, failed_jobs: Iterable[str]) -> 
         if new := {key: text for key, text in problems.items() if key not in mailed}:
             subject = _("An election needs attention: %(event)s") % {"event": event}
             lines = (event, *dict.fromkeys(new.values()), f"{settings.SITE_ADDRESS}{desk_election.url}")
-            if not send_alert(EmailMessage(subject, "\n\n".join(lines), to=recipients)):
+            letterhead = Letterhead.of_folders([desk_election.folder])
+            if not send_alert(letterhead.unsigned_mail(subject, "\n\n".join(lines), recipients)):
                 raise FormError(_("The alert may not have been emailed."))
             mailed |= dict.fromkeys(new, now)
     if mailed != before:

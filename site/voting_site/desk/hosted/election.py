@@ -140,6 +140,7 @@ class HostedElection:
             number_name=voter_import.number_name(desk_election),
             zone=notes.zone,
             organiser=notes.organiser,
+            support_email=notes.support_email,
             alerts_to=list(notes.trustee_emails.values()),
         )
         # An earlier release loaded the accounts of what it put online, and the help desk may have changed them since.

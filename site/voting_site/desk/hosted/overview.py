@@ -20,7 +20,7 @@ from voting_site.accounts.voter_usernames import voter_id
 from voting_site.desk import encrypted_election_transfer, second_round, views
 from voting_site.desk.election_folders import TRUSTEES
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.hosted import lots_form, trustee_mail, voter_invitations
+from voting_site.desk.hosted import contact_form, lots_form, trustee_mail, voter_invitations
 from voting_site.desk.hosted.actions import ACTIONS, awaited_trustees, offered_actions, out_of_date
 from voting_site.desk.hosted.amendment_text import describe_pending_amendment
 from voting_site.desk.hosted.election import HostedElection
@@ -40,6 +40,7 @@ from voting_site.office.voter_page import log_action
 from voting_site.outbox import status as outbox
 from voting_site.result_publishing import is_published
 from voting_site.sign_in.codes import letter_password
+from voting_site.support import support_for
 from voting_site.suspended_contests import suspension_reasons
 from voting_site.time_formatting import language
 from voting_site.votes import using_vote
@@ -123,6 +124,9 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         }
     if "invite" in offered and status.vote:
         context |= voter_invitations.summary(status.vote)
+    if "contact" in offered:
+        context["support_email"] = contact_form.shown_address(request, status)
+        context["lacks_contact"] = progress.stage != "ended" and not support_for(status.vote)
     if "lots" in offered:
         context["draws"] = lots_form.ties_to_draw(desk_election)
     if "correct-lots" in offered:

@@ -48,6 +48,7 @@ def start_server_rehearsal(real: DeskElection) -> Vote:
                 zone=copy.notes.zone,
                 organiser=copy.notes.organiser,
                 rehearsal=True,
+                support_email=real.notes.support_email,
             )
             with using_vote(vote):
                 sync_accounts(voter_import.accounts_of(copy), partial=False, complete=True)

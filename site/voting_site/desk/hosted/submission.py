@@ -11,7 +11,14 @@ from django.utils.translation import gettext as _
 
 from evote.errors import StateError
 from voting_site.desk.election_folders import LAPTOP, SERVER
-from voting_site.desk.hosted import key_holder_form, lots_form, trustee_mail, voter_invitations
+from voting_site.desk.hosted import (
+    contact_form,
+    invitation_form,
+    key_holder_form,
+    lots_form,
+    trustee_mail,
+    voter_invitations,
+)
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.prepare import key_policy_form
 from voting_site.desk.prepare.optimistic_locking import verify_current
@@ -81,7 +88,16 @@ def _save_key_holder(
 def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
     """Show the whole draft for a final review; return whether the organiser submitted it."""
     context |= _review_context(status, request.POST)
-    if is_confirmed := review(request, status, context):
+    wording = invitation_form.bound_form(status, request.POST)
+    address = contact_form.shown_address(request, status)
+    context |= {"wording": wording, "support_email": address}
+    if set(status.to_do) <= {"review"}:
+        context["email"] = invitation_form.preview(status, wording, address)
+    is_confirmed = review(request, status, context) and "preview" not in request.POST
+    if request.POST:
+        invitation_form.save(status, wording)
+        contact_form.save(status, request.POST)
+    if is_confirmed:
         _submit(status, request.POST)
     return is_confirmed
 

@@ -12,7 +12,6 @@ from dataclasses import asdict, dataclass
 from typing import Final
 
 from django.conf import settings
-from django.core.mail import EmailMessage
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -22,7 +21,8 @@ from voting_site.desk.hosted.amendment_text import describe_pending_amendment
 from voting_site.desk.hosted.late_additions import describe_additions
 from voting_site.desk.status import ElectionStatus
 from voting_site.outbox import queue
-from voting_site.outbox.messaging import send_to_trustee, with_signature
+from voting_site.outbox.letterhead import Letterhead
+from voting_site.outbox.messaging import send_to_trustee
 from voting_site.votes import Vote, using_vote
 
 SHOWN: Final = "shown"
@@ -171,5 +171,6 @@ def _send_notice(status: ElectionStatus, kind: str, address: str) -> str:
 
 def _send(status: ElectionStatus, subject: str, lines: list[str], address: str) -> str:
     """Queue a message from the election's own organiser, and not from that of the vote at the site's root."""
-    with using_vote(status.vote or Vote(organiser=status.notes.organiser)):
-        return send_to_trustee(EmailMessage(subject, with_signature("\n\n".join(lines)), to=[address]))
+    notes = status.notes
+    with using_vote(status.vote or Vote(organiser=notes.organiser, support_email=notes.support_email)):
+        return send_to_trustee(Letterhead.of(status.election).mail(subject, "\n\n".join(lines), address))

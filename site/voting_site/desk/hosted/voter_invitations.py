@@ -16,7 +16,7 @@ from voting_site.desk import second_round
 from voting_site.desk.election_folders import DeskElection, desk_file, read_json
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
-from voting_site.mailings import control, reach
+from voting_site.mailings import control, reach, scheduling
 from voting_site.models import HelpDeskAction
 from voting_site.office import corrections
 from voting_site.outbox.models import EMAIL, Mailing, Message, Priority, State
@@ -29,7 +29,11 @@ def prepare(desk_election: DeskElection) -> None:
     with transaction.atomic():
         control.change_invitation(gives_number=bool(table and table.numbered))
         if not control.invitation().language:  # the first time
-            control.change_invitation(language=notes.language or settings.LANGUAGE_CODE)
+            control.change_invitation(
+                language=notes.language or settings.LANGUAGE_CODE,
+                subject=notes.invitation_subject,
+                text=notes.invitation_text,
+            )
             _note_earlier_invitations(desk_election)
             _carry_corrections(desk_election)
             if notes.invites_voters:
@@ -86,6 +90,7 @@ def summary(vote: Vote) -> dict[str, Any]:
         return {
             "totals": reach.totals(),
             "counts": reach.channel_counts(),
+            "offers_resumption": scheduling.is_resumption_unannounced(),
             "is_inviting": is_on,
             "invitation_date": is_on and invitation.start > timezone.now() and invitation.start,
         }

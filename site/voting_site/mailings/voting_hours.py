@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a message or a letter says of when to vote, in the state that the vote is in as it is written."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.utils.translation import gettext as _
+
+from voting_site.elections.registry import served_elections
+from voting_site.page_context import VoteStatus, event_suspensions, overall_status, vote_status_of
+from voting_site.time_formatting import day_and_time, time_with_zone, zone_words
+
+
+def current_hours(*, closing_only: bool = False) -> str:
+    """Return the current vote's hours, by election if they differ, and the ballots that are suspended."""
+    hours = [
+        (served.manifest.title, _hours_of(vote_status_of(served), closing_only=closing_only))
+        for served in served_elections()
+    ]
+    lines = [hours[0][1]]
+    if len({text for _title, text in hours}) > 1:
+        lines = [f"{title} – {text}" for title, text in hours]
+    if not overall_status().suspended:
+        titles = dict.fromkeys(contest.title for contest, _reason in event_suspensions())
+        lines += [_("Suspended for now: %(ballot)s") % {"ballot": title} for title in titles]
+    return "\n".join(lines)
+
+
+def _hours_of(status: VoteStatus, *, closing_only: bool = False) -> str:
+    """Return one election's hours; with `closing_only`, leave out an opening that has passed."""
+    closing = {"time": time_with_zone(status.closes)}
+    if status.phase not in ("before", "open"):
+        return _("Voting is over.")
+    if status.suspended:
+        return _("Voting is suspended for now. It is due to close on %(time)s.") % closing
+    if status.missed:
+        return _("Voting did not open as planned.")
+    if status.held or status.late:
+        return _("Voting has not opened yet. It is due to close on %(time)s.") % closing
+    if closing_only and status.phase == "open":
+        return _("Voting closes on %(time)s.") % closing
+    return planned_hours(status.opens, status.closes)
+
+
+def planned_hours(opens: datetime, closes: datetime) -> str:
+    """Return the hours of an election that nothing delays."""
+    values = {"opens": day_and_time(opens), "closes": day_and_time(closes), "zone": zone_words()}
+    return _("You can vote from %(opens)s to %(closes)s (%(zone)s).") % values
