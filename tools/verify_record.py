@@ -255,6 +255,7 @@ evote/manifest  =REAL|TEST mode; text parameters event title; origin origin; =fr
     1-100 proxy_limit; text issuer
 evote/manifest:2  roll:2*0-1000 roll
 evote/manifest:3  3-3 version
+evote/manifest:4  4-4 version
 timetable  time opens closes grace_ends
 publication  time*0-1000 times; =bureau|public audience; 0-86400 delay
 contest  id id; text title body college; =list ballot; list*1-255 lists; evote/drawing*0-1 drawing; 1-1000
@@ -265,14 +266,18 @@ contest:questions  id id; text title body college; =questions ballot; question*1
 question  id id; text title; option*0-255 options; evote/drawing*0-1 drawing; 0-255 least; 1-255 most; bool
     blank strike; decision result; text*1-100 details; profession attachment
 decision:seats  =seats rule; 1-1000 seats; =highest-average|largest-remainder method; tie*1-4 tie_rule;
-    =vacant|second incomplete; ratio quorum; =behind|by-votes? struck; reserve*1-20 reserved
+    =vacant|second incomplete; ratio quorum; =behind|by-votes? struck; reserve*1-20 reserved;
+    =oldest-candidate|most-votes reserved_to
 reserve  text category; 1-1000 seats
 decision:most-votes  =most-votes rule; 1-1000 seats; ratio majority; =valid|voters|registered of;
-    =oldest-candidate|lot*1-1 tie_rule
-decision:answer  =answer rule; ratio majority quorum; =valid|voters|registered of; id*1-254 abstentions
+    =oldest-candidate|lot*1-1 tie_rule; id none_of_the_above
+decision:answer  =answer rule; ratio majority quorum; =valid|voters|registered of; id*1-254 abstentions;
+    =people quorum_of
 decision:counts  =counts rule; bool grades
-decision:ranking  =ranking rule; =schulze|borda method; 1-255 seats; =oldest-candidate|lot*1-1 tie_rule
-decision:judgment  =judgment rule; text*2-10 grades; 1-255 seats; =oldest-candidate|lot*1-1 tie_rule
+decision:ranking  =ranking rule; =schulze|borda method; 1-255 seats; =oldest-candidate|lot*1-1 tie_rule;
+    id none_of_the_above
+decision:judgment  =judgment rule; text*2-10 grades; 1-255 seats; =oldest-candidate|lot*1-1 tie_rule;
+    id none_of_the_above
 ratio  0-1000 numerator; 1-1000 denominator
 option  id id; text name affiliation; union*0-20 unions; candidate*0-1000 candidates; profession*0-1
     professions
@@ -392,7 +397,8 @@ OPTIONAL = {
     "abstentions",
     "reserved",
     "category",
-}  # ENC-5: only with version 3 of a manifest
+}  # ENC-5: only from version 3 of a manifest
+OPTIONAL_4 = {"reserved_to", "quorum_of", "none_of_the_above"}  # only in version 4
 LIMITS = {
     "manifest": 2**22,
     "drill": 2**26,
@@ -427,7 +433,7 @@ PATTERNS["dotted"] = rf"{PATTERNS['id']}(\.{PATTERNS['id']})?"
 
 def optional(kind: str) -> set[str]:
     """ENC-5, RNK-9: the fields that an object of this kind may lack."""
-    return {"table", "order"} if kind == "decided" else OPTIONAL
+    return {"table", "order"} if kind == "decided" else OPTIONAL | OPTIONAL_4
 
 
 def typed(kind: str, value: Any, bits: int, at: str) -> Any:
@@ -487,7 +493,10 @@ def shape(kind: str) -> str:
     if listed:
         return rf"\[(?>(?:{shape(kind)},?){{0,{size.split('-')[1]}}})\]"
     sorts = [
-        "".join(f'(?:"{name}":{shape(fields[name])},?)' + "?" * (name in optional(kind)) for name in sorted(fields))
+        "".join(
+            f'(?:"{name}":{shape(fields[name])},?)' + "?" * (name in optional(kind))
+            for name in sorted(fields)
+        )
         for title, fields in OBJECTS.items()
         if kind in (title, title.partition(":")[0])
     ]
@@ -865,7 +874,7 @@ def separate_lists(q: Object) -> set[str]:
 
 def union_votes(q: Object, votes: list[int], version: int) -> Counter:
     """SEA-11: the votes of each union, from the ballots of each list."""
-    unions, apart = Counter(), separate_lists(q) if version == 3 else set()
+    unions, apart = Counter(), separate_lists(q) if version >= 3 else set()
     for item, ballots in zip(q.options, votes):
         parts = item.unions or [Object(name=item.name if item.id in apart else item.affiliation, parts=1)]
         for union in parts:
@@ -876,6 +885,7 @@ def union_votes(q: Object, votes: list[int], version: int) -> Counter:
 def reserve(rule: Object, lists: list[Object], means: list[Fraction], elected: list[list[str]]) -> None:
     """SEA-23: change who is elected from each list, until every reserved seat is filled or set aside."""
     due, aside = {x.category: x.seats for x in rule.get("reserved", ())}, Counter()
+    by_votes = rule.get("reserved_to") != "oldest-candidate"
     for category, number in due.items():
         while True:
             inside = [[x for x in item.candidates if x.name in names] for item, names in zip(lists, elected)]
@@ -889,7 +899,9 @@ def reserve(rule: Object, lists: list[Object], means: list[Fraction], elected: l
             for i, item in enumerate(lists):
                 waiting = [x for x in item.candidates[: item.free] if x.name not in elected[i]]
                 able = [x for x in waiting if x.get("category") == category and item.votes[x.name] > 0]
-                offers += [(not loose[i], -item.votes[x.name], x.age_rank, i, x.name) for x in able[:1]]
+                offers += [
+                    (not loose[i], -item.votes[x.name] * by_votes, x.age_rank, i, x.name) for x in able[:1]
+                ]
             foreign, _, _, taker, name = min(offers, default=(True, 0, 0, 0, None))
             if not foreign:
                 elected[taker].remove(loose[taker][-1].name)
@@ -973,10 +985,12 @@ def tiers(keys: dict[str, Any]) -> list[list[str]]:
 
 
 def fill_seats(q: Object, found: Object, order: list[list[str]]) -> list[str]:
-    """SEA-17, RNK-9: add the winners from these tiers, and who was tied, to what was found; who drew lots."""
+    """SEA-17, SEA-24, RNK-9: add the winners from these tiers, and who was tied, to what was found; who drew lots."""
     drawn, found.vacant = q.result.tie_rule == ["lot"], q.result.seats
     ages = {item.id: [x.age_rank for x in item.candidates] for item in q.options}
     for tier in order:
+        if q.result.get("none_of_the_above") in tier:
+            break
         if 0 < found.vacant < len(tier):
             found.tied = tier
             tier = by_lot(tier, found.lots) if drawn else sorted(tier, key=lambda name: min(ages[name]))
@@ -1046,6 +1060,8 @@ def motion(q: Object, found: Object, least: int) -> str:
         return ""
     (_, against, _), (_, votes, yes) = answers
     least = max(least, against + 1) if 2 * ratio(q.result.majority) < 1 else least
+    if found.quorum and not votes + against:
+        return "not adopted: nobody voted for or against"
     state = "adopted" if found.winners == [yes] else "rejected" if found.quorum else "undecided"
     return f"{state}: {votes} for, {against} against, {least} needed"
 
@@ -1179,7 +1195,10 @@ class Verifier:
         check(distinct(key.public for key in self.seal_keys), "ACT-1 seal.json (one key twice)")
         if "issuer" in self.manifest:
             issuer = note_key(self.manifest.issuer, 1, "ELG-4 issuer")
-            check(all(issuer.public != key.public for key in self.seal_keys), "ELG-4 issuer (a key of the service)")
+            check(
+                all(issuer.public != key.public for key in self.seal_keys),
+                "ELG-4 issuer (a key of the service)",
+            )
         self.notes += [f"replaces election {old.hex()}: {seal.reason}" for old in seal.supersedes]
 
     def manifest_rules(self) -> None:
@@ -1195,12 +1214,15 @@ class Verifier:
         for item in [m, *m.contests, *self.questions, *people, *(q.result for q in self.questions)]:
             later = OPTIONAL & item.keys() or item.get("options") == [] or item.get("of") == "voters"
             later = later or item.get("rule") in PREFERENTIAL
-            check(m.version == 3 or not later, "ENC-5 manifest.json (needs version 3)")
+            check(m.version >= 3 or not later, "ENC-5 manifest.json (needs version 3)")
+            check(m.version >= 4 or not OPTIONAL_4 & item.keys(), "ENC-5 manifest.json (needs version 4)")
         check((m.eligibility == "letters") == ("issuer" in m), "ELG-4 eligibility")
         if "issuer" in m:
             self.issuer = note_key(m.issuer, 1, "ELG-4 issuer")
             check(re.fullmatch(".+/issuer", self.issuer.name), "ELG-4 issuer (name)")
-            self.notes.append("voters have credentials; their signatures are in the bureau's list, not in the record")
+            self.notes.append(
+                "voters have credentials; their signatures are in the bureau's list, not in the record"
+            )
         self.professions = {
             (p.file, p.digest) for q in self.questions for x in q.options for p in x.professions
         }
@@ -1284,7 +1306,7 @@ class Verifier:
             check(all(here[name] == there[name] == 1 for name in here & there), f"MAN-17 {c.id}")
 
     def question_rules(self, c: Object, q: Object, room: int) -> None:
-        """QST-1 to QST-5, QST-7, QST-9 to QST-11 and RNK-1, which a contest of lists keeps by itself."""
+        """QST-1 to QST-5, QST-7, QST-9 to QST-12 and RNK-1, which a contest of lists keeps by itself."""
         rule, size = q.result, len(q.options)
         if size and rule.rule in PREFERENTIAL:
             fits = size >= max(2, rule.seats) and q.least == q.most == 1 and q.blank
@@ -1310,6 +1332,9 @@ class Verifier:
             and "oldest-candidate" in rule.tie_rule,
             f"QST-11 {q.name}",
         )
+        check(reserved or "reserved_to" not in rule, f"QST-11 {q.name}")
+        nobody, texts = rule.get("none_of_the_above"), {x.id for x in q.options if not x.candidates}
+        check(not nobody or nobody in texts and size > 1, f"QST-12 {q.name}")
         check(q.least or not q.blank, f"QST-2 {q.name}")
         check(q.least < size or q.blank, f"QST-3 {q.name}")
         able = q.blank and rule.get("method") == "highest-average" and c.b * (size + 1) <= room
@@ -1321,8 +1346,8 @@ class Verifier:
         check(
             all(ratio(rule[name]) <= 1 for name in ("majority", "quorum") if name in rule)
             and (q.least == q.most == 1 or not single)
-            and (all(x.candidates for x in q.options) or not named)
-            and (rule.rule != "answer" or 2 * ratio(rule.majority) >= 1 or self.manifest.version == 3),
+            and (texts <= {nobody} or not named)
+            and (rule.rule != "answer" or 2 * ratio(rule.majority) >= 1 or self.manifest.version >= 3),
             f"QST-7 {q.name}",
         )
 
@@ -1788,7 +1813,11 @@ class Verifier:
             check(close.version == 1 or marked == box.sharing, f"WGT-3 {mark.unit}")
         check([turnout.contest for turnout in close.turnout] == [*self.contests], "ACT-9 turnout")
         for c, turnout in zip(self.manifest.contests, close.turnout):
-            cells, limit, by_proxy = turnout.cells, self.manifest.get("proxy_limit", 0), turnout.get("represented", 0)
+            cells, limit, by_proxy = (
+                turnout.cells,
+                self.manifest.get("proxy_limit", 0),
+                turnout.get("represented", 0),
+            )
             c.cells, c.marks = cells, [mark for mark in close.marks if self.units[mark.unit] in c.units]
             hours = [self.open.time // 3600 * 3600, *(cell.end for cell in cells)]
             check(
@@ -1801,7 +1830,9 @@ class Verifier:
             check(all(cell.voters >= minimum for cell in cells), f"ACT-9 {c.id} (minimum)")
             voters = sum(mark.voters for mark in c.marks)
             check(sum(cell.voters for cell in cells) == voters, f"ACT-9 {c.id} (sum)")
-            others = sum(roll.voters for roll in self.manifest.roll if self.units[roll.unit] in c.units) - by_proxy
+            others = (
+                sum(roll.voters for roll in self.manifest.roll if self.units[roll.unit] in c.units) - by_proxy
+            )
             check(("represented" in turnout) == (limit > 0), f"PRX-4 {c.id} (field)")
             check(by_proxy <= min(voters, limit * others), f"PRX-4 {c.id} (number)")
         size = self.place["close"] + 1
@@ -1935,7 +1966,7 @@ class Verifier:
                 )
                 told = f"{q.name}: ballots struck out names that do not exist ({stray} in all), perhaps as a signature"
                 self.notes += [told] * (stray > 0)  # QST-11
-            counts[c.id] += found + Counter(weight=weight)  # RES-4
+            counts[c.id] += found + Counter(weight=weight, ballots=self.totals[group].ballots)  # RES-4
         check({*self.below("results/")} == {f"results/{name}.json" for name in self.totals}, "RES-1 results")
         self.counts = counts
 
@@ -1959,13 +1990,14 @@ class Verifier:
         blank = counts[q.id, "blank"]
         valid = counts["weight"] - blank - sum(counts[q.id, x] for x in rule.get("abstentions", ()))
         present = counts["weight"] if rule.rule == "answer" else valid  # SEA-15
+        present, roll = (counts["ballots"], c.voters) if "quorum_of" in rule else (present, c.weight)
         found = Object(
             question=q.id,
             blank=blank,
             votes_cast=valid,
             votes=[counts[q.id, x.id] for x in q.options],
             struck=[[counts[q.id, x.id, i] for i in range(len(x.candidates))] for x in q.options if q.strike],
-            quorum=not c.withheld and ("quorum" not in rule or present >= ratio(rule.quorum) * c.weight),
+            quorum=not c.withheld and ("quorum" not in rule or present >= ratio(rule.quorum) * roll),
             lists=[],
             steps=[],
             unions=[],

@@ -14,6 +14,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from evote.frontend.text import (
+    awards_prize,
+    chooses_proposals,
     describe_affiliation,
     describe_no_candidates,
     describe_seats,
@@ -35,11 +37,12 @@ class QuestionText:
 
     contest: AnyContest
     question: Question
+    weighted: bool = False
 
     @cached_property
     def kind(self) -> Kind:
         """What voters choose among in this question: "lists", "names", "pairs", "answers", "grades" or "choices"."""
-        rule, sizes = self.question.result, {len(option.candidates) for option in self.question.options}
+        rule, sizes = self.question.result, {len(option.candidates) for option in self.question.contenders}
         if isinstance(rule, CountsRule) and rule.grades:
             return "grades"
         if isinstance(rule, SeatsRule):
@@ -54,6 +57,16 @@ class QuestionText:
         return len(self.contest.questions) == 1
 
     @property
+    def of_people(self) -> bool:
+        """Whether a ranking or judgment is of candidates, and not of proposals."""
+        return not chooses_proposals(self.question)
+
+    @property
+    def is_prize(self) -> bool:
+        """Whether its winners get a prize, and no seat."""
+        return awards_prize(self.question)
+
+    @property
     def title(self) -> str:
         """The question's title; empty if it is the only question and repeats the contest's title."""
         return "" if self.alone and self.question.title == self.contest.title else self.question.title
@@ -62,9 +75,13 @@ class QuestionText:
     def instruction(self) -> str:
         """The sentence that tells voters how to answer."""
         if self.question.ranked:
-            return _("Tick the options in order of preference, or choose their ranks.")
+            return (
+                _("Tick the candidates in order of preference, or choose their ranks.")
+                if self.of_people
+                else _("Tick the options in order of preference, or choose their ranks.")
+            )
         if self.question.scale:
-            return _("Give each option a grade.")
+            return _("Give each candidate a grade.") if self.of_people else _("Give each option a grade.")
         least, most = self.question.least, self.question.most
         if self.question.one_mark:
             return {
@@ -82,9 +99,17 @@ class QuestionText:
     def hint(self) -> str:
         """How a partial ranking or judgment counts; empty for other questions."""
         if self.question.ranked:
-            return _("Rank 1 is the best. Equal ranks are allowed, and unranked options come last.")
+            return (
+                _("Rank 1 is the best. Equal ranks are allowed, and unranked candidates come last.")
+                if self.of_people
+                else _("Rank 1 is the best. Equal ranks are allowed, and unranked options come last.")
+            )
         if scale := self.question.scale:
-            return _("An option without a grade gets the lowest: %(grade)s.") % {"grade": scale[-1]}
+            return (
+                _("A candidate without a grade gets the lowest: %(grade)s.")
+                if self.of_people
+                else _("An option without a grade gets the lowest: %(grade)s.")
+            ) % {"grade": scale[-1]}
         return ""
 
     @property
@@ -106,7 +131,9 @@ class QuestionText:
     @property
     def rules(self) -> str:
         """The sentences that explain how the winners follow from the votes."""
-        return translate(language(), join_sentences(describe_winning_rule(self.question)))
+        return translate(
+            language(), join_sentences(describe_winning_rule(self.question, weighted=self.weighted))
+        )
 
     def _count_with_noun(self, number: int) -> str:
         if self.kind == "names":
@@ -119,9 +146,15 @@ class QuestionText:
 
 
 @register.filter
-def question_texts(contest: AnyContest) -> list[QuestionText]:
-    """Return a `QuestionText` for each question of a contest."""
-    return [QuestionText(contest, question) for question in contest.questions]
+def question_texts(contest: AnyContest, weighted: bool = False) -> list[QuestionText]:
+    """Return a `QuestionText` for each question of a contest; `weighted` if some voters have several votes."""
+    return [QuestionText(contest, question, weighted) for question in contest.questions]
+
+
+@register.filter
+def ranks_only_people(contest: AnyContest) -> bool:
+    """Tell whether all rankings of a contest are of candidates."""
+    return not any(question.ranked and chooses_proposals(question) for question in contest.questions)
 
 
 @register.filter

@@ -179,7 +179,9 @@ def test_second_round_from_version_2_record_reassigns_seats_of_twice_elected_can
     office.revise(
         Draft.from_edited_text(re.sub(r',\s*"substitutes_of": "[^"]*"', "", manifest.read_text()).encode())
     )
-    monkeypatch.setattr("evote.office.setup.validation.complete_draft", lambda draft: draft, raising=False)
+    monkeypatch.setattr(
+        "evote.office.setup.validation.complete_draft", lambda draft, **_: draft, raising=False
+    )
     opened(office)
     assert office.election.manifest.version == 2
     counted(

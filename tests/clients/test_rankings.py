@@ -142,7 +142,7 @@ def test_trustee_sees_the_rules_before_the_seal_and_tables_before_the_minutes(
     serve(hosted.run_until("seal"))
     alice = visitor(hosted, "alice", viewport={"width": 390, "height": 800})
     alice.unlock()
-    alice.reads("Voters rank the options.")
+    alice.reads("Voters rank the candidates.")
     text = text_of(alice.tab.page, axe)
     assert "2 seats are to be filled. Schulze method" in text
     assert "From best to worst: “Good”, “Fair” and “Poor”." in text

@@ -360,6 +360,45 @@ def reserved(folder: Path) -> Election:
     return world
 
 
+def reserved_by_age(folder: Path) -> Election:
+    """Each list wins a seat, and its second name is a manager. The first list has fewer votes, and the older one."""
+    council = question([2, 2], strike=True)
+    options = [
+        option.replace(candidates=(option.candidates[0], option.candidates[1].replace(category="Managers")))
+        for option in council.options
+    ]
+    rule = council.result.replace(
+        reserved=[ReservedSeats.make(category="Managers", seats=1)], reserved_to="oldest-candidate"
+    )
+    world = sealed(
+        folder, {"one-all": Counter({1: 7})}, (asking(council.replace(options=options, result=rule)),)
+    )
+    world.open()
+    world.answer({"one-all": ["o1"] * 2 + ["o2"] * 3})
+    return world
+
+
+def quorum_of_people(folder: Path) -> Election:
+    """One voter of five votes, with six votes of ten: enough for the second motion's quorum, not for the first's."""
+    half = Threshold(numerator=1, denominator=2)
+    asked = asking(
+        named("Yes", "No", quorum=half, quorum_of="people"), named("Yes", "No", quorum=half).replace(id="r")
+    )
+    world = sealed(folder, {"one-all": Counter({1: 4, 6: 1})}, (asked,))
+    world.open()
+    world.publish([world.encrypt("one-all", Choice.answers({"q": "o1", "r": "o1"}), 6)])
+    return world
+
+
+def none_of_the_above(folder: Path) -> Election:
+    """Two seats, and only o1 is ranked ahead of o3, which means "None of the above"."""
+    asked = ranking(3, seats=2).with_none_of_the_above("o3")
+    world = sealed(folder, {"one-all": Counter({1: 7})}, (asking(asked),))
+    world.open()
+    world.answer({"one-all": ["o1>o3>o2"] * 2})
+    return world
+
+
 def borda(folder: Path) -> Election:
     """Most voters put o1 first, so Schulze would elect it. By Borda it has six points, and o2 has seven."""
     world = sealed(folder, {"one-all": Counter({1: 7})}, (asking(ranking(3, method="borda")),))
@@ -517,6 +556,9 @@ RIGHT: Mapping[str, Callable[[Path], Election]] = {
     "abstention": abstention,
     "preferences": preferences,
     "reserved": reserved,
+    "reserved-by-age": reserved_by_age,
+    "quorum-of-people": quorum_of_people,
+    "none-of-the-above": none_of_the_above,
     "borda": borda,
     "attachment": attachment,
     "proxies": proxies,

@@ -59,14 +59,17 @@ from records.honest import (
     circle_unbound,
     letters,
     merged,
+    none_of_the_above,
     only_sealed,
     paired,
     plain,
     preferences,
     proxies,
     questions,
+    quorum_of_people,
     real,
     reserved,
+    reserved_by_age,
     sealed,
     small_bureau,
     tied,
@@ -273,6 +276,19 @@ def elect_from_the_first_list(*places: int) -> Callable[[Election], Twist]:
         return seats.replace(questions=(outcome.replace(lists=(first, second), vacant=0),))
 
     return lambda _: changed(paths.seats_path("one"), change)
+
+
+def reserve_by_votes(_: Election) -> Twist:
+    """Give the reserved seat of `reserved_by_age` to the manager with most votes."""
+
+    def change(seats: Document) -> Document:
+        (outcome,) = seats.questions
+        lists = [
+            one.replace(elected=(f"Name {number}.{number}",)) for number, one in enumerate(outcome.lists, 1)
+        ]
+        return seats.replace(questions=(outcome.replace(lists=lists),))
+
+    return changed(paths.seats_path("one"), change)
 
 
 def represent(**claimed: int | None) -> Callable[[WithProxies], None]:
@@ -964,6 +980,10 @@ LIES: tuple[Lie, ...] = (
     Lie("other-judgment", VALUE, "SEA-9", outcome_with("judgment", 0, order=(("o1", "o2"), ("o3",)), tied=("o1", "o2"), winners=("o1",)), preferences),
     Lie("reserved-seats-ignored", VALUE, "SEA-9", elect_from_the_first_list(1, 2, 3), reserved),
     Lie("reserved-seat-filled", VALUE, "SEA-9", elect_from_the_first_list(1, 2, 4), reserved),
+    Lie("reserved-seat-by-votes", VALUE, "SEA-9", reserve_by_votes, reserved_by_age),
+    Lie("quorum-by-votes", VALUE, "SEA-9", outcome_with("one", 0, quorum=True, winners=("o1",)), quorum_of_people),
+    Lie("none-of-the-above-wins", VALUE, "SEA-9", outcome_with("one", 0, winners=("o1", "o3"), vacant=0), none_of_the_above),
+    Lie("behind-none-of-the-above", VALUE, "SEA-9", outcome_with("one", 0, winners=("o1", "o2"), vacant=0), none_of_the_above),
     Lie("schulze-for-borda", VALUE, "SEA-9", outcome_with("one", 0, order=(("o1",), ("o2",), ("o3",)), winners=("o1",)), borda),
     Lie("needless-lots", LOTS, "SEA-8", draw_without_need),
     Lie("crooked-lots", LOTS, "LOT-4", crooked_lots, tied),

@@ -15,7 +15,13 @@ from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.protocol.encrypted_unit_totals import Tallies, UnitTally, empty_tallies
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome_derivation import counting_order, derive_outcome
-from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, count_contests, expected_sums
+from evote.protocol.sum_verification import (
+    ClosingPoint,
+    VerifiedClosing,
+    count_contests,
+    expected_sums,
+    mark_verified,
+)
 from evote.record import paths
 from evote.record.ballot import Ballot
 from evote.record.signed_acts import Closing, ContestMinutes, End, MinutesAct, Opening
@@ -102,7 +108,8 @@ class Count:
                 Kind.SUM,
             ).values()
         }
-        closing = VerifiedClosing(self.election, self.point, *self.acts, sums)
+        # These trustees are in on the lie, and vouch for whatever was summed.
+        closing = mark_verified(VerifiedClosing(self.election, self.point, *self.acts, sums))
         shares = [share for trustee in trustees for share in self._decrypt(closing, trustee)]
         named = {paths.share_path(one.unit, one.trustee): one for one in shares}
         told = tuple(self.publish(named, Kind.SHARE).values())

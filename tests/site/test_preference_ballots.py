@@ -67,7 +67,9 @@ def counted(site: LocalSite) -> list[tuple[int, list[str]]]:
 @pytest.mark.usefixtures("site")
 def test_forms_preselect_nothing_and_show_names_as_text() -> None:
     ranking, judgment = (
-        BeautifulSoup(render_to_string("parts/ballot.html", {"contest": one}), "html.parser")
+        BeautifulSoup(
+            render_to_string("parts/ballot.html", {"contest": one, "weighted": False}), "html.parser"
+        )
         for one in CONTESTS[1:]
     )
     for form in (ranking, judgment):
@@ -84,7 +86,7 @@ def test_candidates_page_explains_partial_answers_and_lists_the_grades() -> None
         BeautifulSoup(render_to_string("parts/rules.html", {"one": one}), "html.parser").text
         for one in question_texts(CONTESTS[0])
     )
-    assert "unranked options come last" in order
+    assert "unranked candidates come last" in order
     assert "gets the lowest: Poor." in merit
     assert "best first: Good, Fair, Poor." in merit
 
@@ -107,8 +109,8 @@ def test_keyboard_alone_casts_what_is_counted(serve_site: Start, browser: Browse
 
     tab_to(anna.find("Continue"))
     press("Enter")
-    anna.reads("Rank at least one option")
-    anna.reads("Grade at least one option")
+    anna.reads("Rank at least one candidate")
+    anna.reads("Grade at least one candidate")
     press("Space Tab Tab Tab Space Tab Tab Tab Tab 2")  # each option has a box, a rank and a statement
     expect(announced.first).to_have_text("Option 3: rank 2, equal with Option 2.")
     press("Tab Tab Tab 5")
@@ -199,7 +201,7 @@ def test_touch_with_voting_code_audit_language_change_and_proxy(serve_site: Star
         field.select_option("2")
     expect(anna.page.locator(".all-equal")).to_contain_text("counts as a blank vote")
     box(anna, "merit", "blank").tap()
-    review(anna, "", "All options have the same rank")
+    review(anna, "", "All candidates have the same rank")
     anna.reads("You are voting by proxy for")
     confirm(anna)
     assert counted(site) == [(1, ["01101", "00001", "01001", "11101", "00000"]), (1, ["001", "010", "001"])]

@@ -5,16 +5,21 @@ from __future__ import annotations
 
 from fractions import Fraction
 from types import SimpleNamespace
+from unittest.mock import patch
 
 import pytest
 from django.template.loader import render_to_string
 from django.utils import translation
+from django.utils.html import strip_tags
 
-from evote.documents.record_reader import QuestionResult
+from evote import RecordFolder
+from evote.documents.record_reader import QuestionResult, read_record
 from evote.manifest import Question
 from evote.record.tally import QuestionOutcome
+from evote.verify import audit_record
+from records.selftest_archive import unpacked
 from support.all_question_kinds import CONTESTS, OWN
-from voting_site.pages.result_view_models import DisplayedResult
+from voting_site.pages.result_view_models import DisplayedResult, contest_context
 from voting_site.question_text import QuestionText
 
 pytestmark = pytest.mark.usefixtures("django_alone")
@@ -46,15 +51,15 @@ def test_seat_results_explain_how_tie_between_lists_was_broken() -> None:
     step = SimpleNamespace(seat=3, tied=question.ids[:2], winner=question.ids[1], decided_by="most-votes")
     outcome = shown(question, votes=(0,) * len(question.ids)).outcome.model_copy(update={"steps": (step,)})
     reading = QuestionResult(question, outcome, None, 0)
-    assert not DisplayedResult(
-        QuestionText(CONTESTS["titulaires"], question), reading
-    ).ties  # its mandates tell it
+    with translation.override("fr"):
+        (tie,) = DisplayedResult(QuestionText(CONTESTS["titulaires"], question), reading).ties
+    assert " ".join(tie.split()).startswith("Même moyenne pour le 3e siège")
     found = DisplayedResult(
         QuestionText(OWN.model_copy(update={"questions": (question, question)}), question), reading
     )
     with translation.override("en"):
         page = render_to_string("parts/seats.html", {"shown": {"ties": found.ties}})
-    assert "Tied for seat 3: Syndicat A / Syndicat B. It goes to Syndicat B (most votes)." in page
+    assert "Same average for seat 3: Syndicat A / Syndicat B. It goes to Syndicat B (most votes)." in page
 
 
 def test_referendum_results_keep_ballot_order_of_answers() -> None:
@@ -75,3 +80,35 @@ def test_results_disclose_when_empty_ballots_count_as_valid_votes() -> None:
     found = shown(question, votes=(1,) * 7)
     assert "empty ballots count as valid votes and raise the majority" in found.rules
     assert found.valid_label == "Valid votes, including empty ballots"
+
+
+def page_of_selftest_record(name: str) -> str:
+    folder = unpacked()[0] / name
+    election = read_record(folder, audit_record(folder)).election
+    no_vote = patch("voting_site.lang_and_elision_filters.current_vote", lambda: SimpleNamespace(folders=()))
+    with translation.override("fr"), no_vote:
+        result = contest_context(RecordFolder(folder), election, election.manifest.contests[0])
+        return " ".join(strip_tags(render_to_string("parts/result.html", {"result": result})).split())
+
+
+def test_weighted_result_tells_votes_from_people() -> None:
+    page = page_of_selftest_record("quorum-of-people")
+    for words in (
+        "Participation en personnes20",
+        "Participation en voix60",
+        "compte des voix, et non des personnes",
+        "Quorum : 3 personnes, non atteint",
+        "Quorum : 5 voix, atteint",
+        "la moitié des voix des inscrits",
+    ):
+        assert words in page
+
+
+def test_tie_between_lists_is_told_once_below_the_figures() -> None:
+    before, after = page_of_selftest_record("tied").split("Même moyenne pour le 1er siège")
+    assert "2 voix" in before
+    assert "2 voix" not in after
+
+
+def test_ranked_people_are_not_called_options() -> None:
+    assert "option" not in page_of_selftest_record("borda")

@@ -311,6 +311,7 @@ def contest_outcomes(given: Given) -> Gives:
     for contest in sorted(judge.manifest.contests, key=lambda one: "substitutes_of" in one):
         contest.withheld = False
         counts = question_counts(contest, given["counts"][contest.id])
+        counts["ballots"] = given.get("ballots", {}).get(contest.id, 0)
         seats[contest.id] = json.loads(seats_file(judge, contest, counts, {}))
     audience = SECOND.audience(judge.manifest.contests)
     return {"seats": seats, "audience": {name: list(map(str, both)) for name, both in audience.items()}}

@@ -848,6 +848,7 @@ def contest_outcomes(given: Given) -> Gives:
             tuple(QuestionCount(**each) for each in given["counts"][one.id]),
             manifest.weight_of(one.id),
             False,
+            given.get("ballots", {}).get(one.id),
         )
         for one in manifest.contests
     ]

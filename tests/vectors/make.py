@@ -28,6 +28,7 @@ def main(*arguments: str) -> int:
         credentials,
         encoding,
         format_version_3,
+        format_version_4,
         keys,
         log,
         questions,
@@ -46,6 +47,7 @@ def main(*arguments: str) -> int:
         for one in module.files():
             files[one.name] = one
     rankings.extend(files)
+    format_version_4.extend(files)
     made = {FOLDER / f"{name}.json": one.to_text().encode() for name, one in files.items()}
     before = {path: path.read_bytes() for path in FOLDER.glob("*.json")}
     if "--check" not in arguments:

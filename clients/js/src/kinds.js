@@ -71,23 +71,25 @@ const SEATS = {
 }; // prettier-ignore
 const THRESHOLD = object({ numerator: integer(0, 1000), denominator: integer(1, 1000) });
 
-/** @param {boolean} third Whether the manifest has version 3. */
-function question(third) {
+/** @param {number} version Of the manifest. */
+function question(version) {
+  const [third, fourth] = [version >= 3, version >= 4];
+  const none = fourth ? { none_of_the_above: identifier } : undefined;
   const majority = { majority: THRESHOLD, of: oneOf("valid", "registered", ...(third ? ["voters"] : [])) };
   const candidates = list(object(PERSON, third ? { category: words } : {}), 0, 1000);
   const reserved = list(object({ category: words, seats: SEATS.seats }), 1, 20);
   const tie = { tie_rule: list(oneOf("oldest-candidate", "lot"), 1, 1) };
   const preferential = [
-    object({ rule: oneOf("ranking"), method: oneOf("schulze", "borda"), seats: integer(1, 255), ...tie }),
-    object({ rule: oneOf("judgment"), grades: list(words, 2, 10), seats: integer(1, 255), ...tie }),
+    object({ rule: oneOf("ranking"), method: oneOf("schulze", "borda"), seats: integer(1, 255), ...tie }, none),
+    object({ rule: oneOf("judgment"), grades: list(words, 2, 10), seats: integer(1, 255), ...tie }, none),
   ];
   return object({
     id: identifier, title: words, options: list(object({ ...OPTION, candidates }), third ? 0 : 1, 255), drawing: DRAWN,
     least: integer(0, 255), most: integer(1, 255), blank: flag, strike: flag,
     result: either(
-      object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }, third ? { reserved } : {}),
-      object({ rule: oneOf("most-votes"), seats: SEATS.seats, ...majority, ...tie }),
-      object({ rule: oneOf("answer"), ...majority, quorum: THRESHOLD }, third ? { abstentions: list(identifier, 1, 254) } : {}),
+      object({ rule: oneOf("seats"), ...SEATS, quorum: THRESHOLD, struck: oneOf("behind", "by-votes", "") }, third ? { reserved, ...(fourth && { reserved_to: oneOf("oldest-candidate", "most-votes") }) } : {}),
+      object({ rule: oneOf("most-votes"), seats: SEATS.seats, ...majority, ...tie }, none),
+      object({ rule: oneOf("answer"), ...majority, quorum: THRESHOLD }, third ? { abstentions: list(identifier, 1, 254), ...(fourth && { quorum_of: oneOf("people") }) } : {}),
       object({ rule: oneOf("counts"), grades: flag }),
       ...(third ? preferential : []),
     ),
@@ -100,10 +102,10 @@ const CONTEST = {
 }; // prettier-ignore
 const OF_LISTS = { ...CONTEST, ballot: oneOf("list"), lists: list(LIST, 1, 255), drawing: DRAWN, ...SEATS };
 
-/** @param {boolean} third Whether the manifest has version 3. */
-function contests(third) {
-  const paired = third ? { substitutes_of: identifier } : undefined;
-  const ofQuestions = { ...CONTEST, ballot: oneOf("questions"), questions: list(question(third), 1, 50) };
+/** @param {number} version Of the manifest. */
+function contests(version) {
+  const paired = version >= 3 ? { substitutes_of: identifier } : undefined;
+  const ofQuestions = { ...CONTEST, ballot: oneOf("questions"), questions: list(question(version), 1, 50) };
   return list(either(object(OF_LISTS, paired), object(ofQuestions, paired)), 1, 1000);
 }
 
@@ -138,11 +140,11 @@ const UNIT = object({
  * How a question is decided. Under `ranking` and `judgment`, voters rank or grade the options instead of marking them.
  *
  * @typedef {{ rule: "seats", seats: number, quorum: Threshold, struck: "behind" | "by-votes" | "",
- *     reserved?: { category: string, seats: number }[] }
- *   | { rule: "most-votes", seats: number, majority: Threshold, of: Base }
- *   | { rule: "answer", majority: Threshold, of: Base, quorum: Threshold, abstentions?: string[] }
- *   | { rule: "ranking", method: "schulze" | "borda", seats: number }
- *   | { rule: "judgment", grades: string[], seats: number }
+ *     reserved?: { category: string, seats: number }[], reserved_to?: "oldest-candidate" | "most-votes" }
+ *   | { rule: "most-votes", seats: number, majority: Threshold, of: Base, none_of_the_above?: string }
+ *   | { rule: "answer", majority: Threshold, of: Base, quorum: Threshold, abstentions?: string[], quorum_of?: "people" }
+ *   | { rule: "ranking", method: "schulze" | "borda", seats: number, none_of_the_above?: string }
+ *   | { rule: "judgment", grades: string[], seats: number, none_of_the_above?: string }
  *   | { rule: "counts", grades: boolean }} Result
  */
 
@@ -216,16 +218,19 @@ const ELECTION = {
   software: SOFTWARE,
 }; // prettier-ignore
 
+const OPTIONAL = { proxy_limit: integer(1, 100), issuer: words };
+
 /** @type {Kind<Manifest>} */
 export const MANIFEST = new Kind(
   "evote/manifest",
   { ...ELECTION, contests: list(object(OF_LISTS), 1, 1000), roll: list(object(ROLL), 0, 1000) },
   4 << 20,
   {
-    2: { ...ELECTION, contests: contests(false), roll: WEIGHED_ROLL },
-    3: { ...ELECTION, contests: contests(true), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
+    2: { ...ELECTION, contests: contests(2), roll: WEIGHED_ROLL },
+    3: { ...ELECTION, contests: contests(3), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
+    4: { ...ELECTION, contests: contests(4), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
   },
-  { 3: { proxy_limit: integer(1, 100), issuer: words } },
+  { 3: OPTIONAL, 4: OPTIONAL },
 );
 
 /** @typedef {{ index: number, id: string, name: string, role: string, key: string }} Trustee */

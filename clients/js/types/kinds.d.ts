@@ -106,25 +106,30 @@ export type Result = {
         category: string;
         seats: number;
     }[];
+    reserved_to?: "oldest-candidate" | "most-votes";
 } | {
     rule: "most-votes";
     seats: number;
     majority: Threshold;
     of: Base;
+    none_of_the_above?: string;
 } | {
     rule: "answer";
     majority: Threshold;
     of: Base;
     quorum: Threshold;
     abstentions?: string[];
+    quorum_of?: "people";
 } | {
     rule: "ranking";
     method: "schulze" | "borda";
     seats: number;
+    none_of_the_above?: string;
 } | {
     rule: "judgment";
     grades: string[];
     seats: number;
+    none_of_the_above?: string;
 } | {
     rule: "counts";
     grades: boolean;

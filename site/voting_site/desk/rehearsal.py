@@ -122,6 +122,8 @@ def _shortened(draft: Draft, contest: AnyContest) -> AnyContest:
             key=lambda question: kept[question.id] * (len(question.scale) or 4 * kept[question.id]),
         )
         number = kept[longest.id] = kept[longest.id] - 1
+        if longest.none_of_the_above not in longest.ids[:number]:
+            longest = longest.with_none_of_the_above(None)
         words = _("%(title)s (rehearsal with the first %(number)s options only)")
         contest = contest.with_question(
             longest.replace(

@@ -20,7 +20,6 @@ from evote.frontend.text import (
     Phrase,
     QuestionResult,
     audience_title,
-    chooses_proposals,
     contest_name,
     decision_thresholds,
     describe_audience_basis,
@@ -30,9 +29,10 @@ from evote.frontend.text import (
     describe_strike_out_rule,
     describe_valid_votes,
     describe_verdict,
+    describe_weighting,
+    fills_seats,
     join_sentences,
     percent_in_words,
-    quorum_needed,
     read_contest_result,
     translate,
     valid_votes_label,
@@ -116,7 +116,9 @@ class DisplayedResult:
         if self.reading.question.preferential:
             return bool(self.outcome.winners)
         motion = motion_result(self.reading.question, self.outcome, self.reading.registered)
-        return any(row.wins for row in self.rows) if motion is None else motion.quorum
+        if motion is None:
+            return any(row.wins for row in self.rows)
+        return motion.quorum and bool(motion.votes_for or motion.votes_against)
 
     @property
     def rules(self) -> str:
@@ -147,8 +149,19 @@ class DisplayedResult:
 
     @property
     def quorum(self) -> int:
-        """The smallest number of votes that meets the question's quorum; 0 if no quorum is required."""
-        return quorum_needed(self.reading.question, self.reading.registered)
+        """The smallest number of votes, or people, that meets the question's quorum; 0 if no quorum is required."""
+        return self.reading.quorum
+
+    @property
+    def quorum_text(self) -> str:
+        """The quorum, with its unit where votes and people differ."""
+        if not self.text.weighted:
+            return number(self.quorum)
+        if self.reading.question.quorum_counts_people:
+            words = ngettext("%(number)s person", "%(number)s people", self.quorum)
+        else:
+            words = ngettext("%(number)s vote", "%(number)s votes", self.quorum)
+        return words % {"number": number(self.quorum)}
 
     @property
     def majority(self) -> int:
@@ -157,18 +170,15 @@ class DisplayedResult:
 
     @property
     def ties(self) -> list[str]:
-        """The sentences that explain how ties for a seat were broken.
-
-        If the contest has only this question, ties between lists are left out: the list of those elected explains them.
-        """
+        """The sentences that explain how ties for a seat were broken; they stand below the figures."""
         question = self.reading.question
-        of_lists = () if self.text.alone else describe_list_ties(question, self.outcome)
+        of_lists = describe_list_ties(question, self.outcome)
         return _translated([*of_lists, *describe_candidate_tie(question, self.outcome)])
 
     @property
     def vacant(self) -> int:
-        """The number of vacant seats; proposals fill none."""
-        return 0 if chooses_proposals(self.reading.question) else self.outcome.vacant
+        """The number of vacant seats; proposals and prizes fill none."""
+        return self.outcome.vacant if fills_seats(self.reading.question) else 0
 
     @cached_property
     def preferences(self) -> dict[str, Any]:
@@ -222,6 +232,10 @@ class DisplayedResult:
             "valid": percent_of(votes, self.outcome.votes_cast, limits),
             "share": percent_of(votes, self.base, limits),
         }
+        if self._majority_base == "registered" and self.text.weighted:
+            return _("%(share)s of the electorate’s votes (%(valid)s of the valid votes)") % shares
+        if self._majority_base == "voters" and self.text.weighted:
+            return _("%(share)s of the voters’ votes (%(valid)s of the valid votes)") % shares
         if self._majority_base == "registered":
             return _("%(share)s of the electorate (%(valid)s of the valid votes)") % shares
         if self._majority_base == "voters":
@@ -245,7 +259,9 @@ def contest_context(
     """Return the template context that shows a contest's result; `suffix` is appended to its HTML anchor."""
     reading = read_contest_result(record, election, contest)
     questions = (
-        [] if reading.is_withheld else list(map(DisplayedResult, question_texts(contest), reading.questions))
+        []
+        if reading.is_withheld
+        else list(map(DisplayedResult, question_texts(contest, reading.is_weighted), reading.questions))
     )
     outcomes = _outcomes(record, election, _same_college(election.manifest, contest))
     outcomes[contest.id] = reading.outcome
@@ -256,8 +272,10 @@ def contest_context(
         "name": contest_name(election.manifest, contest.id),
         "minutes": reading.minutes,
         "turnout": percent_of(reading.minutes.voters, reading.minutes.registered, quorums),
+        "turnout_in_votes": percent_of(reading.minutes.weight, reading.registered, quorums),
+        "weighting": translate(language(), describe_weighting()) if reading.is_weighted else "",
         "questions": questions,
-        "mandates": _translated(describe_mandates(election.manifest, outcomes, contest.id))
+        "mandates": _translated(describe_mandates(election.manifest, outcomes, contest.id, ties=False))
         if questions
         else [],
     }

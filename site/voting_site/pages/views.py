@@ -98,6 +98,7 @@ def vote(request: HttpRequest, election: str, contest: str, proxy: str = "") -> 
     context = {
         "voter_contest": voter_contest,
         "next": next((voter_contest for voter_contest in others.values() if voter_contest.open), None),
+        "weighted": voter_contest.served.public.manifest.is_weighted(voter_contest.contest.id),
         "last": is_last,
         "opened": opened_urls(request, [voter_contest, *others.values()]),
         "settings": settings,
@@ -128,7 +129,12 @@ def contest_lists(request: HttpRequest, election: str, contest: str) -> HttpResp
         selected = served.contest(contest)
     except REFUSALS as error:
         raise Http404 from error
-    context = {"served": served, "contest": selected, "only_lists": subject_of([selected]) == "lists"}
+    context = {
+        "served": served,
+        "contest": selected,
+        "weighted": served.public.manifest.is_weighted(selected.id),
+        "only_lists": subject_of([selected]) == "lists",
+    }
     return render(request, "contest.html", context)
 
 

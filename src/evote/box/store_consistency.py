@@ -246,7 +246,9 @@ def verify_unchanged_since_sealing(directory: Location, sealed: PublicElection) 
         draft = read_draft(directory)
         # Earlier releases sealed a draft without completing it (MAN-18).
         manifest = sealed.manifest
-        same = _has_fields_of(manifest, draft) or _has_fields_of(manifest, complete_draft(draft))
+        same = _has_fields_of(manifest, draft) or _has_fields_of(
+            manifest, complete_draft(draft, sealed=manifest)
+        )
         if not same or not keeps_plan(manifest, draft):
             raise StateError(
                 "manifest.json was changed after sealing; restore it, or seal again with --reason.",

@@ -8,6 +8,7 @@ from typing import Any
 
 import click
 
+from evote.cli.counting_rules import rules
 from evote.cli.documents import print_lists
 from evote.cli.terminal.console import say, say_digest, say_each
 from evote.cli.terminal.i18n import usage_error
@@ -15,8 +16,14 @@ from evote.cli.terminal.options import FILE_PATH, OrderedGroup, folder_argument,
 from evote.cli.terminal.prompts import confirm
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.cli.terminal.table_options import reading_table, table_options
-from evote.documents.question_text import candidate_label, describe_joint_list, describe_reservations
+from evote.documents.question_text import (
+    candidate_label,
+    chooses_proposals,
+    describe_joint_list,
+    describe_reservations,
+)
 from evote.errors import ParameterError
+from evote.manifest import Question
 from evote.office.organiser_api import Office
 from evote.office.setup.candidate_cells import parse_reserved_seats, parse_seats
 from evote.office.setup.candidate_table import MAX_LISTS_BYTES
@@ -34,6 +41,12 @@ def _removal_prompt(*, sure: bool) -> Removing | None:
     if sure or not is_interactive():
         return None
     return lambda who: confirm(Phrase("{who} Go on?", who=who))
+
+
+def _number_of_options(question: Question) -> Phrase:
+    if chooses_proposals(question):
+        return Phrase("{number} option", "{number} options", len(question.options))
+    return Phrase("{number} candidate", "{number} candidates", len(question.contenders))
 
 
 @click.group(cls=OrderedGroup)
@@ -116,7 +129,7 @@ def import_(
     questions = Office(directory).draft.questions
     for contest, entered in found.contests.items():
         if questions[contest].preferential:
-            say("{contest}: {options} options.", contest=contest, options=len(questions[contest].options))
+            say("{contest}: {choices}.", contest=contest, choices=_number_of_options(questions[contest]))
             for each in questions[contest].options:
                 say("  {id}: {name}", id=each.id, name=each.name)
         else:
@@ -201,4 +214,5 @@ def text(directory: Path, question: str, file: Path | None, paragraphs: tuple[st
         say_digest(asked.attachment.digest, "SHA-256:")
 
 
+lists.add_command(rules)
 lists.add_command(print_lists)

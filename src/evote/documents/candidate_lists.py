@@ -58,7 +58,7 @@ def lists_printout(election: PublicElection, contests: Sequence[str] | None = No
         election=election,
         cautions=mode_cautions(election),
         lead=tuple(_first_page(election, chosen)),
-        chapters=tuple(_chapter(contest) for contest in chosen),
+        chapters=tuple(_chapter(contest, weighted=manifest.is_weighted(contest.id)) for contest in chosen),
     )
 
 
@@ -101,26 +101,26 @@ def _seats_cell(question: Question) -> Cell:
     return describe_seats(question) if elects_pairs(question) else question.seats
 
 
-def _chapter(contest: AnyContest) -> Chapter:
+def _chapter(contest: AnyContest, *, weighted: bool) -> Chapter:
     first, *others = contest.questions
     lead: list[Block] = []
     if is_proportional(contest):
         lead += [] if first.title == contest.title else [Paragraph(first.title, kind="strong")]
-        lead += [*text_blocks(first), _rules_paragraph(contest, first)]
+        lead += [*text_blocks(first), _rules_paragraph(contest, first, weighted=weighted)]
         sections = [Section(option.name, tuple(_candidate_blocks(option))) for option in first.options]
     elif not others and first.title == contest.title:
-        lead, sections = list(_question_blocks(contest, first)), []
+        lead, sections = list(_question_blocks(contest, first, weighted=weighted)), []
     else:
         sections = [
-            Section(question.title, tuple(_question_blocks(contest, question)))
+            Section(question.title, tuple(_question_blocks(contest, question, weighted=weighted)))
             for question in contest.questions
         ]
     return Chapter(Phrase("The ballot"), contest.title, (contest.body, contest.college), lead, sections)
 
 
-def _rules_paragraph(contest: AnyContest, question: Question) -> Paragraph:
+def _rules_paragraph(contest: AnyContest, question: Question, *, weighted: bool) -> Paragraph:
     if not isinstance(contest, Contest):
-        return Paragraph(join_sentences(describe_question(question)))
+        return Paragraph(join_sentences(describe_question(question, weighted=weighted)))
     return Paragraph(
         Phrase(
             "{number} seat. Vote for one list, or blank.",
@@ -130,9 +130,9 @@ def _rules_paragraph(contest: AnyContest, question: Question) -> Paragraph:
     )
 
 
-def _question_blocks(contest: AnyContest, question: Question) -> Iterator[Block]:
+def _question_blocks(contest: AnyContest, question: Question, *, weighted: bool) -> Iterator[Block]:
     yield from text_blocks(question)
-    yield _rules_paragraph(contest, question)
+    yield _rules_paragraph(contest, question, weighted=weighted)
     if question.options:
         yield Items(
             tuple(

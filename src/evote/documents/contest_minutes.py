@@ -27,7 +27,7 @@ from evote.documents.building_blocks import (
 from evote.documents.identifier_display_names import MACHINES, ROLES, display_name
 from evote.documents.list_vote_minutes import list_sections
 from evote.documents.operations_minutes import closing_sections, incident_blocks
-from evote.documents.outcome_text import decision_thresholds, describe_verdict
+from evote.documents.outcome_text import decision_thresholds, describe_verdict, describe_weighting
 from evote.documents.question_minutes import question_blocks
 from evote.documents.question_text import contest_name, describe_second_round, fills_seats, join_sentences
 from evote.documents.record_reader import ContestResult, RecordContents
@@ -100,16 +100,18 @@ def _result_sections(reading: RecordContents, counted: ContestResult) -> Iterato
         steps = list(list_sections(result, rule, mandates)) if isinstance(rule, SeatsRule) else []
         if isinstance(counted.contest, QuestionContest):
             inside = [block for step in steps for block in step.blocks] if len(questions) > 1 else []
-            blocks = question_blocks(result, weighted=counted.registered != counted.minutes.registered)
+            blocks = question_blocks(result, weighted=counted.is_weighted)
             untitled = Phrase("Rules and thresholds" if steps else "Result")
             yield Section(untitled if title == counted.contest.title else title, (*blocks, *inside))
         if len(questions) == 1:
             yield from steps
 
 
-def turnout(counted: ContestResult) -> Ratio:
+def turnout(counted: ContestResult, *, in_votes: bool = False) -> Ratio:
     """Return a contest's turnout as a percentage to print, which rounding never moves across a quorum or majority."""
     limits = tuple(limit for question in counted.contest.questions for limit in decision_thresholds(question))
+    if in_votes:
+        return Ratio(counted.minutes.weight, counted.registered, percent=True, thresholds=limits)
     return Ratio(counted.minutes.voters, counted.minutes.registered, percent=True, thresholds=limits)
 
 
@@ -179,17 +181,24 @@ def _turnout_blocks(reading: RecordContents, counted: ContestResult) -> Iterator
     rows: list[tuple[Cell, ...]] = [
         (Phrase("Registered voters"), minutes.registered),
         *_attendance_rows(reading, counted),
-        (Phrase("Turnout"), turnout(counted)),
+        (Phrase("Turnout in people" if counted.is_weighted else "Turnout"), turnout(counted)),
     ]
-    if minutes.weight != minutes.voters:
-        rows.append((Phrase("Weight of the voters' votes"), minutes.weight))
+    if counted.is_weighted:
+        rows += [
+            (Phrase("Votes of the electorate"), counted.registered),
+            (Phrase("Weight of the voters' votes"), minutes.weight),
+            (Phrase("Turnout in votes"), turnout(counted, in_votes=True)),
+        ]
     outcome = counted.outcome
     if isinstance(outcome, SeatsRecord) and not outcome.withheld:
         rows += [(Phrase("Blank votes"), outcome.blank), (Phrase("Valid votes"), Strong(outcome.votes_cast))]
     yield Table(Phrase("Turnout and votes"), _FIGURES, rows)
     if counted.outcome.withheld:
         yield Paragraph(_why_withheld(reading, counted))
-    elif isinstance(outcome, SeatsRecord):
+        return
+    if counted.is_weighted:
+        yield Paragraph(describe_weighting())
+    if isinstance(outcome, SeatsRecord):
         yield _reconciliation(counted, outcome)
 
 

@@ -19,6 +19,13 @@ ROLES: Final = {
     "trustee": Phrase("Trustee"),
     "technician": Phrase("Technician"),
 }
+ACTORS: Final = {
+    "office": Phrase("the organiser"),
+    "organiser": Phrase("the organiser"),
+    "bureau": Phrase("the bureau"),
+    "service": Phrase("the voting service"),
+    "server": Phrase("the server"),
+}
 MACHINES: Final = {"own": Phrase("their own"), "common": Phrase("the bureau's common machine")}
 METHOD_NAMES: Final = {
     "highest-average": Phrase("by quotient and then by the highest average"),

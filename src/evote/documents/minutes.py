@@ -37,6 +37,7 @@ from evote.documents.outcome_text import (
     describe_list_ties,
     describe_valid_votes,
     describe_verdict,
+    describe_weighting,
 )
 from evote.documents.question_text import (
     contest_name,
@@ -182,11 +183,18 @@ def _contest_row(reading: RecordContents, counted: ContestResult) -> tuple[Cell,
         contest_name(reading.election.manifest, counted.contest.id),
         counted.minutes.registered,
         counted.minutes.voters if stood else "–",
-        turnout(counted) if stood else "–",
+        _turnout_cell(counted) if stood else "–",
         first.outcome.blank if plain and stood else "–",
         first.outcome.votes_cast if plain and stood else "–",
         Phrase("{filled} of {seats}", filled=filled, seats=places) if seats else "–",
     )
+
+
+def _turnout_cell(counted: ContestResult) -> Cell:
+    if not counted.is_weighted:
+        return turnout(counted)
+    people, votes = (Phrase("{text}", text=turnout(counted, in_votes=each)) for each in (False, True))
+    return Lines((people, Phrase("in votes:"), votes))
 
 
 def _question_label(reading: RecordContents, counted: ContestResult, question: Question) -> Phrase | str:
@@ -236,6 +244,8 @@ def _decided_rows(reading: RecordContents) -> Iterator[tuple[Cell, ...]]:
                     *describe_candidate_tie(result.question, result.outcome),
                     *describe_valid_votes(result.question),
                 )
+            if counted.is_weighted and result.question.options:
+                said = (*said, describe_weighting())
             if said:
                 yield _question_label(reading, counted, result.question), Lines(said)
 

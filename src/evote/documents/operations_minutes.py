@@ -29,6 +29,7 @@ from evote.documents.building_blocks import (
 )
 from evote.documents.credential_text import credential_blocks
 from evote.documents.identifier_display_names import (
+    ACTORS,
     CHANGES,
     DESTRUCTIONS,
     OPERATIONS,
@@ -183,7 +184,7 @@ def _log_blocks(reading: RecordContents) -> Iterator[Block]:
             str(event.number),
             DateTime(event.time),
             display_name(operations, event.operation),
-            Phrase("the server") if event.actor == SERVER else event.actor,
+            display_name(ACTORS, event.actor),
             _event_detail(event, reading),
         )
         for event in reading.events

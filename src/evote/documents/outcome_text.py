@@ -14,7 +14,16 @@ from math import ceil
 
 from evote.documents.identifier_display_names import DECISIONS, display_name
 from evote.documents.preference_text import describe_order, describe_row, standings
-from evote.documents.question_text import chooses_proposals, describe_seats, elects_pairs, seats_in_words
+from evote.documents.question_text import (
+    awards_prize,
+    chooses_proposals,
+    describe_none_of_the_above,
+    describe_seats,
+    elects_pairs,
+    fills_seats,
+    fraction_in_words,
+    seats_in_words,
+)
 from evote.manifest import AnswerRule, MostVotesRule, Option, Question, SeatsRule, abstention_options
 from evote.phrases import Joined, Phrase
 from evote.record.tally import QuestionOutcome
@@ -31,7 +40,8 @@ def decision_thresholds(question: Question) -> tuple[Fraction, ...]:
 def quorum_needed(question: Question, registered: int) -> int:
     """Return the fewest votes that reach a question's quorum, or 0 if it has none (SEA-15).
 
-    `registered` is the total weight of the contest's roll, as in `QuestionResult`.
+    `registered` is the total weight of the contest's roll, as in `QuestionResult`. For a quorum of people, give the
+    number of people on the roll, and get a number of people.
     """
     rule = question.result
     return ceil(rule.quorum.fraction * registered) if isinstance(rule, SeatsRule | AnswerRule) else 0
@@ -86,6 +96,9 @@ def describe_verdict(question: Question, outcome: QuestionOutcome, registered: i
         yield Phrase("No candidate stood.")
     elif not outcome.quorum:
         yield _describe_missed_quorum(question, outcome, registered)
+    elif isinstance(question.result, AnswerRule) and not (outcome.blank or any(outcome.votes)):
+        is_motion = motion_result(question, outcome, registered) is not None
+        yield Phrase("Not adopted: nobody voted." if is_motion else "Nothing is decided: nobody voted.")
     elif (motion := motion_result(question, outcome, registered)) is not None:
         yield _describe_motion(motion)
         if (least := majority_of(question, outcome, registered).needed) < motion.needed:
@@ -97,14 +110,25 @@ def describe_verdict(question: Question, outcome: QuestionOutcome, registered: i
         yield _describe_winning_answer(question, outcome, registered)
     elif question.preferential and not outcome.votes_cast:
         yield Phrase("There are no valid votes.")
+    yield from _describe_seats(question, outcome)
+    for option_id in outcome.median:
+        yield Phrase("Median grade: {grade}.", grade=_option(question, option_id).name)
+
+
+def _describe_seats(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
     if question.preferential:
         yield from _describe_chosen(question, outcome)
     elif question.options and question.seats:
         yield from _describe_elected(question, outcome)
-    if outcome.vacant and not chooses_proposals(question):
+    if outcome.vacant and outcome.votes_cast and len(outcome.winners) < len(question.contenders):
+        yield from describe_none_of_the_above(question)
+    if outcome.vacant and fills_seats(question):
         yield describe_vacancies(question, outcome.vacant)
-    for option_id in outcome.median:
-        yield Phrase("Median grade: {grade}.", grade=_option(question, option_id).name)
+
+
+def describe_weighting() -> Phrase:
+    """Return the sentence that goes with the result of a contest in which some voters have several votes."""
+    return Phrase("Votes are weighted: this result counts votes, not people.")
 
 
 def describe_list_ties(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
@@ -113,12 +137,19 @@ def describe_list_ties(question: Question, outcome: QuestionOutcome) -> Iterator
         served = {later.winner for later in outcome.steps[place:]}
         if step.decided_by != "no-effect" and not served.issuperset(step.tied):
             yield Phrase(
-                "Tied for seat {seat}: {tied}. It goes to {list} ({rule}).",
-                seat=step.seat,
+                "{tie}: {tied}. It goes to {list} ({rule}).",
+                tie=_equal_claims(question, step.seat),
                 tied=" / ".join(_option(question, option_id).name for option_id in step.tied),
                 list=_option(question, step.winner).name,
                 rule=display_name(DECISIONS, step.decided_by),
             )
+
+
+def _equal_claims(question: Question, seat: int) -> Phrase:
+    """Say what was equal, since the lists' votes need not be. The two forms are for French ordinals: 1er, 2e."""
+    if isinstance(question.result, SeatsRule) and question.result.method == "largest-remainder":
+        return Phrase("Same remainder for seat {number}", "Same remainder for seat {number}", seat)
+    return Phrase("Same average for seat {number}", "Same average for seat {number}", seat)
 
 
 def describe_candidate_tie(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
@@ -131,7 +162,7 @@ def describe_candidate_tie(question: Question, outcome: QuestionOutcome) -> Iter
 
 def describe_tied(question: Question, names: Phrase | str) -> Phrase:
     """Return a sentence that names the tied options of which only some can win."""
-    if chooses_proposals(question):
+    if chooses_proposals(question) or awards_prize(question):
         return Phrase("Tied, and not all can be chosen: {tied}.", tied=names)
     return Phrase("Tied for the last seats: {tied}.", tied=names)
 
@@ -156,6 +187,11 @@ def _needed(number: int) -> Phrase:
 
 
 def _describe_missed_quorum(question: Question, outcome: QuestionOutcome, registered: int) -> Phrase:
+    if isinstance(question.result, AnswerRule) and question.quorum_counts_people:
+        return Phrase(
+            "Nothing is decided, as the quorum is not reached: those who voted do not make up {part} of the electors.",
+            part=fraction_in_words(question.result.quorum.fraction),
+        )
     needed = quorum_needed(question, registered)
     if isinstance(question.result, SeatsRule):
         valid = Phrase("{number} valid vote", "{number} valid votes", outcome.votes_cast)
@@ -168,6 +204,8 @@ def _describe_missed_quorum(question: Question, outcome: QuestionOutcome, regist
 
 
 def _describe_motion(motion: MotionResult) -> Phrase:
+    if not (motion.votes_for or motion.votes_against):
+        return Phrase("Not adopted: nobody voted for or against.")
     parts = [Phrase("{yes} for, {no} against", yes=motion.votes_for, no=motion.votes_against)]
     if motion.abstentions:
         parts.append(Phrase("{number} abstention", "{number} abstentions", motion.abstentions))
@@ -213,8 +251,16 @@ def _describe_elected(question: Question, outcome: QuestionOutcome) -> Iterator[
 
 
 def _describe_chosen(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
-    """Name the winners of a ranking or judgment, where people may stand beside "None of the above"."""
+    """Name the winners of a ranking or judgment, where people may stand beside proposals."""
     winners = [_option(question, option_id) for option_id in outcome.winners]
+    if awards_prize(question):
+        names = ", ".join(map(_candidate_names, winners))
+        yield (
+            Phrase("Prizewinner: {names}.", "Prizewinners: {names}.", len(winners), names=names)
+            if winners
+            else Phrase("The prize is not awarded.")
+        )
+        return
     if not winners:
         yield Phrase("No option is chosen." if chooses_proposals(question) else "Nobody is elected.")
     if people := [_candidate_names(option) for option in winners if option.candidates]:

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import pairwise, product
 
-from evote.documents.question_text import join_sentences
+from evote.documents.question_text import chooses_proposals, join_sentences
 from evote.manifest import Option, Question, RankingRule
 from evote.phrases import Joined, Phrase
 from evote.record.tally import QuestionOutcome
@@ -87,11 +87,17 @@ def describe_table(question: Question) -> Phrase:
     """Say how to read a ranking's pairwise table, or the chart of a judgment's merit profiles."""
     if question.ranked:
         return Phrase(
-            "Each figure is the number of voters who ranked the option of its row above that of its column. It is "
+            "Each figure is the number of voters who ranked the candidate of its row above that of its column. It is "
+            "bold if the row beats the column. Candidates are numbered as on the ballot."
+            if not chooses_proposals(question)
+            else "Each figure is the number of voters who ranked the option of its row above that of its column. It is "
             "bold if the row beats the column. Options are numbered as on the ballot."
         )
     return Phrase(
-        "Each bar shows an option's grades, from the best on the left to the worst. The 50% line crosses the "
+        "Each bar shows a candidate's grades, from the best on the left to the worst. The 50% line crosses the "
+        "majority grade; if it falls between two grades, the worse one counts."
+        if not chooses_proposals(question)
+        else "Each bar shows an option's grades, from the best on the left to the worst. The 50% line crosses the "
         "majority grade; if it falls between two grades, the worse one counts."
     )
 
@@ -132,6 +138,10 @@ def describe_order(question: Question, outcome: QuestionOutcome) -> Iterator[Phr
         yield Phrase("The order follows the strongest chains of wins, not the number of wins.")
 
 
+def _are_people(order: Sequence[Standing]) -> bool:
+    return any(standing.option.candidates for standing in order)
+
+
 def _comparison(first: Standing, second: Standing) -> Phrase:
     """Say which of two options beats the other, with the votes."""
     if first.index in second.beats:
@@ -151,9 +161,18 @@ def _comparison(first: Standing, second: Standing) -> Phrase:
 def _describe_first(order: Sequence[Standing], beats_all: Standing | None) -> Iterator[Phrase]:
     first, *others = order
     if beats_all is None:
-        yield Phrase("No option beats every other head to head.")
+        yield Phrase(
+            "No candidate beats every other head to head."
+            if _are_people(order)
+            else "No option beats every other head to head."
+        )
     else:
-        yield Phrase("{name} beats every other option head to head.", name=beats_all.option.name)
+        yield Phrase(
+            "{name} beats every other candidate head to head."
+            if _are_people(order)
+            else "{name} beats every other option head to head.",
+            name=beats_all.option.name,
+        )
     if beats_all is first:
         return
     if beats_all is not None and first.points != beats_all.points:
@@ -177,11 +196,17 @@ def _describe_winners(order: Sequence[Standing]) -> Iterator[Phrase]:
     for winner, loser in product(reversed(winners), losers):
         if loser.index not in winner.beats:
             yield Phrase(
-                "Not every winner beats all the options that did not win: for example, {result}.",
+                "Not every winner beats all the candidates who did not win: for example, {result}."
+                if _are_people(order)
+                else "Not every winner beats all the options that did not win: for example, {result}.",
                 result=_comparison(winner, loser),
             )
             return
-    yield Phrase("Every winner beats all the options that did not win.")
+    yield Phrase(
+        "Every winner beats all the candidates who did not win."
+        if _are_people(order)
+        else "Every winner beats all the options that did not win."
+    )
 
 
 def _describe_cycle(cycle: Sequence[Standing], first: Standing) -> Iterator[Phrase]:
@@ -190,6 +215,8 @@ def _describe_cycle(cycle: Sequence[Standing], first: Standing) -> Iterator[Phra
     yield Phrase(
         "The preferences form a cycle, so no order can agree with all of these wins:"
         if first in cycle
+        else "Among the other candidates, the preferences form a cycle, so no order can agree with all of these wins:"
+        if _are_people(cycle)
         else "Among the other options, the preferences form a cycle, so no order can agree with all of these wins:"
     )
     for step, pair in enumerate(pairwise([*cycle, cycle[0]]), 1):
@@ -217,12 +244,19 @@ def _describe_equal_grades(scale: Sequence[str], order: Sequence[Standing]) -> I
     separated = [(first, second) for first, second in pairs if first.row != second.row]
     if separated:
         yield Phrase(
-            "Where two options have the same majority grade, one vote of that grade is set aside from each and their "
-            "majority grades are found again, until they differ."
+            "Where two candidates have the same majority grade, one vote of that grade is set aside from each and "
+            "their majority grades are found again, until they differ."
+            if _are_people(order)
+            else "Where two options have the same majority grade, one vote of that grade is set aside from each and "
+            "their majority grades are found again, until they differ."
         )
     yield from (_describe_separation(scale, first, second) for first, second in separated if first.wins)
     if len(separated) < len(pairs):
-        yield Phrase("Options with exactly the same grades share a rank.")
+        yield Phrase(
+            "Candidates with exactly the same grades share a rank."
+            if _are_people(order)
+            else "Options with exactly the same grades share a rank."
+        )
 
 
 def _describe_separation(scale: Sequence[str], first: Standing, second: Standing) -> Phrase:

@@ -33,7 +33,6 @@ from evote.documents.outcome_text import (
     describe_tied,
     describe_valid_votes,
     describe_verdict,
-    quorum_needed,
     valid_votes_label,
     winning_options,
 )
@@ -51,6 +50,10 @@ from evote.record import paths
 from evote.seats.majority_and_motion_results import abstention_votes, majority_of
 
 _OTHER_BASES: Final = {"voters": Phrase("% of the voters"), "registered": Phrase("% of the electorate")}
+_WEIGHTED_BASES: Final = {
+    "voters": Phrase("% of the voters' votes"),
+    "registered": Phrase("% of the electorate's votes"),
+}
 
 
 def text_blocks(question: Question) -> Iterator[Block]:
@@ -72,7 +75,7 @@ def question_blocks(result: QuestionResult, *, weighted: bool) -> Iterator[Block
     yield from text_blocks(result.question)
     question = result.question
     if rules := [
-        *describe_winning_rule(question),
+        *describe_winning_rule(question, weighted=weighted),
         *describe_tie_rule(question),
         *describe_valid_votes(question),
     ]:
@@ -83,7 +86,7 @@ def question_blocks(result: QuestionResult, *, weighted: bool) -> Iterator[Block
         if not result.outcome.quorum:
             yield prose("The quorum is not reached: no seats are allocated.")
         return
-    yield from preference_blocks(result) if question.preferential else _vote_blocks(result)
+    yield from preference_blocks(result) if question.preferential else _vote_blocks(result, weighted=weighted)
     if result.outcome.tied:
         tied = comma_separated([result.name_of(option) for option in result.outcome.tied])
         yield Paragraph(describe_tied(question, tied))
@@ -100,10 +103,11 @@ def _threshold_rows(result: QuestionResult, *, weighted: bool) -> Iterator[tuple
     question, outcome = result.question, result.outcome
     rule, apart = question.result, abstention_votes(question, outcome.votes)
     base = rule.of if isinstance(rule, AnswerRule | MostVotesRule) and result.needed else ""
-    quorum = quorum_needed(question, result.registered)
-    if quorum or base == "registered":
+    of_people = result.quorum and weighted and question.quorum_counts_people
+    of_votes = result.quorum and not of_people
+    if of_votes or base == "registered":
         yield Phrase("Votes of the electorate" if weighted else "Registered voters"), result.registered
-    if base == "voters" or (quorum and isinstance(rule, AnswerRule)):
+    if base == "voters" or (of_votes and isinstance(rule, AnswerRule)):
         label = Phrase("Votes of those who voted" if weighted else "Voters")
         yield label, outcome.blank + apart + outcome.votes_cast
     if question.blank:
@@ -111,20 +115,25 @@ def _threshold_rows(result: QuestionResult, *, weighted: bool) -> Iterator[tuple
     if question.abstentions:
         yield Phrase("Abstentions"), apart
     yield valid_votes_label(question), Strong(outcome.votes_cast)
-    if quorum:
-        yield Phrase("Needed for the quorum"), quorum
+    if of_people:
+        yield Phrase("Registered voters"), result.electors
+        yield Phrase("Voters"), result.ballots
+    if result.quorum:
+        yield Phrase("Voters needed for the quorum" if of_people else "Needed for the quorum"), result.quorum
         yield Phrase("Quorum reached"), Phrase("yes") if outcome.quorum else Phrase("no")
     if result.needed:
         yield Phrase("Needed for the majority"), result.needed
 
 
-def _vote_blocks(result: QuestionResult) -> Iterator[Block]:
+def _vote_blocks(result: QuestionResult, *, weighted: bool) -> Iterator[Block]:
     question, outcome, total = result.question, result.outcome, result.outcome.votes_cast
     rule, limits = question.result, decision_thresholds(question)
     grades = isinstance(rule, CountsRule) and rule.grades
     # A share of the valid votes alone would look like a majority that was not reached.
     other = (
-        _OTHER_BASES.get(rule.of) if isinstance(rule, AnswerRule | MostVotesRule) and result.needed else None
+        (_WEIGHTED_BASES if weighted else _OTHER_BASES).get(rule.of)
+        if isinstance(rule, AnswerRule | MostVotesRule) and result.needed
+        else None
     )
     base = majority_of(question, outcome, result.registered).base
     rows: list[tuple[Cell, ...]] = []

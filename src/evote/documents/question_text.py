@@ -6,6 +6,7 @@ Spec: DOC-5, DOC-8
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 from fractions import Fraction
 from typing import Final
@@ -17,6 +18,7 @@ from evote.documents.identifier_display_names import (
     comma_separated,
     display_name,
 )
+from evote.encoding import plain_words
 from evote.manifest import (
     AnswerRule,
     Candidate,
@@ -48,6 +50,20 @@ _BASES: Final = {
     "voters": Phrase("of all who vote, including blank votes and abstentions"),
     "registered": Phrase("of the electorate"),
 }
+_WEIGHTED_BASES: Final = _BASES | {
+    "voters": Phrase("of the votes of all who vote, including blank votes and abstentions"),
+    "registered": Phrase("of the electorate's votes"),
+}
+_RESERVED_SEAT_RULES: Final = {
+    "oldest-candidate": Phrase(
+        "If several lists could fill a reserved seat, the oldest of their candidates takes it (Cass. soc. "
+        "14 December 2015, 14-26.992)."
+    ),
+    "most-votes": Phrase(
+        "If several lists could fill a reserved seat, their candidate with the most votes takes it."
+    ),
+}
+_PRIZE: Final = re.compile(r"(grand )?(prix|trophee)( .*)?|(\w+ ){0,2}(prize|award)( \d+)?")
 
 
 def join_sentences(sentences: Iterable[Phrase]) -> Phrase:
@@ -109,7 +125,7 @@ def seats_in_words(number: int) -> Phrase:
 
 def elects_pairs(question: Question) -> bool:
     """Tell whether the candidates of a question stand in pairs, so that each seat goes to two people."""
-    sizes = {len(option.candidates) for option in question.options}
+    sizes = {len(option.candidates) for option in question.contenders}
     return isinstance(question.result, MostVotesRule) and sizes == {2}
 
 
@@ -118,9 +134,15 @@ def chooses_proposals(question: Question) -> bool:
     return question.preferential and not any(option.candidates for option in question.options)
 
 
+def awards_prize(question: Question) -> bool:
+    """Tell whether people are ranked or graded for a prize, as a title like «Prix du jury» says. Only words change."""
+    is_prize = bool(_PRIZE.fullmatch(" ".join(plain_words(question.title))))
+    return is_prize and question.preferential and not chooses_proposals(question)
+
+
 def fills_seats(question: Question) -> bool:
     """Tell whether a question elects people."""
-    return bool(question.seats) and not chooses_proposals(question)
+    return bool(question.seats) and not (chooses_proposals(question) or awards_prize(question))
 
 
 def describe_seats(question: Question, number: int | None = None) -> Phrase:
@@ -130,6 +152,8 @@ def describe_seats(question: Question, number: int | None = None) -> Phrase:
         return Phrase("{number} pair", "{number} pairs", number)
     if chooses_proposals(question):
         return Phrase("{number} option to be chosen", "{number} options to be chosen", number)
+    if awards_prize(question):
+        return Phrase("{number} prizewinner", "{number} prizewinners", number)
     return seats_in_words(number)
 
 
@@ -172,11 +196,15 @@ def how_to_vote(question: Question) -> Phrase:
         return describe_no_candidates()
     if question.ranked:
         return Phrase(
-            "Rank the options, or vote blank. Equal ranks are allowed, and unranked options come last."
+            "Rank the candidates, or vote blank. Equal ranks are allowed, and unranked candidates come last."
+            if not chooses_proposals(question)
+            else "Rank the options, or vote blank. Equal ranks are allowed, and unranked options come last."
         )
     if question.scale:
         return Phrase(
-            "Give each option a grade, or vote blank. An option without a grade gets the lowest: {grade}.",
+            "Give each candidate a grade, or vote blank. A candidate without a grade gets the lowest: {grade}."
+            if not chooses_proposals(question)
+            else "Give each option a grade, or vote blank. An option without a grade gets the lowest: {grade}.",
             grade=question.scale[-1],
         )
     if question.strike:
@@ -198,7 +226,7 @@ def candidate_label(candidate: Candidate) -> str:
 
 
 def describe_reservations(question: Question) -> Iterator[Phrase]:
-    """Yield a sentence for each category of staff for which seats are reserved."""
+    """Yield a sentence for each category of staff for which seats are reserved, and one on who takes them."""
     for category, seats in question.reserved.items():
         yield Phrase(
             "{number} seat is reserved for the category '{category}'.",
@@ -206,15 +234,31 @@ def describe_reservations(question: Question) -> Iterator[Phrase]:
             seats,
             category=category,
         )
+    if question.reserved_to:
+        yield _RESERVED_SEAT_RULES[question.reserved_to]
 
 
-def describe_winning_rule(question: Question) -> Iterator[Phrase]:
-    """Yield sentences for voters on a question's seats, quorum and required majority."""
+def describe_none_of_the_above(question: Question) -> Iterator[Phrase]:
+    """Yield a sentence on what "None of the above" does, if the question has it (SEA-24)."""
+    for option in question.options:
+        if option.id == question.none_of_the_above:
+            yield Phrase("Only those who come ahead of '{name}' can win.", name=option.name)
+
+
+def describe_winning_rule(question: Question, *, weighted: bool = False) -> Iterator[Phrase]:
+    """Yield sentences for voters on a question's seats, quorum and required majority.
+
+    `weighted` says that some voters have several votes, so that votes and people must be told apart.
+    """
     rule = question.result
     if elects_pairs(question):
         yield Phrase("{number} pair is to be elected.", "{number} pairs are to be elected.", question.seats)
     elif chooses_proposals(question):
         yield Phrase("{number} option is to be chosen.", "{number} options are to be chosen.", question.seats)
+    elif awards_prize(question):
+        yield Phrase(
+            "{number} prizewinner is to be chosen.", "{number} prizewinners are to be chosen.", question.seats
+        )
     elif question.seats:
         yield Phrase("{number} seat is to be filled.", "{number} seats are to be filled.", question.seats)
     yield from describe_reservations(question)
@@ -222,37 +266,57 @@ def describe_winning_rule(question: Question) -> Iterator[Phrase]:
         return
     if isinstance(rule, MostVotesRule):
         yield Phrase("Those with the most votes are elected.")
-    if isinstance(rule, SeatsRule) and rule.quorum.numerator:
-        yield Phrase(
-            "Quorum: the valid votes must reach {part} of the electorate.",
-            part=fraction_in_words(rule.quorum.fraction),
+    if isinstance(rule, SeatsRule | AnswerRule) and rule.quorum.numerator:
+        yield _quorum(rule, weighted=weighted)
+    yield from _method(question, weighted=weighted)
+    yield from describe_none_of_the_above(question)
+
+
+def _quorum(rule: SeatsRule | AnswerRule, *, weighted: bool) -> Phrase:
+    part, base = (
+        fraction_in_words(rule.quorum.fraction),
+        (_WEIGHTED_BASES if weighted else _BASES)["registered"],
+    )
+    if isinstance(rule, SeatsRule):
+        return Phrase("Quorum: the valid votes must reach {part} {base}.", part=part, base=base)
+    if rule.quorum_of == "people":
+        return Phrase(
+            "Quorum: those who vote, even blank, must make up {part} of the electors, whatever their number of votes.",
+            part=part,
         )
-    if isinstance(rule, AnswerRule) and rule.quorum.numerator:
-        yield Phrase(
-            "Quorum: turnout, including blank votes, must reach {part} of the electorate.",
-            part=fraction_in_words(rule.quorum.fraction),
-        )
+    return Phrase("Quorum: turnout, including blank votes, must reach {part} {base}.", part=part, base=base)
+
+
+def _method(question: Question, *, weighted: bool) -> Iterator[Phrase]:
+    rule, of_people = question.result, not chooses_proposals(question)
     if isinstance(rule, MostVotesRule | AnswerRule):
-        yield from _majority(question, rule)
+        yield from _majority(question, rule, weighted=weighted)
     elif isinstance(rule, RankingRule) and rule.method == "schulze":
         yield Phrase(
-            "Schulze method: the options are compared in pairs, and one that beats all others comes first."
+            "Schulze method: the candidates are compared in pairs, and one who beats all others comes first."
+            if of_people
+            else "Schulze method: the options are compared in pairs, and one that beats all others comes first."
         )
     elif isinstance(rule, RankingRule):
         yield Phrase(
-            "Borda count: on each ballot, an option gets one point for every option ranked below it."
+            "Borda count: on each ballot, a candidate gets one point for every candidate ranked below them."
+            if of_people
+            else "Borda count: on each ballot, an option gets one point for every option ranked below it."
         )
     elif question.scale:
         yield Phrase(
-            "Majority judgment: the options are ordered by their majority grade, the best grade that more than half "
+            "Majority judgment: the candidates are ordered by their majority grade, the best grade that more than half "
             "of the valid votes reach."
+            if of_people
+            else "Majority judgment: the options are ordered by their majority grade, the best grade that more than "
+            "half of the valid votes reach."
         )
     elif not isinstance(rule, SeatsRule) and rule.grades:
         yield Phrase("The result is the median: the best grade that more than half of the valid votes reach.")
 
 
-def _majority(question: Question, rule: MostVotesRule | AnswerRule) -> Iterator[Phrase]:
-    part, base = rule.majority.fraction, _BASES[rule.of]
+def _majority(question: Question, rule: MostVotesRule | AnswerRule, *, weighted: bool) -> Iterator[Phrase]:
+    part, base = rule.majority.fraction, (_WEIGHTED_BASES if weighted else _BASES)[rule.of]
     if part == HALF.fraction:
         yield Phrase("The majority required is more than half {base}.", base=base)
     elif part == 1:
@@ -267,12 +331,12 @@ def _majority(question: Question, rule: MostVotesRule | AnswerRule) -> Iterator[
         yield Phrase("Abstentions are not valid votes.")
 
 
-def describe_question(question: Question) -> Iterator[Phrase]:
+def describe_question(question: Question, *, weighted: bool = False) -> Iterator[Phrase]:
     """Yield a question's voting instruction, winning rule and strike-out rule, or its grades and tie rule."""
     yield how_to_vote(question)
     if question.scale:
         yield Phrase("Grades, best first: {grades}.", grades=Joined("; ", question.scale))
-    yield from describe_winning_rule(question)
+    yield from describe_winning_rule(question, weighted=weighted)
     yield from describe_strike_out_rule(question)
     if question.preferential:
         yield from describe_tie_rule(question)

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from evote.board.operations_journal import read_chain
 from evote.board.record_folder import RecordFolder, fallback_count_folder
-from evote.documents.outcome_text import votes_to_win
+from evote.documents.outcome_text import quorum_needed, votes_to_win
 from evote.errors import StateError
 from evote.manifest import AnyContest, Drawing, Option, Question, SeatsRule
 from evote.manifest.ballot_encoding_plan import QuestionCount
@@ -36,12 +36,15 @@ class QuestionResult:
     Attributes:
         drawing: The drawing of lots that broke a tie, if any.
         registered: The total weight of the contest's roll; without weights, the number of registered voters.
+        ballots: How many people voted, of the `electors` on the roll.
     """
 
     question: Question
     outcome: QuestionOutcome
     drawing: Drawing | None
     registered: int
+    ballots: int = 0
+    electors: int = 0
 
     @property
     def lists(self) -> tuple[tuple[Option, ListOutcome], ...]:
@@ -96,6 +99,13 @@ class QuestionResult:
         return option not in self.question.abstentions
 
     @property
+    def quorum(self) -> int:
+        """The fewest votes, or people if the rule counts them, that reach the quorum; 0 if there is none (SEA-15)."""
+        return quorum_needed(
+            self.question, self.electors if self.question.quorum_counts_people else self.registered
+        )
+
+    @property
     def needed(self) -> int:
         """The fewest votes that reach the required majority; 0 if none is required (SEA-16)."""
         return votes_to_win(self.question, self.outcome, self.registered)
@@ -122,6 +132,11 @@ class ContestResult:
         return self.minutes.outcome
 
     @property
+    def is_weighted(self) -> bool:
+        """Whether some voter has more than one vote."""
+        return self.registered > self.minutes.registered
+
+    @property
     def is_withheld(self) -> bool:
         """Whether the contest had candidates, but too few ballots to be decrypted."""
         return self.outcome.withheld and self.contest.has_candidates
@@ -131,7 +146,14 @@ class ContestResult:
         """The result of each of the contest's questions, in ballot order; a vote for lists is one question."""
         both = zip(self.contest.by_name.items(), self.outcome.questions, strict=True)
         return tuple(
-            QuestionResult(question, outcome, self.drawings.get(name), self.registered)
+            QuestionResult(
+                question,
+                outcome,
+                self.drawings.get(name),
+                self.registered,
+                self.minutes.voters,
+                self.minutes.registered,
+            )
             for (name, question), outcome in both
         )
 

@@ -20,6 +20,7 @@ from evote.documents.outcome_text import (
     describe_candidate_tie,
     describe_valid_votes,
     describe_verdict,
+    describe_weighting,
     winning_options,
 )
 from evote.documents.preference_text import describe_order, describe_row, standings
@@ -121,6 +122,8 @@ def _contest_fields(counted: ContestResult) -> dict[str, Any]:
         "registered": minutes.registered,
         "voters": minutes.voters,
     }
+    if counted.is_weighted:
+        head |= {"registered_weight": counted.registered, "voters_weight": minutes.weight}
     if isinstance(counted.contest, Contest):
         return head | _vote_fields(counted.questions[0])
     opened = not counted.outcome.withheld
@@ -251,6 +254,8 @@ def _contest_rows(reading: RecordContents, counted: ContestResult) -> Iterator[_
     head |= {"registered": counted.minutes.registered, "voters": counted.minutes.voters}
     mandates = list(describe_mandates(reading.election.manifest, reading.outcomes, contest.id))
     mandates += describe_second_round(reading.election.manifest)
+    if counted.is_weighted:
+        mandates.append(describe_weighting())
     for result in counted.questions:
         question = result.question
         head["question"] = "" if question.title == contest.title else question.title

@@ -12,7 +12,7 @@ from evote.board.record_folder import RecordFolder
 from evote.documents.building_blocks import mode_cautions
 from evote.documents.bureau_members_text import describe_members
 from evote.documents.credential_text import describe_credentials
-from evote.documents.outcome_text import describe_outcome
+from evote.documents.outcome_text import describe_outcome, describe_weighting
 from evote.documents.proxy_text import describe_proxies
 from evote.documents.question_text import (
     contest_name,
@@ -134,7 +134,10 @@ def _describe_seal(act: Seal, election: PublicElection, circle: CircleRecord | N
         if isinstance(asked, QuestionContest):
             name, voters = contest_name(manifest, asked.id), manifest.voters_of(asked.id)
             yield Phrase("{contest}; voters on the roll: {voters}.", contest=name, voters=voters)
-            yield from (Phrase("  {line}", line=line) for line in describe_questions(asked))
+            yield from (
+                Phrase("  {line}", line=line)
+                for line in describe_questions(asked, weighted=manifest.is_weighted(asked.id))
+            )
     yield from describe_warnings(namesake_warnings(manifest.questions))
     yield from describe_minimum(manifest)
     yield describe_credentials(manifest)
@@ -217,7 +220,7 @@ def group_by_lists(contests: Iterable[AnyContest]) -> Iterator[tuple[list[Contes
         yield found, lines
 
 
-def describe_questions(contest: QuestionContest) -> Iterator[Phrase]:
+def describe_questions(contest: QuestionContest, *, weighted: bool = False) -> Iterator[Phrase]:
     """Yield lines that describe each question of a contest: its title, text, voting rules and options."""
     for question in contest.questions:
         if question.title != contest.title:
@@ -225,7 +228,7 @@ def describe_questions(contest: QuestionContest) -> Iterator[Phrase]:
         yield from (Phrase("  {line}", line=paragraph) for paragraph in question.details or ())
         if question.attachment:
             yield Phrase("  {line}", line=Phrase("Attached text: {file}", file=question.attachment.file))
-        yield Phrase("  {line}", line=join_sentences(describe_question(question)))
+        yield Phrase("  {line}", line=join_sentences(describe_question(question, weighted=weighted)))
         for place, option in enumerate(question.options, 1):
             yield Phrase("  {place}. {option}", place=place, option=option_label(option))
             yield from (Phrase("    {lists}", lists=split) for split in describe_joint_list(option))
@@ -324,6 +327,11 @@ def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordF
             yield from _describe_seats(name, counted, outcome)
         else:
             yield from _describe_answers(name, counted)
+        if counted.is_weighted and not counted.outcome.withheld:
+            in_votes = Phrase(
+                "Turnout in votes: {cast} of {all}.", cast=counted.minutes.weight, all=counted.registered
+            )
+            yield Phrase("    {lists}", lists=join_sentences([describe_weighting(), in_votes]))
         for sentence in describe_mandates(election.manifest, outcomes, counted.contest.id):
             yield Phrase("    {lists}", lists=sentence)
     yield from describe_drawings(

@@ -119,15 +119,16 @@ def describe_double_mandates(
 
 
 def describe_mandates(
-    election: Election, outcomes: Mapping[str, AnyOutcome], contest_id: str
+    election: Election, outcomes: Mapping[str, AnyOutcome], contest_id: str, *, ties: bool = True
 ) -> Iterator[Phrase]:
     """Yield notes on a contest's seats: ties, skipped substitutes, reserved seats, and people elected twice.
 
-    `outcomes` has the outcomes, by contest id, of this contest and of the others in its college.
+    `outcomes` has the outcomes, by contest id, of this contest and of the others in its college. Without `ties`,
+    the caller shows those itself.
     """
     contest, outcome = election.contest(contest_id), outcomes[contest_id]
     for question, counted in zip(contest.questions, outcome.questions, strict=True):
-        for tie in describe_list_ties(question, counted):
+        for tie in describe_list_ties(question, counted) if ties else ():
             several = len(contest.questions) > 1
             yield Phrase("{name}: {detail}", name=question.title, detail=tie) if several else tie
     yield from describe_seat_changes(contest, outcomes)

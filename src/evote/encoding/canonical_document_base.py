@@ -164,7 +164,7 @@ class Part(BaseModel):
         frozen=True, extra="forbid", strict=True, hide_input_in_errors=True, defer_build=_BUILDS_LATE
     )
     optional: ClassVar[frozenset[str]] = frozenset()
-    """The fields of version 3. Each is None, and is left out of the encoding, unless it is used."""
+    """The fields of versions 3 and 4. Each is None, and is left out of the encoding, unless it is used."""
 
     def __init__(self, /, **fields: Any) -> None:
         with suppress(ValidationError):

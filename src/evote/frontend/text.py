@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING
 from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
+    from evote.documents.outcome_text import describe_weighting
+    from evote.documents.question_text import awards_prize, fills_seats
     from evote.documents import (
         COLLEGE_FIELDS, EMPLOYER_FIELDS, MAX_CHART_SEATS, ContestResult, CouncilDetails, DetailField,
         ProfileSegment, QuestionResult, SeatLayout, Standing, audience_title, chooses_proposals, contest_name,
@@ -30,15 +32,15 @@ if TYPE_CHECKING:
 __all__ = [
     "COLLEGE_FIELDS", "EMPLOYER_FIELDS", "LANGUAGES", "MAX_CHART_SEATS", "ContestResult", "CouncilDetails",
     "DetailField", "Language", "Notices", "Phrase", "ProfileSegment", "QuestionResult", "SeatLayout", "Standing",
-    "audience_title", "chooses_proposals", "collect_notices", "contest_name", "council_contests",
+    "audience_title", "awards_prize", "chooses_proposals", "collect_notices", "contest_name", "council_contests",
     "decision_thresholds", "decode_text", "decode_text_file", "describe_affiliation", "describe_audience_basis",
     "describe_candidate_tie", "describe_error", "describe_list_ties", "describe_mandates", "describe_no_candidates",
     "describe_order", "describe_proxies", "describe_quorum", "describe_seats", "describe_strike_out_rule",
-    "describe_table", "describe_valid_votes", "describe_verdict", "describe_winning_rule", "display_zone",
-    "is_visible", "join_sentences", "language_of_locale", "lay_out_profile", "lay_out_seats", "missing_fonts",
-    "name_key", "notice", "percent_in_words", "plain_words", "printable", "quorum_needed", "read_contest_result",
-    "render_candidate_lists", "render_documents", "role_name", "rounded_percent", "standings",
-    "strip_invisible_marks", "translate", "translate_event_detail", "using_zone", "valid_votes_label",
-    "winning_options", "zone_by_name", "zone_in_words",
+    "describe_table", "describe_valid_votes", "describe_verdict", "describe_weighting", "describe_winning_rule",
+    "display_zone", "fills_seats", "is_visible", "join_sentences", "language_of_locale", "lay_out_profile",
+    "lay_out_seats", "missing_fonts", "name_key", "notice", "percent_in_words", "plain_words", "printable",
+    "quorum_needed", "read_contest_result", "render_candidate_lists", "render_documents", "role_name",
+    "rounded_percent", "standings", "strip_invisible_marks", "translate", "translate_event_detail", "using_zone",
+    "valid_votes_label", "winning_options", "zone_by_name", "zone_in_words",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -15,6 +15,7 @@ from evote.errors import ParameterError
 from evote.manifest.ballot_options import Candidate, Option
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.model import Election, Mode
+from evote.manifest.none_of_the_above_names import means_none_of_the_above
 from evote.manifest.questions import MostVotesRule, Question, SeatsRule
 from evote.manifest.templates import invent_candidates
 from evote.phrases import Phrase
@@ -67,6 +68,27 @@ def namesake_warnings(questions: Mapping[str, Question]) -> Iterator[Phrase]:
                         second=option.name,
                     )
                 seen[words] = option.name
+
+
+def undeclared_none_of_the_above(question: Question) -> list[Option]:
+    """Return the options that read like "None of the above", but can win a seat like any other."""
+    return [
+        option for option in question.contenders if question.seats and means_none_of_the_above(option.name)
+    ]
+
+
+def none_of_the_above_warnings(questions: Mapping[str, Question]) -> Iterator[Phrase]:
+    """Yield a warning for each "None of the above" that can win a seat; `questions` is keyed by name."""
+    for name, question in questions.items():
+        for option in undeclared_none_of_the_above(question):
+            yield Phrase(
+                "In {contest}, '{name}' would win seats like any other list; remove it if it is meant to reject all "
+                "lists, which is what the blank vote is for"
+                if isinstance(question.result, SeatsRule)
+                else "In {contest}, '{name}' is not set to mean 'None of the above', so it can win like the others",
+                contest=name,
+                name=option.name,
+            )
 
 
 def is_invented(candidate: Candidate) -> bool:
@@ -143,6 +165,8 @@ def with_options(question: Question, options: tuple[Option, ...]) -> Question:
     most = min(most, max(1, len(options)))
     least = min(question.least, most)
     blank = question.blank or (least > 0 and least >= len(options))
+    if question.none_of_the_above not in (option.id for option in options):
+        question = question.with_none_of_the_above(None)
     return question.replace(options=options, drawing=(), least=least, most=most, blank=blank)
 
 

@@ -6,6 +6,8 @@ Spec: MAN-18
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.model import Draft, Election
 from evote.manifest.motion_answer_recognition import abstention_options
@@ -13,18 +15,23 @@ from evote.manifest.questions import Question
 from evote.manifest.substitute_contest_pairing import candidates_in_both, spelling_variants
 
 
-def complete_draft(draft: Draft) -> Draft:
+def complete_draft(draft: Draft, *, sealed: Election | None = None) -> Draft:
     """Return the draft election with its implied counting rules made explicit, as it will be sealed.
 
     Empty ballots become blank votes where they would raise a majority. An answer called abstention is declared as
-    one. Contests of full members and of substitutes are paired if somebody stands in both.
+    one. Contests of full members and of substitutes are paired if somebody stands in both. A reserved seat goes to
+    the oldest candidate, unless the draft says otherwise.
+
+    Args:
+        sealed: The manifest with which this draft was sealed before. Seats that it reserves keep their rule.
 
     Raises:
         ParameterError: A name is spelled in two ways in a pair (MAN-18).
 
     Spec: MAN-18
     """
-    contests = {contest.id: _complete_contest(contest) for contest in draft.contests}
+    earlier = sealed.questions if sealed else {}
+    contests = {contest.id: _complete_contest(contest, earlier) for contest in draft.contests}
     for substitutes_id, full_id in draft.pairs.items():
         full, substitutes = draft.contest(full_id), contests[substitutes_id]
         for spelling, other in spelling_variants(full, substitutes):
@@ -42,19 +49,26 @@ def complete_draft(draft: Draft) -> Draft:
     return draft.replace(contests=list(contests.values()))
 
 
-def _complete_contest(contest: AnyContest) -> AnyContest:
+def _complete_contest(contest: AnyContest, earlier: Mapping[str, Question]) -> AnyContest:
     """Make the implied counting rules of a contest's questions explicit; return a list contest unchanged."""
     if not isinstance(contest, QuestionContest):
         return contest
-    return contest.replace(questions=list(map(_complete_question, contest.questions)))
+    return contest.replace(
+        questions=[
+            _complete_question(question, earlier.get(name)) for name, question in contest.by_name.items()
+        ]
+    )
 
 
-def _complete_question(question: Question) -> Question:
+def _complete_question(question: Question, sealed: Question | None) -> Question:
     """Make a question's implied counting rules explicit before the election is sealed.
 
     Ballots without a mark become blank votes where they would otherwise raise the majority needed, and options named as
     abstentions are declared as such.
     """
+    keeps_earlier_rule = sealed is not None and sealed.reserved and not sealed.reserved_to
+    if question.reserved and not (question.reserved_to or keeps_earlier_rule):
+        return question.replace(result=question.result.replace(reserved_to="oldest-candidate"))
     if question.empty_ballots_raise_majority:
         return question.replace(least=1, blank=True)
     found = abstention_options(question)
@@ -70,6 +84,8 @@ def format_version(election: Election) -> int:
 
     Spec: MAN-18
     """
+    if election.needs_version_4:
+        return 4
     questions = election.questions.values()
     newer = any(question.shared_affiliations or question.minority_wins for question in questions)
     return 3 if newer or election.needs_version_3 else 2

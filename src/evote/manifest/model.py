@@ -133,7 +133,7 @@ class Election(Document):
     max_bytes: ClassVar[int] = 16 << 20
     optional: ClassVar[frozenset[str]] = frozenset({"issuer", "proxy_limit"})
 
-    version: Literal[1, 2, 3] = 1
+    version: Literal[1, 2, 3, 4] = 1
     mode: Mode
     parameters: str
     origin: Origin
@@ -203,6 +203,21 @@ class Election(Document):
         if any(contest.substitutes_of for contest in self.contests):
             return True
         return any(question.needs_version_3 for question in self.questions.values())
+
+    @property
+    def needs_version_4(self) -> bool:
+        """Whether the election uses a field that was introduced in format version 4."""
+        return self._has_version_4_defaults or self._opts_into_version_4
+
+    @property
+    def _has_version_4_defaults(self) -> bool:
+        """Whether it has a field of version 4 that a program of an earlier release can get without asking."""
+        return any(question.reserved_to or question.none_of_the_above for question in self.questions.values())
+
+    @property
+    def _opts_into_version_4(self) -> bool:
+        """Whether it has any other field of version 4."""
+        return any(question.quorum_counts_people for question in self.questions.values())
 
     @property
     def witness_keys(self) -> tuple[WitnessKey, ...]:
@@ -353,13 +368,13 @@ class Manifest(Election):
     later: ClassVar[bool] = True
 
     type: Literal["evote/manifest"] = "evote/manifest"
-    version: Literal[1, 2, 3] = 1
+    version: Literal[1, 2, 3, 4] = 1
     roll: Annotated[tuple[RollCommitment, ...], Field(max_length=1000)]
     software: Software
 
     def fits_version(self) -> bool:
         """Tell whether the manifest's format version allows its contents; version 1 has no questions."""
-        if self.version < 3 and self.needs_version_3:
+        if (self.version < 3 and self.needs_version_3) or (self.version < 4 and self.needs_version_4):
             return False
         return self.version > 1 or all(isinstance(contest, Contest) for contest in self.contests)
 
@@ -370,15 +385,16 @@ class Manifest(Election):
 
     @property
     def allows_skipped_checks(self) -> bool:
-        """Whether a released function that skips a check only issues a notice; above format version 3 it refuses.
+        """Whether a released function that skips a check only issues a notice, instead of refusing.
 
-        Programs written for the releases of versions 1 to 3 rely on that, and can meet no newer election.
+        Programs written for the releases of versions 1 to 3 rely on that. They meet version 4 only through its
+        default rules, for reserved seats and for "None of the above".
         """
-        return self.version <= 3
+        return self.version <= 3 or (self._has_version_4_defaults and not self._opts_into_version_4)
 
     @property
     def closing_version(self) -> int:
-        """The format version of the election's closing document, `close.json`; manifest version 3 did not raise it."""
+        """The format version of the election's closing document, `close.json`; later manifests did not raise it."""
         return min(self.version, 2)
 
     def weight_of(self, contest_id: str) -> int:
@@ -390,6 +406,10 @@ class Manifest(Election):
         """Return the number of voters on a contest's roll."""
         units = {unit.id for unit in self.units_of(self.contest(contest_id).id)}
         return sum(entry.voters for entry in self.roll if entry.unit in units)
+
+    def is_weighted(self, contest_id: str) -> bool:
+        """Tell whether some voter of a contest has more than one vote."""
+        return self.weight_of(contest_id) != self.voters_of(contest_id)
 
     def digit_bits(self, contest_id: str) -> int:
         """Return the bit length of one packed vote counter in a contest: enough for all its voters' total weight."""

@@ -7,9 +7,9 @@ Spec: RNK
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Annotated, Any, Final, Literal
+from typing import Annotated, Any, ClassVar, Final, Literal
 
-from evote.encoding import Count, Field, Part, Text
+from evote.encoding import Count, Field, Identifier, Part, Text
 from evote.params import MAX_OPTIONS
 
 MAX_GRADES: Final = 10
@@ -22,10 +22,13 @@ _TieRule = Annotated[tuple[Literal["oldest-candidate", "lot"], ...], Field(min_l
 class RankingRule(Part):
     """Result rule under which voters rank the options, and Schulze's or Borda's method orders them."""
 
+    optional: ClassVar[frozenset[str]] = frozenset({"none_of_the_above"})
+
     rule: Literal["ranking"]
     method: Literal["schulze", "borda"]
     seats: _Seats
     tie_rule: _TieRule
+    none_of_the_above: Identifier | None = None
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -36,10 +39,13 @@ class RankingRule(Part):
 class JudgmentRule(Part):
     """Result rule of majority judgment: voters give each option one of `grades`, which are listed best first."""
 
+    optional: ClassVar[frozenset[str]] = frozenset({"none_of_the_above"})
+
     rule: Literal["judgment"]
     grades: Annotated[tuple[Text, ...], Field(min_length=2, max_length=MAX_GRADES)]
     seats: _Seats
     tie_rule: _TieRule
+    none_of_the_above: Identifier | None = None
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:

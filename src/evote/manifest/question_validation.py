@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Validation of a `QuestionContest`: limits on marks, result rules and ballot size.
 
-Spec: QST-1 to QST-7, QST-9, QST-10, RNK-1
+Spec: QST-1 to QST-7, QST-9, QST-10, QST-12, RNK-1
 """
 
 from __future__ import annotations
@@ -37,12 +37,13 @@ def _raise_first(name: str, errors: _Errors) -> None:
 def verify_questions(election: Election, contest: QuestionContest) -> None:
     """Validate a contest's ballot questions against the rules that do not depend on the voter roll.
 
-    Raises `ParameterError` (QST-1 to QST-5, QST-7, QST-9, QST-10, RNK-1).
+    Raises `ParameterError` (QST-1 to QST-5, QST-7, QST-9, QST-10, QST-12, RNK-1).
     """
     _raise_first(contest.id, _contest_errors(election, contest))
     for name, question in contest.by_name.items():
         _raise_first(name, _preference_errors(election, question))
         _raise_first(name, _marking_errors(question))
+        _raise_first(name, _none_of_the_above_errors(question))
         _raise_first(name, _result_rule_errors(election, question))
         _raise_first(name, _version_3_errors(contest, question))
 
@@ -165,7 +166,7 @@ def _result_rule_errors(election: Election, question: Question) -> _Errors:
     if (grades or isinstance(rule, SeatsRule | AnswerRule)) and not question.one_mark:
         yield "QST-7", Phrase("for seats by list, an answer or grades, 'least' and 'most' must be 1")
     of_people = isinstance(rule, SeatsRule) or "oldest-candidate" in question.tie_rule
-    if of_people and not all(option.candidates for option in question.options):
+    if of_people and not all(option.candidates for option in question.contenders):
         yield "QST-7", Phrase("for seats by list, or ties by age, every option needs candidates")
     if question.minority_wins and isinstance(election, Manifest) and election.version < 3:
         yield "QST-7", Phrase("an answer needs a majority of at least one half")
@@ -180,3 +181,15 @@ def _version_3_errors(contest: QuestionContest, question: Question) -> _Errors:
     if question.abstentions and (known != question.abstentions or known == question.ids):
         reason = Phrase("'abstentions' must be the ids of some options but not all, in the ballot's order")
         yield "QST-10", reason
+
+
+def _none_of_the_above_errors(question: Question) -> _Errors:
+    """Yield an error unless "None of the above" is an option that is nobody, beside at least one other."""
+    texts = [option.id for option in question.options if not option.candidates]
+    if question.none_of_the_above and not (question.none_of_the_above in texts and question.contenders):
+        yield (
+            "QST-12",
+            Phrase(
+                "'none_of_the_above' must be the id of an option without candidates, and not of the only option"
+            ),
+        )

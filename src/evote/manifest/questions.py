@@ -17,6 +17,7 @@ from evote.errors import ParameterError, verify_type
 from evote.manifest.answers import Answer, lawful_grades, lawful_marks, lawful_ranks
 from evote.manifest.ballot_options import Option, Profession
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
+from evote.manifest.none_of_the_above_names import means_none_of_the_above
 from evote.manifest.preference_rules import JudgmentRule, RankingRule
 from evote.params import MAX_OPTIONS
 
@@ -79,9 +80,13 @@ class ReservedSeats(Part):
 
 
 class SeatsRule(Part):
-    """Result rule that allocates seats proportionally among lists; `struck` says how strike-outs reorder a list."""
+    """Result rule that allocates seats proportionally among lists; `struck` says how strike-outs reorder a list.
 
-    optional: ClassVar[frozenset[str]] = frozenset({"reserved"})
+    `reserved_to` says who takes a reserved seat that several lists could fill. Where a draft leaves it out, the
+    sealing writes `oldest-candidate`; a manifest without it is counted by `most-votes` (SEA-23).
+    """
+
+    optional: ClassVar[frozenset[str]] = frozenset({"reserved", "reserved_to"})
 
     rule: Literal["seats"]
     seats: Seats
@@ -91,6 +96,7 @@ class SeatsRule(Part):
     quorum: Threshold
     struck: Literal["", "behind", "by-votes"]
     reserved: Annotated[tuple[ReservedSeats, ...], Field(min_length=1, max_length=20)] | None = None
+    reserved_to: Literal["oldest-candidate", "most-votes"] | None = None
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -101,11 +107,14 @@ class SeatsRule(Part):
 class MostVotesRule(Part):
     """Result rule under which the options with the most votes win, provided that they reach the majority."""
 
+    optional: ClassVar[frozenset[str]] = frozenset({"none_of_the_above"})
+
     rule: Literal["most-votes"]
     seats: Seats
     majority: Threshold
     of: Base
     tie_rule: Annotated[tuple[Literal["oldest-candidate", "lot"], ...], Field(min_length=1, max_length=1)]
+    none_of_the_above: Identifier | None = None
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -117,9 +126,10 @@ class AnswerRule(Part):
     """Result rule for motions: the option that reaches the majority wins, provided that the quorum is met.
 
     `abstentions` are the ids of options that never win, and whose votes are not valid votes, in the ballot's order.
+    The quorum counts votes, with their weights, unless `quorum_of` is `people` (SEA-15).
     """
 
-    optional: ClassVar[frozenset[str]] = frozenset({"abstentions"})
+    optional: ClassVar[frozenset[str]] = frozenset({"abstentions", "quorum_of"})
 
     rule: Literal["answer"]
     majority: Threshold
@@ -128,6 +138,7 @@ class AnswerRule(Part):
     abstentions: Annotated[tuple[Identifier, ...], Field(min_length=1, max_length=MAX_OPTIONS - 2)] | None = (
         None
     )
+    quorum_of: Literal["people"] | None = None
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:
@@ -156,6 +167,7 @@ ResultRule = Annotated[
     | Annotated[JudgmentRule, tagged("judgment")],
     discriminated_by("rule", "seats", "most-votes", "answer", "counts", "ranking", "judgment"),
 ]
+_OrderingRule = MostVotesRule | RankingRule | JudgmentRule
 
 
 class _QuestionFields(TypedDict, total=False):
@@ -214,6 +226,7 @@ class Question(Part):
         majority: Fraction | int = HALF.fraction,
         of: Base = "valid",
         quorum: Fraction | int = 0,
+        quorum_of: Literal["votes", "people"] = "votes",
     ) -> Self:
         """Make a ballot question for a yes/no vote on a motion.
 
@@ -225,9 +238,13 @@ class Question(Part):
             majority: More than one half is needed, or at least any other fraction.
             of: Of the `valid` votes, of all `voters`, or of all who are `registered`.
             quorum: The fraction of the roll that must vote.
+            quorum_of: Whether that is a fraction of its `votes` or of its `people`; they differ if votes are weighted.
         """
         rule = AnswerRule.make(
-            majority=_threshold("majority", majority), of=of, quorum=_threshold("quorum", quorum)
+            majority=_threshold("majority", majority),
+            of=of,
+            quorum=_threshold("quorum", quorum),
+            quorum_of=None if quorum_of == "votes" else quorum_of,
         )
         return cls._with_title(title, options=_options(answers), result=rule)
 
@@ -274,8 +291,68 @@ class Question(Part):
 
     @classmethod
     def _with_title(cls, title: str, **fields: Any) -> Self:
-        """Build a ballot question whose id is derived from its title."""
-        return cls.make(id=id_of(title) or "question", title=title, **fields)
+        """Build a ballot question whose id is derived from its title, and declare any "None of the above"."""
+        question = cls.make(id=id_of(title) or "question", title=title, **fields)
+        names = {option.id: option.name for option in question.options}
+        return question.with_none_of_the_above(find_none_of_the_above(question, names))
+
+    def with_none_of_the_above(self, option_id: str | None) -> Self:
+        """Return a copy in which this option, or none, means "None of the above" (SEA-24).
+
+        It never wins, and only those ahead of it do. Among people, an option that loses this meaning becomes the
+        youngest candidate.
+
+        Raises:
+            ParameterError: There is no such option, or the question is not decided by most votes, a ranking or a
+                judgment (QST-12).
+        """
+        if option_id is None and self.none_of_the_above is None:
+            return self
+        if not isinstance(self.result, _OrderingRule):
+            raise ParameterError(
+                "'None of the above' needs an election by most votes, a ranking or a majority judgment.",
+                check="QST-12",
+            )
+        if option_id not in (None, *self.ids):
+            raise ParameterError(
+                "There is no option {id!r}; write one of {ids}.",
+                id=option_id,
+                ids=", ".join(self.ids),
+                check="QST-12",
+            )
+        youngest = max(
+            (person.age_rank for option in self.options for person in option.candidates), default=0
+        )
+
+        def changed(option: Option) -> Option:
+            if option.id == option_id:
+                return Option.make(**dict(option) | {"candidates": ()})
+            if option.id == self.none_of_the_above and youngest and not option.candidates:
+                return option.replace(candidates=[{"name": option.name, "age_rank": youngest + 1}])
+            return option
+
+        rule = self.result.replace(none_of_the_above=option_id)
+        return self.replace(options=list(map(changed, self.options)), result=rule)
+
+    @property
+    def none_of_the_above(self) -> str | None:
+        """The id of the option that the result rule declares to mean "None of the above", if any."""
+        return self.result.none_of_the_above if isinstance(self.result, _OrderingRule) else None
+
+    @property
+    def contenders(self) -> tuple[Option, ...]:
+        """The options other than "None of the above"."""
+        return tuple(option for option in self.options if option.id != self.none_of_the_above)
+
+    @property
+    def quorum_counts_people(self) -> bool:
+        """Whether each voter counts once towards the quorum, whatever the weight of their vote."""
+        return isinstance(self.result, AnswerRule) and self.result.quorum_of == "people"
+
+    @property
+    def reserved_to(self) -> str | None:
+        """Who takes a reserved seat that several lists could fill, if the result rule says so."""
+        return self.result.reserved_to if isinstance(self.result, SeatsRule) else None
 
     @property
     def ids(self) -> tuple[str, ...]:
@@ -384,3 +461,12 @@ class Question(Part):
         """
         check = lawful_ranks if self.ranked else lawful_grades if self.scale else lawful_marks
         return check(self, answer, name or self.id)
+
+
+def find_none_of_the_above(question: Question, names: Mapping[str, str]) -> str | None:
+    """Return which of these options, given as id -> name, is declared or named "None of the above" in a question."""
+    if not isinstance(question.result, _OrderingRule):
+        return None
+    if question.none_of_the_above in names:
+        return question.none_of_the_above
+    return next((option_id for option_id, name in names.items() if means_none_of_the_above(name)), None)

@@ -39,10 +39,9 @@ def with_reserved_seats(question: Question, reserved: Mapping[str, int]) -> Ques
         for option in question.options
     ]
     rule = question.result
-    return question.replace(
-        options=options,
-        result=rule.replace(reserved=entries or None) if isinstance(rule, SeatsRule) else rule,
-    )
+    if isinstance(rule, SeatsRule):
+        rule = rule.replace(reserved=entries or None, reserved_to=rule.reserved_to if entries else None)
+    return question.replace(options=options, result=rule)
 
 
 def verify_reserved_seats(name: str, question: Question) -> None:
@@ -51,6 +50,10 @@ def verify_reserved_seats(name: str, question: Question) -> None:
     if not question.categories <= reserved.keys():
         raise refuse_contest(
             "QST-11", name, "{contest}: a candidate has a category for which no seat is reserved."
+        )
+    if question.reserved_to and not reserved:
+        raise refuse_contest(
+            "QST-11", name, "{contest}: no seat is reserved, so 'reserved_to' does not apply."
         )
     if not (isinstance(rule, SeatsRule) and rule.reserved):
         return

@@ -62,11 +62,14 @@ class _OutcomeContext(NamedTuple):
     """What a contest's outcome depends on besides the votes.
 
     That is the manifest's version, the registered voters' total weight, and the full members already elected.
+    For a quorum of people, it is also how many voted, and how many are on the roll.
     """
 
     version: int
     registered: int
     full_members: frozenset[str]
+    ballots: int = 0
+    electors: int = 0
 
 
 def _outcome_context(
@@ -81,7 +84,12 @@ def _outcome_context(
         if not earlier or full not in earlier:
             raise ParameterError("Count the full members before their substitutes.", check="SEA-19")
         names = elected_names(earlier[full])
-    return _OutcomeContext(election.manifest.version, counted.registered, frozenset(names))
+    context = _OutcomeContext(election.manifest.version, counted.registered, frozenset(names))
+    if not any(question.quorum_counts_people for question in counted.contest.questions):
+        return context
+    if counted.ballots is None:
+        raise ParameterError("A quorum of people needs the number of ballots in the count.", check="SEA-1")
+    return context._replace(ballots=counted.ballots, electors=election.manifest.voters_of(counted.contest.id))
 
 
 def counting_order(
@@ -190,7 +198,7 @@ def derive_outcome(
         TallyMismatch: Lots were drawn without a tie (SEA-8).
         VerificationError: A drawing is invalid or has another subject (LOT).
 
-    Spec: SEA-1 to SEA-19, SEA-23, RNK-9
+    Spec: SEA-1 to SEA-19, SEA-23, SEA-24, RNK-9
     """
     ties, context, outcomes = (
         _ties_of(election, counted, earlier),
@@ -236,7 +244,12 @@ def _apply_rule(
     voters = count.valid + count.blank
     needed = majority_under(rule, _valid_votes(question, count), voters, context.registered).needed
     if isinstance(rule, AnswerRule):
-        quorum = voters >= rule.quorum.fraction * context.registered
+        present, roll = (
+            (context.ballots, context.electors)
+            if question.quorum_counts_people
+            else (voters, context.registered)
+        )
+        quorum = present >= rule.quorum.fraction * roll
         answers = {answer: number for answer, number in votes.items() if answer not in question.abstentions}
         return {"quorum": quorum, "winners": winning_answer(answers, needed) if quorum else ()}
     return _elect_highest(question, votes, needed, lots)
@@ -245,7 +258,9 @@ def _apply_rule(
 def _elect_highest(
     question: Question, scores: Mapping[str, int], needed: int, lots: Sequence[str]
 ) -> dict[str, Any]:
-    """Give the seats to the options with the highest scores of at least `needed` (SEA-17)."""
+    """Give the seats to the options with the highest scores of at least `needed` (SEA-17, SEA-24)."""
+    if question.none_of_the_above:
+        needed = max(needed, scores.get(question.none_of_the_above, 0) + 1)
     tie_order = lots if "lot" in question.tie_rule else _oldest_first(question)
     winners, tied = most_votes(question.seats, scores, needed, tie_order)
     return {"winners": winners, "tied": tied, "vacant": question.seats - len(winners)}
@@ -272,7 +287,8 @@ def _valid_votes(question: Question, count: QuestionCount) -> int:
 def _oldest_first(question: Question) -> list[str]:
     """Return the option ids ordered by the age of their oldest candidate, for breaking ties."""
     oldest = {
-        option.id: min(candidate.age_rank for candidate in option.candidates) for option in question.options
+        option.id: min(candidate.age_rank for candidate in option.candidates)
+        for option in question.contenders
     }
     return sorted(oldest, key=oldest.__getitem__)
 

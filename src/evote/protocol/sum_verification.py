@@ -263,13 +263,14 @@ def verify_result(election: PublicElection, total: Sum, result: Result) -> None:
 class ContestCount:
     """A contest's vote counts over all its counting units; all 0 if it is `withheld` for having too few ballots.
 
-    `registered` is the roll's weight.
+    `registered` is the roll's weight. `ballots` is the number of ballots counted, which a quorum of people needs.
     """
 
     contest: AnyContest
     questions: tuple[QuestionCount, ...]
     registered: int
     withheld: bool
+    ballots: int | None = None
 
 
 def opened_group_sums(
@@ -327,6 +328,7 @@ def count_contests(
             _count_questions(election.plan(contest.id), groups[contest.id], results),
             manifest.weight_of(contest.id),
             withheld=contest.id not in opened,
+            ballots=sum(group.ballots for group in groups[contest.id]),
         )
         for contest in manifest.contests
     ]

@@ -173,3 +173,8 @@ def voter_salt(salt: bytes, contest: str, voter: str) -> bytes:
     """
     message = framed_digest("evote/v1/voter-salt", (contest.encode(), voter.encode()))
     return hmac.digest(salt, message, "sha256")
+
+
+def weighted_contests(voters: Iterable[RegisteredVoter]) -> set[str]:
+    """Return the ids of the contests in which some voter has more than one vote."""
+    return {slot.contest for voter in voters for slot in voter.slots if slot.weight > 1}

@@ -7,7 +7,7 @@ Spec: SEA-23
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from fractions import Fraction
 from typing import NamedTuple
 
@@ -58,7 +58,7 @@ def fill_reserved_seats(
     spare, steps = question.seats - len(elected), []
     for category, seats in question.reserved.items():
         for _ in range(seats - sum(each.person.category == category for each in elected)):
-            step = _next_step(category, question.reserved, lists, elected, has_spare_seat=spare > 0)
+            step = _next_step(category, question, lists, elected, has_spare_seat=spare > 0)
             if step.leaving:
                 elected.remove(step.leaving)
             else:
@@ -71,14 +71,14 @@ def fill_reserved_seats(
 
 def _next_step(
     category: str,
-    reserved: Mapping[str, int],
+    question: Question,
     lists: Sequence[Sequence[Contender]],
     elected: Collection[Contender],
     *,
     has_spare_seat: bool,
 ) -> ReservedStep:
     held = Counter(each.person.category for each in elected)
-    needed = {name for name, seats in reserved.items() if held[name] <= seats}
+    needed = {name for name, seats in question.reserved.items() if held[name] <= seats}
     # 1. Each list's last member who can give way, and its first candidate of the category.
     last, first = dict[int, Contender](), dict[int, Contender]()
     for each in (each for people in lists for each in people):
@@ -87,8 +87,11 @@ def _next_step(
         elif each not in elected and each.person.category == category and each.votes > 0:
             first.setdefault(each.party, each)
     # 2. Lists keep their number of seats wherever that is possible.
+    by_age = question.reserved_to == "oldest-candidate"
     entering = max(
-        first.values(), key=lambda each: (each.party in last, each.votes, -each.person.age_rank), default=None
+        first.values(),
+        key=lambda each: (each.party in last, 0 if by_age else each.votes, -each.person.age_rank),
+        default=None,
     )
     if entering and entering.party in last:
         return ReservedStep(category, entering, last[entering.party])

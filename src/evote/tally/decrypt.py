@@ -72,7 +72,7 @@ def decrypt_sums(
 
     Args:
         sums: From `add_ballots` or `verify_closing`, in this process. A closing that was built, copied, changed or
-            unpickled could hold a single ballot: it gets a notice, and is refused above manifest version 3.
+            unpickled could hold a single ballot: it is refused, unless the manifest `allows_skipped_checks`.
         share: Secret.
         usage: What the share has decrypted before; updated before anything is computed.
         now: The time in POSIX seconds. Mode REAL needs it, and decrypts nothing before the closing time.

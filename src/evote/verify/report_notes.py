@@ -11,6 +11,7 @@ from itertools import pairwise
 from typing import Final
 
 from evote.manifest import Manifest, abstention_options
+from evote.manifest.candidate_checks import undeclared_none_of_the_above
 from evote.manifest.voter_anonymity_check import FEW, describe_exposed_voters
 from evote.params import LEGACY_PARAMETERS
 from evote.phrases import Phrase, printable, utc
@@ -183,6 +184,12 @@ def outdated_rule_notes(manifest: Manifest, outcomes: Mapping[str, AnyOutcome]) 
                 "{question}: abstentions count as valid votes, like any other answer. Today's rule counts them apart, "
                 "and they never win.",
                 question=name,
+            )
+        for option in undeclared_none_of_the_above(question):
+            yield Phrase(
+                "{question}: under the sealed rule, '{name}' can win like any other option.",
+                question=name,
+                name=option.name,
             )
         if manifest.version < 3 and question.shared_affiliations:
             yield Phrase(

@@ -35,6 +35,7 @@ from evote.office.trustee.api import Trustee
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum_text import names_at
+from evote.record.roll import RegisteredVoter, weighted_contests
 from evote.wizard.dealer_key_generation_steps import (
     HANDOVER_DESCRIPTION,
     current_keys,
@@ -122,7 +123,7 @@ class CeremonySession:
 
     def _review_step(self, draft: Draft, *, done: bool) -> GuidedStep:
         def look() -> None:
-            show_draft(draft)
+            show_draft(draft, self.office.voters())
             folder = self.office.folder
             show_lines(describe_warnings([*odd_hours(folder), *candidate_warnings(folder, draft)]))
             verify_candidates(complete_draft(draft))
@@ -350,7 +351,7 @@ def _sample_contests_cell(draft: Draft) -> str:
     )
 
 
-def show_draft(draft: Draft) -> None:
+def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
     """Show the title, voting times, contests, trustees and quorum of an election that is not sealed yet."""
     if draft.event == draft.title:
         tell(Phrase("{text}", text=draft.event))
@@ -358,13 +359,13 @@ def show_draft(draft: Draft) -> None:
         tell("{event}: {title}", event=draft.event, title=draft.title)
     tell("Opens: {time}", time=hour_in_words(draft.timetable.opens))
     tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
-    _show_contests(draft)
+    _show_contests(draft, voters)
     tell("Trustees:")
     tell_each(describe_member(member) for _, member in draft.policy.members)
     tell("Opening the box requires: {quorum}.", quorum=describe_quorum(draft.policy))
 
 
-def _show_contests(draft: Draft) -> None:
+def _show_contests(draft: Draft, voters: Sequence[RegisteredVoter]) -> None:
     """Show an election's contests with their candidate lists or questions; lists that contests share appear once."""
     for contests, lists in group_by_lists(draft.contests):
         tell("Contests:")
@@ -375,7 +376,10 @@ def _show_contests(draft: Draft) -> None:
         )  # fmt: skip
         tell("Their lists, in the order of the ballot:")
         tell_each(lists)
+    weighted = weighted_contests(voters)
     for contest in draft.contests:
         if isinstance(contest, QuestionContest):
             tell("{title}, {college}", title=contest.title, college=contest.college)
-            tell_each(describe_questions(contest))
+            # Without a roll, speak of votes: that is true whether or not they are weighted.
+            may_weigh = not any(question.strike for question in contest.questions)
+            tell_each(describe_questions(contest, weighted=contest.id in weighted if voters else may_weigh))

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from evote.documents.outcome_text import describe_outcome
+from evote.documents.outcome_text import describe_outcome, describe_weighting
 from evote.documents.question_text import fills_seats, seats_in_words
 from evote.documents.works_council_results_text import audience_title, describe_audience, describe_mandates
 from evote.manifest import AnyContest, Manifest
@@ -55,6 +55,8 @@ def show_contest_result(manifest: Manifest, contest: AnyContest, seats: AnyOutco
     if seats.withheld and contest.has_candidates:
         tell("  Too few ballots to open, overall or of one weight, under the sealed plan.")
         return
+    if manifest.is_weighted(contest.id) and contest.has_candidates:
+        tell("  {line}", line=describe_weighting())
     if not isinstance(seats, SeatsRecord):
         for question, outcome in zip(contest.questions, seats.questions, strict=True):
             if question.title != contest.title:

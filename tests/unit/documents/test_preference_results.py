@@ -48,23 +48,23 @@ def spoken(asked) -> str:
 @pytest.mark.parametrize(
     ("rule", "table", "said"),
     [
-        (SCHULZE, "0 3 / 2 0", "Ada beats every other option head to head. Elected: Ada."),
-        (SCHULZE, CYCLE, "No option beats every other head to head. Cy comes first, although Ben beats Cy (4 to 1)."),
+        (SCHULZE, "0 3 / 2 0", "Ada beats every other candidate head to head. Elected: Ada."),
+        (SCHULZE, CYCLE, "No candidate beats every other head to head. Cy comes first, although Ben beats Cy (4 to 1)."),
         (SCHULZE, CYCLE, "wins: (1) Cy beats Ada (6 to 2). (2) Ada beats Ben (5 to 4). (3) Ben beats Cy (4 to 1)."),
         (SCHULZE, CYCLE, "Ben does not come ahead of Cy."),
         (SCHULZE, "0 3 2 / 1 0 3 / 2 1 0", "Ada comes first, although Ada ties with Cy (2 to 2). Elected"),
-        (SCHULZE, "0 3 3 3 / 0 0 2 1 / 0 1 0 2 / 0 2 1 0", "Among the other options, the preferences form a cycle"),
+        (SCHULZE, "0 3 3 3 / 0 0 2 1 / 0 1 0 2 / 0 2 1 0", "Among the other candidates, the preferences form a cycle"),
         (SCHULZE, "0 2 1 / 1 0 2 / 2 1 0", "leaves Cy and Ada tied. Tied for the last seats"),
         (SCHULZE, "0 2 / 2 0", "Ben shares first place"),
         (SCHULZE, "0 2 / 2 0", "Tied for the last seats: Ada, Ben. Lots were drawn. Elected: Ben."),
         (SCHULZE, "0 9 4 4 / 0 0 9 9 / 5 0 0 9 / 5 0 0 0", "not the number of wins. Elected: Ada."),
-        (TWO_SEATS, "0 2 4 / 2 0 4 / 0 0 0", "Every winner beats all the options that did not win."),
+        (TWO_SEATS, "0 2 4 / 2 0 4 / 0 0 0", "Every winner beats all the candidates who did not win."),
         (TWO_SEATS, CYCLE, "did not win: for example, Ben beats Cy (4 to 1)."),
         (BORDA, "0 3 3 / 2 0 5 / 2 0 0", "1. Ben: 7 points   2 to 3 against Ada, 5 to 0 against Cy 2. Ada: 6 points"),
         (BORDA, "0 3 3 / 2 0 5 / 2 0 0", "the points decide. Ben comes first, although Ada beats Ben (3 to 2)."),
         (BORDA, CYCLE, "The order follows the points alone. Elected: Ben."),
         (JUDGMENT, "3 1 0 / 2 0 2", "2. Ben: Poor   Grades: Good (2), Fair (0), Poor (2) Elected: Ada."),
-        (JUDGMENT, "1 2 1 / 1 2 1", "(1) Options with exactly the same grades share a rank. Tied"),
+        (JUDGMENT, "1 2 1 / 1 2 1", "(1) Candidates with exactly the same grades share a rank. Tied"),
     ],
 )  # fmt: skip
 def test_result_is_explained(rule, table, said) -> None:
@@ -135,7 +135,7 @@ def test_proposals_are_never_elected_to_seats(rule) -> None:
         assert b"seat" not in results_table(counted, "en")
 
 
-def test_none_of_the_above_is_not_elected() -> None:
+def test_undeclared_none_of_the_above_is_chosen_as_sealed_but_not_elected() -> None:
     question, count = tabled(SCHULZE, "0 1 / 4 0", ["Ada", "None of the above"])
     ada, none = question.options
     question = question.replace(options=[ada, none.replace(candidates=())])

@@ -134,7 +134,7 @@ def test_list_tie_is_reported_only_when_it_decides_a_seat() -> None:
             for one in describe_mandates(manifest, reading.outcomes, manifest.contests[0].id)
         ]
 
-    assert told(2) == ["Tied for seat 2: Sud / Nord. It goes to Sud (most votes)."]
+    assert told(2) == ["Same average for seat 2: Sud / Nord. It goes to Sud (most votes)."]
     assert told(3) == []
     reading = read(college("titulaires", "Cadres", 30, {SUD: 14, NORD: 7}))
     assert told(2)[0] in minutes(reading).partition("Minutes of the count")[0]

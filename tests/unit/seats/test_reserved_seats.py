@@ -86,6 +86,7 @@ def test_vacant_reserved_seat_stays_reserved_in_second_round() -> None:
     (again,) = second_draft(manifest, decide(manifest, [6, 4])).questions.values()
     assert (again.seats, again.result.reserved) == (1, (ReservedSeats.make(category="Cadres", seats=1),))
     assert [person.name for option in again.options for person in option.candidates] == ["Q", "R", "S"]
+    assert again.reserved_to == "most-votes"  # as the first round was counted
     assert "1 seat is reserved for the category 'Cadres'." in map(str, describe_winning_rule(again))
 
 
@@ -101,7 +102,11 @@ def random_contest(source: random.Random, name: str, **fields: str):
         for option in asked.options
     ]
     asked = asked.replace(
-        options=options, result=asked.result.replace(incomplete=source.choice(("second", "vacant")))
+        options=options,
+        result=asked.result.replace(
+            incomplete=source.choice(("second", "vacant")),
+            reserved_to=source.choice((None, "oldest-candidate")),
+        ),
     )
     return contest.with_question(
         with_reserved_seats(asked, Counter(source.choices("xy", k=source.randint(1, seats))))

@@ -24,6 +24,16 @@ const RULES = {
   registered: t("of the electorate", "des inscrits"),
 };
 
+/** The bases of a majority where votes are weighted. @type {Record<string, Phrase>} */
+const WEIGHTED_BASES = {
+  valid: RULES.valid,
+  voters: t("of the votes of those who voted", "des voix des votants"),
+  registered: t("of the electorate's votes", "des voix des inscrits"),
+};
+
+/** @param {import("../../src/kinds.js").BallotList[]} options */
+const arePeople = (options) => options.some(({ candidates }) => candidates.length > 0);
+
 /** A smaller group gives no anonymity, whatever the sealed minimum. */
 const FEW_VOTERS = 5;
 const WEIGHTS_UNFOLDED = 10;
@@ -112,7 +122,7 @@ function describeContest(manifest, contest) {
       notice("wait", t("This contest is counted however few people vote. With very few, the result can show how they voted.", "Ce scrutin sera dépouillé même s'il y a très peu de votants. Le résultat peut alors révéler leur vote.")),
     describeRareWeights(rolls, manifest.counting.minimum, units.length > 1 ? units.map((unit) => sections(unit.sections)) : []),
     exposesRankings(contest, voters) && notice("wait", TABLE_EXPOSES),
-    ...questionsOf(contest).map((question) => describeQuestion(contest, question)),
+    ...questionsOf(contest).map((question) => describeQuestion(contest, question, weight !== voters)),
   );
 }
 
@@ -131,12 +141,14 @@ function describeRareWeights(rolls, minimum, names) {
   return notice("wait", t("Few voters have these weights. Anyone can see whether they voted, and the result may reveal how.", "Peu d'électeurs ont ces nombres de voix. Chacun peut voir s'ils ont voté, et le résultat peut révéler leur vote."), list);
 }
 
-/** @param {Contest} contest @param {import("../../src/kinds.js").Question} question */
-function describeQuestion(contest, question) {
+/** @param {Contest} contest @param {import("../../src/kinds.js").Question} question @param {boolean} weighted */
+function describeQuestion(contest, question, weighted) {
   const { least, most, options } = question;
   const grades = scaleOf(question).map((grade) => t("“{grade}”", "« {grade} »", { grade }));
   const marks =
-    isRanked(question) ? t("Voters rank the options. Equal ranks are allowed, and unranked options come last.", "Les électeurs classent les options. Les ex æquo sont admis, et les options non classées viennent en dernier.")
+    isRanked(question) && arePeople(options) ? t("Voters rank the candidates. Equal ranks are allowed, and unranked candidates come last.", "Les électeurs classent les candidats. Les ex æquo sont admis, et les candidats non classés viennent en dernier.")
+    : grades.length && arePeople(options) ? t("Voters give each candidate a grade. From best to worst: {grades}. A candidate without a grade gets the lowest.", "Les électeurs attribuent une mention à chaque candidat. De la meilleure à la moins bonne : {grades}. Un candidat sans mention reçoit la plus basse.", { grades: listed(grades) })
+    : isRanked(question) ? t("Voters rank the options. Equal ranks are allowed, and unranked options come last.", "Les électeurs classent les options. Les ex æquo sont admis, et les options non classées viennent en dernier.")
     : grades.length ? t("Voters give each option a grade. From best to worst: {grades}. An option without a grade gets the lowest.", "Les électeurs attribuent une mention à chaque option. De la meilleure à la moins bonne : {grades}. Une option sans mention reçoit la plus basse.", { grades: listed(grades) })
     : most === 1 ? (least ? t("Voters make one choice.", "Les électeurs font un seul choix.") : t("Voters make at most one choice.", "Les électeurs font au plus un choix."))
     : least === most ? t("Voters make exactly {most} choices.", "Les électeurs font exactement {most} choix.", { most })
@@ -145,7 +157,7 @@ function describeQuestion(contest, question) {
     marks,
     question.blank && t("They may vote blank.", "Le vote blanc est possible."),
     question.strike && t("They may strike out names.", "Les ratures sont possibles."),
-    describeRule(question.result ?? { ...contest, rule: "seats" }),
+    describeRule(question.result ?? { ...contest, rule: "seats" }, options, weighted),
   );
   return [
     question.title !== contest.title && h3(question.title),
@@ -177,24 +189,32 @@ const atLeast = ({ numerator, denominator }) =>
 /** A majority of one half must be exceeded (SEA-16). @param {import("../../src/kinds.js").Threshold} threshold */
 const majorityOf = (threshold) => (2 * threshold.numerator === threshold.denominator ? t("more than half", "plus de la moitié") : atLeast(threshold));
 
-/** @param {any} result A question's `result`, or a contest of lists. */
-function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, abstentions, reserved = [] }) {
+/** @param {any} result A question's `result`, or a contest of lists. @param {import("../../src/kinds.js").BallotList[]} options @param {boolean} weighted */
+function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, abstentions, reserved = [], reserved_to: reservedTo, quorum_of: quorumOf, none_of_the_above: noneId }, options, weighted) {
+  const [bases, people] = [weighted ? WEIGHTED_BASES : RULES, arePeople(options)];
+  const none = options.find(({ id }) => id === noneId);
   return sentences(
     seats && plural(seats, t("One seat is to be filled.", "Un siège est à pourvoir."), t("{seats} seats are to be filled.", "{seats} sièges sont à pourvoir.", { seats })),
     rule === "seats" && t("Seats are shared in proportion to the votes, {method}.", "Les sièges sont répartis à la proportionnelle, {method}.", { method: RULES[method] }),
     ...reserved.map((/** @type {{ category: string, seats: number }} */ entry) => t("Seats reserved for the category “{category}”: {seats}.", "Sièges réservés à la catégorie « {category} » : {seats}.", entry)),
+    reservedTo && t("If several lists could fill a reserved seat, their candidates are separated by {rule}.", "Si plusieurs listes peuvent pourvoir un siège réservé, leurs candidats sont départagés par {rule}.", { rule: RULES[reservedTo] }),
     rule === "most-votes" && t("Those with the most votes are elected.", "Sont élus ceux qui ont le plus de voix."),
-    method === "schulze" && t("Schulze method: the options are compared in pairs, and one that beats all others comes first.", "Méthode de Schulze : les options sont comparées deux à deux, et celle qui l'emporte sur toutes les autres arrive en tête."),
-    method === "borda" && t("Borda count: on each ballot, an option gets one point for every option ranked below it.", "Méthode de Borda : sur chaque bulletin, une option reçoit un point par option moins bien classée."),
-    rule === "judgment" && t("Majority judgment: the options are ordered by the best grade that more than half of the valid votes reach.", "Jugement majoritaire : les options sont classées selon la meilleure mention qu'atteint plus de la moitié des suffrages exprimés."),
+    method === "schulze" && people && t("Schulze method: the candidates are compared in pairs, and one who beats all others comes first.", "Méthode de Schulze : les candidats sont comparés deux à deux, et celui qui l'emporte sur tous les autres arrive en tête."),
+    method === "schulze" && !people && t("Schulze method: the options are compared in pairs, and one that beats all others comes first.", "Méthode de Schulze : les options sont comparées deux à deux, et celle qui l'emporte sur toutes les autres arrive en tête."),
+    method === "borda" && people && t("Borda count: on each ballot, a candidate gets one point for every candidate ranked below them.", "Méthode de Borda : sur chaque bulletin, un candidat reçoit un point par candidat moins bien classé."),
+    method === "borda" && !people && t("Borda count: on each ballot, an option gets one point for every option ranked below it.", "Méthode de Borda : sur chaque bulletin, une option reçoit un point par option moins bien classée."),
+    rule === "judgment" && people && t("Majority judgment: the candidates are ordered by the best grade that more than half of the valid votes reach.", "Jugement majoritaire : les candidats sont classés selon la meilleure mention qu'atteint plus de la moitié des suffrages exprimés."),
+    rule === "judgment" && !people && t("Majority judgment: the options are ordered by the best grade that more than half of the valid votes reach.", "Jugement majoritaire : les options sont classées selon la meilleure mention qu'atteint plus de la moitié des suffrages exprimés."),
     ["ranking", "judgment"].includes(rule) && seats > 1 && t("This method is not proportional.", "Cette méthode n'est pas proportionnelle."),
+    none && t("Only those who come ahead of “{name}” can win.", "Pour l'emporter, il faut devancer « {name} ».", { name: none.name }),
     rule === "counts" && t("The votes are only counted.", "Les voix sont seulement décomptées."),
-    majority?.numerator > 0 && t("Winning takes {part} {base}.", "Pour l'emporter, il faut {part} {base}.", { part: majorityOf(majority), base: RULES[of] }),
+    majority?.numerator > 0 && t("Winning takes {part} {base}.", "Pour l'emporter, il faut {part} {base}.", { part: majorityOf(majority), base: bases[of] }),
     abstentions && t("Abstentions are counted apart.", "Les abstentions sont comptées à part."),
     quorum?.numerator > 0 &&
       (rule === "seats" // SEA-15
-        ? t("The quorum is reached if the valid votes come to {part} of the electorate.", "Le quorum est atteint si les suffrages exprimés représentent {part} des inscrits.", { part: atLeast(quorum) })
-        : t("The quorum is reached if those who vote make up {part} of the electorate.", "Le quorum est atteint si les votants représentent {part} des inscrits.", { part: atLeast(quorum) })),
+        ? t("The quorum is reached if the valid votes come to {part} {base}.", "Le quorum est atteint si les suffrages exprimés représentent {part} {base}.", { part: atLeast(quorum), base: bases.registered })
+        : t("The quorum is reached if those who vote make up {part} {base}.", "Le quorum est atteint si les votants représentent {part} {base}.", { part: atLeast(quorum), base: (quorumOf ? RULES : bases).registered })),
+    quorum?.numerator > 0 && quorumOf && t("The quorum counts people, whatever their number of votes.", "Le quorum se compte en personnes, quel que soit leur nombre de voix."),
     struck === "behind" && t("Names struck out by 10% or more go behind the others.", "Les noms raturés à 10 % ou plus passent après les autres."),
     struck === "by-votes" && t("If a name is struck out by 10% or more, its list is ranked by votes.", "Si un nom est raturé à 10 % ou plus, sa liste est classée par nombre de voix."),
     incomplete === "vacant" && t("Seats that a list cannot fill stay vacant.", "Les sièges qu'une liste ne peut pourvoir restent vacants."),
@@ -268,10 +288,14 @@ export const describeResults = ({ election: { manifest }, box, results, stated }
     const contest = contestOf(manifest, result.contest);
     const { registered, ballots } = box.contests.filter((one) => one.contest === contest.id)[0];
     const questions = questionsOf(contest);
+    const units = manifest.counting.units.filter((unit) => unit.contest === contest.id).map(({ id }) => id);
+    const weight = manifest.roll.reduce((sum, roll) => sum + (units.includes(roll.unit) ? roll.weight : 0), 0);
     return paper(
       h2(contestName(manifest, contest.id)),
       small(t("On the roll: {registered}. Voted: {ballots}.", "Inscrits : {registered}. Votants : {ballots}.", { registered, ballots })),
       result.withheld && p(WITHHELD),
+      !result.withheld && weight !== registered &&
+        small(t("This result counts votes, not people. Turnout in votes: {cast} of {weight}.", "Ce résultat compte des voix, et non des personnes. Participation en voix : {cast} sur {weight}.", { cast: result.weight, weight })),
       ...result.questions.map((counts, place) => {
         const question = questions[place];
         return [
@@ -300,9 +324,13 @@ function describeTable(question, cells, blank) {
   const rows = options.map(({ name }, i) => (ranked ? row(`${i + 1}. ${name}`, cells[i].map((count, j) => (i === j ? "–" : count))) : row(name, cells[i])));
   return [
     ranked
-      ? p(t("Pairwise table: how many ballots rank the row's option above the column's.", "Tableau des duels : nombre de bulletins qui classent l'option de la ligne devant celle de la colonne."))
-      : p(t("Merit profiles: how many votes give each option each grade.", "Profils de mérite : nombre de voix par option et par mention.")),
-    element("div", { class: "wide", tabindex: "0" }, table(["Option", ...columns], rows)),
+      ? arePeople(options)
+        ? p(t("Pairwise table: how many ballots rank the row's candidate above the column's.", "Tableau des duels : nombre de bulletins qui classent le candidat de la ligne devant celui de la colonne."))
+        : p(t("Pairwise table: how many ballots rank the row's option above the column's.", "Tableau des duels : nombre de bulletins qui classent l'option de la ligne devant celle de la colonne."))
+      : arePeople(options)
+        ? p(t("Merit profiles: how many votes give each candidate each grade.", "Profils de mérite : nombre de voix par candidat et par mention."))
+        : p(t("Merit profiles: how many votes give each option each grade.", "Profils de mérite : nombre de voix par option et par mention.")),
+    element("div", { class: "wide", tabindex: "0" }, table([arePeople(options) ? t("Candidate", "Candidat") : "Option", ...columns], rows)),
     p(t("Blank votes: {blank}", "Votes blancs : {blank}", { blank })),
   ];
 }
@@ -319,7 +347,7 @@ function describeOutcome(contest, { options, result }, { lists, winners = [], me
     ...filled.map(({ list, elected }) => t("Elected from {list}: {names}", "Élus de la liste {list} : {names}", { list: nameOf(list), names: listed(elected) })),
     result?.rule === "most-votes" && winners.length > 0 && whoIsElected,
     order && winners.length > 0 &&
-      (options.every(({ candidates }) => candidates.length) ? whoIsElected : t("Chosen: {names}", "Choix retenu : {names}", { names })),
+      (options.every(({ id, candidates }) => candidates.length || !winners.includes(id)) ? whoIsElected : t("Chosen: {names}", "Choix retenu : {names}", { names })),
     result?.rule === "answer" &&
       (winners.length ? t("The answer is: {answer}", "Réponse retenue : {answer}", { answer: nameOf(winners[0]) }) : t("No answer is adopted.", "Aucune réponse n'est retenue.")),
     median.length > 0 && t("Median grade: {grade}", "Mention médiane : {grade}", { grade: nameOf(median[0]) }),

@@ -11,7 +11,12 @@ from typing import Any, Final, Literal
 
 from django.utils.translation import gettext as _
 
-from evote.frontend.drafts import PLACEHOLDER_OPTION_ID, abstention_options, is_titled_substitutes
+from evote.frontend.drafts import (
+    PLACEHOLDER_OPTION_ID,
+    abstention_options,
+    is_titled_substitutes,
+    means_none_of_the_above,
+)
 from evote.frontend.tables import option_kind
 from evote.manifest import (
     AnswerRule,
@@ -70,6 +75,8 @@ class QuestionForm:
         grades: A judgment's grades, one per line.
         nobody: Not empty if nobody stands.
         abstention: Not empty if abstaining is offered after the answers.
+        none_name: The name of the draft's "None of the above", which may be worded in any way.
+        none_wins: Not empty if that line is to count like any other.
         details: The text that is voted on, a paragraph to a line; `statement` is its file.
     """
 
@@ -79,6 +86,7 @@ class QuestionForm:
     title: str = ""
     seats: str = ""
     reserved: str = ""
+    reserved_to: str = OLDEST
     most: str = ""
     method: str = "highest-average"
     struck: str = ""
@@ -89,6 +97,9 @@ class QuestionForm:
     of: str = "valid"
     quorum: str = "0/1"
     other_quorum: str = ""
+    quorum_of: str = "votes"
+    none_name: str = ""
+    none_wins: str = ""
     lines: str = ""
     options: str = PEOPLE
     grades: str = ""
@@ -112,6 +123,23 @@ class QuestionForm:
     def has_seats(self) -> bool:
         """Whether its options compete for seats."""
         return self.is_preferential or self.kind in ("lists", "names")
+
+    def name_in(self, line: str) -> str:
+        """Return one of `lines` without any ages."""
+        return " + ".join(name for name, _age in candidates_in(line)) if self.has_people else clean_line(line)
+
+    @property
+    def none_line(self) -> str:
+        """The name in `lines` that reads as "None of the above", or ""."""
+        names = list(filter(None, map(self.name_in, self.lines.splitlines())))
+        if not self.has_seats or len(names) < 2:
+            return ""
+        return self.none_name if self.none_name in names else next(filter(means_none_of_the_above, names), "")
+
+    @property
+    def none_of_the_above(self) -> str:
+        """The name of the option that a winner must come ahead of, or ""."""
+        return "" if self.none_wins else self.none_line
 
     def people_in(self, text: str) -> list[tuple[str, str]]:
         """Return the name and age of each candidate in one of the question's fields."""
@@ -221,6 +249,8 @@ def from_question(question: Question, sexes: Mapping[str, str] | None = None) ->
     majority, other_majority = majority_quorum_fields.to_fields(getattr(rule, "majority", None))
     quorum, other_quorum = majority_quorum_fields.to_fields(getattr(rule, "quorum", None))
     is_usual = question.most == min(question.seats, len(question.options) or 1)
+    none_name = "".join(option.name for option in options if option.id == question.none_of_the_above)
+    none_wins = not none_name and any(means_none_of_the_above(option.name) for option in options)
     return QuestionForm(
         was=question.id,
         kind=kind,
@@ -237,6 +267,10 @@ def from_question(question: Question, sexes: Mapping[str, str] | None = None) ->
         of=getattr(rule, "of", QuestionForm.of),
         quorum=quorum,
         other_quorum=other_quorum,
+        quorum_of="people" if question.quorum_counts_people else "votes",
+        reserved_to=question.reserved_to or OLDEST,
+        none_name=none_name,
+        none_wins="on" if none_wins else "",
         lines="" if kind == "lists" else "\n".join(lines),
         options=option_kind(question) or PEOPLE,
         grades="\n".join(question.result.grades if isinstance(question.result, JudgmentRule) else ()),
@@ -284,7 +318,7 @@ def emptied(question_form: QuestionForm) -> QuestionForm:
         texts["seats"] = "1"
     if question_form.kind == "judgment":
         texts["grades"] = _("Excellent\nVery good\nGood\nFair\nPoor")
-    return replace(question_form, tie=tie, lines=lines, parts=lists, **texts)
+    return replace(question_form, tie=tie, lines=lines, parts=lists, none_name="", none_wins="", **texts)
 
 
 def from_template(draft: Draft, template: ElectionTemplate) -> list[BallotForm]:

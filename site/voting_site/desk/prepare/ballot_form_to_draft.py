@@ -202,6 +202,10 @@ class _ContestParser:
         )
         question = old.replace(options=options, drawing=(), result=old.result.replace(**seats, **rules))
         question = with_reserved_seats(question, _reserved_seats(question, question_form))
+        if question.reserved:
+            question = question.replace(result=question.result.replace(reserved_to=question_form.reserved_to))
+        ids = {option.name: option.id for option in options}
+        question = question.with_none_of_the_above(ids.get(question_form.none_of_the_above))
         if question_form.is_preferential or not question_form.has_people:
             attachment = attachment_entry(self.folder, question_form.statement, [old.attachment])
             question = _with_abstention(
@@ -275,6 +279,8 @@ def _counting_rules(old: Question, question_form: QuestionForm) -> dict[str, obj
         )
     )
     chosen = {name: typed[name] for name in ("method", "struck", "of") if hasattr(old.result, name)}
+    if isinstance(old.result, AnswerRule):
+        chosen["quorum_of"] = "people" if question_form.quorum_of == "people" else None
     return chosen | dict(zip(names, fractions, strict=True))
 
 

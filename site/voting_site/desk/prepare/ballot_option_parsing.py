@@ -77,7 +77,10 @@ def _read_options(question_form: QuestionForm, old: Question, names: SpecialName
             partial(verify_distinct, named),
         )
     else:
-        typed = collect_errors(*(partial(_parse_line, question_form, old, line, names) for line in lines))
+        none = question_form.none_of_the_above
+        typed = collect_errors(
+            *(partial(_parse_line, question_form, old, line, names, none) for line in lines)
+        )
     first = f"{question_form.key}-0-name" if question_form.kind == "lists" else f"{question_form.key}-lines"
     if not question_form.is_preferential and len(typed) < (1 if question_form.has_people else 2):
         raise FormError(
@@ -101,11 +104,15 @@ def verify_distinct(named: Sequence[tuple[str, str]]) -> None:
         raise FormError.combine([FormError(words % {"name": name}, place, name) for name, place in again])
 
 
-def _parse_line(question_form: QuestionForm, old: Question, line: str, names: SpecialNames) -> ParsedOption:
+def _parse_line(
+    question_form: QuestionForm, old: Question, line: str, names: SpecialNames, none: str
+) -> ParsedOption:
     field_id = f"{question_form.key}-lines"
-    # Among people, an option that is nobody stays so, such as «None of the above».
+    # Among people, an option that is nobody stays so.
     may_be_text = question_form.tie != OLDEST and option_kind(old) != PROPOSALS
-    texts = [option.name for option in old.options if may_be_text and not option.candidates]
+    texts = [option.name for option in old.contenders if may_be_text and not option.candidates]
+    if none and question_form.name_in(line) == none:
+        line, texts = none, [none]
     is_person = question_form.has_people and clean_line(line) not in texts
     people = candidates_in(line) if is_person else [(clean_line(line), "")]
     typed = tuple(name for name, _age in people)
@@ -254,7 +261,8 @@ def _ranks(old: Question, question_form: QuestionForm) -> Iterable[int]:
     """
 
     def people_on(page: QuestionForm) -> object:
-        return page.lines, [page.people_in(entry.people) for entry in page.parts], page.tie, page.has_people
+        lists = [page.people_in(entry.people) for entry in page.parts]
+        return page.lines, lists, page.tie, page.has_people, page.none_of_the_above
 
     if people_on(question_form) == people_on(from_question(old)):
         return [candidate.age_rank for option in old.options for candidate in option.candidates]
@@ -262,11 +270,13 @@ def _ranks(old: Question, question_form: QuestionForm) -> Iterable[int]:
         return count(1)
     lists = {f"{entry.key}-people": entry.people for entry in question_form.parts}
     fields = lists if question_form.kind == "lists" else {f"{question_form.key}-lines": question_form.lines}
+    none = question_form.none_of_the_above
     return age_ranks(
         old,
         [
             CandidateAge(field_id, *candidate)
             for field_id, text in fields.items()
             for candidate in question_form.people_in(text)
+            if candidate[0] != none
         ],
     )

@@ -12,10 +12,10 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
-from evote.frontend.drafts import MAX_PROFESSION_BYTES
+from evote.frontend.drafts import MAX_PROFESSION_BYTES, weighted_contests
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, read_bounded
 from evote.frontend.text import decode_text_file, using_zone
-from evote.manifest import Draft, verify_election
+from evote.manifest import Draft, Manifest, verify_election
 from voting_site.desk import second_round
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection, create, list_elections
@@ -207,7 +207,13 @@ def preview(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     contests = status.election.contests
     contest = next((contest for contest in contests if contest.id == request.GET.get("ballot")), contests[0])
     titles = titles_of(status.election)
-    return render_page(request, "preview", status=status, contest=contest, preview=True, titles=titles)
+    if isinstance(status.election, Manifest):
+        weighted = status.election.is_weighted(contest.id)
+    else:
+        weighted = contest.id in weighted_contests(status.desk_election.office.voters())
+    return render_page(
+        request, "preview", status=status, contest=contest, weighted=weighted, preview=True, titles=titles
+    )
 
 
 @require_GET

@@ -23,6 +23,7 @@ from evote.frontend.drafts import (
     is_second_round,
     motion_answers,
     namesake_warnings,
+    none_of_the_above_warnings,
     overlong_lists,
     reelection_errors,
     reelection_warnings,
@@ -30,6 +31,7 @@ from evote.frontend.drafts import (
     small_publication_warnings,
     small_ranking_warnings,
     spelling_variants,
+    weighted_contests,
 )
 from evote.frontend.text import missing_fonts
 from evote.manifest import AnswerRule, Draft, Question
@@ -44,6 +46,7 @@ from voting_site.desk.roll import voter_import, voter_upload
 from voting_site.desk.roll.vote_weight_privacy_check import rare_weights, weights_of
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_sentence
+from voting_site.question_text import question_texts
 
 _MIN_PERCENTAGE: Final = 10
 """A joint list whose parts are all smaller was meant as a ratio, such as 2 to 1."""
@@ -63,8 +66,10 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     )
     # Until the organiser has answered, «publish» is only the example's value.
     must_choose = small == "publish" and "review" in status.notes.to_do and not status.is_test
+    weighted = weighted_contests(voters)
     context |= {
         "left": left,
+        "texts": {contest.id: question_texts(contest, contest.id in weighted) for contest in draft.contests},
         "voters": len(voters),
         "people": [
             (member.name, role_label(member.role), status.notes.trustee_emails.get(member.id, ""))
@@ -191,7 +196,8 @@ def _warnings(desk_election: DeskElection, draft: Draft, *, long_lists_stay: boo
     questions = _by_title(draft)
     for title, question in questions.items():
         people = sum(
-            len(option.candidates) if question_kind(question) == "lists" else 1 for option in question.options
+            len(option.candidates) if question_kind(question) == "lists" else 1
+            for option in question.contenders
         )
         if 0 < people < question.seats and PLACEHOLDER_OPTION_ID not in question.ids:
             yield ngettext(
@@ -208,6 +214,7 @@ def _warnings(desk_election: DeskElection, draft: Draft, *, long_lists_stay: boo
         yield from _motion_warnings(title, question)
     yield from map(as_sentence, namesake_warnings(questions))
     yield from map(as_sentence, reserved_seat_warnings(questions))
+    yield from map(as_sentence, none_of_the_above_warnings(questions))
     faults = set(map(as_sentence, reelection_errors(desk_election.folder, draft)))
     warnings = map(as_sentence, reelection_warnings(desk_election.folder, draft))
     yield from (warning for warning in warnings if warning not in faults)

@@ -282,6 +282,11 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     ),
     "preferences": Phrase("Voters ranked the options of one contest, and graded those of another."),
     "reserved": Phrase("One reserved seat went to a candidate of its category, and another stayed vacant."),
+    "reserved-by-age": Phrase("Two lists could fill a reserved seat, and the older candidate took it."),
+    "quorum-of-people": Phrase("A single voter reached a quorum of votes, but not one of people."),
+    "none-of-the-above": Phrase(
+        "A seat stayed vacant, as only one candidate came ahead of 'None of the above'."
+    ),
     "borda": Phrase("A ranking was counted by Borda, and has another winner than by Schulze."),
     "attachment": Phrase("The text of a motion is an attached file."),
     "proxies": Phrase("Some ballots were cast by proxy: in one contest, as many as the limit allows."),
@@ -399,6 +404,12 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "reserved-seats-ignored": Phrase("The seats were filled as if none were reserved."),
     "reserved-seat-filled": Phrase(
         "A reserved seat that had to stay vacant went to a candidate outside its category."
+    ),
+    "reserved-seat-by-votes": Phrase("Votes decided a reserved seat, although age was sealed."),
+    "quorum-by-votes": Phrase("A quorum of people was counted in votes."),
+    "none-of-the-above-wins": Phrase("'None of the above' is declared elected."),
+    "behind-none-of-the-above": Phrase(
+        "A candidate who came behind 'None of the above' is declared elected."
     ),
     "schulze-for-borda": Phrase("A ranking was counted by Schulze, although Borda was sealed."),
     "needless-lots": Phrase("Lots were drawn though no lists were tied."),

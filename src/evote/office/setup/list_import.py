@@ -32,13 +32,14 @@ from evote.manifest.candidate_checks import (
     describe_overlong_list,
     is_stand_in,
     namesake_warnings,
+    none_of_the_above_warnings,
     overlong_lists,
     removed_candidates,
     short_name,
     with_options,
     without_candidates,
 )
-from evote.manifest.questions import id_of
+from evote.manifest.questions import find_none_of_the_above, id_of
 from evote.manifest.reserved_seats import reserved_seat_warnings, with_reserved_seats
 from evote.notices import notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together
@@ -140,6 +141,9 @@ def import_lists(
     removed = _save_draft(directory, draft, changed, contests, removing)
     _save_sexes(directory, changed, entered)
     doubts += [*_contest_changes(draft, changed), *_left_waiting(changed, contests)]
+    doubts += none_of_the_above_warnings(contests)
+    for reading in _none_of_the_above_readings(contests):
+        notice("{text}", text=reading)
     for doubt in (*doubts, *reserved_seat_warnings(contests)):
         notice("{doubt}.", doubt=doubt)
     options = {name: question.options for name, question in contests.items()}
@@ -176,6 +180,12 @@ def _merge_lists(
     """
     if any(entered.is_proposal for entered in lists.values()):
         lists = _proposals_by_id(question, lists)
+    # An earlier one that stays keeps its meaning.
+    named = {option.id: option.name for option in staying if option.id == question.none_of_the_above}
+    named |= {key: entered.texts["name"] for key, entered in lists.items() if len(entered.candidates) == 1}
+    none = find_none_of_the_above(question, named)
+    if none and none in lists:  # it is nobody, and has no age
+        lists = lists | {none: replace(lists[none], is_proposal=True, candidates={})}
     rows = {option.id: found for option in staying if (found := _id_in_file(option, lists))}
     growing = {
         option.id: rows[option.id]
@@ -184,7 +194,8 @@ def _merge_lists(
     }
     others = [option for option in staying if option.id in growing or option.id not in rows]
     people = {line: who for entered in lists.values() for line, who in entered.people.items()}
-    ranks = ages.ranks(name, question, list(people), sum(len(option.candidates) for option in others))
+    unlisted = sum(len(option.candidates) for option in others)
+    ranks = ages.ranks(name, question, list(people), unlisted) if people else {}
     untouched = tuple(option.name for option in others if option.id not in growing)
     if others:
         ranks, others = rank_together(name, question, others, people, ranks, ages.given_ranks(people))
@@ -199,7 +210,20 @@ def _merge_lists(
     for option in overlong_lists(merged):
         if given := lists.get(growing.get(option.id, option.id)):
             faults.add(given.line, BadLine("{fault}", fault=describe_overlong_list(name, question, option)))
-    return merged, untouched
+    return merged.with_none_of_the_above(none if none in merged.ids else None), untouched
+
+
+def _none_of_the_above_readings(questions: Mapping[str, Question]) -> Iterator[Phrase]:
+    """Yield a sentence for each option that was taken to mean "None of the above", with the way to undo that."""
+    for name, question in questions.items():
+        for option in (option for option in question.options if option.id == question.none_of_the_above):
+            yield Phrase(
+                "In {contest}, '{name}' was read as a rejection of all the others: it never wins, and only those who "
+                "come ahead of it can. To count it like the others: {command}",
+                contest=name,
+                name=option.name,
+                command=f"evote lists rules DIRECTORY {name} --none-of-the-above ''",
+            )
 
 
 def declare_no_candidates(

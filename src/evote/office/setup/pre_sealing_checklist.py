@@ -24,6 +24,7 @@ from evote.manifest.candidate_checks import (
     describe_overlong_list,
     is_second_round,
     namesake_warnings,
+    none_of_the_above_warnings,
     overlong_lists,
     verify_candidates,
 )
@@ -122,6 +123,7 @@ def candidate_warnings(directory: Location, draft: Draft) -> Iterator[Phrase]:
     """
     yield from namesake_warnings(draft.questions)
     yield from reserved_seat_warnings(draft.questions)
+    yield from none_of_the_above_warnings(draft.questions)
     yield from reelection_warnings(directory, draft)
     yield from (balance.describe() for balance in WorksCouncil(directory).balance(draft) if not balance)
     if is_second_round(draft):

@@ -237,9 +237,13 @@ def _two_weeks_later(time: int) -> int:
 def _second_round_question(first: FilledSeats, to_fill_in: str) -> Question:
     """Return the second-round question for the vacant seats, with a placeholder option if no candidate is left."""
     question = first.question
-    options = tuple(_remaining_options(first)) or (placeholder_option(to_fill_in),)
+    options = tuple(_remaining_options(first))
+    if all(option.id == question.none_of_the_above for option in options):
+        options = (placeholder_option(to_fill_in),)
     freed = {name: NOTHING for name, _ in question.result if name in ("quorum", "majority")}
     result = question.result.replace(seats=first.vacant, **freed)
+    if question.reserved and not question.reserved_to:  # both rounds follow one agreement
+        result = result.replace(reserved_to="most-votes")
     again = with_options(question.replace(result=result, most=min(question.most, first.vacant)), options)
     return with_reserved_seats(again, first.reserved)
 

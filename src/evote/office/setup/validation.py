@@ -30,12 +30,19 @@ from evote.storage.files import AnyDocument, is_file, read_document
 def build_manifest(context: BoxContext, *, check_candidates: bool = True) -> Manifest:
     """Build and verify the manifest to seal: the completed draft, the roll's commitments and the software digest."""
     planned, roll = plan_with_roll(context, check_keys=True)
-    draft = complete_draft(planned)
+    draft = completed_draft(context.directory, planned)
     if check_candidates:
         verify_candidates(draft)
         verify_none_barred(context.directory, draft)
     verify_proxies(context, draft)
     return make_manifest(draft, roll, software())
+
+
+def completed_draft(directory: Location, draft: Draft) -> Draft:
+    """Return a folder's draft as it would be sealed; sealing again does not change its rules (MAN-18)."""
+    earlier = ElectionFolder(directory).record.path / paths.MANIFEST
+    may_differ = any(question.reserved for question in draft.questions.values()) and is_file(earlier)
+    return complete_draft(draft, sealed=read_document(earlier, Manifest) if may_differ else None)
 
 
 def plan_with_roll(

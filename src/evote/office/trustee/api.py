@@ -178,7 +178,8 @@ class Trustee(Generic[LocationT_co]):
         """Sign a proposed act of the bureau, such as the closing, and return the path of the signature file.
 
         Prefer `perform`. This method asks for nothing, and issues a notice where it thereby skips a check; for a
-        manifest above version 3 it refuses instead. An act that has changed since it was read is refused (ACT-8).
+        manifest without `allows_skipped_checks` it refuses instead.
+        An act that has changed since it was read is refused (ACT-8).
         """
         verify_type("proposal", proposal, Proposal)
         proposal = self._verified_act(proposal)
@@ -253,7 +254,7 @@ class Trustee(Generic[LocationT_co]):
         """Post this trustee's decryption share of every sum, and return the number of sums.
 
         Prefer `perform`. This method checks no voting codes and asks for no fingerprint, and issues a notice where it
-        thereby skips a check; for a manifest above version 3 it refuses instead.
+        thereby skips a check; for a manifest without `allows_skipped_checks` it refuses instead.
         A key share decrypts for one set of ballots only; any other raises `StateError` (SHR-5).
 
         `closing` is the root or the ballot box's fingerprint that the bureau announced, as bytes or hex; the record is

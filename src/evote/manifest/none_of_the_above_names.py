@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recognising the option "None of the above" by its name, in French and English.
+
+Spec: MAN-16
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from evote.encoding.text_decoding import plain_words
+
+_CHOICE: Final = (
+    "(candidat(e|ure)?|nom(inee)?|choix|choice|option|propos(ition|al)|projec?t|liste?|binome|pair)s?"
+)
+# A negative pronoun alone, or pointing at the other options. «Aucune augmentation» is a proposal like any other, and
+# «Paul Personne» a name.
+_NAME: Final = re.compile(
+    rf"(aucun( ?e)?|none|neither)( (de ces|de ceux|de celles|des|d entre|d eux|d elles|parmi|of|{_CHOICE})( .*)?)?"
+    rf"|no {_CHOICE}|(personne|nobody|no one)( (de ces|parmi|of) .*)?|ni l une? ni l autre"
+    r"|contre tous( les candidats)?|against all( candidates)?"
+    r"|(ron )?re ?open nominations?( ron)?|(rouvrir les|reouverture des) candidatures|nota none of the above"
+)
+
+
+def means_none_of_the_above(name: str) -> bool:
+    """Tell whether an option's name rejects all the other options, like «Aucun de ces candidats»."""
+    return name in ("NOTA", "RON") or bool(_NAME.fullmatch(" ".join(plain_words(name))))
