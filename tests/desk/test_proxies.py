@@ -12,7 +12,7 @@ import pytest
 from django.core import mail
 from playwright.sync_api import Browser
 
-from desk.test_from_empty_folder import BROWSER, Organiser, vote_in_a_browser, votes_in
+from desk.test_from_empty_folder import BROWSER, VOTERS, Organiser, vote_in_a_browser, votes_in
 from desk.test_hosted_election import SUBMIT, prepare_meeting
 from evote import Choice, Slot, encrypt_ballot
 from support.desk_client import Desk
@@ -83,6 +83,7 @@ def test_holder_casts_own_and_proxy_ballots_in_a_browser(browser: Browser, tmp_p
         organiser = Organiser(stack, browser, tmp_path)
         organiser.prepare.general_meeting(proxies={"1002": "1001"})
         wait_for_stage(organiser.page, "scheduled")
+        organiser.server.in_mail(VOTERS["1001"], "has given you a proxy")
         organiser.leave_until(organiser.opens + 60, "record/open.json")
         page = stack.enter_context(browser.new_context(**BROWSER)).new_page()
         own, by_proxy = vote_in_a_browser(page, organiser.server, "1001", "yes", "ada-roy")

@@ -56,7 +56,9 @@ def test_review_requires_a_contact_and_previews_the_invitation_that_is_sent(site
 
 
 def test_real_election_is_not_called_a_test(site: Site) -> None:
-    assert "Preview Vote: Club Club For" in prepare_meeting(site.desk, trial=False).text
+    desk = prepare_meeting(site.desk, trial=False).press("Update the preview")
+    assert "Preview Vote: Club Club For" in desk.text
+    assert "Choose what happens" not in desk.text  # a preview does not ask for the review's other answers
 
 
 def test_trustees_of_a_test_election_are_told_so(site: Site) -> None:

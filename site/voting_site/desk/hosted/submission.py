@@ -93,7 +93,7 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     context |= {"wording": wording, "support_email": address}
     if set(status.to_do) <= {"review"}:
         context["email"] = invitation_form.preview(status, wording, address)
-    is_confirmed = review(request, status, context) and "preview" not in request.POST
+    is_confirmed = review(request, status, context)
     if request.POST:
         invitation_form.save(status, wording)
         contact_form.save(status, request.POST)

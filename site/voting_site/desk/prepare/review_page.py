@@ -99,7 +99,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
             "balance": WorksCouncil(desk_election.folder).balance(draft),
             "both": _double_candidates(draft),
         }
-    if not request.POST:
+    if not request.POST or "preview" in request.POST:
         return False
     if left:
         raise FormError(_("Some steps are not finished yet."))
