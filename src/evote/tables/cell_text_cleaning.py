@@ -11,7 +11,7 @@ from evote.encoding.text_decoding import strip_invisible_marks
 from evote.tables.row_errors import BadLine
 
 _AS_TEXT: Final = re.compile(r'="(.*)"|\'([-+=@0-9].*|[^\' ]+)')
-_PLACEHOLDER: Final = re.compile(r"(?i:n/[acd])|NULL|NaN|\\N|[-–—?]+")
+_PLACEHOLDER: Final = re.compile(r"(?i:n/[acd])|NULL|NaN|\\N|[-–—?]+|```")
 _NO_ID: Final = re.compile(r"(?i:n\.a\.|néant)|NA|null|nan|None|(19|20)[0-9]{2}-[01][0-9]-[0-3][0-9]")
 _ERROR: Final = re.compile(
     r"#(N/A|(REF|VALUE|VALEUR|NAME|NOM|NUM|NOMBRE|NULL?|DIV/0)[!?]|##+)|Err ?:5[0-9]{2}"

@@ -272,7 +272,7 @@ def _rows(reader: TableReader, targets: Sequence[CandidateTarget], faults: Fault
 
 
 def _choose_proposals_or_names(reader: TableReader, targets: Sequence[CandidateTarget]) -> None:
-    """A table with both lists proposals and their authors, or people and their programmes: its subject comes first."""
+    """A table with both lists proposals and their authors, unless it calls these people candidates."""
     header, chosen = reader.header, set(map(heading_words, reader.choices))
     places = [
         place
@@ -283,9 +283,9 @@ def _choose_proposals_or_names(reader: TableReader, targets: Sequence[CandidateT
         return
     if read not in places and chosen.isdisjoint({"candidate", "candidat", "nom", "last name"}):
         other = places[0]
-        if other < read or all(target.options == PROPOSALS for target in targets):
+        if "candidat" not in heading_words(header.headings[read]) or all(target.options == PROPOSALS for target in targets):
             read, other = other, read
-            reader.choices = {**reader.choices, "candidate": read}
+            reader.choices = {**reader.choices, "candidate": header.headings[read]}
         notice(
             "The options were read from {heading!r}; if the vote is on {other!r}, choose that column as the candidate.",
             heading=header.headings[read],

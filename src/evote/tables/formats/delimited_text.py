@@ -44,7 +44,14 @@ def read_csv(data: bytes, find_header: Callable[[Rows], Header], faults: Faults)
 
     present = [separator for separator in _SEPARATORS if any(separator in line for line in top)]
     headers = {separator: find_header(rows_with(separator)) for separator in present or ","}
-    separator, header = max(headers.items(), key=lambda found: found[1].score)
+
+    def likelihood(separator: str) -> tuple[int, bool, int]:
+        """Between headers that fit equally, prefer one whose separator goes on below it, unlike a title's commas."""
+        (fit, width), line = headers[separator].score, headers[separator].line
+        following = [row for row in top[line:] if row.strip()]
+        return fit, width > 1 and 2 * sum(separator in row for row in following) > len(following), width
+
+    header = headers[separator := max(headers, key=likelihood)]
     lines.seek(0)
     below: Iterable[str] = islice(lines, header.line, None)
     if len(header.headings) == 1 and separator in ",;" and separator not in top[header.line - 1]:
