@@ -5,7 +5,9 @@ from __future__ import annotations
 
 import pytest
 
+from cli.conftest import succeed
 from evote.manifest.templates import QUESTION_TEMPLATES
+from evote.wizard import roll_reading
 from support.desk_client import NOW, Laptop
 from support.rolls import voter_ids
 from support.spreadsheets import TABLES
@@ -31,12 +33,22 @@ def test_head_counts_are_offered_for_removal(at: Laptop) -> None:
     ("answer", "voter"),
     [("9 March: the day comes first", "2042"), ("3 September: the month comes first", "2043")],
 )
-def test_order_of_dates_is_asked(at: Laptop, answer: str, voter: str) -> None:
+def test_desk_session_and_command_agree_on_the_order_of_dates(
+    at: Laptop, answer: str, voter: str, monkeypatch
+) -> None:
     read(at, f"dates-{voter}", "roll-dates-either-way.csv", "rules-seniority.csv")
     assert "Benali (9/3/2026), Carrel (2/10/2026)" in at.text
     assert not voter_ids(at.office.folder)
     at.press(answer)
     assert sorted(voter_ids(at.office.folder)) == ["2041", voter, "2044"]
+    folder, roll = at.office.folder, TABLES / "roll-dates-either-way.csv"
+    (folder / "eligibility.csv").write_bytes((TABLES / "rules-seniority.csv").read_bytes())
+    for name in ("tell", "tell_each"):
+        monkeypatch.setattr(roll_reading, name, lambda _: None)
+    monkeypatch.setattr(roll_reading, "choose", lambda _, entries: list(map(str, entries)).index(answer))
+    assert roll_reading.read_roll_asking(at.office, roll).roll.entries[1].id == voter
+    succeed("roll", "import", folder, roll, "--month-first" if "month" in answer else "--day-first")
+    assert sorted(voter_ids(folder)) == ["2041", voter, "2044"]
 
 
 @pytest.mark.e2e

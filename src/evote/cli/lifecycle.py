@@ -165,7 +165,9 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
     draft = read_draft(directory)
     voters = Office(directory).voters
     few = [*small_ranking_warnings(draft, voters), *small_publication_warnings(draft, voters)]
-    show_lines(describe_warnings([*odd_hours(directory), *candidate_warnings(directory, draft), *few]))
+    show_lines(
+        describe_warnings([*odd_hours(directory), *candidate_warnings(directory, draft, voters), *few])
+    )
     with showing_unsigned_act(directory, SEAL):
         election = Office(directory, actor, signed).seal(reason=reason)
     manifest = election.manifest

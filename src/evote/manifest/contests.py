@@ -25,7 +25,7 @@ from evote.encoding import Field, Identifier, Part, Text
 from evote.errors import ParameterError
 from evote.manifest.ballot_options import CandidateList, Option
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
-from evote.manifest.questions import Method, Question, Seats, SeatsRule, TieRule, id_of
+from evote.manifest.questions import Method, Question, Seats, SeatsRule, TieRule, id_of, option_ids
 from evote.params import MAX_OPTIONS
 
 LONGEST_NAME: Final = 95
@@ -124,14 +124,14 @@ class Contest(Part):
         """
         if any(isinstance(people, str) for people in lists.values()):
             raise ParameterError("Give the candidates of each list as a list of names.")
-        ranks = count(1)
+        ranks, ids = count(1), option_ids(lists, "list")
         made = [
             CandidateList.make(
-                id=id_of(name) or f"list-{number}",
+                id=ids[name],
                 name=name,
                 candidates=[{"name": person, "age_rank": next(ranks)} for person in people],
             )
-            for number, (name, people) in enumerate(lists.items(), 1)
+            for name, people in lists.items()
         ]
         rules: Any = {"method": "highest-average", "tie_rule": ("most-votes", "lot"), "incomplete": "vacant"}
         return cls.make(id=id_of(title) or "contest", title=title, lists=made, seats=seats, **rules)

@@ -7,8 +7,9 @@ Spec: QST
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from fractions import Fraction
+from itertools import chain, count
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Final, Literal, Self, TypedDict, Unpack
 
 from evote.encoding import Count, Field, Identifier, Part, Text, plain_words
@@ -49,6 +50,17 @@ def id_of(name: str) -> str:
     return "-".join(filter(str.isascii, plain_words(name)))[:64].rstrip("-")
 
 
+def option_ids(names: Iterable[str], stem: str) -> dict[str, str]:
+    """Return an id for each name. One that gives none, or another's as «C++» does after «C», is numbered."""
+    found: dict[str, str] = {}
+    taken = {"", "blank"}
+    for at, name in enumerate(dict.fromkeys(names), 1):
+        ids = chain([id_of(name)], (f"{stem}-{number}" for number in count(at)))
+        found[name] = next(each for each in ids if each not in taken)
+        taken.add(found[name])
+    return found
+
+
 def _threshold(name: str, value: Fraction | int) -> Threshold:
     """Convert a majority or quorum argument to a `Threshold`; raise `ParameterError` unless it lies from 0 to 1.
 
@@ -69,7 +81,8 @@ def _options(names: Sequence[str]) -> list[Option]:
     """Build a ballot option for each name, deriving its id from the name or else from its position."""
     if isinstance(names, str):
         raise ParameterError("Give the options as a list of names.")
-    return [Option.make(id=id_of(name) or f"option-{at}", name=name) for at, name in enumerate(names, 1)]
+    ids = option_ids(names, "option")
+    return [Option.make(id=ids[name], name=name) for name in names]
 
 
 class ReservedSeats(Part):

@@ -11,6 +11,9 @@ from evote.encoding.text_decoding import strip_invisible_marks
 from evote.tables.row_errors import BadLine
 
 _AS_TEXT: Final = re.compile(r'="(.*)"|\'([-+=@0-9].*|[^\' ]+)')
+_PLAIN: Final = re.compile(
+    "(?!NULL|NaN)[0-9A-Za-zà-ö]+(?:[- .@_][0-9A-Za-zà-ö]+)*+"
+)  # most cells: nothing to clean
 _PLACEHOLDER: Final = re.compile(r"(?i:n/[acd])|NULL|NaN|\\N|[-–—?]+|```")
 _NO_ID: Final = re.compile(r"(?i:n\.a\.|néant)|NA|null|nan|None|(19|20)[0-9]{2}-[01][0-9]-[0-3][0-9]")
 _ERROR: Final = re.compile(
@@ -35,6 +38,8 @@ def clean_cell(cell: str) -> str:
     Raises:
         BadLine: The cell has garbled accents, hidden characters or a spreadsheet error such as #REF!.
     """
+    if _PLAIN.fullmatch(cell):
+        return cell
     text = " ".join(strip_invisible_marks(cell).split())
     if _GARBLED.search(text):
         raise BadLine(

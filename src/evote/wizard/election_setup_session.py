@@ -125,7 +125,11 @@ class CeremonySession:
         def look() -> None:
             show_draft(draft, self.office.voters())
             folder = self.office.folder
-            show_lines(describe_warnings([*odd_hours(folder), *candidate_warnings(folder, draft)]))
+            show_lines(
+                describe_warnings(
+                    [*odd_hours(folder), *candidate_warnings(folder, draft, self.office.voters)]
+                )
+            )
             verify_candidates(complete_draft(draft))
             verify_none_barred(folder, draft)
             if not confirm("Is all of this correct?"):

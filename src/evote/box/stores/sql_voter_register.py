@@ -69,6 +69,7 @@ _SALTS: Final = sa.Table(
     sa.Column("salt", sa.LargeBinary, nullable=False),
     sqlite_with_rowid=False,
 )
+_VOTERS_PER_INSERT: Final = 2000  # a statement's parameters take far more memory than the roll
 _ROLL_SALT: Final = "roll"
 _SALT_OF_ROLL: Final = sa.select(_SALTS.c.salt).where(_SALTS.c.name == _ROLL_SALT)
 _RIGHTS_OF: Final = (
@@ -120,10 +121,13 @@ class SqlRegister(Database):
                 raise StateError("Voters have connected; the roll can no longer change.", check="BOX-3")
             for table in _TABLES.sorted_tables:
                 connection.execute(sa.delete(table))
-            names = [{"voter": voter.id, "name": voter.name} for voter in everybody]
-            connection.execute(sa.insert(_VOTERS), names)
-            rights = [_new_entitlement_row(voter, slot) for voter in everybody for slot in voter.slots]
-            connection.execute(sa.insert(_RIGHTS), rights)
+            for start in range(0, len(everybody), _VOTERS_PER_INSERT):
+                batch = everybody[start : start + _VOTERS_PER_INSERT]
+                connection.execute(
+                    sa.insert(_VOTERS), [{"voter": voter.id, "name": voter.name} for voter in batch]
+                )
+                rights = [_new_entitlement_row(voter, slot) for voter in batch for slot in voter.slots]
+                connection.execute(sa.insert(_RIGHTS), rights)
             connection.execute(sa.insert(_SALTS).values(name=_ROLL_SALT, salt=salt))
 
     def roll_salt(self) -> bytes:

@@ -283,7 +283,9 @@ def _choose_proposals_or_names(reader: TableReader, targets: Sequence[CandidateT
         return
     if read not in places and chosen.isdisjoint({"candidate", "candidat", "nom", "last name"}):
         other = places[0]
-        if "candidat" not in heading_words(header.headings[read]) or all(target.options == PROPOSALS for target in targets):
+        if "candidat" not in heading_words(header.headings[read]) or all(
+            target.options == PROPOSALS for target in targets
+        ):
             read, other = other, read
             reader.choices = {**reader.choices, "candidate": header.headings[read]}
         notice(

@@ -36,6 +36,7 @@ from evote.manifest.voter_anonymity_check import (
     describe_turnout_risks,
 )
 from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
+from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.first_round_winners import reelection_warnings, verify_none_barred
 from evote.office.setup.validation import (
     build_manifest,
@@ -116,12 +117,15 @@ def check_set_up(directory: Location, *, clock: Clock = system_clock) -> CheckLi
         return CheckList(_run_checks(context, draft))
 
 
-def candidate_warnings(directory: Location, draft: Draft) -> Iterator[Phrase]:
+def candidate_warnings(
+    directory: Location, draft: Draft, voters: Callable[[], Iterable[RegisteredVoter]] = tuple
+) -> Iterator[Phrase]:
     """Yield warnings about the candidates: namesakes, first-round winners, unbalanced or long lists, empty contests.
 
     The folder is read only during iteration.
     """
     yield from namesake_warnings(draft.questions)
+    yield from ineligibility_warnings(draft, voters)
     yield from reserved_seat_warnings(draft.questions)
     yield from none_of_the_above_warnings(draft.questions)
     yield from reelection_warnings(directory, draft)
@@ -180,8 +184,9 @@ def small_publication_warnings(
 def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
     """Run each check of an election's set-up, and yield its summary and warnings, or the error that it raised."""
     timing = chain(odd_hours(context.directory), small_publication_warnings(draft, context.register.voters))
+    of_candidates = candidate_warnings(context.directory, draft, context.register.voters)
     checks: list[tuple[Phrase, Callable[[BoxContext, Draft], Phrase], Iterable[Phrase]]] = [
-        (Phrase("Lists and candidates"), _check_lists, candidate_warnings(context.directory, draft)),
+        (Phrase("Lists and candidates"), _check_lists, of_candidates),
         (Phrase("Order of the lists"), _check_order, ()),
         (Phrase("Electoral roll"), _check_roll, small_ranking_warnings(draft, context.register.voters)),
         (Phrase("Timetable"), _check_timetable, timing),

@@ -1,0 +1,264 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Files as organisers bring them give the right electors, options and proxies, or a message (BOX-1, MAN-16)."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+
+import pytest
+
+from evote import Office
+from evote.errors import ParameterError
+from evote.manifest import Question
+from evote.manifest.templates import QUESTION_TEMPLATES
+from evote.office import EligibilityRules, read_roll
+from evote.storage import MemoryStorage
+from evote.tables import TableReader
+from support.spreadsheets import TABLES
+
+NOW = 1_900_000_000
+MOTION = QUESTION_TEMPLATES["referendum"](NOW)
+FOUR = ["Maëlle Aubert", "Yanis Benali", "Odile Carrel", "Félix Dumas"]
+SHEET = "xl/worksheets/sheet1.xml"
+
+
+def table(name_or_content):
+    is_name = isinstance(name_or_content, str) and "\n" not in name_or_content
+    return TABLES / name_or_content if is_name else name_or_content
+
+
+def names(roll, rules=None, **options):
+    rules = rules and EligibilityRules.read(table(rules))
+    return [
+        voter.name for voter in read_roll(table(roll), MOTION, rules, numbering=True, **options).roll.entries
+    ]
+
+
+def office_of(template):
+    return Office.create(MemoryStorage(), QUESTION_TEMPLATES[template](NOW))
+
+
+def options_of(content):
+    (options,) = office_of("ranking").import_lists(table(content)).contests.values()
+    return [option.name for option in options]
+
+
+def edited(name, part, old, new):
+    with zipfile.ZipFile(TABLES / name) as book, zipfile.ZipFile(file := io.BytesIO(), "w") as copy:
+        assert old in book.read(part)
+        for each in book.namelist():
+            copy.writestr(each, book.read(each).replace(old, new) if each == part else book.read(each))
+    return file.getvalue()
+
+
+@pytest.mark.parametrize(
+    ("roll", "lines"),
+    [
+        ("roll-with-head-counts.csv", (6, 7)),
+        ("roll-with-group-headings.csv", (2, 5)),
+        ("roll-group-headings-no-ids.csv", (2, 5)),
+        ("Nom;Prénom\nRoy;Ada\nRey;Bob\nFrauen;1\nMänner;1\n", (4, 5)),
+        ("Id;Nom\nA1;Roy\nA2;Rey\nCDI;1\nCDD;1\n", (4, 5)),
+        ("Nom;Prénom\nNord (1);\nRoy;Ada\nSud : 1;\nRey;Bob\n", (2, 4)),
+    ],
+)
+def test_headings_and_head_counts_are_refused_by_line(roll, lines):
+    with pytest.raises(
+        ParameterError, match="line {}: it looks like .*line {}: it looks like".format(*lines)
+    ):
+        names(roll)
+
+
+def test_line_that_may_be_a_heading_is_named(caplog):
+    assert len(names("Nom;Prénom\nATELIER;\nRoy;Ada\nRey;Bob\n")) == 3
+    assert "headings or counts: line 2: ATELIER." in caplog.text
+
+
+@pytest.mark.parametrize(
+    "roll",
+    [
+        "Id;Nom;Prénom\n1;Roy;Ada\n2;Rey;Bob\n3;3 Chênes SCI;\n",
+        "Id;Nom\naroy;Ada Roy\nbrey;Bob Rey\nbrey2;Bea Rey\n",
+        "Id;Nom;Prénom\n1;Roy;Ada\n2;Rey;Bob\n'Mairie;Ville de Brest;\n",
+        "Id;Nom\n1;101\n2;102\n3;103\n",
+    ],
+)
+def test_firms_logins_and_numbered_lots_get_no_warning(roll, caplog):
+    assert (len(names(roll)), caplog.text) == (3, "")
+
+
+def test_weights_state_their_limit_and_name_who_holds_more_than_half(caplog):
+    office = office_of("referendum")
+    office.import_roll(TABLES / "owners-two-large.csv")
+    assert "count votes, not people" in caplog.text
+    assert "more than half" not in caplog.text
+    roll = office.import_roll(TABLES / "owners-one-above-half.csv")
+    assert "Maëlle Aubert holds more than half of the votes, 600 of 1,000" in caplog.text
+    assert "reduces them to 400" in caplog.text
+    assert roll.entries[0].slots[0].weight == 600
+
+
+@pytest.mark.parametrize("page", ["limitations.md", "how-to/roll.md", "fr/liste-electorale.md"])
+def test_manual_states_the_limits_for_co_ownerships(page):
+    text = (TABLES.parents[1] / "docs" / page).read_text(encoding="utf-8")
+    assert all(f"article {number}" in " ".join(text.split()) for number in ("22", "25-1", "26"))
+
+
+def test_unproven_order_of_dates_names_those_concerned_and_can_be_chosen(caplog):
+    files = "roll-dates-either-way.csv", "rules-seniority.csv"
+    assert names(*files) == ["Aubert", "Benali", "Dumas"]
+    assert "otherwise for: Benali (9/3/2026), Carrel (2/10/2026)." in caplog.text
+    caplog.clear()
+    assert names(*files, month_first=True) == ["Aubert", "Carrel", "Dumas"]
+    assert names(*files, month_first=False) == ["Aubert", "Benali", "Dumas"]
+    assert names("roll-dates-month-first.csv", files[1], month_first=True) == ["Aubert"]
+    proven = table(files[0]).read_bytes() + b"2045;Evrard;25/12/2026\n"
+    assert names(proven, files[1]) == ["Aubert", "Benali", "Dumas"]
+    assert not caplog.text
+    with pytest.raises(ParameterError, match=r"line 6: .* cannot have the month first"):
+        names(proven, files[1], month_first=True)
+
+
+@pytest.mark.parametrize("kind", ["xlsx", "ods", "xls"])
+def test_merged_cell_reads_as_shown_and_not_as_what_it_hides(kind):
+    office = office_of("works-council")
+    office.import_lists(TABLES / "council-two-colleges-candidates.csv")
+    roll = read_roll(TABLES / f"roll-value-hidden-by-merge.{kind}", office.draft)
+    assert list(map(str, roll.describe_colleges(office.draft))) == ["Employés: 2 voters", "Cadres: 1 voter"]
+
+
+def test_merged_name_makes_no_second_person():
+    with pytest.raises(ParameterError, match="line 3"):
+        names(edited("roll-value-hidden-by-merge.xlsx", SHEET, b"C2:C3", b"B2:B3"))
+
+
+def test_heading_of_a_rule_does_not_change_the_names():
+    assert names("roll-birth-and-usual-names.csv", "rules-by-birth-name.csv") == FOUR[:3]
+    rules = "Nom de naissance;Scrutins\nVasseur;aucun\n*;tous\n"
+    assert names("roll-birth-and-usual-names.csv", rules) == FOUR[1:]
+    assert names("Id;Nom de naissance\n1;Vasseur\n2;Roy\n", rules) == ["Roy"]
+    assert names("Id;Nom d'usage;Nom de naissance\n1;Rey;Vasseur\n2;;Roy\n", rules) == ["Roy"]
+
+
+def test_last_rule_without_conditions_fits_everybody_else_and_near_misses_are_named(caplog):
+    assert names("roll-birth-and-usual-names.csv", "rules-empty-catch-all.csv") == FOUR[:3]
+    assert "resemble" not in caplog.text
+    assert names("Id;Nom;Contrat\n1;Roy;Stagiaire\n", "rules-empty-catch-all.csv") == ["Roy"]
+    assert "resemble one that is listed: Stagiaire." in caplog.text
+
+
+def test_escapes_of_a_workbook_are_decoded_once():
+    first, second = read_roll(TABLES / "roll-escaped-characters.xlsx", MOTION).roll.entries[:2]
+    assert (first.id, first.name, second.name) == ("1041", "Maëlle Aubert", "Yanis Le Goff")
+    escaped = b"_x005F_x0031_ _xD842__xDFB7_"
+    assert (
+        names(edited("roll-empty-style-attribute.xlsx", SHEET, b"Benali", escaped))[1] == "Yanis _x0031_ 𠮷"
+    )
+    assert names(edited("formatted.xlsx", "xl/sharedStrings.xml", b"Roux", escaped))[2] == "_x0031_ 𠮷"
+
+
+@pytest.mark.parametrize(
+    ("file", "voters"), [("roll-empty-style-attribute.xlsx", 2), ("roll-wrong-sector-count.xls", 4)]
+)
+def test_workbook_with_a_harmless_flaw_is_read(file, voters):
+    assert names(file) == FOUR[:voters]
+
+
+def test_addresses_stand_for_names_only_if_no_column_can_hold_them(caplog):
+    assert names("roll-emails-only.csv") == [f"{name}@example.org" for name in ("maelle", "yanis", "odile")]
+    assert "shown under their 'Courriel'" in caplog.text
+    with pytest.raises(ParameterError, match="no column name"):
+        names("Qui;Courriel\nRoy;a@example.org\n")
+
+
+@pytest.mark.parametrize(
+    ("content", "options"),
+    [
+        (
+            "proposals-with-authors.csv",
+            ["Repeindre le club-house", "Acheter un minibus", "Éclairer le terrain"],
+        ),
+        (
+            "options-one-column-with-comma.csv",
+            ["Repeindre le club-house", "Acheter un minibus, même d'occasion", "Éclairer le terrain"],
+        ),
+        ("Nom;Proposition\nRoy;A, b, c\nRey;D\n", ["A, b, c", "D"]),
+        ("options-numero-sign.csv", ["Devis № 1", "Devis № 2"]),
+        ("options-trade-mark.csv", ["Gazon Verdalis™", "Terre battue"]),
+        ("Candidat\nBlank\n★\n№ ℂ\n", ["Blank", "★", "№ ℂ"]),
+    ],
+)
+def test_options_are_imported_as_written(content, options):
+    assert options_of(content) == options
+
+
+def test_candidates_are_not_replaced_by_their_programmes(caplog):
+    assert options_of("Candidat;Prénom;Projet\nRoy;Ada;Un\nRey;Bob;Deux\n") == ["Ada Roy", "Bob Rey"]
+    assert "if the vote is on 'Projet'" in caplog.text
+
+
+def test_options_named_in_python_get_distinct_valid_ids():
+    assert Question.of_ranking("Q", ["C", "C++", "Blank", "№ 1"]).ids == ("c", "option-2", "option-3", "no-1")
+
+
+@pytest.mark.parametrize(
+    "proxies",
+    [
+        "proxies-pouvoir-donne-a.csv",
+        "proxies-title-above-header.csv",
+        (
+            "Nom du mandant;Prénom du mandant;Nom du mandataire;Prénom du mandataire\n"
+            "Aubert;Maëlle;Benali;Yanis\nCarrel;Odile;Dumas;Félix\n"
+        ),
+        "Matricule;Nom;Prénom;Donne procuration à\n2041;Aubert;Maëlle;2042\n2043;Carrel;Odile;DUMAS Félix\n",
+    ],
+)
+def test_proxies_are_read_under_their_usual_headings(proxies):
+    office = office_of("referendum")
+    office.import_roll(TABLES / "roll-four-members.csv")
+    office.allow_proxies(2)
+    office.import_proxies(table(proxies))
+    assert office.proxies() == {"2041": "2042", "2043": "2044"}
+
+
+def test_candidates_outside_their_college_are_named_by_both_imports_and_the_check_list(caplog):
+    office, said = office_of("works-council"), []
+    office.import_lists(TABLES / "council-two-colleges-candidates.csv")
+    for load, file in ((office.import_roll, "roll"), (office.import_lists, "candidates")):
+        caplog.clear()
+        load(TABLES / f"council-two-colleges-{file}.csv")
+        said.append(caplog.text)
+    for text in (*said, " ".join(map(str, office.check_list()[0].doubts))):
+        assert "Odile Carrel stands in the college “Employés”, but votes in “Cadres”" in text
+        assert "spelt otherwise there: Zoé Inconnue" in text
+        assert "Evrard" not in text
+
+
+@pytest.mark.parametrize(
+    ("piece", "times", "limit"),
+    [
+        (b"\n", 1_200_000, "1,048,576 lines"),
+        (b";", 20_000_000, "16,000,000 empty cells"),
+        (b"a;", 20_000, "16,384 columns"),
+    ],
+)
+def test_oversized_text_is_refused_with_its_limit(piece, times, limit):
+    with pytest.raises(ParameterError, match=f"limit of {limit}"):
+        names(b"Id;Nom\n1;Roy\n" + piece * times)
+
+
+def test_sparse_workbook_is_refused_with_its_limit():
+    rows = b"".join(b'<row r="%d"><c r="XFD%d"/></row>' % (line, line) for line in range(5, 40_000))
+    with pytest.raises(ParameterError, match="at most 10,000,000 cells"):
+        names(edited("roll-value-hidden-by-merge.xlsx", SHEET, b"</sheetData>", rows + b"</sheetData>"))
+
+
+def test_too_many_candidates_are_refused_with_the_limit():
+    with pytest.raises(ParameterError, match="limit of 20,000 candidates"):
+        options_of("Candidat\n" + "Roy\n" * 50_000)
+
+
+def test_title_with_commas_is_no_header_when_columns_are_chosen_by_letter():
+    data = b"AG, 12 juin, Brest\n\nQui;Quoi\nRoy;a\nRey;b\n"
+    assert names(TableReader(data, {"name": "A"})) == ["Roy", "Rey"]
