@@ -40,6 +40,7 @@ class Letter:
         number: Their number, only if they cannot know it because the desk assigned it.
         address: Their postal address, on several lines.
         last_step: Replaces the instruction to vote, for a voter who cannot.
+        number_label: What their number is called, in a vote that has no name for it.
     """
 
     name: str
@@ -49,6 +50,7 @@ class Letter:
     number: str = ""
     address: str = field(default="", repr=False)
     last_step: str = ""
+    number_label: str = ""
 
 
 def letters_pdf(
@@ -75,7 +77,7 @@ def letters_pdf(
     if not letters:
         raise ValueError("There is no letter to print.")
     vote = current_vote()
-    number_name = _one_line(in_language(vote.number_name)) or _("RPPS or Ordre number")
+    number_name = _one_line(in_language(vote.number_name))
     made = _("Made on %(time)s. It replaces any earlier letter.")
     if needs_voting_code:
         made = _("Made on %(time)s. It replaces any earlier letter, except the one with your voting code.")
@@ -116,7 +118,7 @@ def _compile(template: str, data: object, folder: str) -> bytes:
 def _page(letter: Letter, url: str, number_name: str) -> dict[str, object]:
     return {
         "recipient": [_one_line(letter.name), *filter(None, _lines(letter.address))],
-        "steps": _steps(letter, url, number_name),
+        "steps": _steps(letter, url, number_name or letter.number_label or _("RPPS or Ordre number")),
         "qr": qr_code(letter.link),
     }
 

@@ -253,7 +253,7 @@ def left(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactor
         {
             **one.row,
             "contests": CONTEST,
-            "number": str(chance.randrange(10**4, 10**6)),
+            "number": "",  # they type the RPPS number, which is long enough to be searched for
             "rpps": one.row["number"],
         }
         for one in chance.sample(voters, len(voters))

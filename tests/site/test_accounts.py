@@ -49,6 +49,8 @@ def load(site: LocalSite, people: object, *options: str) -> str:
 @pytest.mark.e2e
 @pytest.mark.parametrize("number", ["12345", "75-12345", "75/12 345", "10000000001", "8 10 000 000 001"])
 def test_sign_in_accepts_either_professional_number_in_common_formats(site: LocalSite, number: str) -> None:
+    if len(number) >= 11:
+        load(site, [ANNA | {"number": ""}], "--add")
     anna = Stranger(site)
     assert anna.enters(anna.code_of(ANNA | {"number": number}))
 
@@ -56,6 +58,26 @@ def test_sign_in_accepts_either_professional_number_in_common_formats(site: Loca
 def test_sign_in_ignores_case_hyphen_and_invisible_characters_in_voter_id(site: LocalSite) -> None:
     anna = Stranger(site)
     assert anna.enters(anna.code_of(ANNA | {"identifier": "anna\u20117k2m\u200b"}))
+
+
+def test_rpps_number_signs_in_only_without_an_ordre_number_or_from_an_earlier_release(
+    site: LocalSite,
+) -> None:
+    from voting_site.accounts.models import Account, SignInCode
+
+    def is_accepted(person: dict[str, str]) -> bool:
+        Stranger(site).ask(person["identifier"], person["rpps"])
+        return SignInCode.objects.filter(account__rpps=person["rpps"]).exists()
+
+    assert not is_accepted(ANNA)
+    Account.objects.filter(rpps=LINA["rpps"]).update(needs_ordre_number=False)  # as the migration leaves it
+    load(site, [ANNA, HUGO | {"number": ""}, LINA | {"name": "Lina Roy"}])
+    assert [*map(is_accepted, (ANNA, HUGO, LINA))] == [False, True, True]
+
+
+def test_account_import_names_those_whose_phone_it_corrects(site: LocalSite) -> None:
+    said = load(site, [ANNA | {"phone": "639980004"}, HUGO, LINA])
+    assert "Corrected phone numbers: Anna Lemaire (639980004 → +33639980004)." in said
 
 
 def test_sign_in_form_asks_for_number_type_that_accounts_have(site: LocalSite) -> None:
@@ -143,7 +165,7 @@ def test_account_table_loads_identically_in_every_spreadsheet_format(
 def test_account_import_explains_cells_damaged_by_spreadsheet(site: LocalSite) -> None:
     faults = [
         ({"phone": "3,36E+10"}, "shortened"),
-        ({"phone": "600000001"}, "lost its 0"),
+        ({"phone": "100000001"}, "lost its 0"),
         ({"voter": "1001.0"}, "decimals"),
         ({"voter": ""}, "no value"),
         ({"voter": "n/a"}, "no value"),

@@ -153,7 +153,7 @@ def recovered_identifier(person: Person) -> str:
     """Get a lost identifier back, by mail."""
     person.visit("/sign-in/")
     person.click("I cannot find my voter ID")
-    person.write("RPPS or Ordre number", person.identity["number"])
+    person.write("Ordre registration number", person.identity["number"])
     before = person.site.now()
     person.click("Send me my voter ID")
     person.reads("If this number is on the roll")

@@ -176,11 +176,11 @@ def sign_in_with_a_recovered_id(walk: Walk, person: Person) -> None:
     number = person.identity["number"]
     person.visit()
     person.click("I cannot find my voter ID")
-    person.write("RPPS or Ordre number", f"75{number}")
+    person.write("Ordre registration number", f"75{number}")
     person.click("Send me my voter ID")
     person.reads("Leave out the département number")
     walk.look(person)
-    person.write("RPPS or Ordre number", f"75/{number}")
+    person.write("Ordre registration number", f"75/{number}")
     person.click("Send me my voter ID")
     person.heading("Check your messages")
     walk.look(person)
@@ -192,7 +192,7 @@ def sign_in_with_a_recovered_id(walk: Walk, person: Person) -> None:
     person.reads("Enter your voter ID.")
     walk.look(person)
     person.write("Voter ID", voter_id.lower())
-    person.write("RPPS or Ordre number", f"0{number}A")
+    person.write("Ordre registration number", f"0{number}A")
     before = person.site.now()
     person.click("Send me a sign-in code")
     code = person.code_sent(before)
@@ -337,7 +337,7 @@ def find_the_vote_final(walk: Walk, person: Person) -> None:
 
 
 def expect_the_place(walk: Walk, person: Person) -> None:
-    place = [re.compile("^Élections des praticiens"), "CSN, Médecine", "Praticiens hospitaliers", "Sud"]
+    place = [re.compile("^Élections des praticiens"), "CSN, Médecine", "Collège unique", "Sud"]
     expect(person.page.locator("#verdict dd")).to_have_text(place)
     walk.look(person)
 

@@ -139,7 +139,8 @@ def test_first_of_two_started_openid_sign_ins_can_be_completed(
     first, _ = begin(anna), begin(anna)
     answer = anna.http.get(at_provider.get(f"{first}&subject=anna").headers["Location"])
     assert answer.url.path == "/sign-in/openid/number/"
-    assert anna.post("/sign-in/openid/number/", number=ANNA["rpps"]).url.path == "/scrutins/"
+    assert anna.post("/sign-in/openid/number/", number=ANNA["rpps"]).url.path == answer.url.path
+    assert anna.post("/sign-in/openid/number/", number=ANNA["number"]).url.path == "/scrutins/"
 
 
 def test_voter_number_entry_after_openid_sign_in_is_blocked_after_ten_wrong_attempts(

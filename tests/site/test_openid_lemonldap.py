@@ -57,7 +57,7 @@ def test_two_voters_sign_in_and_out_in_one_browser_and_an_outsider_does_not(
             voter = Person(context, site, name, "en")
             authenticate(voter, user)
             voter.heading("One last step")
-            voter.write("RPPS or Ordre number", voter.identity["number"])
+            voter.write("Ordre registration number", voter.identity["number"])
             voter.click("Sign in")
             expect(voter.page.locator("h1")).to_contain_text(f"Hello {voter.identity['name']}")
             voter.click("Sign out")

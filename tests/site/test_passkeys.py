@@ -164,7 +164,7 @@ class Owner(Person):
 
     def complete(self, number: str) -> None:
         self.heading("One last step")
-        self.write("RPPS or Ordre number", number)
+        self.write("Ordre registration number", number)
         self.click("Sign in")
 
 

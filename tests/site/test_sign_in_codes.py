@@ -43,7 +43,7 @@ def code_mailed(site: LocalSite, voter: dict[str, str]) -> str:
 @pytest.mark.e2e
 def test_voter_signs_in_with_texted_sign_in_code(site: LocalSite) -> None:
     anna = Stranger(site).visit("/").follow("Vote")
-    anna.fill({"Voter ID": ANNA["identifier"], "RPPS or Ordre number": ANNA["number"]})
+    anna.fill({"Voter ID": ANNA["identifier"], "Ordre registration number": ANNA["number"]})
     assert "a sign-in code is on its way" in anna.press("Send me a sign-in code").text
     (code,) = codes_texted(site, ANNA)
     assert site.texts_to(ANNA["phone"]) == [f"Hôpital Saint-Éloi – Your sign-in code for the vote: {code}"]
@@ -116,7 +116,7 @@ def test_double_click_requests_only_one_sign_in_code(served: LocalSite, browser:
     anna.page.clock.install(time=NOW)
     anna.visit("/sign-in/")
     anna.write("Voter ID", ANNA["identifier"])
-    anna.write("RPPS or Ordre number", ANNA["number"])
+    anna.write("Ordre registration number", ANNA["number"])
     anna.page.route("**/sign-in/", held.append)
     anna.find("Send me a sign-in code").scroll_into_view_if_needed()
     button = anna.find("Send me a sign-in code").bounding_box()
@@ -158,7 +158,7 @@ def test_sign_in_page_updates_to_announce_email_fallback_after_sms_failure(
         hugo.page.clock.pause_at(NOW + 86_400)
         hugo.visit("/sign-in/")
         hugo.write("Voter ID", HUGO["identifier"])
-        hugo.write("RPPS or Ordre number", HUGO["number"])
+        hugo.write("Ordre registration number", HUGO["number"])
         hugo.click("Send me a sign-in code")
         hugo.reads("If the voter ID and the number are both yours")
         hugo.page.wait_for_load_state()

@@ -295,3 +295,11 @@ def test_office_sees_bounces_that_are_our_fault_unclear_or_unmatched(site) -> No
         inbox.pop()
         reports.collect_bounces()
         assert len(list(status.problems())) == 2
+
+
+def test_invitation_asks_for_the_ordre_number(site) -> None:
+    invite()
+    assert ("Ordre registration number" in mail.outbox[0].body, "RPPS" in mail.outbox[0].body) == (
+        True,
+        False,
+    )

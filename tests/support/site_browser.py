@@ -390,7 +390,8 @@ class Person:
         """Type identifier and professional number; return the code that comes."""
         self.visit("/sign-in/")
         self.write("Voter ID", identifier or self.identity["identifier"])
-        self.write("RPPS or Ordre number", self.identity["number"])
+        number = self.identity["number"]
+        self.write("RPPS number" if len(number) == 11 else "Ordre registration number", number)
         before = self.site.now()
         self.click("Send me a sign-in code")
         self.heading("Enter your sign-in code")
@@ -403,7 +404,7 @@ class Person:
     def sign_in_by_identity(self) -> None:
         """Sign in by the OpenID provider, and with the professional number."""
         self.show_identity()
-        self.write("RPPS or Ordre number", self.identity["number"])
+        self.write("Ordre registration number", self.identity["number"])
         self.click("Sign in")
         self.heading("Hello")
 

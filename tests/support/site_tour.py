@@ -47,7 +47,7 @@ def signing_in(person: Person) -> Iterator[str]:
     person.click("I cannot find my voter ID")
     person.heading("Recover your voter ID")
     yield "lost-identifier"
-    person.write("RPPS or Ordre number", person.identity["number"])
+    person.write("Ordre registration number", person.identity["number"])
     person.click("Send me my voter ID")
     person.reads("If this number is on the roll")
     yield "identifier-mailed"

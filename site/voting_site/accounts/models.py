@@ -24,6 +24,8 @@ class Account(models.Model):
     inactive user.
 
     Attributes:
+        needs_ordre_number: Whether `rpps`, which is public, is refused at sign-in. Accounts of earlier releases take
+            either number, as their voters were told.
         is_landline: Whether `phone` cannot receive text messages.
         letter_made: When a letter with the present identifier was first made.
         imported: After a correction, the email, phone and identifier that the imported table has.
@@ -34,6 +36,7 @@ class Account(models.Model):
     identifier = models.CharField(max_length=20, null=True, blank=True)  # noqa: DJ001 - unique unless null
     professional_number = models.CharField(max_length=11, blank=True, db_index=True)
     rpps = models.CharField(max_length=11, blank=True, db_index=True)
+    needs_ordre_number = models.BooleanField(default=False)
     phone = models.CharField(max_length=20, blank=True)
     openid_subject = models.CharField(max_length=200, blank=True, db_index=True)
     is_landline = models.BooleanField(default=False)
@@ -44,6 +47,11 @@ class Account(models.Model):
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["vote", "identifier"], name="identifier_once_a_vote")]
+        indexes = [  # every sign-in page asks whether there is such an account
+            models.Index(
+                fields=["vote", "rpps"], condition=models.Q(needs_ordre_number=False), name="rpps_signs_in"
+            )
+        ]
 
     def __str__(self) -> str:
         return f"Account {self.pk}"
@@ -96,6 +104,16 @@ def accounts_with(number: str) -> QuerySet[Account]:
     return vote_accounts().filter(**{number_field(number): number}).select_related("user")
 
 
+def signing_in_with(number: str) -> QuerySet[Account]:
+    """Return those of `accounts_with` whose voters may sign in with this number."""
+    return accounts_with(number) & _accepting(number_field(number))
+
+
+def _accepting(kind: str) -> QuerySet[Account]:
+    accounts = vote_accounts().filter(**{f"{kind}__gt": ""})
+    return accounts.filter(needs_ordre_number=False) if kind == "rpps" else accounts
+
+
 def read_number(typed: str) -> str:
     """Normalise the number that a voter signs in with: a staff or membership number, or a doctor's number.
 
@@ -105,9 +123,9 @@ def read_number(typed: str) -> str:
 
 
 def known_kinds() -> list[str]:
-    """Return which of the fields "rpps" and "professional_number" any voter account uses; both if neither is used."""
+    """Return which of the fields "rpps" and "professional_number" any voter signs in with; both if neither is used."""
     kinds = ["rpps", "professional_number"]
-    return [kind for kind in kinds if vote_accounts().filter(**{f"{kind}__gt": ""}).exists()] or kinds
+    return [kind for kind in kinds if _accepting(kind).exists()] or kinds
 
 
 def sign_out_everywhere(user: AbstractBaseUser) -> None:

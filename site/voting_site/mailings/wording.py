@@ -16,6 +16,7 @@ from django.utils.translation import override
 from evote.box import Proxy
 from evote.manifest import Election
 from voting_site.accounts.models import Account
+from voting_site.accounts.number_labels import number_label_of
 from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
 from voting_site.elections.registry import served_elections
 from voting_site.letters import Letter, letters_pdf
@@ -122,7 +123,7 @@ def _invitation(
     mailing: Mailing, account: Account, elections: Sequence[Election], hours: str, link: str
 ) -> _Wording:
     field = {
-        "name": in_language(current_vote().number_name) or _("RPPS or Ordre number"),
+        "name": in_language(current_vote().number_name) or number_label_of(account),
         "number": voter_id(account.user),
     }
     number = _("%(name)s: %(number)s") % field if mailing.gives_number else ""
@@ -158,6 +159,7 @@ def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
                 else "",
                 account.postal_address,
                 over or _proxies_given(account),
+                number_label_of(account),
             )
             for account in accounts
         ]

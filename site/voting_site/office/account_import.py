@@ -95,9 +95,10 @@ def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool)
 def _update_account(user: User, fields: Fields, *, is_logged: bool) -> None:
     vote, before = current_vote().key, stored_fields(user)
     User.objects.filter(pk=user.pk).update(**{name: fields[name] for name in USER_FIELDS})
-    account, _ = Account.objects.update_or_create(
-        user=user, defaults={"vote": vote} | _account_values(fields)
-    )
+    values = {"vote": vote} | _account_values(fields)
+    if all(fields[name] == before[name] for name in ("identifier", "professional_number")):
+        del values["needs_ordre_number"]  # what the voter's invitation says stays true
+    account, _ = Account.objects.update_or_create(user=user, defaults=values)
     if any(fields[name] != before[name] for name in ("identifier", "email", "phone")):
         Message.objects.filter(account=account).delete()
         Account.objects.filter(pk=account.pk).update(letter_made=None)
@@ -126,7 +127,8 @@ def account_of(user: User) -> Account:
 
 def _account_values(fields: Fields) -> dict[str, Any]:
     return {name: fields[name] for name in ACCOUNT_FIELDS} | {
-        "is_landline": is_landline(fields["phone"] or "")
+        "is_landline": is_landline(fields["phone"] or ""),
+        "needs_ordre_number": bool(fields["professional_number"]),
     }
 
 

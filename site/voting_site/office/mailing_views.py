@@ -138,4 +138,6 @@ def _send_test(mailing: Mailing, recipient: str, officer: str) -> tuple[bool, st
         return True, _("The test was sent to %(recipient)s.") % {"recipient": recipient}
     if state in PENDING:
         return False, " ".join((_("The test is waiting to be sent."), *outbox.problems()))
+    if state != State.BOUNCED:
+        return False, _("The provider did not confirm that it took the test.")
     return False, _("The provider did not confirm that it took the test. Check the address.")

@@ -8,7 +8,6 @@ from typing import Any
 
 from django import forms
 from django.forms.renderers import TemplatesSetting
-from django.utils.text import format_lazy
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -18,14 +17,11 @@ from voting_site.accounts.identifier_normalisation import (
     number_field,
 )
 from voting_site.accounts.models import known_kinds, read_number, vote_accounts
+from voting_site.accounts.number_labels import number_label
 from voting_site.sign_in.codes import LONG_DIGITS, SHORT_DIGITS
 from voting_site.time_formatting import in_language
 from voting_site.votes import current_vote
 
-LABELS = {
-    "rpps": _("RPPS number"),
-    "professional_number": _("Ordre registration number"),
-}
 HELP_TEXTS = {
     "rpps": _("RPPS: 11 digits, on your CPS card or under the bar code on your prescriptions."),
     "professional_number": _("Ordre: 4 to 6 digits, on your Ordre card, without the département number."),
@@ -47,7 +43,6 @@ class NumberForm(forms.Form):
     """
 
     number = forms.CharField(
-        label=_("RPPS or Ordre number"),
         max_length=30,
         error_messages={"required": _("Enter this number.")},
         widget=forms.TextInput({**NO_AUTOCOMPLETE, "inputmode": "numeric"}),
@@ -61,11 +56,10 @@ class NumberForm(forms.Form):
             del field.widget.attrs["inputmode"]
             return
         self.kinds = known_kinds()
-        field.help_text = format_lazy(
-            "\n".join(["{}"] * len(self.kinds)), *(HELP_TEXTS[kind] for kind in self.kinds)
-        )
-        if len(self.kinds) == 1:
-            field.label = LABELS[self.kinds[0]]
+        hints = [HELP_TEXTS[kind] for kind in self.kinds]
+        if len(self.kinds) > 1:
+            hints.append(_("If you have an Ordre number, enter that one."))
+        field.label, field.help_text = number_label(self.kinds), "\n".join(map(str, hints))
 
     def clean_number(self) -> str:
         """Validate the professional or staff number that the voter typed, and return it normalised."""

@@ -20,7 +20,13 @@ from django.views.decorators.csrf import csrf_exempt, csrf_protect
 from django.views.decorators.http import require_GET, require_http_methods, require_POST
 
 from voting_site.accounts.contact_validation import masked_phone
-from voting_site.accounts.models import Account, SignInCode, accounts_with, sign_out_everywhere
+from voting_site.accounts.models import (
+    Account,
+    SignInCode,
+    accounts_with,
+    sign_out_everywhere,
+    signing_in_with,
+)
 from voting_site.accounts.rate_limits import (
     MAX_CODES,
     MAX_NUMBER_ATTEMPTS,
@@ -52,7 +58,7 @@ def sign_in(request: HttpRequest) -> HttpResponse:
     if request.method == "POST" and form.is_valid():
         sign_out_previous_user(request)
         identifier, number = form.cleaned_data["identifier"], form.cleaned_data["number"]
-        account = accounts_with(number).filter(identifier=identifier).first()
+        account = signing_in_with(number).filter(identifier=identifier).first()
         if account and not account.user.is_active:
             return render(request, "accounts/blocked.html")
         if is_code_queued(request, account):
@@ -116,7 +122,7 @@ def enter_number(request: HttpRequest) -> HttpResponse:
     if request.method == "POST" and form.is_valid():
         limit_key = current_vote().scoped(f"identity {value}")
         allowed = within_limit(limit_key, MAX_NUMBER_ATTEMPTS)
-        account = accounts_with(form.cleaned_data["number"]).filter(**{field: value}).first()
+        account = signing_in_with(form.cleaned_data["number"]).filter(**{field: value}).first()
         if allowed and account:
             refund_attempt(limit_key)
             return complete_sign_in(request, account)
