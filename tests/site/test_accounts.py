@@ -423,7 +423,7 @@ def test_recovered_voter_id_is_texted_only_to_voters_without_email(site: LocalSi
 def test_help_desk_emails_voters_in_site_language(site: LocalSite) -> None:
     helper = officer(site, "helper").follow("Voters’ accounts")
     helper.fill(number=ANNA["number"]).press("Find the voter").press("Resend the voter ID")
-    assert site.mails_to(ANNA["email"])[0].subject.startswith("[Test] Votre identifiant")
+    assert site.mails_to(ANNA["email"])[0].subject.startswith("[Test] Vote\u00a0: ")
 
 
 def test_export_gives_accounts_and_voter_without_address_signs_in_by_letter(site: LocalSite) -> None:

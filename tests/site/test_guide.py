@@ -157,7 +157,7 @@ def recovered_identifier(person: Person) -> str:
     before = person.site.now()
     person.click("Send me my voter ID")
     person.reads("If this number is on the roll")
-    return person.mail(before, "Your voter ID").partition(".")[0].split()[-1]
+    return person.mail(before, "Your voter ID").partition("\n-- ")[0].split()[-1].rstrip(".")
 
 
 def vote(person: Person, *, blank: bool) -> str:

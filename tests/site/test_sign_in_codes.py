@@ -46,7 +46,7 @@ def test_voter_signs_in_with_texted_sign_in_code(site: LocalSite) -> None:
     anna.fill({"Voter ID": ANNA["identifier"], "Ordre registration number": ANNA["number"]})
     assert "a sign-in code is on its way" in anna.press("Send me a sign-in code").text
     (code,) = codes_texted(site, ANNA)
-    assert site.texts_to(ANNA["phone"]) == [f"Hôpital Saint-Éloi – Your sign-in code for the vote: {code}"]
+    assert site.texts_to(ANNA["phone"]) == [f"[Test] Hôpital Saint-Éloi – Your sign-in code for the vote: {code}"]
     assert site.mails_to(ANNA["email"]) == []
     assert "This is a tracking code" in anna.fill(code="hagt-tqac-c3f0").press("Sign in").text
     assert "This sign-in code is wrong" in anna.fill(code=other(code)).press("Sign in").text
@@ -65,7 +65,7 @@ def test_site_without_sms_emails_sign_in_code_in_voter_language(
     anna = Stranger(site, language="fr")
     anna.ask(ANNA["identifier"], ANNA["number"])
     (sent,) = site.mails_to(ANNA["email"])
-    assert sent.subject == "Votre code de connexion"
+    assert sent.subject.startswith("[Test] Votre code de connexion\u00a0: ")
     assert ANNA["identifier"] not in sent.body
     assert anna.enters(code_mailed(site, ANNA))
 
@@ -143,7 +143,7 @@ def test_sign_in_code_falls_back_to_email_when_sms_fails(
     site.clock.shift(1)  # the pause after one failure
     assert hugo.enters(code_mailed(site, HUGO))
     (notice,) = site.texts_to(HUGO["phone"])  # somebody else may read the mail
-    assert "has just been used to sign in" in notice
+    assert "was used to sign in" in notice
 
 
 @pytest.mark.e2e
