@@ -165,7 +165,7 @@ def with_options(question: Question, options: tuple[Option, ...]) -> Question:
     most = min(most, max(1, len(options)))
     least = min(question.least, most)
     blank = question.blank or (least > 0 and least >= len(options))
-    if question.none_of_the_above not in (option.id for option in options):
+    if question.none_of_the_above not in {option.id for option in options}:
         question = question.with_none_of_the_above(None)
     return question.replace(options=options, drawing=(), least=least, most=most, blank=blank)
 
