@@ -115,7 +115,7 @@ def test_keyboard_alone_casts_what_is_counted(serve_site: Start, browser: Browse
     expect(announced.first).to_have_text("Option 3: rank 2, equal with Option 2.")
     press("Tab Tab Tab 5")
     assert ranks(anna) == "1225-"
-    expect(announced.first).to_contain_text("To put it last, rank the others too.")
+    expect(announced.first).to_contain_text("To put them last, rank the others too.")
     press("Tab Tab Space")
     assert ranks(anna) == "12254"  # the option that was numbered last stays last
     press("Space")
