@@ -46,7 +46,9 @@ def test_voter_signs_in_with_texted_sign_in_code(site: LocalSite) -> None:
     anna.fill({"Voter ID": ANNA["identifier"], "Ordre registration number": ANNA["number"]})
     assert "a sign-in code is on its way" in anna.press("Send me a sign-in code").text
     (code,) = codes_texted(site, ANNA)
-    assert site.texts_to(ANNA["phone"]) == [f"[Test] Hôpital Saint-Éloi – Your sign-in code for the vote: {code}"]
+    assert site.texts_to(ANNA["phone"]) == [
+        f"[Test] Hôpital Saint-Éloi – Your sign-in code for the vote: {code}"
+    ]
     assert site.mails_to(ANNA["email"]) == []
     assert "This is a tracking code" in anna.fill(code="hagt-tqac-c3f0").press("Sign in").text
     assert "This sign-in code is wrong" in anna.fill(code=other(code)).press("Sign in").text

@@ -12,7 +12,7 @@ from evote.box.proxies import Proxy, ProxyChecker
 from evote.encoding.text_decoding import name_key
 from evote.issuer.state import Recipient, State
 from evote.notices import notice
-from evote.office.setup.proxy_import import VoterIndex, read_proxy_table
+from evote.office.setup.proxy_import import VoterIndex, identify_proxies, read_proxy_rows
 from evote.office.setup.roll_import import FIRST_VOTER_NUMBER, MAX_ROLL_BYTES, person_id, person_name
 from evote.office.setup.stray_rows import StrayRows
 from evote.office.setup.table_input import Table, table_reader
@@ -99,7 +99,7 @@ def read_mandates(table: Table, state: State, limit: int, *, check_contests: boo
     ]
     index, checker, signed = VoterIndex(voters), ProxyChecker(voters, limit), state.proxies()
     checker.add_stored(Proxy.make(giver=giver, holder=holder, names=()) for giver, holder in signed.items())
-    for line, giver, holder in read_proxy_table(table, index, faults):
+    for line, giver, holder in identify_proxies(read_proxy_rows(table, faults), index, faults):
         proxy = Proxy.make(giver=giver, holder=holder, names=())
         if checker.accepted.get(proxy.giver) != proxy and (reason := checker.add(proxy)):
             faults.add(line, BadLine("{fault}", fault=reason))

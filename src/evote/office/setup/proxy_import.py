@@ -6,6 +6,7 @@ Spec: PRX-2
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
@@ -18,15 +19,14 @@ from evote.box.proxies import Proxy, ProxyChecker, read_proxies, write_proxies
 from evote.box.shared_box_resources import BoxContext
 from evote.encoding.text_decoding import name_key
 from evote.errors import ParameterError, StateError
-from evote.notices import notice
 from evote.office.setup.table_input import Table, table_reader
 from evote.phrases import Phrase
 from evote.record.roll import RegisteredVoter
 from evote.tables import LAST_NAME, VOTER_ID, BadLine, Column, Faults, read_rows
+from evote.tables.header import heading_words
 
 MAX_PROXIES_BYTES: Final = 16 << 20
 """The size limit of a table of proxies."""
-_MAX_NAMED: Final = 10
 _MANDATE: Final = "(pouvoir|procuration|mandat|proxy)"
 _GIVER: Final = (
     f"mandant( ?e)?|giver|grantor|delegant|donneur( d[eu] {_MANDATE})?"
@@ -95,29 +95,32 @@ class VoterIndex:
         return found[0]
 
 
-def read_proxy_table(table: Table, index: VoterIndex, faults: Faults) -> Iterator[tuple[int, str, str]]:
-    """Yield each proxy's line, giver and holder. At the end, refuse the table if there are faults, the caller's too."""
-    reader, skipped, is_empty = table_reader(table, MAX_PROXIES_BYTES), [], True
-    for line, row in read_rows(reader, _COLUMNS, faults, MAX_PROXIES_BYTES, least=1):
-        if not (row["holder"] or row["holder_first_name"]):
-            skipped.append(line)
-            continue
+def read_proxy_rows(table: Table, faults: Faults) -> list[tuple[int, dict[str, str]]]:
+    """Return the rows that give a proxy. In a list of all members, an empty holder is no mistake."""
+    reader = table_reader(table, MAX_PROXIES_BYTES)
+    rows = list(read_rows(reader, _COLUMNS, faults, MAX_PROXIES_BYTES, least=1))
+    given = [(line, row) for line, row in rows if row["holder"] or row["holder_first_name"]]
+    if re.search(f"{_GIVER}|represente", heading_words(reader.header.heading_of("giver"))):
+        for line in sorted(dict(rows).keys() - dict(given).keys()):
+            faults.add(line, BadLine("holder is empty; name the proxy holder, or leave the line out"))
+    if not given:
+        faults.refuse_if_any()
+        raise faults.error(Phrase("no line names a proxy holder") if rows else Phrase("it names no voter"))
+    return given
+
+
+def identify_proxies(
+    rows: Iterable[tuple[int, dict[str, str]]], index: VoterIndex, faults: Faults
+) -> Iterator[tuple[int, str, str]]:
+    """Yield each row's line, giver and holder. At the end, refuse the table if there are faults, the caller's too."""
+    for line, row in rows:
         try:
             giver, holder = (index.find(row[who], row[f"{who}_first_name"]) for who in ("giver", "holder"))
         except BadLine as fault:
             faults.add(line, fault)
         else:
-            is_empty = False
             yield line, giver, holder
     faults.refuse_if_any()
-    if is_empty:
-        raise faults.error(Phrase("no line names a proxy holder") if skipped else Phrase("it names no voter"))
-    if skipped:
-        notice(
-            "These lines name no proxy holder, and were left out: {lines}.",
-            lines=", ".join(map(str, skipped[:_MAX_NAMED]))
-            + f"… ({len(skipped)})" * (len(skipped) > _MAX_NAMED),
-        )
 
 
 @contextmanager
@@ -165,9 +168,10 @@ def add_proxy(context: BoxContext, giver: str, holder: str, actor: str) -> Proxy
 def import_proxies(context: BoxContext, table: Table, actor: str) -> list[Proxy]:
     """Register the proxies of a table; see `Office.import_proxies`."""
     faults, added = Faults("The proxies were not imported: {reason}.", "PRX-2", "proxies"), []
+    rows = read_proxy_rows(table, faults)
     with _registering(context, actor) as checker:
         index = VoterIndex(checker.voters.values())
-        for line, giver, holder in read_proxy_table(table, index, faults):
+        for line, giver, holder in identify_proxies(rows, index, faults):
             try:
                 added.append(_add(checker, index, giver, holder))
             except BadLine as fault:
