@@ -111,6 +111,8 @@ OTHERS = {
     ),
     "delivered": bounce(OURS, "delivered"),
     "away": email(AWAY, "Re: Vote", "You cannot reach me until Monday. Call 550 12 34."),
+    "unreachable": email(AWAY, "I am not reachable this week", "Back on Monday."),
+    "retrying": email(DAEMON, "Delayed Mail", "It will be retried for 5 days before giving up."),
     "postmaster-away": email(
         "From: postmaster@example.net\n", "Réponse automatique : Vote", "Poste 550 ou 551."
     ),

@@ -89,6 +89,9 @@ def send(connection: MailConnection | None = None, *, wants_report: bool = True,
             Unavailable,
         ),
         ("MESSAGE", "554 5.2.252 SendAsDenied", NotAuthorised),
+        ("RCPT", "550 5.2.1 Account suspended", Rejected),
+        ("MESSAGE", "552 5.2.2 Quota exceeded", Deferred),
+        ("MESSAGE", "552 Message exceeds maximum limit", MessageRefused),
         *(
             (stage, "552 5.3.4 Message size exceeds fixed limit", MessageRefused)
             for stage in ("MAIL", "RCPT", "MESSAGE")

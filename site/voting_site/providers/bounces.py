@@ -34,10 +34,13 @@ _DELAY: Final = re.compile(
     r"\bdelay|postponed|retard|différé|warning (message )?only|(just|only) a warning|not yet been"
     r"|(n't|not) been delivered yet|will (be retried|retry|keep|continue|try)|still (trying|being)"
 )
-_FINAL: Final = re.compile(r"is a permanent|failed permanently|(given|gave|giving) up|not going to try")
+_FINAL: Final = re.compile(
+    r"is a permanent|failed permanently|(?<!before )(given|gave|giving) up|not going to try"
+)
 _FAILURE: Final = re.compile(
     r"undeliver|(not|n't|unable to) (be |able to )?deliver|deliver\w* (has )?(fail|error)|failure notice"
-    r"|\(failure\)|returned mail|not reach|non remis|non distribu|échec de (la )?remise|pas pu être (remis|distribu)"
+    r"|\(failure\)|returned mail|not reach\b"
+    r"|non remis|non distribu|échec de (la )?remise|pas pu être (remis|distribu)"
 )
 _ENHANCED_STATUS: Final = re.compile(r"(?<![\w./])[45]\.[0-7]\.[0-9]{1,3}(?!\.?\w)")
 _REPLY_CODE: Final = re.compile(r"(?<![\w./-])(?:4[25][0-4]|5[0-7][0-6])(?=[ :-])")

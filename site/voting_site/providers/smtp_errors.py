@@ -29,6 +29,7 @@ _MESSAGE_STATUS: Final = re.compile(r"2\.3|3\.4|4\.6|6\.[0-9]+")
 """Too large, in a loop, or with a content that cannot be carried."""
 _MESSAGE: Final = re.compile(
     r"\bsize\b|messagesize|too (large|big)|\blines?\b.{0,20}(long|length|limit)|\bhops?\b"
+    r"|message (length|exceeds (the )?(fixed|max))"
 )
 _RATE: Final = re.compile(
     r"\brate\b|ratelimit|throttl|too fast|per (minute|hour|day)|hourly|daily|sending (quota|limit)|submissionquota"
@@ -123,11 +124,14 @@ def _kind(stage: Exception, code: int, detail: str, words: str) -> type[Delivery
 
 
 def _transaction_kind(code: int, detail: str, words: str, *, at_recipient: bool) -> type[DeliveryError]:
-    is_mailbox = at_recipient and (detail == "2.2" or (detail == "2.1" and _MAILBOX.search(words)))
+    is_mailbox = at_recipient and (
+        detail == "2.2" or (detail == "2.1" and (_MAILBOX.search(words) or "suspended" in words))
+    )
     if (detail in _ADDRESS_STATUSES or is_mailbox) and not re.search("sender|storedrv", words):
         return Rejected if code >= 500 else Deferred
     if _LIMIT.search(words):
-        if _MAILBOX.search(words) and "storedrv" not in words and (at_recipient or not _RATE.search(words)):
+        is_full = detail == "2.2" or _MAILBOX.search(words)
+        if is_full and "storedrv" not in words and (at_recipient or not _RATE.search(words)):
             return Deferred
         return Unavailable if _RATE.search(words) or "storedrv" in words else Unexplained
     if code < 500:
