@@ -147,7 +147,10 @@ class TableReader:
         """Give a row the values of the cells that it shares with the rows above, as the sheet shows them."""
         if Covered not in map(type, cells):
             return cells
-        own = {place for name, place in self.header.positions.items() if name in _NEVER_SHARED}
+        positions = self.header.positions
+        own = {place for name, place in positions.items() if name in _NEVER_SHARED}
+        if (first := positions.get("first_name", len(cells))) < len(cells) and cells[first].strip():
+            own -= {positions.get("name"), positions.get("candidate")}  # a family shares its name
         return [
             cell.shown
             if isinstance(cell, Covered) and cell.top > self.header.line and place not in own

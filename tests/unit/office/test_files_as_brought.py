@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import io
+import time
 import zipfile
 
 import pytest
@@ -59,6 +60,8 @@ def edited(name, part, old, new):
         ("roll-with-group-headings.csv", (2, 5)),
         ("roll-group-headings-no-ids.csv", (2, 5)),
         ("Nom;Prénom\nRoy;Ada\nRey;Bob\nFrauen;1\nMänner;1\n", (4, 5)),
+        ("Nom;Prénom\nRoy;Ada\nRey;Bob\nFemmes;50%\nAutres;0\n", (4, 5)),
+        ("Id;Nom;Prénom\nRH;Nantes\n1;Roy;Ada\nIT;Brest\n2;Rey;Bob\n", (2, 4)),
         ("Id;Nom\nA1;Roy\nA2;Rey\nCDI;1\nCDD;1\n", (4, 5)),
         ("Nom;Prénom\nNord (1);\nRoy;Ada\nSud : 1;\nRey;Bob\n", (2, 4)),
     ],
@@ -73,6 +76,40 @@ def test_headings_and_head_counts_are_refused_by_line(roll, lines):
 def test_line_that_may_be_a_heading_is_named(caplog):
     assert len(names("Nom;Prénom\nATELIER;\nRoy;Ada\nRey;Bob\n")) == 3
     assert "headings or counts: line 2: ATELIER." in caplog.text
+    names("Nom;Prénom;Service;Poste;Ville\nSite;Nantes\nRoy;Ada;a;b;c\nRey;Bob;a;b;c\n")
+    assert "headings or counts: line 2: Site Nantes." in caplog.text
+
+
+@pytest.mark.parametrize(
+    "roll",
+    [
+        "Id;Nom;Prénom\nLot 1;Roy;Ada\nLot 2;Rey;Bob\nLot 3;SCI Lilas;\n",
+        "Id;Nom\nAROY;Ada Roy\nBREY;Bob Rey\nBREY2;Bea Rey\n",
+        "Nom;Courriel\nROY ADA;a@example.org\nREY BOB;\nGAL EVE;e@example.org\n",
+        "Nom;Courriel;Âge\nAda Roy;a@example.org;30\nBob Rey;;40\nEve Gal;e@example.org;50\n",
+        "Nom;Adresse\nAda Roy;1 rue Haute\nBob Rey;Le Bourg\nEve Gal;Kerlan\n",
+    ],
+)
+def test_row_written_like_the_others_is_a_person(roll, caplog):
+    assert len(names(roll)) == 3
+    assert "unlike" not in caplog.text
+
+
+@pytest.mark.parametrize("line", ["Femmes;2", "Femmes,2", "Rey;Bob", "Rey, b@example.org"])
+def test_second_cell_under_a_single_heading_is_no_part_of_a_name(line):
+    with pytest.raises(ParameterError, match="line 3: it has more cells"):
+        names(f"Nom\nRoy, Ada\n{line}\n")
+
+
+def test_letter_in_a_value_is_no_linking_word():
+    rules = "Site;Scrutins\nBât. D nord;aucun\n*;tous\n"
+    assert names("Id;Nom;Site\n1;Roy;Bât. D nord\n2;Rey;Bât. L nord\n", rules) == ["Rey"]
+
+
+def test_family_shares_a_merged_last_name():
+    merge = b'</sheetData><mergeCells><mergeCell ref="B2:B3"/></mergeCells>'
+    book = edited("roll-empty-style-attribute.xlsx", SHEET, b"</sheetData>", merge)
+    assert names(book) == ["Maëlle Aubert", "Yanis Aubert"]
 
 
 @pytest.mark.parametrize(
@@ -184,6 +221,8 @@ def test_addresses_stand_for_names_only_if_no_column_can_hold_them(caplog):
             ["Repeindre le club-house", "Acheter un minibus, même d'occasion", "Éclairer le terrain"],
         ),
         ("Nom;Proposition\nRoy;A, b, c\nRey;D\n", ["A, b, c", "D"]),
+        ("Résolution;Nom\nBus;Roy\nToit;Rey\n", ["Bus", "Toit"]),
+        ("Proposition;Nom\n1;Bus\n2;Toit\n", ["Bus", "Toit"]),
         ("options-numero-sign.csv", ["Devis № 1", "Devis № 2"]),
         ("options-trade-mark.csv", ["Gazon Verdalis™", "Terre battue"]),
         ("Candidat\nBlank\n★\n№ ℂ\n", ["Blank", "★", "№ ℂ"]),
@@ -246,6 +285,13 @@ def test_candidates_outside_their_college_are_named_by_both_imports_and_the_chec
 def test_oversized_text_is_refused_with_its_limit(piece, times, limit):
     with pytest.raises(ParameterError, match=f"limit of {limit}"):
         names(b"Id;Nom\n1;Roy\n" + piece * times)
+
+
+def test_huge_id_is_refused_at_once():
+    started = time.process_time()
+    with pytest.raises(ParameterError, match="line 2"):
+        names("Id;Nom\n" + "a" * 100_000 + "1;Roy\n")
+    assert time.process_time() - started < 5
 
 
 def test_sparse_workbook_is_refused_with_its_limit():

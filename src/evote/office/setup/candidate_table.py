@@ -113,7 +113,8 @@ LIST_COLUMNS: Final = (
 """The columns of a table of candidates, for `evote.tables.read_rows`."""
 _ONE_UNION: Final = re.compile("(?!.* (et|and|-) )[^;:,%/+&]+")
 _PROPOSAL_HEADING: Final = (
-    "((nom|titre|intitule|libelle) (du|de la) )?(proposal|proposition|projec?t|idee|idea)s?"
+    "((nom|titre|intitule|libelle) (du|de la|de l) )?"
+    "(proposal|proposition|projec?t|idee|idea|resolution|motion|suggestion)s?"
 )
 _OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
 _Row = tuple[int, dict[str, str]]  # its line, and its cells by column
@@ -278,6 +279,8 @@ def _choose_proposals_or_names(reader: TableReader, targets: Sequence[CandidateT
         place
         for place, heading in enumerate(header.headings)
         if re.fullmatch(f"{_PROPOSAL_HEADING}|options?", heading_words(heading))
+        # A column of 1, 2, 3 or A, B, C only numbers them.
+        and not all(re.fullmatch("[0-9]*|[A-Z]", "".join(row[place : place + 1])) for row in reader.preview)
     ]
     if not places or (read := header.positions.get("candidate")) is None:
         return

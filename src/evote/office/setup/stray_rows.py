@@ -24,14 +24,26 @@ _FOOTER: Final = re.compile(
 )
 _TOTAL_LABEL: Final = re.compile("((sous |sub ?)?total|nombre|nb|effectif|somme)( .*)?|.* total")
 _NUMBER: Final = re.compile(r"\(?[0-9][0-9\s.,/%()-]*")
-_COUNT: Final = re.compile(r"\(?[1-9][0-9]{0,4}(\s[^0-9@]+)?\)?")
+_COUNT: Final = re.compile(r"\(?[0-9]{1,5}([\s.,][0-9]{1,3})?(\s?%|\s[^0-9@\s]+)?\)?")
 _LABEL_AND_COUNT: Final = re.compile(r"[^0-9]+[:=(]\s?[0-9]{1,5}(\s[^0-9]+)?\)?")
-_LABEL: Final = re.compile(r"[-=*\s]*[^\W\d_]{3,}([\s:'’].*|[^0-9@]*)")
+_LABEL: Final = re.compile(r"[-=*\s]*[^\W\d_]{2,}+([\s:'’].*|[^0-9@]*)")
 _LOGIN: Final = re.compile("[a-z._-]+")
 _MAX_KEPT: Final = 1000  # rows with the same signs
 _MAX_NAMED: Final = 10
-_SIGNS: Final = {"label as id": 2, "number as name": 2, "count as first name": 3, "lone name": 2, "bare": 1}
+_MIN_DETAILS: Final = 3  # cells beside the names, from which a row that has none stands out
+_SIGNS: Final = {
+    "count as first name": 3,
+    "label as id": 2,
+    "number as name": 2,
+    "lone name": 2,
+    "count beside name": 2,
+    "capitals": 2,
+    "few details": 2,
+    "bare": 1,
+}
 """What each sign weighs. Two points give a warning and three a refusal, so a firm without a first name passes."""
+_Sign = tuple[str, bool]
+"""A sign, and whether it counts against its row. If not, it only shows that the sign is usual in the table."""
 
 
 def is_total_row(row: Mapping[str, str]) -> bool:
@@ -58,8 +70,8 @@ class StrayRows:
     def __init__(self, header: Header) -> None:
         self._positions = header.positions
         self._places = [header.positions.get(name, -1) for name in ("voter_id", "name", "first_name")]
-        self._shapes = Counter[tuple[str, ...]]()
-        self._kept: list[tuple[int, tuple[str, ...], list[str]]] = []
+        self._shapes = Counter[tuple[_Sign, ...]]()
+        self._kept: list[tuple[int, tuple[_Sign, ...], list[str]]] = []
 
     def watch(self, rows: Iterator[tuple[int, list[str]]]) -> Iterator[tuple[int, list[str]]]:
         """Pass on the rows, noting the shape of each."""
@@ -73,32 +85,44 @@ class StrayRows:
                 self._kept.append((line, signs, own))
             yield line, cells
 
-    def _signs(self, own: list[str], cells: list[str]) -> Iterator[str]:
+    def _signs(self, own: list[str], cells: list[str]) -> Iterator[_Sign]:
         voter_id, name, first_name = own
         if name.startswith("'") or voter_id.startswith("'"):
             return
-        if _LABEL.fullmatch(voter_id) and not (first_name[:1].isalpha() or _LOGIN.fullmatch(voter_id)):
-            yield "label as id"
+        if _LABEL.fullmatch(voter_id):
+            yield "label as id", not (first_name[:1].isalpha() or _LOGIN.fullmatch(voter_id))
         if _NUMBER.fullmatch(name) or (not voter_id and _LABEL_AND_COUNT.fullmatch(name)):
-            yield "number as name"
-        if _COUNT.fullmatch(first_name):
-            yield "count as first name"
-        if not first_name and "weight" not in self._positions:
-            others = [cell for cell in map(str.strip, cells) if cell and cell not in own]
-            if all(map(_COUNT.fullmatch, others)):
-                # Under «Nom» and «Courriel» alone, a name by itself is somebody without an address.
-                is_lone = not voter_id and (others or "first_name" in self._positions or name.isupper())
-                yield "lone name" if is_lone else "bare"
+            yield "number as name", True
+        if _NUMBER.match(first_name):
+            yield "count as first name", True
+        if (voter_id and first_name) or "weight" in self._positions:
+            return
+        others = [cell for cell in map(str.strip, cells) if cell and cell not in own]
+        is_bare = not first_name and all(map(_COUNT.fullmatch, others))
+        if voter_id:
+            if is_bare:
+                yield "bare", True
+        elif "first_name" in self._positions:
+            if is_bare:
+                yield "lone name", True
+            elif len(others) < _MIN_DETAILS:
+                yield "few details", not others
+        else:  # under «Nom» and «Courriel» alone, a name by itself is somebody without an address
+            if any(map(_COUNT.fullmatch, others)):
+                yield "count beside name", is_bare
+            if name.isupper():
+                yield "capitals", not others
 
     def find(self, ignored: Collection[int] = ()) -> list[int]:
         """Return the lines that are no people, apart from these and from plain totals. A notice names the doubtful."""
         rows, times = self._shapes.total(), Counter[str]()
         for signs, number in self._shapes.items():
-            times.update(dict.fromkeys(signs, number))
+            times.update({sign: number for sign, _ in signs})
         stray, doubtful = [], []
         for line, signs, own in self._kept:
             # What most rows have is how this table is written.
-            points = sum(_SIGNS[sign] for sign in signs if 3 * times[sign] <= 2 * rows)
+            unusual = [sign for sign, counts in signs if counts and 3 * times[sign] <= 2 * rows]
+            points = sum(_SIGNS[sign] for sign in unusual)
             row = dict(zip(("voter_id", "name", "first_name"), own, strict=True))
             if points < 2 or line in ignored or not row["name"]:
                 continue
@@ -106,7 +130,7 @@ class StrayRows:
                 continue
             if points > 2:
                 stray.append(line)
-            else:
+            elif 2 * times[unusual[0]] <= rows:  # headings never outnumber people
                 cells = printable(" ".join(filter(None, own))[:60])
                 doubtful.append(Phrase("line {line}: {fault}", line=line, fault=cells))
         if doubtful:

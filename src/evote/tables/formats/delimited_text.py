@@ -23,6 +23,7 @@ _LONGEST_HEADER: Final = 1 << 13
 _MAX_WIDTH: Final = 1 << 14  # the limit of spreadsheets
 _MAX_EMPTY_CELLS: Final = 16_000_000
 _NO_SEPARATOR: Final = "\x1f"
+_NO_PUNCTUATION: Final = re.compile(r";(?=\S)|(?<=\D),(?=\d)|[,;](?= ?[^\s,;@]+@)")
 
 
 def read_csv(data: bytes, find_header: Callable[[Rows], Header], faults: Faults) -> tuple[Header, Sheet]:
@@ -55,9 +56,14 @@ def read_csv(data: bytes, find_header: Callable[[Rows], Header], faults: Faults)
     lines.seek(0)
     below: Iterable[str] = islice(lines, header.line, None)
     if len(header.headings) == 1 and separator in ",;" and separator not in top[header.line - 1]:
-        # In a single column, a comma is punctuation.
-        below, separator = (line.rstrip(",; \n") for line in below), _NO_SEPARATOR
+        below, separator = map(_in_single_column, below), _NO_SEPARATOR
     return header, Sheet(_rows_below(header, below, separator, faults), text.count("\n") + 1)
+
+
+def _in_single_column(line: str) -> str:
+    """Keep commas and semicolons as text, except where no sentence has them: «Femmes;2» is two cells."""
+    line = line.rstrip(",; \n")
+    return line if '"' in line else _NO_PUNCTUATION.sub(_NO_SEPARATOR, line)
 
 
 def _verify_size(text: str) -> None:
