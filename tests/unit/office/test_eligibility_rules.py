@@ -151,6 +151,7 @@ def test_conditions_compare_numbers_and_dates() -> None:
         "",
         "2020-03-01",
     ]
+    assert electors("DES chirurgie,board\n*,none", "DES de chirurgie", "DU chirurgie") == ["DES de chirurgie"]
     assert electors("A+,board\nA,none", "A", "A+") == ["A+"]
 
 

@@ -27,7 +27,10 @@ _OPERATORS: Final = {
 }
 _COMPARISON: Final = re.compile(f"({'|'.join(_OPERATORS)})")
 _NUMBER: Final = re.compile(r"(-?[0-9]{1,15}(?:[.,][0-9]{1,20})?) ?(%?)")
-_LINKING_WORDS: Final = re.compile(r"\b(?:(?:de|du|des|en|la|pour) |[dl] (?=[aehiouy])){1,2}(?=[a-z]{3})")
+# In front, «DES» and «DU» are diplomas.
+_LINKING_WORDS: Final = re.compile(
+    r"^en |(?<= )(?:(?:de|du|des|en|la|pour) |[dl] (?=[aehiouy])){1,2}(?=[a-z]{3})"
+)
 _END_OF_9999: Final = 253_402_214_400
 _TEN_YEARS: Final = 10 * 365 * 86_400
 
