@@ -7,6 +7,7 @@ from django.utils import timezone
 
 from voting_site.accounts.models import active_accounts
 from voting_site.accounts.voter_usernames import voter_id
+from voting_site.elections.registry import served_elections
 from voting_site.mailings import control, scheduling, wording
 from voting_site.outbox.content import Route
 from voting_site.outbox.models import NOT_WRITTEN, Mailing, Message, State
@@ -41,7 +42,7 @@ def route_when_due(message: Message, account_key: int) -> Route:
             raise Skipped(is_addressed=True)
         _verify_still_wanted(mailing)
         account = active_accounts().filter(pk=account_key).first()
-        if account is None or (mailing.is_confidential and not _has_yet_to_vote(voter_id(account.user))):
+        if account is None or (mailing.is_confidential and not _is_reminded(mailing, voter_id(account.user))):
             raise Skipped(is_addressed=is_retry)
         invited = Message.objects.filter(account=account).values_list("state", flat=True).first()
         routes = wording.routes_for(mailing, account, is_personal=invited is not None)
@@ -67,6 +68,13 @@ def _verify_still_wanted(mailing: Mailing) -> None:
         raise Skipped
 
 
-def _has_yet_to_vote(voter: str) -> bool:
+def _is_reminded(mailing: Mailing, voter: str) -> bool:
     """Tell whether a voter can cast a ballot now, their own or by proxy."""
-    return any(ballot.open for ballot in ballots_of(voter))
+    if any(ballot.open for ballot in ballots_of(voter)):
+        return True
+    return mailing.includes_givers and any(
+        ballot.open and ballot.voter == voter
+        for served in served_elections()
+        for proxy in served.box.proxies(voter)
+        for ballot in ballots_of(proxy.holder)
+    )

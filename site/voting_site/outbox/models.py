@@ -56,6 +56,7 @@ class Mailing(models.Model):
 
     Attributes:
         subject: The organiser's, as is `text`; empty for the site's own wording.
+        includes_givers: Whether a reminder also goes to givers of a proxy, as those of earlier releases were to.
         hours: The opening and closing that invitations gave. If they change, everybody is invited again.
         is_update: Whether that has happened.
         gives_number: Whether the desk assigned the voters' numbers, so that they must be told.
@@ -87,6 +88,7 @@ class Mailing(models.Model):
     subject = models.TextField(blank=True)
     text = models.TextField(blank=True)
     to_everybody = models.BooleanField(default=False)
+    includes_givers = models.BooleanField(default=False)
     hours = models.CharField(max_length=40, blank=True)
     is_update = models.BooleanField(default=False)
     gives_number = models.BooleanField(default=False)

@@ -8,7 +8,7 @@ from django.db import migrations, models
 
 
 class Migration(migrations.Migration):
-    """Create AnnouncedProxy, and add a kind of Mailing."""
+    """Create AnnouncedProxy, and add a kind and a field to Mailing."""
 
     dependencies = [
         ("accounts", "0007_contacts_and_delivery"),
@@ -16,6 +16,9 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
+        # True for the mailings that exist, so that an upgrade drops none of their recipients.
+        migrations.AddField("mailing", "includes_givers", models.BooleanField(default=True)),
+        migrations.AlterField("mailing", "includes_givers", models.BooleanField(default=False)),
         migrations.AlterField(
             model_name="mailing",
             name="kind",
