@@ -125,7 +125,6 @@ def candidate_warnings(
     The folder is read only during iteration.
     """
     yield from namesake_warnings(draft.questions)
-    yield from ineligibility_warnings(draft, voters)
     yield from reserved_seat_warnings(draft.questions)
     yield from none_of_the_above_warnings(draft.questions)
     yield from reelection_warnings(directory, draft)
@@ -139,6 +138,7 @@ def candidate_warnings(
                 "{contest} has no candidates: nobody votes in it, and its seats stay vacant",
                 contest=contest.title,
             )
+    yield from ineligibility_warnings(draft, voters)
 
 
 def small_ranking_warnings(draft: Draft, voters: Callable[[], Iterable[RegisteredVoter]]) -> Iterator[Phrase]:
