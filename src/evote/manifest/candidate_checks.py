@@ -15,7 +15,7 @@ from evote.errors import ParameterError
 from evote.manifest.ballot_options import Candidate, Option
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.model import Election, Mode
-from evote.manifest.none_of_the_above_names import means_none_of_the_above
+from evote.manifest.none_of_the_above_names import means_blank_vote, means_none_of_the_above
 from evote.manifest.questions import MostVotesRule, Question, SeatsRule
 from evote.manifest.templates import invent_candidates
 from evote.phrases import Phrase
@@ -78,8 +78,17 @@ def undeclared_none_of_the_above(question: Question) -> list[Option]:
 
 
 def none_of_the_above_warnings(questions: Mapping[str, Question]) -> Iterator[Phrase]:
-    """Yield a warning for each "None of the above" that can win a seat; `questions` is keyed by name."""
+    """Yield a warning for each "None of the above" or "Blank vote" that can win; `questions` is keyed by name."""
     for name, question in questions.items():
+        for option in question.options if question.seats else ():
+            if means_blank_vote(option.name) and option.id != getattr(
+                question.result, "none_of_the_above", None
+            ):
+                yield Phrase(
+                    "“{name}” could be elected like any other option; remove it, since a blank vote needs no line of "
+                    "its own, or name it “None of the above”",
+                    name=option.name,
+                )
         for option in undeclared_none_of_the_above(question):
             yield Phrase(
                 "In {contest}, '{name}' would win seats like any other list; remove it if it is meant to reject all "

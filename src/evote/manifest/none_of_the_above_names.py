@@ -18,12 +18,21 @@ _CHOICE: Final = (
 # «Paul Personne» a name.
 _NAME: Final = re.compile(
     rf"(aucun( ?e)?|none|neither)( (de ces|de ceux|de celles|des|d entre|d eux|d elles|parmi|of|{_CHOICE})( .*)?)?"
-    rf"|no {_CHOICE}|(personne|nobody|no one)( (de ces|parmi|of) .*)?|ni l une? ni l autre"
+    rf"|no (suitable |acceptable )?{_CHOICE}"
+    r"|(personne|nobody|no one)( (de ces|parmi|of) .*)?|ni l une? ni l autre"
     r"|contre tous( les candidats)?|against all( candidates)?"
     r"|(ron )?re ?open nominations?( ron)?|(rouvrir les|reouverture des) candidatures|nota none of the above"
+)
+_BLANK: Final = re.compile(
+    "(vote|bulletin) (blanc|nul)|blank (vote|ballot)|abstention|abstain|ne se prononce pas"
 )
 
 
 def means_none_of_the_above(name: str) -> bool:
     """Tell whether an option's name rejects all the other options, like «Aucun de ces candidats»."""
     return name in ("NOTA", "RON") or bool(_NAME.fullmatch(" ".join(plain_words(name))))
+
+
+def means_blank_vote(name: str) -> bool:
+    """Tell whether an option's name stands for no choice at all, which rejects nobody."""
+    return bool(_BLANK.fullmatch(" ".join(plain_words(name))))

@@ -246,6 +246,7 @@ def test_options_named_in_python_get_distinct_valid_ids():
     [
         "proxies-pouvoir-donne-a.csv",
         "proxies-title-above-header.csv",
+        "Nom;Prénom;Pouvoir reçu de\nBenali;Yanis;Maëlle Aubert\nCarrel;Odile;\nDumas;Félix;2043\n",
         (
             "Nom du mandant;Prénom du mandant;Nom du mandataire;Prénom du mandataire\n"
             "Aubert;Maëlle;Benali;Yanis\nCarrel;Odile;Dumas;Félix\n"
@@ -308,3 +309,19 @@ def test_too_many_candidates_are_refused_with_the_limit():
 def test_title_with_commas_is_no_header_when_columns_are_chosen_by_letter():
     data = b"AG, 12 juin, Brest\n\nQui;Quoi\nRoy;a\nRey;b\n"
     assert names(TableReader(data, {"name": "A"})) == ["Roy", "Rey"]
+
+
+def test_heading_with_a_subtotal_of_votes_is_named(caplog):
+    names("Nom;Courriel;Poids\nBâtiment A;;3\nRoy;a@example.org;1\nRey;;2\nGal;;1\n3 men;;4\n")
+    assert "counts: line 2: Bâtiment A; line 6: 3 men." in caplog.text
+
+
+@pytest.mark.parametrize("cell", ["Committee", "A@example.org", '"b@example.org; c@example.org"'])
+def test_roll_of_addresses_needs_one_new_address_on_each_line(cell):
+    with pytest.raises(ParameterError, match=r"line 3: .*(not one email|already on line 2)"):
+        names(f"Email\na@example.org\n{cell}\n")
+
+
+def test_blank_vote_among_the_candidates_is_warned_of(caplog):
+    options_of("Candidat\nAda Blanc\nBob Rey\nVote blanc\n")
+    assert (caplog.text.count("could be elected"), "“Vote blanc”" in caplog.text) == (1, True)

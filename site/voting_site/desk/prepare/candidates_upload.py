@@ -14,6 +14,7 @@ from typing import Any, Final, Self
 
 from django.core import signing
 from django.http import HttpRequest
+from django.utils.translation import gettext as _
 
 from evote.frontend.tables import MAX_LISTS_BYTES, TableReader
 from voting_site.desk.column_menus import TablePreview
@@ -62,7 +63,8 @@ class CandidatesUpload:
 
 
 def _context(state: dict[str, Any], skip_lines: str) -> dict[str, Any]:
-    return TablePreview(**state["preview"]).context(CANDIDATE_HEADINGS) | {
+    labels = {**CANDIDATE_HEADINGS, "candidate": _("Last name or proposal")}
+    return TablePreview(**state["preview"]).context(labels) | {
         "upload": signing.dumps(state, salt=__name__, compress=True),
         "is_carried": bool(state["data"]),
         "skip_lines": skip_lines,

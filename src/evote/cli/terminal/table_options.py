@@ -17,7 +17,7 @@ from evote.errors import ParameterError
 from evote.notices import notice
 from evote.phrases import Joined, Phrase
 from evote.storage.files import read_bounded
-from evote.tables import TableReader
+from evote.tables import TableReader, column_letter
 
 
 def _parse_choices(_context: click.Context, _option: click.Parameter, given: Sequence[str]) -> dict[str, str]:
@@ -46,7 +46,8 @@ def reading_table(file: Path, limit: int, **options: Any) -> Iterator[TableReade
     try:
         yield reader
     except ParameterError as error:
-        if (hint := _hint(reader)) and (reason := error.phrase.values.get("reason")):
+        skipping = Phrase("--skip-line NUMBER leaves a line out") if "leave it out" in str(error) else None
+        if (hint := _hint(reader) or skipping) and (reason := error.phrase.values.get("reason")):
             phrase = error.phrase.filled(reason=Joined("; ", (reason, hint)))
             raise ParameterError(phrase, check=error.check, subject=error.subject) from None
         raise
@@ -63,7 +64,13 @@ def _hint(reader: TableReader) -> Phrase | None:
     if reader.is_sheet_unclear:
         return Phrase("the option is --sheet NAME")
     if unclear := [*reader.header.missing, *reader.header.doubts]:
+        header = reader.header
+        if any("@" in heading for heading in header.headings):
+            return Phrase("add a first line with the headings, such as Email")
+        place, *_ = header.doubts.get(unclear[0], [int(len(header.headings) > 1)])
         return Phrase(
-            "choose a column by its heading or letter, as in --column {column}=B", column=unclear[0]
+            "choose a column by its heading or letter, as in --column {column}={letter}",
+            column=unclear[0],
+            letter=column_letter(place),
         )
     return None

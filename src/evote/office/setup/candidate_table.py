@@ -292,7 +292,7 @@ def _choose_proposals_or_names(reader: TableReader, targets: Sequence[CandidateT
             read, other = other, read
             reader.choices = {**reader.choices, "candidate": header.headings[read]}
         notice(
-            "The options were read from {heading!r}; if the vote is on {other!r}, choose that column as the candidate.",
+            "The options were read from {heading!r}; if the vote is on {other!r}, choose that column instead.",
             heading=header.headings[read],
             other=header.headings[other],
         )

@@ -108,7 +108,7 @@ class PreparedRoll:
             return None
         more = len(people) - _MAX_PEOPLE_SHOWN
         return Phrase(
-            "Dates were read day first, but none proves that order. With the month first, the rules decide "
+            "Dates were read day first, but may have the month first. The rules would then decide "
             "otherwise for: {people}.",
             people=", ".join(people[:_MAX_PEOPLE_SHOWN]) + f" (+{more})" * (more > 0),
         )

@@ -10,6 +10,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from typing import Final
 
 from evote.board.manifest_draft_file import read_draft
@@ -45,6 +46,13 @@ def _of(detail: str, person: str) -> str:
     return f"{detail}( du| of)? ({person})|({person})( s)? {detail}"
 
 
+_MEMBER: Final = (
+    f"voter id|{VOTER_ID.similar[0]}",
+    _NAME,
+    *LAST_NAME.similar,
+    "(adherent|membre|electeur|associe|coproprietaire|societaire)( ?e)?s?|member|voter",
+)
+_RECEIVED: Final = f"{_MANDATE}s? (recue?s? de|received from|for)|(mandataire|representant) de|represents"
 _COLUMNS: Final = (
     Column(
         "giver",
@@ -54,11 +62,9 @@ _COLUMNS: Final = (
             _of(_NUMBER, _GIVER),
             _of(_NAME, _GIVER),
             _GIVER,
+            _RECEIVED,
             # In a list of all members, each line's own person is the giver.
-            f"voter id|{VOTER_ID.similar[0]}",
-            _NAME,
-            *LAST_NAME.similar,
-            "(adherent|membre|electeur|associe|coproprietaire|societaire)( ?e)?s?|member|voter",
+            *_MEMBER,
         ),
     ),
     Column(
@@ -69,6 +75,12 @@ _COLUMNS: Final = (
     Column("giver_first_name", optional=True, similar=(_of(_FIRST_NAME, _GIVER), f"{_FIRST_NAME}s?")),
     Column("holder_first_name", optional=True, similar=(_of(_FIRST_NAME, _HOLDER),)),
 )
+_COLUMNS_BY_HOLDER: Final = (
+    replace(_COLUMNS[0], filled=False),
+    replace(_COLUMNS[1], filled=True, similar=_MEMBER),
+    Column("holder_first_name", optional=True, similar=(f"{_FIRST_NAME}s?",)),
+)
+"""A list of members that says from whom each has received a proxy."""
 
 
 class VoterIndex:
@@ -98,9 +110,15 @@ class VoterIndex:
 def read_proxy_rows(table: Table, faults: Faults) -> list[tuple[int, dict[str, str]]]:
     """Return the rows that give a proxy. In a list of all members, an empty holder is no mistake."""
     reader = table_reader(table, MAX_PROXIES_BYTES)
-    rows = list(read_rows(reader, _COLUMNS, faults, MAX_PROXIES_BYTES, least=1))
-    given = [(line, row) for line, row in rows if row["holder"] or row["holder_first_name"]]
-    if re.search(f"{_GIVER}|represente", heading_words(reader.header.heading_of("giver"))):
+    reader.open(_COLUMNS, replace(faults, found=[]), MAX_PROXIES_BYTES)
+    giver, holder = (heading_words(reader.header.heading_of(who)) for who in ("giver", "holder"))
+    is_by_holder = re.fullmatch("|".join(_MEMBER), holder) or (not holder and re.fullmatch(_RECEIVED, giver))
+    columns = _COLUMNS_BY_HOLDER if is_by_holder else _COLUMNS
+    rows = list(read_rows(reader, columns, faults, MAX_PROXIES_BYTES, least=1))
+    given = [
+        (line, row) for line, row in rows if row["giver"] and (row["holder"] or row["holder_first_name"])
+    ]
+    if not is_by_holder and re.search(f"{_GIVER}|represente", giver):
         for line in sorted(dict(rows).keys() - dict(given).keys()):
             faults.add(line, BadLine("holder is empty; name the proxy holder, or leave the line out"))
     if not given:

@@ -265,12 +265,14 @@ def read_roll(
     header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))
     header.missing += ["contests"] * builder.lacks_colleges(reader)
     unknown: set[tuple[str, str | None]] = set()
-    strays = StrayRows(header)
+    strays, addresses = StrayRows(header), dict[str, int]()
     for number, (line, row) in enumerate(
         reader.clean_rows(rows if verbatim else strays.watch(rows), faults, 2 - is_numbered),
         FIRST_VOTER_NUMBER,
     ):
         try:
+            if header.substituted:
+                _verify_address(row["name"], line, addresses if is_numbered else {})
             builder.add(line, {"voter_id": str(number), **row}, exact_id=verbatim)
         except BadLine as fault:
             if fault.unknown is None or (fault.column, fault.unknown) not in unknown:  # name each value once
@@ -288,6 +290,14 @@ def read_roll(
     if is_numbered:
         _note_numbering(prepared.roll)
     return prepared
+
+
+def _verify_address(cell: str, line: int, lines: dict[str, int]) -> None:
+    """Where an address is all that is known of a person, it must be one, and tell them from the others in `lines`."""
+    if cell.count("@") != 1:
+        raise BadLine("{cell!r} is not one email address", cell=cell[:100])
+    if (first := lines.setdefault(cell.casefold(), line)) != line:
+        raise BadLine("voter {voter} is already on line {first}", voter=cell[:100], first=first)
 
 
 def _note_numbering(roll: Roll) -> None:

@@ -19,7 +19,8 @@ from evote.tables.cell_text_cleaning import Verbatim
 
 _FOOTER: Final = re.compile(
     r"(sous |sub ?)total.*|(grand |effectif |nombre )?(total|totaux|effectif)( general)?( [0-9].*)?|nombre de? .*"
-    r"|[0-9]+ (adherent|salarie|membre|personne|agent|electeur|ligne|enregistrement|member|row|record)s?( .*)?"
+    r"|[0-9]+ (adherent|candidate?|salarie|membre|personne|agent|electeur|ligne"
+    r"|enregistrement|member|row|record)s?( .*)?"
     r"|page [0-9]+( .*)?|(edite|imprime|exporte|genere|printed|exported|generated)e? (le|par|on|by) .*"
 )
 _TOTAL_LABEL: Final = re.compile("((sous |sub ?)?total|nombre|nb|effectif|somme)( .*)?|.* total")
@@ -28,6 +29,11 @@ _COUNT: Final = re.compile(r"\(?[0-9]{1,5}([\s.,][0-9]{1,3})?(\s?%|\s[^0-9@\s]+)
 _LABEL_AND_COUNT: Final = re.compile(r"[^0-9]+[:=(]\s?[0-9]{1,5}(\s[^0-9]+)?\)?")
 _LABEL: Final = re.compile(r"[-=*\s]*[^\W\d_]{2,}+([\s:'’].*|[^0-9@]*)")
 _LOGIN: Final = re.compile("[a-z._-]+")
+# A heading such as «Section judo» has the shape of a person without an address, so only its word can tell.
+_GROUP: Final = re.compile(
+    r"(?i)(section|service|site|b[aâ]t(iment)?|escalier|[eé]tablissement|[eé]quipe|d[eé]part(e?)ment|coll[eè]ge|agence"
+    r"|cat[eé]gorie|secteur|p[oô]le|team|building|branch|division)\b"
+)
 _MAX_KEPT: Final = 1000  # rows with the same signs
 _MAX_NAMED: Final = 10
 _MIN_DETAILS: Final = 3  # cells beside the names, from which a row that has none stands out
@@ -40,6 +46,7 @@ _SIGNS: Final = {
     "capitals": 2,
     "few details": 2,
     "bare": 1,
+    "group": 0,  # enough for a warning, but it never adds up to a refusal
 }
 """What each sign weighs. Two points give a warning and three a refusal, so a firm without a first name passes."""
 _Sign = tuple[str, bool]
@@ -91,9 +98,14 @@ class StrayRows:
             return
         if _LABEL.fullmatch(voter_id):
             yield "label as id", not (first_name[:1].isalpha() or _LOGIN.fullmatch(voter_id))
-        if _NUMBER.fullmatch(name) or (not voter_id and _LABEL_AND_COUNT.fullmatch(name)):
+        if _GROUP.match(voter_id or name):
+            yield "group", "@" not in "".join(cells)
+        is_count = not voter_id and (
+            _LABEL_AND_COUNT.fullmatch(name) or (name.islower() and _COUNT.fullmatch(name))
+        )
+        if is_count or _NUMBER.fullmatch(name):
             yield "number as name", True
-        if _NUMBER.match(first_name):
+        if _NUMBER.match(first_name) or _LABEL_AND_COUNT.fullmatch(first_name):
             yield "count as first name", True
         if (voter_id and first_name) or "weight" in self._positions:
             return
@@ -124,7 +136,7 @@ class StrayRows:
             unusual = [sign for sign, counts in signs if counts and 3 * times[sign] <= 2 * rows]
             points = sum(_SIGNS[sign] for sign in unusual)
             row = dict(zip(("voter_id", "name", "first_name"), own, strict=True))
-            if points < 2 or line in ignored or not row["name"]:
+            if (points < 2 and "group" not in unusual) or line in ignored or not row["name"]:
                 continue
             if is_total_row({name: cell for name, cell in row.items() if name in self._positions}):
                 continue
