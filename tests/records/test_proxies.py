@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from contextlib import nullcontext, suppress
 from pathlib import Path
 
 import pytest
@@ -14,7 +15,7 @@ from clients.test_trustee_verification import verdicts_of, visit
 from evote import BallotBox, Choice, KeyPolicy, Office, audit_record, encrypt_ballot
 from evote.box import casting, vote_opening_and_closing
 from evote.documents import describe_proxies
-from evote.errors import AlreadyVoted, EncodingError, NotEligible, ParameterError, StateError
+from evote.errors import AlreadyVoted, EncodingError, NotEligible, NotOpen, ParameterError, StateError
 from evote.manifest import Contest, Manifest, toy_draft
 from evote.office import MAX_PROXIES_BYTES
 from evote.storage import MemoryStorage
@@ -205,3 +206,37 @@ def test_commands_allow_import_show_and_revoke_proxies(tmp_path: Path) -> None:
 def test_proxy_does_not_follow_its_numbers_to_other_people(office: Office) -> None:
     office.import_roll(ROLL.replace("Bo Duc", "Newcomer"))
     assert any("no longer that of Bo Duc" in str(item.failure) for item in office.check_list())
+
+
+@pytest.mark.parametrize(
+    ("steps", "may_finish"),
+    [
+        ("holder revoke close giver", False),
+        ("holder close giver revoke", False),
+        ("holder revoke giver close", True),
+        ("giver holder close revoke", True),
+        ("giver revoke close", True),
+        ("holder delete giver close", True),
+        ("holder delete close giver", False),
+    ],
+)
+def test_giver_has_the_grace_period_only_after_connecting_in_person(
+    voting: HostedElection, steps: str, may_finish: bool
+) -> None:
+    now = OPENS + 60
+    with BallotBox.open(voting.folder, clock=lambda: now) as box:
+        for step in steps.split():
+            if step == "close":
+                now = box.public.timetable.closes + 1
+            elif step == "delete":  # as the issuer's new letter does
+                (voting.folder / "private" / "proxies.json").unlink()
+            elif step == "revoke":
+                box.revoke_proxy("2")
+            else:
+                with suppress(NotEligible):
+                    box.slot("2", "council", holder="1" if step == "holder" else None)
+        assert box.status("2")["council"] == ("in progress" if may_finish else "not voted")
+        assert voting.office.connected_voters() == may_finish
+        with nullcontext() if may_finish else pytest.raises(NotOpen, match="connected before"):
+            box.cast("2", ballot_of(box, "2", "council"))
+        assert voting.office.connected_voters() == 0

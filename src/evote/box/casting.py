@@ -17,6 +17,7 @@ from evote.box.integrity_problem_types import AlertKind, make_alert
 from evote.box.mark_signatures import verify_cast_signature
 from evote.box.proof_verification_pool import verify_proof
 from evote.box.proxies import verify_may_act
+from evote.box.proxy_connections import for_whoever_casts, note_connection
 from evote.box.roll_proofs import slot_with_proof
 from evote.box.scheduled_ballot_publishing import publication_slot
 from evote.box.service_keys import REFERENCE_KEY
@@ -70,7 +71,7 @@ def cast_ballot(
     if right.state == Attendance.VOTED:
         return _existing_receipt(context, data)
     # 4. Voting hours.
-    _verify_may_cast_now(context, ballot.contest, right)
+    _verify_may_cast_now(context, voter, ballot.contest, right)
     # 5. Unit and weight, then the voter's signature. 6. The proof, verified without holding a lock.
     _verify_place(context, ballot, right.slot)
     verify_cast_signature(context, voter, right.slot, signature)
@@ -90,11 +91,15 @@ def connect_voter(context: BoxContext, voter: str, contest: str, holder: str | N
 
     Spec: BOX-8, BOX-16
     """
+    if holder is None:  # even if refused below: the proxy may yet be revoked
+        note_connection(context, voter, contest, in_person=True)
     verify_may_act(context, voter, contest, holder)
     right = context.entitlement(voter, contest)
     verify_has_candidates(context, contest)
     verify_not_suspended(context, contest)
     if right.state == Attendance.NONE and context.phase == Phase.OPEN:
+        if holder is not None:
+            note_connection(context, voter, contest, in_person=False)
         context.register.connect(voter, contest, floor_to_minute(context.clock()))
     return slot_with_proof(context, right.slot, voter)
 
@@ -110,7 +115,9 @@ def settled_state(context: BoxContext, voter: str, contest: str, right: Entitlem
     if right.in_flight:
         with suppress(StorageError):  # unsettled, it reads as in progress and never as voted
             right = _settle(context, voter, contest)
-    return Attendance.IN_PROGRESS if right.in_flight else right.state
+    return (
+        Attendance.IN_PROGRESS if right.in_flight else for_whoever_casts(context, voter, contest, right).state
+    )
 
 
 def _settle(context: BoxContext, voter: str, contest: str) -> Entitlement:
@@ -139,7 +146,7 @@ def _store_mark_and_ballot(
         # Again, since the vote may have been closed, a proxy revoked or a letter replaced while the proof was verified.
         verify_may_act(context, voter, contest, holder)
         right = context.entitlement(voter, contest)
-        _verify_may_cast_now(context, contest, right)
+        _verify_may_cast_now(context, voter, contest, right)
         if right.slot.letter != place.letter:
             verify_cast_signature(context, voter, right.slot, signature)
         verify_not_handed_over(context.private)  # a ballot stored here would never be counted
@@ -219,12 +226,15 @@ def verify_not_suspended(context: BoxContext, contest: str) -> None:
         )
 
 
-def _verify_may_cast_now(context: BoxContext, contest: str, right: Entitlement) -> None:
+def _verify_may_cast_now(context: BoxContext, voter: str, contest: str, right: Entitlement) -> None:
     """Raise `NotOpen` unless this voter may cast a ballot now.
 
     Spec: BOX-8, BOX-16
     """
-    if _verify_voting_hours(context) == Phase.GRACE and right.state == Attendance.NONE:
+    if (
+        _verify_voting_hours(context) == Phase.GRACE
+        and for_whoever_casts(context, voter, contest, right).state == Attendance.NONE
+    ):
         raise NotOpen(
             "The vote is over; only voters who were connected before the closing time may finish.",
             check="BOX-8",

@@ -20,6 +20,7 @@ from evote.box.election_phase import log_phase, voters_finishing
 from evote.box.log_repair import repair_log
 from evote.box.mark_signatures import verify_marks_signed
 from evote.box.proxies import count_represented, verify_proxies
+from evote.box.proxy_connections import count_connected
 from evote.box.roll_proofs import build_unit_trees, cache_missing_trees
 from evote.box.scheduled_ballot_publishing import publish_rest
 from evote.box.service_keys import REGISTER_KEY
@@ -256,7 +257,7 @@ def _verify_closing_hour(context: BoxContext) -> None:
         return
     if now < hours.closes:
         raise NotOpen("It is not yet closing time.", check="ACT-3")
-    if connected := voters_finishing(hours, now, context.register.connected):
+    if connected := voters_finishing(hours, now, lambda: count_connected(context)):
         raise StateError(
             "Votes still in progress: {waiting}; close after the grace period, which ends {time}.",
             waiting=connected,

@@ -18,6 +18,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox
 from evote.box.locks import sequencer_lock
 from evote.box.proxies import Proxy, read_proxies, revoke_proxy, verify_proxies
+from evote.box.proxy_connections import count_connected
 from evote.box.service_keys import secrets_key_path
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import private_folder
@@ -327,7 +328,7 @@ class Office(Generic[LocationT_co]):
     def connected_voters(self) -> int:
         """Return how many voters have signed in and not finished; they may vote until the grace period ends."""
         with BoxContext.open(self.folder) as context:
-            return context.register.connected()
+            return count_connected(context)
 
     def import_lists(
         self,
