@@ -134,6 +134,8 @@ def _steps(letter: Letter, url: str, number_name: str) -> list[tuple[str, str]]:
         _("Press “%(button)s”. You will receive nothing: enter this password as your sign-in code:")
         if letter.password
         else _("Press “%(button)s”, and enter the sign-in code that you receive by text message or email.")
+        if settings.SEND_TEXT
+        else _("Press “%(button)s”, and enter the sign-in code that you receive by email.")
     )
     vote = _("Make your choice and confirm it. Wait until the site says that your vote is recorded.")
     return [

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import time
+from collections import Counter
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -194,16 +195,29 @@ def _connected_ballots(voter: str) -> Iterator[VoterContest]:
 
     Shortly before the closing they are marked as in progress, so that the voter may finish in the grace period (BOX-8).
     """
+    _connect_giver(voter)
     for ballot in ballots_of(voter):
-        status, box, state = ballot.vote_status, ballot.served.box, ballot.state
-        is_late = (
-            status.phase == "open" and status.closes.timestamp() - time.time() < settings.SESSION_COOKIE_AGE
-        )
-        if is_late and state == "not voted":
+        box, state = ballot.served.box, ballot.state
+        if _closes_soon(ballot.vote_status) and state == "not voted":
             with suppress(NotOpen, NotEligible):  # it is suspended, or its proxy was just revoked
                 box.slot(ballot.voter, ballot.contest.id, holder=ballot.holder)
                 state = box.status(ballot.voter)[ballot.contest.id]
         yield replace(ballot, state=state)
+
+
+def _closes_soon(status: VoteStatus) -> bool:
+    return status.phase == "open" and status.closes.timestamp() - time.time() < settings.SESSION_COOKIE_AGE
+
+
+def _connect_giver(voter: str) -> None:
+    """Ask for the ballots that a voter gave away. The box refuses, but notes it in case of a revocation (PRX-3)."""
+    for served in served_elections() if voter else ():
+        if not (served.manifest.proxy_limit and _closes_soon(vote_status_of(served))):
+            continue
+        for proxy in served.box.proxies(voter):
+            for contest in served.box.status(voter) if proxy.giver == voter and not proxy.revoked else ():
+                with suppress(NotOpen, NotEligible):
+                    served.box.slot(voter, contest)
 
 
 def ballots_of(voter: str) -> Iterator[VoterContest]:
@@ -236,12 +250,20 @@ def event_topics() -> list[str]:
 
 
 def topics_of(contests: Iterable[AnyContest]) -> list[str]:
-    """Return the body that each contest elects, or else its questions."""
+    """Return the body that each contest elects, or else its questions.
+
+    Where one college has several ballots for a body, as for a works council, each is named.
+    """
     titles: list[str] = []
+    contests = list(contests)
+    ballots = Counter((contest.body, contest.college) for contest in contests)
     for contest in contests:
         first, *others = contest.questions
         elects_body = first.seats and not others
-        titles += [contest.body] if elects_body else [question.title for question in contest.questions]
+        name = contest.body
+        if ballots[contest.body, contest.college] > 1:
+            name = contest.title if name in contest.title else f"{name} – {contest.title}"
+        titles += [name] if elects_body else [question.title for question in contest.questions]
     return list(dict.fromkeys(titles))
 
 

@@ -77,6 +77,25 @@ def test_organiser_registers_proxies_holder_votes_and_giver_revokes(tmp_path: Pa
         assert all(words in listed for words in ("Present or represented", "Represented by M1 (1)"))
 
 
+def test_giver_does_not_inherit_the_holders_grace_period(tmp_path: Path) -> None:
+    with hosting(tmp_path / "site") as site:
+        desk = prepare_meeting(site.desk).step("proxies/").fill(limit=2).press("Save the limit")
+        desk.read(b"Giver;Holder\n2;1\n3;1\n").follow("Back to the review").press(SUBMIT)
+        site.look()
+        assert "You can vote" not in "".join(mails_to("m2@example.org"))
+        site.return_at(OPENS)
+        site.move_to(CLOSES - 60)
+        signed_in(desk, "1")
+        in_time = signed_in(desk, "3")
+        for giver in "23":
+            desk.office.revoke_proxy(giver)
+        site.move_to(CLOSES + 60)
+        late = signed_in(desk, "2").text
+        assert "You had signed in before" not in late
+        assert "has been revoked. If you gave none, contact" in late
+        assert "You had signed in before" in in_time.visit(in_time.path).text
+
+
 @pytest.mark.e2e
 def test_holder_casts_own_and_proxy_ballots_in_a_browser(browser: Browser, tmp_path: Path) -> None:
     with ExitStack() as stack:

@@ -3,8 +3,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
+from smtplib import SMTPDataError
+from unittest.mock import Mock
 
 import pytest
 from django.core import mail
@@ -110,3 +113,29 @@ def test_mailing_is_offered_after_each_resumption_and_refused_before(site: Site)
         desk.follow("Announce the resumption").press(SEND)
         assert len(received(site, "[Test] Voting has resumed: Club")) == 7
         assert "Announce the resumption" not in desk.visit(overview).text
+
+
+def test_organisers_pages_fit_the_election_and_the_failure(
+    site: Site, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    from voting_site.outbox.models import Mailing
+
+    prepare_meeting(site.desk).press(SUBMIT)
+    desk = site.look()
+    overview = desk.path
+    assert desk.office.election.id.hex() in "".join(desk.text.split())
+    assert "needs only their number" in desk.text
+    assert "no way to contact you" not in desk.text
+    Mailing.objects.update(gives_number=True)
+    monkeypatch.setattr("voting_site.desk.hosted.overview.support_for", lambda _vote: None)
+    assert "The invitation also holds their number" in desk.visit(overview).text
+    assert "no way to contact you" in desk.text
+    assert not re.findall("bureau|trustee", desk.visit("/e/club/bureau/").text)
+
+    desk.visit(overview).follow("Help a voter").fill(number="1").press("Find the voter")
+    monkeypatch.setattr(mail.EmailMessage, "send", Mock(side_effect=SMTPDataError(552, b"5.3.4 Too big")))
+    assert "Nothing shows that the address is wrong" in desk.press("Resend the voter ID").text
+    assert [one.message for one in caplog.records if one.levelname == "ERROR"] == [
+        "A message could not be sent: 552 5.3.4"
+    ]
+    caplog.clear()

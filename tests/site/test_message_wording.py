@@ -60,7 +60,7 @@ def test_invitation_repeated_after_the_closing_does_not_ask_to_vote(site) -> Non
 
     site.clock.shift(timedelta(days=60))
     for route in wording.routes_for(*in_english()):
-        assert ("Voting is over." in route.body, "You can vote" in route.body) == (True, False)
+        assert ("Voting is over." in route.body, "Voting runs" in route.body) == (True, False)
 
 
 @pytest.mark.parametrize("typed", ["", "me", "a@b.org, c@d.org", "a@b.org\nBcc: c", "é@b.org", "a@b..org"])

@@ -346,6 +346,13 @@ def test_printed_or_saved_receipt_omits_voter_name_and_time(served: LocalSite, b
         assert reference in "".join(text.split())
         for own in ("Paul", "Besson", "1004", "example.org", ":"):
             assert own not in text
+    assert "Number of votes" not in shown
+    paul.page.evaluate("""async () => {
+        const { name } = performance.getEntriesByType("resource").find((one) => /receipt[^/]*[.]js/.test(one.name));
+        (await import(name)).draw({ code: "", reference: "", sections: [], weight: 100 });
+    }""")
+    expect(paul.page.locator("#receipt .weighs:visible")).to_have_text("Number of votes100")
+    expect(paul.page.locator("#receipt .counted")).to_be_hidden()
     for hyphens in (
         "a-" * 79 + "a",
         "a" + "a-" * 78 + "aa",

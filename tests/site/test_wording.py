@@ -4,14 +4,17 @@
 from __future__ import annotations
 
 import re
-from datetime import datetime
+from datetime import datetime, timedelta
 from fractions import Fraction
+from unittest.mock import Mock, patch
 
 import pytest
 from babel.messages.pofile import read_po
-from django.utils.translation import override
+from django.template.loader import render_to_string
+from django.utils import timezone
+from django.utils.translation import gettext, override
 
-from evote.manifest import Option
+from evote.manifest import Contest, Option
 from support.all_question_kinds import CONTESTS, NAMES, OWN
 from voting_site import number_tags, question_text, time_formatting
 from voting_site.asset_digests import PACKAGE
@@ -206,3 +209,54 @@ def test_site_texts_contain_no_discouraged_wording() -> None:
 def test_wording_check_flags_discouraged_phrase_and_accepts_replacement(wrong: str, right: str) -> None:
     assert advice_on(wrong, for_voters=True)
     assert not advice_on(right, for_voters=True)
+
+
+@pytest.mark.parametrize(
+    ("phase", "opens_in", "held", "expected"),
+    [
+        ("before", 1, False, "Voting runs from .*"),
+        ("before", 1, True, "Voting has not opened yet. It is due to close on .*"),
+        ("before", -1, False, "Voting has not opened yet. It is due to close on .*"),
+        ("before", -3, False, "Voting did not open as planned."),
+        ("open", -1, False, "Voting runs from .*\nSuspended for now: Board"),
+    ],
+)
+def test_messages_tell_of_a_delay_or_a_partial_suspension(
+    phase: str, opens_in: int, held: bool, expected: str
+) -> None:
+    from voting_site.mailings import voting_hours
+    from voting_site.page_context import VoteStatus
+
+    opens, closes = (timezone.now() + timedelta(hours=opens_in + hours) for hours in (0, 2))
+    status = VoteStatus(phase, opens, closes, closes, held)
+    with patch.multiple(
+        voting_hours,
+        served_elections=lambda: [Mock()],
+        vote_status_of=lambda _served: status,
+        overall_status=lambda: status,
+        event_suspensions=lambda: [(Mock(title="Board"), "A fault")] * (phase == "open"),
+    ):
+        assert re.fullmatch(expected, voting_hours.current_hours())
+
+
+def test_topics_name_each_ballot_that_one_college_casts_for_a_body() -> None:
+    from voting_site.page_context import topics_of
+
+    full, substitutes = (
+        Contest.of_lists(title, {"A": ["Ada"]}, seats=1).replace(body="CSE", college="All")
+        for title in ("Full", "Substitutes")
+    )
+    assert topics_of([full, substitutes]) == ["CSE – Full", "CSE – Substitutes"]
+    assert topics_of([full, full.replace(college="Managers")]) == ["CSE"]
+
+
+@pytest.mark.parametrize("texts", [True, False])
+def test_code_page_mentions_text_messages_only_if_the_site_sends_them(texts: bool) -> None:
+    page = render_to_string("accounts/code-news.html", {"last": {"news": ""}, "sends_texts": texts})
+    assert ("by text message" in page, "by email" in page) == (texts, not texts)
+
+
+def test_french_counters_do_not_call_people_options() -> None:
+    with override("fr"):
+        for text in ("Nothing is ranked yet.", "Ranked: %(some)s of %(all)s", "Graded: %(some)s of %(all)s"):
+            assert "option" not in gettext(text).lower()

@@ -99,4 +99,4 @@ def _revoked(served: ServedElection, *, is_giver: bool, is_replaced: bool) -> li
     sentences = [_("Your proxy to %(name)s was revoked.")]
     if not is_replaced and vote_status_of(served).phase != "grace":
         sentences.append(_("Any ballot that was not already cast for you is now yours to cast."))
-    return sentences
+    return [*sentences, _("If you gave no such proxy, report it now.")]

@@ -11,8 +11,9 @@ from django.db.models import Case, CharField, Count, F, Q, QuerySet, Value, When
 from django.utils.translation import gettext_lazy as _
 
 from voting_site.accounts.models import Account, active_accounts, getting_texts, sends_texts
-from voting_site.outbox.models import EMAIL, TEXT, State
+from voting_site.outbox.models import EMAIL, TEXT, Mailing, State
 from voting_site.providers.texts import phone_country
+from voting_site.votes import current_vote
 
 LABELS: Final = {
     "bounced": _("Bounced"),
@@ -121,6 +122,7 @@ class ChannelCounts:
     Attributes:
         unusable_phones: Landlines; or on a site without text messages the phones of those who have no email.
         single: Those who get their identifier and their sign-in code the same way.
+        gives_number: Whether invitations also hold the voter's number.
     """
 
     both: int
@@ -129,6 +131,7 @@ class ChannelCounts:
     letter_only: int
     unusable_phones: int
     single: int
+    gives_number: bool
 
 
 def channel_counts() -> ChannelCounts:
@@ -143,6 +146,8 @@ def channel_counts() -> ChannelCounts:
         "unusable_phones": Q(is_landline=True) if sends_texts() else Q(phone__gt="") & ~email,
         "single": ~(email & text) & ~letter_alone,
     }
+    invitation = Mailing.objects.filter(vote=current_vote().key, kind=Mailing.Kind.INVITATION)
     return ChannelCounts(
-        **active_accounts().aggregate(**{name: Count("pk", filter=one) for name, one in conditions.items()})
+        gives_number=invitation.filter(gives_number=True).exists(),
+        **active_accounts().aggregate(**{name: Count("pk", filter=one) for name, one in conditions.items()}),
     )

@@ -46,4 +46,4 @@ def _hours_of(status: VoteStatus, *, closing_only: bool = False) -> str:
 def planned_hours(opens: datetime, closes: datetime) -> str:
     """Return the hours of an election that nothing delays."""
     values = {"opens": day_and_time(opens), "closes": day_and_time(closes), "zone": zone_words()}
-    return _("You can vote from %(opens)s to %(closes)s (%(zone)s).") % values
+    return _("Voting runs from %(opens)s to %(closes)s (%(zone)s).") % values

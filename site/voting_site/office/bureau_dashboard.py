@@ -116,12 +116,13 @@ def _timeline(served: ServedElection) -> list[tuple[str, str, str]]:
     def happened(name: str, kind: type[Opening | Closing | MinutesAct]) -> str:
         return day_and_time(from_timestamp(record.read(name, kind).time)) if record.has(name) else ""
 
+    by_server = _("by the server") if served.manifest.policy.is_server_held else ""
     steps = [
         (_("Sealing"), ""),
         (_("Opening"), happened(paths.OPEN, Opening) or day_and_time(hours.opens)),
         (_("Voting"), _("until %(time)s") % {"time": day_and_time(hours.closes)}),
-        (_("Closing"), happened(paths.CLOSE, Closing) or _("signed by the bureau")),
-        (_("Count"), happened(paths.MINUTES, MinutesAct) or _("with the trustees")),
+        (_("Closing"), happened(paths.CLOSE, Closing) or by_server or _("signed by the bureau")),
+        (_("Count"), happened(paths.MINUTES, MinutesAct) or by_server or _("with the trustees")),
         (_("Minutes published"), ""),
     ]
     reached = {Phase.SEALED: 1, Phase.OPEN: 2, Phase.CLOSED: 4, Phase.TALLIED: 5 + served.is_published}
@@ -162,12 +163,21 @@ def _with_findings(served: ServedElection) -> QuerySet[IntegrityReport]:
 
 def _overdue_steps(served: ServedElection) -> Iterator[AttentionItem]:
     election, phase = served.public, served.phase
+    is_server_held = election.manifest.policy.is_server_held
     if vote_status_of(served).late:
         yield AttentionItem(
-            _("The opening time has passed, but the vote is not open. Voters are waiting for the bureau.")
+            _("The opening time has passed, but the vote is not open.")
+            if is_server_held
+            else _(
+                "The opening time has passed, but the vote is not open. Voters are waiting for the bureau."
+            )
         )
     if phase in (Phase.GRACE, Phase.CLOSING):
-        yield AttentionItem(_("The closing time has passed. The bureau has yet to close the vote."))
+        yield AttentionItem(
+            _("The closing time has passed. The server has yet to close the vote.")
+            if is_server_held
+            else _("The closing time has passed. The bureau has yet to close the vote.")
+        )
     if phase == Phase.TALLIED and not served.is_published:
         yield AttentionItem(
             _("The results are online, but not the minutes. Ask the site’s administrator to publish them.")

@@ -177,7 +177,15 @@ def by_mail(request: HttpRequest, election: str, contest: str) -> HttpResponse:
     mail.attach(_file_name(proof), as_pdf(proof), "application/pdf")
     mail.attach("attendance.txt", proof.signed.decode(), "text/plain")
     state = send_and_wait(Route.from_mail(mail), limit_key)
-    outcome = "sent" if state == State.SENT else "queued" if state in PENDING else "unsent"
+    outcome = (
+        "sent"
+        if state == State.SENT
+        else "queued"
+        if state in PENDING
+        else "bounced"
+        if state == State.BOUNCED
+        else "unsent"
+    )
     return _outcome_page(request, outcome, recipient)
 
 

@@ -24,6 +24,7 @@ from voting_site.accounts.models import (
     Account,
     SignInCode,
     accounts_with,
+    sends_texts,
     sign_out_everywhere,
     signing_in_with,
 )
@@ -99,6 +100,7 @@ def _code_news(last: SignInCode | None) -> dict[str, object]:
     minutes = code_wait_minutes()
     return {
         "last": last,
+        "sends_texts": sends_texts(),
         "wait": minutes and duration(minutes),
         "assistance": support_contact(),
         "on_the_desk": messages_go_to_desk(),

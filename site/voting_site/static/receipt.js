@@ -19,9 +19,10 @@ const SAMPLE = { code: "0000-0000-0000", reference: "A".repeat(159), sections: [
 export function draw({ code, reference, sections, weight }, time) {
   find(".code").textContent = code;
   find(".reference").replaceChildren(...withHyphensKept(reference));
-  const counted = [...sections, ...(weight > 1 ? [`× ${weight}`] : [])];
-  find(".counted dd").textContent = counted.join(", ");
-  find(".counted").hidden = !counted.length;
+  find(".counted dd").textContent = sections.join(", ");
+  find(".counted").hidden = !sections.length;
+  find(".weighs dd").textContent = weight;
+  find(".weighs").hidden = !(weight > 1);
   find(".when time").textContent = time ? written(time) : "";
   find(".when").hidden = !time;
   const facts = [...document.querySelectorAll("#receipt dl > :not([hidden], .own)")]; // neither the voter nor the minute

@@ -98,7 +98,7 @@ def _bureau_blocks(reading: RecordContents) -> Iterator[Block]:
         needs=comma_separated(needs),
     )
     rows = tuple(
-        (member.name, display_name(ROLES, member.role), group.name, f"{group.id}-{member.index}")
+        (member.name, display_name(ROLES, member.role), group.name, str(member.index))
         for group in groups
         for member in group.members
     )
@@ -195,7 +195,7 @@ def _log_blocks(reading: RecordContents) -> Iterator[Block]:
             Column(Phrase("No.")),
             Column(Phrase("When"), width=6),
             Column(Phrase("Operation"), width=5),
-            Column(Phrase("Done by"), width=3),
+            Column(Phrase("Recorded by"), width=3),
             Column(Phrase("Detail and reason"), width=6),
         ),
         rows,
@@ -236,6 +236,9 @@ def _event_detail(event: Event, reading: RecordContents) -> Phrase | str:
     if reading.is_server_held and event.detail == SERVER:  # whose key was destroyed
         return event.reason
     detail = translate_event_detail(event.detail, DateTime)
+    if event.operation == "share-destroyed":
+        names = {member.id: member.name for _, member in reading.election.manifest.policy.members}
+        detail = names.get(event.detail, detail)
     if isinstance(detail, Phrase):
         detail = with_contest_names(reading.election.manifest, detail)
     return Phrase("{detail} {reason}", detail=detail, reason=event.reason) if event.reason else detail

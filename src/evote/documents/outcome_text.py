@@ -128,7 +128,7 @@ def _describe_seats(question: Question, outcome: QuestionOutcome) -> Iterator[Ph
 
 def describe_weighting() -> Phrase:
     """Return the sentence that goes with the result of a contest in which some voters have several votes."""
-    return Phrase("Votes are weighted: this result counts votes, not people.")
+    return Phrase("Votes are weighted: the totals for each choice count votes, not people.")
 
 
 def describe_list_ties(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:

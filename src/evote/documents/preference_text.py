@@ -28,6 +28,7 @@ class Standing:
         beats: In a ranking, the indices of the options that it beats.
         points: Its score in a Borda count.
         grade: Its majority grade in a judgment.
+        is_none_of_the_above: Whether the option rejects all the others.
     """
 
     option: Option
@@ -38,6 +39,7 @@ class Standing:
     beats: tuple[int, ...]
     points: int | None
     grade: str | None
+    is_none_of_the_above: bool = False
 
     @property
     def summary(self) -> Phrase:
@@ -78,6 +80,7 @@ def standings(question: Question, outcome: QuestionOutcome) -> tuple[Standing, .
                     beats=tuple(beats),
                     points=sum(row) if has_points else None,
                     grade=None if grade is None else question.scale[grade],
+                    is_none_of_the_above=option_id == question.none_of_the_above,
                 )
             )
     return tuple(found)
@@ -109,7 +112,14 @@ def describe_row(question: Question, outcome: QuestionOutcome, standing: Standin
         cells = [Phrase("{name} ({votes})", name=name, votes=votes) for name, votes in grades]
         return Phrase("Grades: {votes}", votes=Joined(", ", cells))
     cells = [
-        Phrase("{won} to {lost} against {name}", won=won, lost=row[standing.index], name=other.name)
+        Phrase(
+            "{won} to {lost} against {name}",
+            won=won,
+            lost=row[standing.index],
+            name=Phrase("'{name}'", name=other.name)
+            if other.id == question.none_of_the_above
+            else other.name,
+        )
         for other, won, row in zip(question.options, standing.row, outcome.table or (), strict=True)
         if other != standing.option
     ]
@@ -138,6 +148,12 @@ def describe_order(question: Question, outcome: QuestionOutcome) -> Iterator[Phr
         yield Phrase("The order follows the strongest chains of wins, not the number of wins.")
 
 
+def _name(standing: Standing) -> Phrase | str:
+    """Return an option's name for a sentence. Unquoted, "None of the above beats…" would say the opposite."""
+    name = standing.option.name
+    return Phrase("'{name}'", name=name) if standing.is_none_of_the_above else name
+
+
 def _are_people(order: Sequence[Standing]) -> bool:
     return any(standing.option.candidates for standing in order)
 
@@ -151,8 +167,8 @@ def _comparison(first: Standing, second: Standing) -> Phrase:
         "{first} ties with {second} ({won} to {lost})"
         if won == lost
         else "{first} beats {second} ({won} to {lost})",
-        first=first.option.name,
-        second=second.option.name,
+        first=_name(first),
+        second=_name(second),
         won=won,
         lost=lost,
     )
@@ -171,7 +187,7 @@ def _describe_first(order: Sequence[Standing], beats_all: Standing | None) -> It
             "{name} beats every other candidate head to head."
             if _are_people(order)
             else "{name} beats every other option head to head.",
-            name=beats_all.option.name,
+            name=_name(beats_all),
         )
     if beats_all is first:
         return
@@ -182,7 +198,7 @@ def _describe_first(order: Sequence[Standing], beats_all: Standing | None) -> It
             "{name} shares first place; {result}."
             if others[0].rank == 1
             else "{name} comes first, although {result}.",
-            name=first.option.name,
+            name=_name(first),
             result=_comparison(first, rival),
         )
 
@@ -227,15 +243,15 @@ def _describe_cycle(cycle: Sequence[Standing], first: Standing) -> Iterator[Phra
     if cycle[0].rank == cycle[-1].rank:
         yield Phrase(
             "The last is no stronger than the others, and the Schulze method leaves {last} and {first} tied.",
-            last=cycle[-1].option.name,
-            first=cycle[0].option.name,
+            last=_name(cycle[-1]),
+            first=_name(cycle[0]),
         )
         return
     yield Phrase(
         "None of them is weaker than the last, so the Schulze method sets that one aside: {last} does not come ahead "
         "of {first}. A win is weaker if it has fewer votes for it or, with as many, more against it.",
-        last=cycle[-1].option.name,
-        first=cycle[0].option.name,
+        last=_name(cycle[-1]),
+        first=_name(cycle[0]),
     )
 
 
@@ -267,8 +283,8 @@ def _describe_separation(scale: Sequence[str], first: Standing, second: Standing
         "With {number} vote set aside, {first} has '{better}' and {second} has '{worse}'.",
         "With {number} votes set aside, {first} has '{better}' and {second} has '{worse}'.",
         steps,
-        first=first.option.name,
-        second=second.option.name,
+        first=_name(first),
+        second=_name(second),
         better=scale[better],
         worse=scale[worse],
     )

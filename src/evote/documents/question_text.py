@@ -78,12 +78,31 @@ def contest_name(election: Election, contest_id: str) -> str:
     return f"{contest.title}, {contest.college}" if alike > 1 else contest.title
 
 
+def unit_name(election: Election, unit_id: str) -> str:
+    """Return a counting unit's name: that of its contest, plus its sections if the contest has several units."""
+    unit = next(unit for unit in election.counting.units if unit.id == unit_id)
+    name = contest_name(election, unit.contest)
+    sections = [
+        section.name for section in election.contest(unit.contest).sections if section.id in unit.sections
+    ]
+    return f"{name} ({', '.join(sections)})" if len(election.units_of(unit.contest)) > 1 else name
+
+
 def with_contest_names(election: Election, text: Phrase) -> Phrase:
-    """Return a sentence of the log or of the verifier with its contests' names in place of their ids."""
+    """Return a sentence of the log or of the verifier with the names of contests and units in place of their ids."""
     names = {contest.id: contest_name(election, contest.id) for contest in election.contests}
     names.setdefault("all", ", ".join(names.values()))
+    units = {unit.id for unit in election.counting.units}
 
     def named(placeholder: str, value: str) -> str:
+        if placeholder in ("unit", "units"):
+            return re.sub(
+                r"[\w-]+",
+                lambda found: (
+                    unit_name(election, found[0]) if found[0] in units else names.get(found[0], found[0])
+                ),
+                value,
+            )
         if placeholder not in ("contest", "contests"):
             return value
         return ", ".join(names.get(part, part) for part in value.split(", "))

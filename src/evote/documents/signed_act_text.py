@@ -21,6 +21,7 @@ from evote.documents.question_text import (
     join_sentences,
     option_label,
     seats_in_words,
+    unit_name,
 )
 from evote.documents.record_reader import ContestResult, read_contest_result
 from evote.documents.works_council_results_text import describe_mandates
@@ -238,7 +239,7 @@ def _describe_closing(act: Closing, manifest: Manifest) -> Lines:
     yield Phrase("Act: the vote is closed, {time}.", time=hour_in_words(act.time))
     yield Phrase("Every unit has as many ballots as attendance marks:")
     for marks in act.marks:
-        yield Phrase("  {unit}: {voters}", unit=_unit_name(manifest, marks.unit), voters=marks.voters)
+        yield Phrase("  {unit}: {voters}", unit=unit_name(manifest, marks.unit), voters=marks.voters)
     yield from describe_small_counts(act, manifest)
 
 
@@ -264,16 +265,6 @@ def describe_small_counts(closing: Closing, manifest: Manifest) -> Lines:
                 "{contest}: very few ballots, in all or in one group. The result may show how these people voted.",
                 contest=name,
             )
-
-
-def _unit_name(manifest: Manifest, unit_id: str) -> str:
-    """Return a counting unit's name: that of its contest, plus its sections if the contest has several units."""
-    unit = next(unit for unit in manifest.counting.units if unit.id == unit_id)
-    name = contest_name(manifest, unit.contest)
-    sections = [
-        section.name for section in manifest.contest(unit.contest).sections if section.id in unit.sections
-    ]
-    return f"{name} ({', '.join(sections)})" if len(manifest.units_of(unit.contest)) > 1 else name
 
 
 def _describe_seats(name: str, counted: ContestResult, outcome: SeatsRecord) -> Lines:

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import re
 from fractions import Fraction
 
 import pytest
@@ -86,6 +87,7 @@ def test_reserved_seat_goes_to_the_oldest_by_default() -> None:
     assert elected(reading) == ["Maëlle Aubert", "Yanis Benali", "Gisèle Evrard"]
     assert "14-26.992" in minutes(reading, "fr")
     manifest = reading.election.manifest
+    assert not re.findall(r".{30}(?:full-members|[a-z]-1\b)", words(minutes_printout(reading), "fr"))
     assert manifest.version == 4
     assert manifest.allows_skipped_checks
 
@@ -108,7 +110,7 @@ def test_weighted_result_states_quorum_and_turnout_in_votes() -> None:
     assert "Quorum reached yes" in text
     assert "la moitié des voix des inscrits" in minutes(reading, "fr")
     for document in (text, results_table(reading, "en").decode()):
-        assert "this result counts votes, not people" in document
+        assert "the totals for each choice count votes, not people" in document
     (figures,) = json.loads(results_json(reading))["contests"]
     assert (figures["voters_weight"], figures["registered_weight"]) == (600, 1000)
 
@@ -133,6 +135,7 @@ def test_nobody_is_elected_behind_none_of_the_above() -> None:
     text = minutes(reading)
     assert "Nobody is elected." in text
     assert "0 of 1" in text
+    assert "« Aucun de ces candidats » l’emporte" in minutes(reading, "fr")
     assert "Elected:" not in text
     (again,) = second_draft(reading.election.manifest, reading.outcomes).questions.values()
     assert again.none_of_the_above == "aucun-de-ces-candidats"
@@ -153,6 +156,7 @@ def test_motion_on_which_nobody_voted_is_not_called_rejected(without_ballots) ->
 def test_french_log_translates_the_default_author(without_ballots) -> None:
     text = words(minutes_printout(without_ballots), "fr")
     assert " office " not in text
+    assert "Consigné par" in text
     assert "l’organisateur" in text
 
 

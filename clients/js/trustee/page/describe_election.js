@@ -295,7 +295,7 @@ export const describeResults = ({ election: { manifest }, box, results, stated }
       small(t("On the roll: {registered}. Voted: {ballots}.", "Inscrits : {registered}. Votants : {ballots}.", { registered, ballots })),
       result.withheld && p(WITHHELD),
       !result.withheld && weight !== registered &&
-        small(t("This result counts votes, not people. Turnout in votes: {cast} of {weight}.", "Ce résultat compte des voix, et non des personnes. Participation en voix : {cast} sur {weight}.", { cast: result.weight, weight })),
+        small(t("The totals for each choice count votes, not people. Turnout in votes: {cast} of {weight}.", "Le total de chaque choix compte des voix, et non des personnes. Participation en voix : {cast} sur {weight}.", { cast: result.weight, weight })),
       ...result.questions.map((counts, place) => {
         const question = questions[place];
         return [

@@ -17,6 +17,7 @@ from evote.frontend.tables import write_table
 from evote.office import Exchange
 from voting_site.accounts.models import active_accounts
 from voting_site.accounts.voter_usernames import voter_id
+from voting_site.asset_digests import grouped_hex
 from voting_site.desk import encrypted_election_transfer, second_round, views
 from voting_site.desk.election_folders import TRUSTEES
 from voting_site.desk.election_templates import titles_of
@@ -115,6 +116,8 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         context["turnout"] = views.turnout(desk_election)
     if not status.to_do and not desk_election.was_opened:
         context["no_account"] = voter_import.sign_in_warning(desk_election)
+    if status.stage.is_sealed and not notes.away:
+        context["election_id"] = grouped_hex(desk_election.office.election.id)
     if "link" in offered:
         station = trustee_mail.contacts(desk_election).get(Exchange.STATION)
         context |= {
