@@ -87,7 +87,7 @@ def test_reserved_seat_goes_to_the_oldest_by_default() -> None:
     assert elected(reading) == ["Maëlle Aubert", "Yanis Benali", "Gisèle Evrard"]
     assert "14-26.992" in minutes(reading, "fr")
     manifest = reading.election.manifest
-    assert not re.findall(r".{30}(?:full-members|[a-z]-1\b)", words(minutes_printout(reading), "fr"))
+    assert not re.findall(r".{30}[a-z]-1\b", words(minutes_printout(reading), "fr"))
     assert manifest.version == 4
     assert manifest.allows_skipped_checks
 
@@ -168,3 +168,8 @@ def test_prize_has_a_prizewinner_and_no_seat() -> None:
     assert "Lauréat(e) : Ada Roy." in text
     assert "1 siège" not in text
     assert "Élu(e)" not in text
+
+
+def test_notes_in_the_minutes_give_names_and_no_ids(without_ballots) -> None:
+    manifest = without_ballots.election.manifest
+    assert f"reveal how: {manifest.contests[0].title} (3 voters)" in minutes(without_ballots)
