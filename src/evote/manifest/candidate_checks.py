@@ -81,9 +81,7 @@ def none_of_the_above_warnings(questions: Mapping[str, Question]) -> Iterator[Ph
     """Yield a warning for each "None of the above" or "Blank vote" that can win; `questions` is keyed by name."""
     for name, question in questions.items():
         for option in question.options if question.seats else ():
-            if means_blank_vote(option.name) and option.id != getattr(
-                question.result, "none_of_the_above", None
-            ):
+            if means_blank_vote(option.name) and option.id != question.none_of_the_above:
                 yield Phrase(
                     "“{name}” could be elected like any other option; remove it, since a blank vote needs no line of "
                     "its own, or name it “None of the above”",
