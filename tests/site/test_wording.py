@@ -136,6 +136,7 @@ AVOIDED = {  # a pattern in either language -> what to write instead
     r"^Émargement :|Vous votez au nom d": "Électeur : …",
     r"\bposter\b|sur (l’|son )affiche": "a source that exists: evote makes no poster",
     r"code d’engagement": "QR code",
+    r"Non évalué, donc compté": "Sans mention",
     r"trois fois par heure au plus": "Trois envois par heure au maximum",
     r"pour un (programme|logiciel) \(": "Données brutes",
     r"si celui-ci chiffre": "si l’appareil avec lequel vous votez chiffre",
