@@ -170,11 +170,11 @@ def test_numeric_birth_date_needs_no_semicolon_and_spelled_date_gets_hint(at: La
 @pytest.mark.e2e
 def test_spreadsheet_errors_use_template_column_names(at: Laptop) -> None:
     assert (
-        "No column was recognised as “List”. No column was recognised as “Last name”."
+        "No column was recognised as “List”. No column was recognised as “Last name or proposal”."
         in at.begin("works-council").read(b"A;B\n1;2\n").alert
     )
     assert "Last name is empty" in at.read(b"Scrutin;Liste;Nom\nSubstitutes;A;\n").alert
-    assert "recognised as “Last name”" in at.step("electors/").read(b"Mail\na@example.org\n").alert
+    assert "recognised as “Last name”" in at.step("electors/").read(b"Qui;Mail\nRoy;a@example.org\n").alert
 
 
 @pytest.mark.e2e

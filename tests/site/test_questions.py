@@ -208,6 +208,7 @@ def results(person: Person, place: str) -> Iterator[str]:
         "Too few ballots were cast to open them without revealing how someone voted. Under the rule sealed "
         "beforehand, they stay secret."
     )
+    person.page.locator("summary", has_text=person.word("Other files")).click()
     table = person.find("Figures for the works council").get_attribute("href")
     assert (
         f"{LIST_B[0]};Syndicat B;Syndicat B;4;3;14;4;3,50"

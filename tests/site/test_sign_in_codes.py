@@ -162,7 +162,10 @@ def test_sign_in_page_updates_to_announce_email_fallback_after_sms_failure(
         hugo.write("Voter ID", HUGO["identifier"])
         hugo.write("Ordre registration number", HUGO["number"])
         hugo.click("Send me a sign-in code")
-        hugo.reads("If the voter ID and the number are both yours")
+        hugo.reads(
+            "If the voter ID and the number are both yours and still valid, a sign-in code is on its way "
+            "to you by text message or email."
+        )
         hugo.page.wait_for_load_state()
         texts.goes_on.set()
         messages_sent()

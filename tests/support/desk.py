@@ -315,7 +315,9 @@ def vote_on_the_laptop(at: Organiser, row: int, choice: str) -> None:
     address = at.find("Open the voting site").get_attribute("href")
 
     def code() -> str:
-        message = at.page.locator(".messages li", has_text=re.compile(rf"{number}@.*\d{{8}}")).first
+        message = at.page.locator(
+            ".messages li", has_text=re.compile(rf"{number}@.*\d{{8}}", re.DOTALL)
+        ).first
         return re.search(r"\d{8}", message.inner_text())[0]
 
     with at.page.context.browser.new_context(locale=at.language) as context:
