@@ -273,7 +273,7 @@ def _rows(reader: TableReader, targets: Sequence[CandidateTarget], faults: Fault
 
 
 def _choose_proposals_or_names(reader: TableReader, targets: Sequence[CandidateTarget]) -> None:
-    """A table with both lists proposals and their authors, unless it calls these people candidates."""
+    """If a table has proposals and names, choose the proposals, unless the names are headed as candidates."""
     header, chosen = reader.header, set(map(heading_words, reader.choices))
     places = [
         place

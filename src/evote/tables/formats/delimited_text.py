@@ -13,7 +13,7 @@ from typing import Final
 from evote.encoding.text_decoding import decode_text, encoding_of
 from evote.notices import notice
 from evote.phrases import Phrase
-from evote.tables.formats.sheet import MAX_ROWS, Rows, Sheet, Unreadable, too_many_lines
+from evote.tables.formats.sheet import MAX_ROWS, Rows, Sheet, Unreadable
 from evote.tables.header import TITLE_LINES, Header
 from evote.tables.row_errors import BadLine, Faults
 
@@ -69,7 +69,7 @@ def _in_single_column(line: str) -> str:
 def _verify_size(text: str) -> None:
     """Count lines and cells before any is made, so that a refusal is quick."""
     if text.count("\n") > MAX_ROWS:
-        raise Unreadable(too_many_lines(MAX_ROWS))
+        raise Unreadable(Phrase("the file exceeds the limit of {most:,} lines", most=MAX_ROWS))
     if (
         len(text) > _MAX_EMPTY_CELLS
         and 2 * max(text.count(2 * sign) for sign in _SEPARATORS) > _MAX_EMPTY_CELLS

@@ -35,11 +35,6 @@ TOO_LARGE: Final = Phrase(
 )
 
 
-def too_many_lines(most: int) -> Phrase:
-    """Say that a table has more lines than this limit."""
-    return Phrase("the file exceeds the limit of {most:,} lines", most=most)
-
-
 class Unreadable(Exception):
     """A whole file cannot be read as a table, for the reason in `phrase`."""
 
