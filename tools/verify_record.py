@@ -252,7 +252,8 @@ signature  id trustee; bytes64 signature
 evote/manifest  =REAL|TEST mode; text parameters event title; origin origin; =fr|en*1-2 languages; timetable
     timetable; publication publication; =register|letters eligibility; contest*1-1000 contests; policy policy;
     counting counting; witness*0-50 witnesses; 0-50 witness_quorum; roll*0-1000 roll; software software;
-    1-100 proxy_limit; text issuer
+    1-100 proxy_limit; text issuer; 5-10080 checking_minutes; true early_closing; =link sign_in;
+    false ballot_audit
 evote/manifest:2  roll:2*0-1000 roll
 evote/manifest:3  3-3 version
 evote/manifest:4  4-4 version
@@ -399,6 +400,7 @@ OPTIONAL = {
     "category",
 }  # ENC-5: only from version 3 of a manifest
 OPTIONAL_4 = {"reserved_to", "quorum_of", "none_of_the_above"}  # only in version 4
+OPTIONAL_4 |= {"checking_minutes", "early_closing", "sign_in", "ballot_audit"}
 LIMITS = {
     "manifest": 2**22,
     "drill": 2**26,
@@ -464,6 +466,8 @@ def typed(kind: str, value: Any, bits: int, at: str) -> Any:
     if number := re.fullmatch("([0-9]+)-([0-9]+)/?([0-9]*)", NUMBERS.get(kind, kind)):
         low, high, step = (int(part or 1) for part in number.groups())
         right = type(value) is int and low <= value <= high and value % step == 0
+    elif kind in ("true", "false"):
+        right = value is (kind == "true")
     elif kind in ("bool", *SORTS) or type(value) is not str:
         right = kind == "bool" and type(value) is bool
     elif kind in PATTERNS or kind[0] == "=":

@@ -182,7 +182,11 @@ const UNIT = object({
 
 /**
  * @typedef {object} Manifest
- * @property {1 | 2 | 3} version
+ * @property {1 | 2 | 3 | 4} version
+ * @property {number} [checking_minutes] How long electors may check the closed box before it is decrypted.
+ * @property {true} [early_closing] The bureau may bring the closing forward.
+ * @property {"link"} [sign_in] A personal link alone signs a voter in.
+ * @property {false} [ballot_audit] Voting pages offer no ballot audit.
  * @property {number} [proxy_limit] The most proxies that one elector may hold.
  * @property {"register" | "letters"} eligibility
  * @property {string} [issuer] The text of the issuer's key, if voters need a voting code.
@@ -219,6 +223,12 @@ const ELECTION = {
 }; // prettier-ignore
 
 const OPTIONAL = { proxy_limit: integer(1, 100), issuer: words };
+const VOTING_OPTIONS = {
+  checking_minutes: integer(5, 10_080),
+  early_closing: (/** @type {unknown} */ value) => value === true,
+  sign_in: oneOf("link"),
+  ballot_audit: (/** @type {unknown} */ value) => value === false,
+};
 
 /** @type {Kind<Manifest>} */
 export const MANIFEST = new Kind(
@@ -230,7 +240,7 @@ export const MANIFEST = new Kind(
     3: { ...ELECTION, contests: contests(3), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
     4: { ...ELECTION, contests: contests(4), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
   },
-  { 3: OPTIONAL, 4: OPTIONAL },
+  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS } },
 );
 
 /** @typedef {{ index: number, id: string, name: string, role: string, key: string }} Trustee */

@@ -206,7 +206,23 @@ export type Software = {
     digest: string;
 };
 export type Manifest = {
-    version: 1 | 2 | 3;
+    version: 1 | 2 | 3 | 4;
+    /**
+     * How long electors may check the closed box before it is decrypted.
+     */
+    checking_minutes?: number | undefined;
+    /**
+     * The bureau may bring the closing forward.
+     */
+    early_closing?: true | undefined;
+    /**
+     * A personal link alone signs a voter in.
+     */
+    sign_in?: "link" | undefined;
+    /**
+     * Voting pages offer no ballot audit.
+     */
+    ballot_audit?: false | undefined;
     /**
      * The most proxies that one elector may hold.
      */

@@ -29,6 +29,7 @@ from evote.params import ParameterSet, parameter_set
 MAX_GRACE = 30 * 60
 """The longest grace period after the closing time, in seconds."""
 MAX_WITNESSES = 50
+VOTING_OPTIONS = ("checking_minutes", "early_closing", "sign_in", "ballot_audit")
 _Contest = Annotated[
     Annotated[Contest, tagged("list")] | Annotated[QuestionContest, tagged("questions")],
     discriminated_by("ballot", "list", "questions"),
@@ -128,10 +129,13 @@ class Election(Document):
 
     `proxy_limit` is the most proxies that one elector may hold; without it, there are none (PRX-1).
     `issuer` is the key of whoever makes the voting codes, if `eligibility` is `letters` (ELG-4).
+    The voting options (MAN-19) are None unless chosen: `checking_minutes` is the wait between closing and count;
+    `early_closing` lets the bureau bring the closing forward; `sign_in` of `link` lets a personal link alone sign a
+    voter in; `ballot_audit` of False means that voting pages offer no ballot audit.
     """
 
     max_bytes: ClassVar[int] = 16 << 20
-    optional: ClassVar[frozenset[str]] = frozenset({"issuer", "proxy_limit"})
+    optional: ClassVar[frozenset[str]] = frozenset({"issuer", "proxy_limit", *VOTING_OPTIONS})
 
     version: Literal[1, 2, 3, 4] = 1
     mode: Mode
@@ -150,6 +154,10 @@ class Election(Document):
     witness_quorum: Annotated[Count, Field(le=MAX_WITNESSES)]
     proxy_limit: Annotated[Count, Field(ge=1, le=100)] | None = None
     issuer: Text | None = None
+    checking_minutes: Annotated[Count, Field(ge=5, le=10_080)] | None = None
+    early_closing: Literal[True] | None = None
+    sign_in: Literal["link"] | None = None
+    ballot_audit: Literal[False] | None = None
 
     @property
     def seals_weights(self) -> bool:
@@ -217,6 +225,8 @@ class Election(Document):
     @property
     def _opts_into_version_4(self) -> bool:
         """Whether it has any other field of version 4."""
+        if any(getattr(self, name) is not None for name in VOTING_OPTIONS):
+            return True
         return any(question.quorum_counts_people for question in self.questions.values())
 
     @property
@@ -322,6 +332,10 @@ class _DraftFields(TypedDict, total=False):
     witness_quorum: int
     proxy_limit: int | None
     issuer: str | None
+    checking_minutes: int | None
+    early_closing: Literal[True] | None
+    sign_in: Literal["link"] | None
+    ballot_audit: Literal[False] | None
 
 
 class Draft(Election):

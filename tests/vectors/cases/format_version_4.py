@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Vectors of format version 4: reserved seats by age, a quorum of people, and "None of the above"."""
+"""Vectors of format version 4: voting options, reserved seats by age, a quorum of people, and "None of the above"."""
 
 from __future__ import annotations
 
@@ -56,6 +56,18 @@ def _manifests(elections: VectorFile, manifests: VectorFile) -> None:
         for file in (elections, manifests):
             file.reject("ENC-5", "it claims version 3", VERSION, 3)
             file.reject("ENC-5", f"an empty {field}", [*RULE, field], "")
+
+    for field, value, wrong in (
+        ("checking_minutes", 5, (4, 10_081)),
+        ("early_closing", True, (False, 1)),
+        ("sign_in", "link", ("password",)),
+        ("ballot_audit", False, (True, 0)),
+    ):
+        chosen = owners(None).replace(version=4, **{field: value})
+        elections.accept(f"version 4, with {field}", **_sealed(chosen, TOY.election.keys))
+        elections.reject("ENC-5", "it claims version 3", VERSION, 3)
+        for other in wrong:
+            elections.reject("ENC-5", f"{field} is {str(other).lower()}", ["manifest", field], other)
 
     add("a reserved seat for the oldest", "reserved_to", reserved_to("oldest-candidate", ""))
     manifests.reject("QST-11", "no seat is reserved", [*RULE, "reserved"])
