@@ -146,7 +146,7 @@ def test_invalid_bureau_form_is_rejected_and_keeps_input(at: Laptop) -> None:
     for changes, words in (
         ({"name-4": "LEFEVRE Anne"}, "appears twice"),
         ({"role-0": "substitute"}, "Put a substitute below"),
-        ({"role-1": "trustee"}, "needs a president and a secretary"),
+        ({"role-1": "trustee"}, "needs a chair and a secretary"),
         ({"needed": "6"}, "from 1 to 5"),
         ({"name-4": "", "needed": "2"}, "Enter 3 or more"),
         ({"rule": "officer", "name-3": "", "name-4": ""}, "Name more people"),
@@ -159,7 +159,7 @@ def test_invalid_bureau_form_is_rejected_and_keeps_input(at: Laptop) -> None:
 @pytest.mark.e2e
 def test_prepared_election_can_be_listed_reviewed_previewed_and_downloaded(stage) -> None:
     with laptop(stage("prepared")) as at:
-        assert "Ready for the bureau" in at.text
+        assert "Ready for the committee" in at.text
         at.follow(general_meeting.TITLE)
         assert at.download("Download the election file") == (at.office.folder / "manifest.json").read_bytes()
         at.follow("Review or change")
@@ -223,7 +223,7 @@ def test_saving_a_form_redirects_to_first_unfinished_step(at: Laptop) -> None:
     at.save({"opens_day": "2099-01-04", "closes_day": "2099-01-04", "zone": "Asia/Tokyo"})
     assert at.read(b"Nom;Mail\nA;a@example.org\n").press("Continue").path.endswith("/review/")
     assert "What if very few people vote?" in at.text
-    assert "Ready for the bureau" in at.press("This is correct").text
+    assert "Ready for the committee" in at.press("This is correct").text
     assert at.step("hours/").field("zone").select_one("[selected]")["value"] == "Asia/Tokyo"
 
 

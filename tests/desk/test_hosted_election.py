@@ -262,7 +262,7 @@ def test_key_meeting_opens_before_candidates_are_known_and_ends_when_bureau_chan
 
 def test_bureau_page_refuses_bad_trustees_and_keeps_what_was_typed(site: Site) -> None:
     desk = site.desk.begin("works-council").step("bureau/")
-    assert "A bureau of two adds a third person" in desk.save(BUREAU | {"name-2": ""}).alert
+    assert "A committee of two adds a third person" in desk.save(BUREAU | {"name-2": ""}).alert
     desk.save({"name-2": "Claire", "email-1": "paul", "email-2": "ANNE@home.example"})
     assert all(words in desk.alert for words in ("private email address of Paul.", "an address of their own"))
     assert desk.press("Add a person").field("email-0")["value"] == "anne@home.example"

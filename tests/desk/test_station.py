@@ -84,7 +84,7 @@ def hold_first_meeting(root: Path) -> None:
     with connected(hosted, root / "laptop") as (at, network):
         at.plug_in(*STICKS)
         assert (
-            "This election is on vote.test. This computer works for the whole bureau."
+            "This election is on vote.test. This computer works for the whole committee."
             in join(at, hosted).text
         )
         network.is_on = False

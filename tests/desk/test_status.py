@@ -90,8 +90,8 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
     ("election", "state", "stage"),
     [
         ("hours", "In preparation", 0),
-        ("draft", "Ready for the bureau", 1),
-        ("sealed", "Ready for the bureau", 1),
+        ("draft", "Ready for the committee", 1),
+        ("sealed", "Ready for the committee", 1),
         ("sealed seal", "Sealed", 2),
         ("open hours", "Vote open", 3),
         ("grace", "Voting over", 4),

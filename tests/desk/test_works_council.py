@@ -48,7 +48,7 @@ def test_second_round_inherits_voter_emails_and_candidate_lists(stage) -> None:
         assert "Eva Nez (Ensemble)" in at.save({"b1-0-0-name": "", "b1-0-0-people": ""}).alert
         at.press("Take them off")
         assert [one.name for one in at.office.draft.options] == ["Ensemble", "Libres"]
-        assert "Ready for the bureau" in at.save().press("This is correct").text
+        assert "Ready for the committee" in at.save().press("This is correct").text
         assert "sign in" not in at.text
         second = at.path
         assert "In which college" in at.step("electors/").read(works_council.ELECTORS.encode()).text

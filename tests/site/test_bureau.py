@@ -160,7 +160,7 @@ def test_attendance_lookup_is_rejected_after_closing(site: LocalSite, member: St
         ("sealed", DAY_BEFORE, "Opening", "Nothing needs attention."),
         ("sealed", OPENS, "Opening", "The opening time has passed, but the vote is not open."),
         ("open", CLOSES - 1, "Voting", "Nothing needs attention."),
-        ("open", CLOSES + 1, "Closing", "The bureau has yet to close the vote."),
+        ("open", CLOSES + 1, "Closing", "The committee has yet to close the vote."),
         ("counted", CLOSES, "Minutes published", "The results are online, but not the minutes."),
         ("published", CLOSES, None, "Nothing needs attention."),
     ],

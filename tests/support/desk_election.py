@@ -79,7 +79,7 @@ def hold_election(
 
         office = Organiser(browser.new_context(**LARGE | {"locale": language}), language, seen)
         office.sign_in_to_office(site, password)
-        office.receive("Receive an election from the bureau", file, secret)
+        office.receive("Receive an election from the committee", file, secret)
         link = _submit(office)
 
         at.press("Join an election on a voting site")

@@ -170,7 +170,7 @@ class ElectionStatus(ABC):
             return _("Vote suspended")
         return {
             DeskStage.PREPARATION: _("In preparation"),
-            DeskStage.SEALING: _("Ready for the bureau"),
+            DeskStage.SEALING: _("Ready for the committee"),
             DeskStage.OPENING: _("Sealed"),
             DeskStage.VOTING: _("Last votes") if self.is_in_grace else _("Vote open"),
             DeskStage.COUNT: _("Voting over"),

@@ -82,7 +82,7 @@ def attendance(request: HttpRequest) -> HttpResponse:
 
 def _export(served: ServedElection) -> HttpResponse:
     """Download what the bureau needs for ELG-5 and ELG-11. The box refuses during the vote."""
-    reason = str(_("For the bureau to check the voting codes."))
+    reason = str(_("For the committee to check the voting codes."))
     data = bureau_zip(served.record, served.box.export_attendance(actor="bureau", reason=reason))
     return download(data, "attendance.zip", "application/zip")
 

@@ -121,7 +121,7 @@ def _timeline(served: ServedElection) -> list[tuple[str, str, str]]:
         (_("Sealing"), ""),
         (_("Opening"), happened(paths.OPEN, Opening) or day_and_time(hours.opens)),
         (_("Voting"), _("until %(time)s") % {"time": day_and_time(hours.closes)}),
-        (_("Closing"), happened(paths.CLOSE, Closing) or by_server or _("signed by the bureau")),
+        (_("Closing"), happened(paths.CLOSE, Closing) or by_server or _("signed by the committee")),
         (_("Count"), happened(paths.MINUTES, MinutesAct) or by_server or _("with the trustees")),
         (_("Minutes published"), ""),
     ]
@@ -169,14 +169,14 @@ def _overdue_steps(served: ServedElection) -> Iterator[AttentionItem]:
             _("The opening time has passed, but the vote is not open.")
             if is_server_held
             else _(
-                "The opening time has passed, but the vote is not open. Voters are waiting for the bureau."
+                "The opening time has passed, but the vote is not open. Voters are waiting for the committee."
             )
         )
     if phase in (Phase.GRACE, Phase.CLOSING):
         yield AttentionItem(
             _("The closing time has passed. The server has yet to close the vote.")
             if is_server_held
-            else _("The closing time has passed. The bureau has yet to close the vote.")
+            else _("The closing time has passed. The committee has yet to close the vote.")
         )
     if phase == Phase.TALLIED and not served.is_published:
         yield AttentionItem(

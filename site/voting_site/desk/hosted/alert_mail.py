@@ -56,5 +56,5 @@ def _problems(desk_election: DeskElection, failed_jobs: Iterable[str]) -> tuple[
         return desk_election.name, problems
     problems |= {f"{alert.kind} {alert.check}": translated(alert.text) for alert in progress.alerts}
     if progress.stage == "tie":
-        problems["tie"] = _("The count ended in a tie. The bureau must draw lots.")
+        problems["tie"] = _("The count ended in a tie. The committee must draw lots.")
     return progress.event, problems

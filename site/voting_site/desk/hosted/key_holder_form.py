@@ -97,10 +97,12 @@ def parse(typed: KeyHolderForm, status: ElectionStatus) -> tuple[KeyPolicy, dict
 def _verify_number(typed: KeyHolderForm, rows: list[int]) -> None:
     if len(rows) < MIN_TRUSTEES:
         empty = next((row for row in range(len(typed.bureau.people)) if row not in rows), 0)
-        words = _("Name at least three trustees. A bureau of two adds a third person, such as an elector.")
+        words = _("Name at least three trustees. A committee of two adds a third person, such as an elector.")
         raise FormError(words, f"name-{empty}")
     if len(rows) > MAX_TRUSTEES:
-        words = _("At most nine trustees can make the key in their browsers. A larger bureau uses a laptop.")
+        words = _(
+            "At most nine trustees can make the key in their browsers. A larger committee uses a laptop."
+        )
         raise FormError(words, f"name-{rows[MAX_TRUSTEES]}")
 
 

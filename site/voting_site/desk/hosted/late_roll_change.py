@@ -96,7 +96,7 @@ class RollChange:
         if issued_numbers.renamed(self.desk_election, [row]):
             first = full_name(issued_numbers.issued(self.desk_election)[row["voter_id"]])
             words = _(
-                "The bureau was given this number for the letter of %(name)s. Use that name, or another number."
+                "The committee was given this number for the letter of %(name)s. Use that name, or another number."
             )
             raise FormError(words % {"name": first}, "voter_id")
         issued_numbers.remember(self.desk_election, [row])
@@ -209,11 +209,11 @@ def finish_interrupted(desk_election: DeskElection) -> None:
 def _key_of(voter: str, keys: VoterKeys, election: Election) -> bytes:
     if keys.issuer != election.issuer:
         raise FormError(
-            _("These keys come from another issuer. The bureau must use its first folder."), "keys"
+            _("These keys come from another issuer. The committee must use its first folder."), "keys"
         )
     if voter not in keys.keys:
         raise FormError(
-            _("This file has no key for this elector. Give the bureau the new voters.csv."), "keys"
+            _("This file has no key for this elector. Give the committee the new voters.csv."), "keys"
         )
     return keys.keys[voter]
 

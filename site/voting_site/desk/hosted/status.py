@@ -78,7 +78,7 @@ class HostedStatus(ElectionStatus):
         if self.desk_election.is_copy:
             return NextStep(_("This folder is a trustee’s copy. Open it on that trustee’s own computer."))
         if self.notes.away:
-            return NextStep(_("The bureau has this election."), _("Receive it back"), page="receive")
+            return NextStep(_("The committee has this election."), _("Receive it back"), page="receive")
         if self.desk_election.is_duplicate:
             return NextStep(
                 _(
@@ -122,7 +122,7 @@ def _waiting_for(status: ElectionStatus) -> str:
     if stage == "voting":
         return _while_voting(status)
     if stage == "tie":
-        return _("The count ended in a tie. The bureau must draw lots.")
+        return _("The count ended in a tie. The committee must draw lots.")
     if stage == "ended":
         return _("The site is verifying the record, and will then publish the results and the minutes.")
     if progress.server_held:
@@ -157,7 +157,7 @@ def _while_voting(status: ElectionStatus) -> str:
 def _waiting_for_trustees(status: ElectionStatus) -> str:
     match status.progress.stage:
         case "preparation" | "key" if status.notes.key_holder == LAPTOP:
-            return _("The bureau meets to create the key, on its laptop. Give the laptop its link.")
+            return _("The committee meets to create the key, on its laptop. Give the laptop its link.")
         case "preparation" | "key":
             return _(
                 "The trustees make the key together. Agree on a time with them: each opens their link on a computer, "

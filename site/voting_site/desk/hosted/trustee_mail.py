@@ -141,7 +141,7 @@ def notify(status: ElectionStatus, trustees: Iterable[str], kind: str, topic: st
 def _send_link(status: ElectionStatus, trustee: str, address: str, link: str) -> str:
     values = {"event": status.election.event, "name": status.election.policy.find(trustee)[1].name}
     if (status.has_key and not status.progress.meeting) or status.notes.key_holder == LAPTOP:
-        purpose = _("On that page you sign the bureau’s decisions and count the votes. Use a computer.")
+        purpose = _("On that page you sign the committee’s decisions and count the votes. Use a computer.")
     else:
         purpose = _(
             "The trustees first make the key together, on a call. Agree on a time with the others, and allow half an "

@@ -52,13 +52,13 @@ class LaptopStatus(ElectionStatus):
             return NextStep(text, _("See what is due"), action="station")
         if self.desk_election.is_copy:
             text = _(
-                "These files come from the bureau. Have your share of the key and your activation code ready."
+                "These files come from the committee. Have your share of the key and your activation code ready."
             )
             return NextStep(text, _("See what is due from me"), action="trustee")
         if self.notes.away:
             text = _(
                 "Once the voting site has this election, it keeps it. It gives the organiser a link, with which the "
-                "bureau works from this laptop."
+                "committee works from this laptop."
             )
             return NextStep(text)
         if self.lacks_keys:
@@ -75,7 +75,7 @@ class LaptopStatus(ElectionStatus):
         if self.stage is DeskStage.MINUTES and is_published(self.desk_election.folder):
             if self.notes.rehearsal:
                 return NextStep(_("The rehearsal is over. Read its results and minutes, then leave it."))
-            return NextStep(_("Print the minutes, and have the bureau sign them by hand."))
+            return NextStep(_("Print the minutes, and have the committee sign them by hand."))
         return _next_by_stage(self)
 
 
@@ -84,22 +84,22 @@ def _next_by_stage(status: LaptopStatus) -> NextStep:
     match status.stage:
         case DeskStage.SEALING if not status.may_be_sealed_here:
             text = _(
-                "A real election lives on the voting site. Hand this draft over once; the bureau then joins it from "
+                "A real election lives on the voting site. Hand this draft over once; the committee then joins it from "
                 "this laptop, to create the key and seal it."
             )
             return NextStep(text, hand_over, action="hand-over")
         case DeskStage.SEALING:
             text = _(
-                "Bring the bureau together to create the key and seal the election. Allow an hour, with a USB "
+                "Bring the committee together to create the key and seal the election. Allow an hour, with a USB "
                 "stick and an envelope for each person."
             )
             button = _("Resume the session") if status.has_key else _("Start the session")
             return NextStep(text, button, action="ceremony")
         case DeskStage.OPENING if status.is_test:
-            return NextStep(_("The bureau can now open the vote."), _("Open the vote"), action="ceremony")
+            return NextStep(_("The committee can now open the vote."), _("Open the vote"), action="ceremony")
         case DeskStage.OPENING:
             text = _(
-                "Hand the election over to the voting site. The bureau then signs the opening from this laptop, and "
+                "Hand the election over to the voting site. The committee then signs the opening from this laptop, and "
                 "the vote opens by itself on %(opens)s."
             )
             return NextStep(text % status.hours, hand_over, action="hand-over")
@@ -114,6 +114,6 @@ def _next_by_stage(status: LaptopStatus) -> NextStep:
             return NextStep(text, hand_over, action="hand-over")
         case DeskStage.COUNT:
             action = "count-rehearsal" if status.notes.rehearsal else "tally"
-            text = _("Bring the bureau together to count, with their sticks and activation codes.")
+            text = _("Bring the committee together to count, with their sticks and activation codes.")
             return NextStep(text, _("Start the count"), action=action)
     return NextStep(_("The count is finished."), _("Prepare the minutes"), action="minutes")

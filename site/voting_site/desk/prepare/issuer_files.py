@@ -85,7 +85,9 @@ def read_keys(file: UploadedFile[bytes] | None, election: Election) -> VoterKeys
         raise FormError(f"{advice} {translated(error)}", "keys") from None
     origins = (election.origin, election.origin.removesuffix(SECOND_ROUND_SUFFIX))
     if keys.issuer != election.issuer and _origin_of(keys.issuer) not in origins:
-        words = _("These keys were made for another election. The bureau must use the command on this page.")
+        words = _(
+            "These keys were made for another election. The committee must use the command on this page."
+        )
         raise FormError(words, "keys")
     return keys
 
@@ -108,6 +110,6 @@ def changed_names(desk_election: DeskElection) -> str:
     table = voter_import.imported_table(desk_election) if desk_election.election.issuer else None
     names = abbreviated(issued_numbers.renamed(desk_election, table.rows.values()) if table else [])
     return names and _(
-        "The bureau was first given these numbers with other names: %(names)s. If a letter went to another person, "
-        "the bureau must replace it."
+        "The committee was first given these numbers with other names: %(names)s. If a letter went to another person, "
+        "the committee must replace it."
     ) % {"names": names}

@@ -31,7 +31,7 @@ _OFFICERS: Final = ROLES[:2]
 def role_label(role: str) -> str:
     """Return the word for a person who has this role. The library's French names the office instead."""
     labels = {
-        "president": _("president"),
+        "president": _("chair"),
         "secretary": _("secretary"),
         "delegate": _("delegate"),
         "trustee": _("trustee"),
@@ -138,10 +138,10 @@ def to_policy(bureau: BureauForm, old: KeyPolicy) -> KeyPolicy:
             "Two separate groups could each open the box. Enter %(least)s or more, or tick the box below."
         )
         raise FormError(words % {"least": size // 2 + 1}, "needed")
-    name = _("Other trustees") if officers else _("Election bureau")
+    name = _("Other trustees") if officers else _("Election committee")
     groups = [Group.make(id="members", name=name, threshold=needed, members=others)]
     if officers:
-        name = _("President and secretary")
+        name = _("Chair and secretary")
         groups.insert(0, Group.make(id="officers", name=name, threshold=1, members=officers))
     return old.replace(groups=groups, accept_disjoint_quorums=bureau.rivals)
 
@@ -175,5 +175,5 @@ def _members(bureau: BureauForm, old: KeyPolicy) -> tuple[list[Member], list[Mem
         group.append(Member.make(index=index, id=member, name=name, role=role))
     roles = {member.role for member in (*officers, *others)}
     if "secretary-holds" in old.shape_rules and not roles >= {*_OFFICERS}:
-        raise FormError(_("The bureau needs a president and a secretary."), "name-0")
+        raise FormError(_("The committee needs a chair and a secretary."), "name-0")
     return officers, others

@@ -87,7 +87,7 @@ def _handle(request: HttpRequest, status: ElectionStatus) -> HttpResponse | dict
     if action == "list":
         with BallotBox.open(desk_election.folder) as box:
             data = box.export_attendance(
-                actor="organiser", reason=_("For the bureau to check the voting codes.")
+                actor="organiser", reason=_("For the committee to check the voting codes.")
             )
         return download(bureau_zip(ElectionFolder(desk_election.folder).record, data), "attendance.zip")
     if action == "notes":
@@ -114,7 +114,7 @@ def _import_keys(request: HttpRequest, status: ElectionStatus) -> str:
     desk_election.office.import_keys(keys)
     table = voter_import.imported_table(desk_election)
     issued_numbers.remember(desk_election, table.rows.values() if table else ())
-    return _("The keys were read: every elector has one. The bureau can send the letters.")
+    return _("The keys were read: every elector has one. The committee can send the letters.")
 
 
 def _accept_notes(desk_election: DeskElection, data: bytes) -> dict[str, Any]:
