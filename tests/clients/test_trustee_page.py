@@ -506,8 +506,8 @@ def test_questions_are_described_in_the_seal_and_in_the_minutes(
     alice.open()
     alice.unlock()
     alice.reaches("minutes")
-    assert re.search(rf"{LIST_B[0]}, struck out\s+2\s+{LIST_B[1]}, struck out\s+0", alice.text())
-    assert "Votes or strike-outs" in alice.text()
+    assert re.search(rf"{LIST_B[0]}\s+0\s+2\s+{LIST_B[1]}\s+2\s+0", alice.text())
+    assert re.search(r"Choice\s+Votes\s+Strike-outs", alice.text())
     assert re.findall(r"(?m)^Vote, (\w+)$", alice.text()) == ["Employees", "Managers"]
     for outcome in ("Elected from ", "Elected: ", "The answer is: Oui", "Median grade: Bien"):
         assert outcome in alice.text()

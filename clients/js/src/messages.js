@@ -107,6 +107,8 @@ const ERRORS = {
 /** @type {typeof ERRORS} */
 const VERDICTS = {
   listed: ["Your ballot was found in the server’s list.", "Votre bulletin de vote a été trouvé dans la liste du serveur."],
+  cancelled: ["Cancelled by the committee: no result.", "Vote annulé par le bureau\u00a0: aucun résultat."],
+  cancelledByServer: ["Cancelled by the organiser: no result.", "Vote annulé par l’organisateur\u00a0: aucun résultat."],
   awaitsTrustees: ["Not yet confirmed by the trustees.", "Les détenteurs de la clé ne l’ont pas encore confirmée."],
   awaitsClosing: ["Not yet confirmed by the closing.", "La clôture ne l’a pas encore confirmée."],
   closingUnread: [
@@ -192,7 +194,8 @@ export function explainVerdict(verdict, language = "en") {
 }
 
 /** @param {import("./client.js").Verdict} verdict */
-function sentencesOf({ presence, overdue, by, confirmed, closingSigner, closingUnread, waiting }) {
+function sentencesOf({ presence, overdue, by, confirmed, closingSigner, closingUnread, waiting, cancelled }) {
+  if (cancelled) return [closingSigner === "server" ? "cancelledByServer" : "cancelled"];
   if (confirmed) return [closingSigner];
   if (closingUnread) return ["listed", "closingUnread"];
   if (waiting === "absent" && presence === "pending") return ["absent"];

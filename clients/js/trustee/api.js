@@ -25,6 +25,7 @@ import { CouldNotCheck, PASSING, Refused, ServiceError } from "../src/errors.js"
  * @property {string} attempt Name of the current attempt at a key, or "".
  * @property {Duty[]} duties
  * @property {string[]} awaited Ids of trustees.
+ * @property {string[]} [signers] Those who have signed the first pending act.
  * @property {boolean} hold
  * @property {string[]} alerts
  * @property {boolean} stores_shares

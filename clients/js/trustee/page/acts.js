@@ -8,6 +8,7 @@ import { CIRCLE } from "../keys/index.js";
 import { Unchecked, prepareSigning, verifyRollList } from "../verify/index.js";
 import { checkCredentials } from "./credentials.js";
 import { contestName, describeElection, describeSoftware, digits, electionName } from "./describe_election.js";
+import { describeDifferences } from "./differences.js";
 import { button, copyButton, details, digest, element, facts, fill, h2, lead, notice, p, paper, quoted, small, strong, working } from "./dom.js";
 import { explain, sending } from "./problems.js";
 import { ask, busy, conclude, field, requireTicked, show, submit, tick } from "./screen.js";
@@ -87,7 +88,7 @@ const replacement = ({ supersedes, reason }) =>
   );
 
 /** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "seal" }} proposal @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
-async function signSeal(visit, signal, { act, election }, send, lapsed) {
+async function signSeal(visit, signal, { act, election, former }, send, lapsed) {
   const makers = await describeKeyMakers(visit.api.until(signal), election);
   signal.throwIfAborted();
   show(
@@ -96,6 +97,7 @@ async function signSeal(visit, signal, { act, election }, send, lapsed) {
     lead(t("Sealing fixes everything below. This page has checked the key and its test. Only you can check that the hours, the candidates and the number of voters are those that the committee decided.", "Le scellement fige tout ce qui suit. Cette page a vérifié la clé et son essai. Il vous revient de vérifier que les horaires, les candidatures et le nombre d'électeurs sont ceux que le bureau a décidés.")),
     testNotice(election),
     replacement(act),
+    former && describeDifferences(former, election),
     describeElection(election.manifest),
     paper(h2(t("Who made the key", "Qui a créé la clé")), makers),
     small(t("This page does not check the tie rules. Anybody can, from the published record.", "Cette page ne vérifie pas les règles de départage. Chacun peut le faire à partir du dossier public.")),

@@ -29,7 +29,7 @@ export async function keepShare(visit, signal, meeting, making, offerRestart) {
     t("Write down your activation code", "Notez votre code d'activation"),
     lead(t("Write it on paper, and keep it safe until after the count. Do not read it aloud, and do not share your screen.", "Écrivez-le sur papier et gardez-le en lieu sûr jusqu'après le dépouillement. Ne le lisez pas à voix haute et ne partagez pas votre écran.")),
     element("div", { class: "paper keep" }, shownCode(code)),
-    notice("wait", strong(t("Nobody can recover a lost code", "Personne ne peut retrouver un code perdu")), t("If so many are lost that the rest are not enough to count, the vote must be repeated.", "Si trop de codes sont perdus pour réunir le quorum, le vote est à refaire.")),
+    notice("wait", strong(t("Nobody can recover a lost code", "Personne ne peut retrouver un code perdu")), t("If so many are lost that the rest are not enough to count, the vote must be repeated.", "Si trop de codes sont perdus pour pouvoir dépouiller, le vote est à refaire.")),
   );
   offerRestart();
   await ask(signal, undefined, [written()], () => {});

@@ -5,7 +5,7 @@ import { hex, readBase64url } from "../../src/bytes.js";
 import { isRanked, questionsOf, scaleOf } from "../../src/questions.js";
 import { hasDisjointQuorums } from "../keys/policy.js";
 import { bullets, details, digest, element, facts, h2, h3, notice, p, paper, small, strong } from "./dom.js";
-import { listed, moment, number, plural, sentences, t } from "./words.js";
+import { listed, moment, number, period, plural, say, sentences, t } from "./words.js";
 
 /** @typedef {import("../../src/kinds.js").Manifest} Manifest */
 /** @typedef {import("../../src/kinds.js").Contest} Contest */
@@ -69,46 +69,76 @@ const describeCodes = ({ issuer }) =>
 
 /** Everything that a seal fixes. @param {Manifest} manifest */
 export function describeElection(manifest) {
-  const { timetable, publication, counting } = manifest;
-  const { witnesses, witness_quorum: cosigners } = /** @type {any} */ (manifest);
+  const all = manifest.contests.flatMap((contest) => questionsOf(contest).map((question) => rulesOf(manifest, contest, question)));
+  const isAmong = (/** @type {Phrase} */ rule, /** @type {Phrase[]} */ rules) => rules.some((other) => say(other, "en") === say(rule, "en"));
+  const shared = all.length > 1 ? all[0].filter((rule) => all.every((rules) => isAmong(rule, rules))) : [];
+  let previous = "";
+  /** @param {Contest} contest @param {import("../../src/kinds.js").Question} question */
+  const ownRules = (contest, question) => {
+    const own = rulesOf(manifest, contest, question).filter((rule) => !isAmong(rule, shared));
+    const text = say(sentences(...own), "en");
+    const repeats = own.length > 1 && text === previous;
+    previous = text;
+    return own.length ? [repeats ? t("The rules are those of the question above.", "Les règles sont celles de la question précédente.") : sentences(...own)] : [];
+  };
   return [
-    paper(
-      h2(electionName(manifest)),
-      facts(
-        [t("Opens", "Ouverture"), moment(timetable.opens)],
-        [t("Closes", "Clôture"), moment(timetable.closes)],
-        timetable.grace_ends > timetable.closes && [t("Connected voters may finish until", "Les électeurs connectés peuvent terminer jusqu'au"), moment(timetable.grace_ends)],
-        [t("Needed to count", "Quorum pour dépouiller"), describePolicy(manifest.policy)],
-        [t("Voting codes", "Codes de vote"), describeCodes(manifest)],
-        manifest.proxy_limit !== undefined && [t("Most proxies that one elector may hold", "Nombre maximal de procurations par électeur"), number(manifest.proxy_limit)],
-      ),
-      hasDisjointQuorums(manifest.policy) &&
-        notice("wait", t("Two separate groups of trustees could each decrypt without the other. If the server gave them different boxes, the two results could reveal a vote.", "Deux groupes distincts de détenteurs pourraient déchiffrer l'un sans l'autre. Si le serveur leur présentait des urnes différentes, les deux résultats pourraient révéler un vote.")),
-      details(
-        t("Technical settings", "Réglages techniques"),
-        facts(
-          [t("Fewest ballots counted separately", "Seuil de regroupement des bulletins"), number(counting.minimum)],
-          [t("Encrypted ballots are published", "Publication des bulletins chiffrés"), listed([...publication.times.map(moment), t("at the closing", "à la clôture")])],
-          [t("Until the closing, they are shown to", "Jusqu'à la clôture, ils sont montrés"), publication.audience === "public" ? t("everybody", "à tous") : t("the committee", "au bureau")],
-          witnesses.length > 0 && [t("Witnesses of the log", "Témoins du journal"), t("{cosigners} of {names}", "{cosigners} parmi {names}", { cosigners, names: listed(witnesses.map((/** @type {{ key: string }} */ one) => one.key)) })],
-          [t("Name of the log", "Nom du journal"), manifest.origin],
-          [t("Key size", "Taille de la clé"), manifest.parameters],
-          [t("Software", "Logiciel"), describeSoftware(manifest.software)],
-        ),
-      ),
+    describeSettings(manifest),
+    shared.length > 0 && paper(h2(t("Rules for every question below", "Règles communes à tous les votes ci-dessous")), small(sentences(...shared))),
+    ...manifest.contests.map((contest) =>
+      paper(...describeContest(manifest, contest), ...questionsOf(contest).map((question) => describeQuestion(contest, question, ownRules(contest, question)))),
     ),
-    ...manifest.contests.map((contest) => describeContest(manifest, contest)),
   ];
 }
 
+/** What holds for the whole election. The wait is stated even if there is none, since a server could leave it out. @param {Manifest} manifest */
+export function describeSettings(manifest) {
+  const { timetable, publication, counting } = manifest;
+  const { witnesses, witness_quorum: cosigners } = /** @type {any} */ (manifest);
+  return paper(
+    h2(electionName(manifest)),
+    facts(
+      [t("Opens", "Ouverture"), moment(timetable.opens)],
+      [t("Closes", "Clôture"), moment(timetable.closes)],
+      timetable.grace_ends > timetable.closes && [t("Connected voters may finish until", "Les électeurs connectés peuvent terminer jusqu'au"), moment(timetable.grace_ends)],
+      manifest.early_closing && [t("Closing early", "Clôture anticipée"), t("The committee may bring the closing forward.", "Le bureau peut avancer la clôture.")],
+      [t("Votes are counted", "Dépouillement"), manifest.checking_minutes ? t("After voters have had {period} to check that their ballots are in the box", "Après un délai de {period}, laissé aux électeurs pour vérifier que leur bulletin est dans l'urne", { period: period(manifest.checking_minutes) }) : t("At once, after the closing", "Dès la clôture")],
+      manifest.sign_in === "link" && [t("Signing in", "Connexion"), t("By the personal link alone: whoever gets a voter's link can sign in as that voter.", "Par le seul lien personnel : quiconque obtient le lien d'un électeur peut se connecter à sa place.")],
+      manifest.ballot_audit === false && [t("Ballot audit", "Contrôle du bulletin"), t("Not offered: voters cannot test that their device encrypts what they chose.", "Non proposé : les électeurs ne peuvent pas tester si leur appareil chiffre bien leur choix.")],
+      [t("Needed to count", "Détenteurs requis pour dépouiller"), describePolicy(manifest.policy)],
+      [t("Voting codes", "Codes de vote"), describeCodes(manifest)],
+      manifest.proxy_limit !== undefined && [t("Most proxies that one elector may hold", "Nombre maximal de procurations par électeur"), number(manifest.proxy_limit)],
+    ),
+    hasDisjointQuorums(manifest.policy) &&
+      notice("wait", t("Two separate groups of trustees could each decrypt without the other. If the server gave them different boxes, the two results could reveal a vote.", "Deux groupes distincts de détenteurs pourraient déchiffrer l'un sans l'autre. Si le serveur leur présentait des urnes différentes, les deux résultats pourraient révéler un vote.")),
+    details(
+      t("Technical settings", "Réglages techniques"),
+      facts(
+        [t("Fewest ballots counted separately", "Seuil de regroupement des bulletins"), number(counting.minimum)],
+        [t("Encrypted ballots are published", "Publication des bulletins chiffrés"), listed([...publication.times.map(moment), t("at the closing", "à la clôture")])],
+        [t("Until the closing, they are shown to", "Jusqu'à la clôture, ils sont montrés"), publication.audience === "public" ? t("everybody", "à tous") : t("the committee", "au bureau")],
+        witnesses.length > 0 && [t("Witnesses of the log", "Témoins du journal"), t("{cosigners} of {names}", "{cosigners} parmi {names}", { cosigners, names: listed(witnesses.map((/** @type {{ key: string }} */ one) => one.key)) })],
+        [t("Name of the log", "Nom du journal"), manifest.origin],
+        [t("Key size", "Taille de la clé"), manifest.parameters],
+        [t("Software", "Logiciel"), describeSoftware(manifest.software)],
+      ),
+    ),
+  );
+}
+
 /** @param {Manifest} manifest @param {Contest} contest */
-function describeContest(manifest, contest) {
+function electorateOf(manifest, contest) {
   const units = manifest.counting.units.filter((unit) => unit.contest === contest.id);
   const rolls = units.map((unit) => /** @type {Manifest["roll"][0]} */ (manifest.roll.find((roll) => roll.unit === unit.id)));
   const [voters, weight] = /** @type {const} */ (["voters", "weight"]).map((what) => rolls.reduce((sum, roll) => sum + roll[what], 0));
+  return { units, rolls, voters, weight };
+}
+
+/** A contest without its questions. @param {Manifest} manifest @param {Contest} contest */
+export function describeContest(manifest, contest) {
+  const { units, rolls, voters, weight } = electorateOf(manifest, contest);
   const sections = (/** @type {string[]} */ ids) => listed(contest.sections.filter(({ id }) => ids.includes(id)).map(({ name }) => name));
   const paired = manifest.contests.find(({ id }) => id === contest.substitutes_of);
-  return paper(
+  return [
     h2(contest.title),
     facts(
       contest.body !== contest.title && [t("Body", "Instance"), contest.body],
@@ -122,8 +152,7 @@ function describeContest(manifest, contest) {
       notice("wait", t("This contest is counted however few people vote. With very few, the result can show how they voted.", "Ce scrutin sera dépouillé même s'il y a très peu de votants. Le résultat peut alors révéler leur vote.")),
     describeRareWeights(rolls, manifest.counting.minimum, units.length > 1 ? units.map((unit) => sections(unit.sections)) : []),
     exposesRankings(contest, voters) && notice("wait", TABLE_EXPOSES),
-    ...questionsOf(contest).map((question) => describeQuestion(contest, question, weight !== voters)),
-  );
+  ];
 }
 
 /** A ballot shows its weight, so a weight that few voters of a unit have identifies them (WGT-1). @param {Manifest["roll"]} rolls @param {number} minimum @param {Phrase[]} names Of the units, if there are several. */
@@ -141,8 +170,9 @@ function describeRareWeights(rolls, minimum, names) {
   return notice("wait", t("Few voters have these weights. Anyone can see whether they voted, and the result may reveal how.", "Peu d'électeurs ont ces nombres de voix. Chacun peut voir s'ils ont voté, et le résultat peut révéler leur vote."), list);
 }
 
-/** @param {Contest} contest @param {import("../../src/kinds.js").Question} question @param {boolean} weighted */
-function describeQuestion(contest, question, weighted) {
+/** A question's rules, apart from its number of seats. @param {Manifest} manifest @param {Contest} contest @param {import("../../src/kinds.js").Question} question @returns {Phrase[]} */
+export function rulesOf(manifest, contest, question) {
+  const { voters, weight } = electorateOf(manifest, contest);
   const { least, most, options } = question;
   const grades = scaleOf(question).map((grade) => t("“{grade}”", "« {grade} »", { grade }));
   const marks =
@@ -153,17 +183,23 @@ function describeQuestion(contest, question, weighted) {
     : most === 1 ? (least ? t("Voters make one choice.", "Les électeurs font un seul choix.") : t("Voters make at most one choice.", "Les électeurs font au plus un choix."))
     : least === most ? t("Voters make exactly {most} choices.", "Les électeurs font exactement {most} choix.", { most })
     : t("Voters make {least} to {most} choices.", "Les électeurs font de {least} à {most} choix.", { least, most }); // prettier-ignore
-  const rules = sentences(
+  const voting = sentences(
     marks,
     question.blank && t("They may vote blank.", "Le vote blanc est possible."),
     question.strike && t("They may strike out names.", "Les ratures sont possibles."),
-    describeRule(question.result ?? { ...contest, rule: "seats" }, options, weighted),
   );
+  return [voting, ...describeRule(question.result ?? { ...contest, rule: "seats" }, options, weight !== voters)].filter(Boolean);
+}
+
+/** @param {Contest} contest @param {import("../../src/kinds.js").Question} question @param {Phrase[]} rules A paragraph each. */
+export function describeQuestion(contest, question, rules) {
+  const [{ options }, { seats }] = [question, /** @type {{ seats?: number }} */ (question.result ?? contest)];
   return [
     question.title !== contest.title && h3(question.title),
     ...(question.details ?? []).map((paragraph) => p(paragraph)),
     question.attachment && attached(question.attachment),
-    small(rules),
+    seats && p(plural(seats, t("One seat is to be filled.", "Un siège est à pourvoir."), t("{seats} seats are to be filled.", "{seats} sièges sont à pourvoir.", { seats }))),
+    ...rules.map((rule) => small(rule)),
     options.length ? bullets(options.map(describeOption), "ol") : p(t("There are no candidates.", "Aucune candidature.")),
     .../** @type {any} */ (contest.questions ? question : contest).drawing.map(describeDrawing),
   ];
@@ -193,8 +229,7 @@ const majorityOf = (threshold) => (2 * threshold.numerator === threshold.denomin
 function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, abstentions, reserved = [], reserved_to: reservedTo, quorum_of: quorumOf, none_of_the_above: noneId }, options, weighted) {
   const [bases, people] = [weighted ? WEIGHTED_BASES : RULES, arePeople(options)];
   const none = options.find(({ id }) => id === noneId);
-  return sentences(
-    seats && plural(seats, t("One seat is to be filled.", "Un siège est à pourvoir."), t("{seats} seats are to be filled.", "{seats} sièges sont à pourvoir.", { seats })),
+  return [
     rule === "seats" && t("Seats are shared in proportion to the votes, {method}.", "Les sièges sont répartis à la proportionnelle, {method}.", { method: RULES[method] }),
     ...reserved.map((/** @type {{ category: string, seats: number }} */ entry) => t("Seats reserved for the category “{category}”: {seats}.", "Sièges réservés à la catégorie « {category} » : {seats}.", entry)),
     reservedTo && t("If several lists could fill a reserved seat, their candidates are separated by {rule}.", "Si plusieurs listes peuvent pourvoir un siège réservé, leurs candidats sont départagés par {rule}.", { rule: RULES[reservedTo] }),
@@ -220,7 +255,7 @@ function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quoru
     incomplete === "vacant" && t("Seats that a list cannot fill stay vacant.", "Les sièges qu'une liste ne peut pourvoir restent vacants."),
     incomplete === "second" && t("Seats that a list cannot fill go to the other lists.", "Les sièges qu'une liste ne peut pourvoir vont aux autres listes."),
     ties && t("A tie is settled by {ties}.", "Une égalité est départagée par {ties}.", { ties: ties.map((/** @type {string} */ tie) => RULES[tie]).reduce((/** @type {Phrase} */ first, /** @type {Phrase} */ next) => t("{first}, then {next}", "{first}, puis {next}", { first, next })) }),
-  );
+  ];
 }
 
 /** @param {import("../../src/kinds.js").BallotList} option */
@@ -309,12 +344,13 @@ export const describeResults = ({ election: { manifest }, box, results, stated }
 
 /** @param {import("../../src/kinds.js").Question} question @param {import("../verify/index.js").ContestResult["questions"][0]} counts */
 function describeVotes(question, { blank, votes, struck }) {
+  const inVotes = (/** @type {number} */ count) => (question.strike ? [count, ""] : [count]);
   const rows = question.options.flatMap((option, index) => [
-    row(option.name, [votes[index]]),
-    ...(struck[index] ?? []).map((times, rank) => row(t("{name}, struck out", "{name}, ratures", option.candidates[rank]), [times], true)),
+    row(option.name, inVotes(votes[index])),
+    ...(struck[index] ?? []).map((times, rank) => row(option.candidates[rank].name, [votes[index] - times, times], true)),
   ]);
-  if (question.blank) rows.push(row(t("Blank", "Votes blancs"), [blank]));
-  return table([t("Choice", "Choix"), question.strike ? t("Votes or strike-outs", "Voix ou ratures") : t("Votes", "Voix")], rows);
+  if (question.blank) rows.push(row(t("Blank", "Votes blancs"), inVotes(blank)));
+  return table([t("Choice", "Choix"), t("Votes", "Voix"), ...(question.strike ? [t("Strike-outs", "Ratures")] : [])], rows);
 }
 
 /** A pairwise table, or merit profiles. @param {import("../../src/kinds.js").Question} question @param {number[][]} cells @param {number} blank */

@@ -139,7 +139,7 @@ async function askToJoin(signal, invitation, seat, estimate) {
         [t("Election", "Élection"), invitation.event],
         [t("Kind", "Nature"), invitation.mode === "REAL" ? t("Real election", "Élection réelle") : t("Test election", "Élection de test")],
         [t("Taking part", "Participants"), bullets(people, "ol")],
-        [t("Needed to count", "Quorum pour dépouiller"), describePolicy(invitation.policy)],
+        [t("Needed to count", "Détenteurs requis pour dépouiller"), describePolicy(invitation.policy)],
         [t("Risk during this meeting", "Risque pendant cette réunion"), [
           p(t("If any {majority} participants cheated together, they could obtain the whole key.", "Si {majority} participants s'entendaient pour tricher, ils pourraient obtenir la clé entière.", { majority })),
           participants.length % 2 === 0 && p(t("{half} would be enough if the chair were one of them.", "Il en suffirait de {half} si la personne qui préside en faisait partie.", { half: majority - 1 })),

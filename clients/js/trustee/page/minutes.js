@@ -76,7 +76,7 @@ export async function signMinutes(visit, signal) {
 /** Let the chair end the log without those who have not signed (RMT-18). @param {Visit} visit @param {AbortSignal} signal */
 export async function offerToEnd(visit, signal) {
   showStatus(visit.state);
-  const content = p(t("Enough trustees have signed. The minutes become final when the rest have signed too, or when you end the count. After that, nobody can add remarks.", "Le quorum a signé. Le procès-verbal devient définitif quand les autres ont signé aussi, ou quand vous mettez fin au dépouillement. Plus personne ne peut alors ajouter d'observations."));
+  const content = p(t("Enough trustees have signed. The minutes become final when the rest have signed too, or when you end the count. After that, nobody can add remarks.", "Assez de détenteurs ont signé. Le procès-verbal devient définitif quand les autres ont signé aussi, ou quand vous mettez fin au dépouillement. Plus personne ne peut alors ajouter d'observations."));
   await ask(signal, content, [submit(t("End without waiting", "Terminer sans attendre"), "end", true)], () => sending(() => visit.api.end()));
 }
 

@@ -43,8 +43,17 @@ export async function start(script) {
     // A saved copy keeps no link: all local files share one storage, and its user pastes the link each time (RMT-14).
     if (link.base === address) await cache.set(`link/${address}`, text);
     const api = new Api(link, { language });
-    await inOneTab(link, (signal) => attend(new Visit(api, pool), signal));
-    link = await askForLink(t("This link is no longer valid. Ask the organiser for a new one.", "Ce lien n'est plus valable. Demandez-en un nouveau à l'organisateur."));
+    let deleted = false;
+    await inOneTab(link, async (signal) => {
+      const visit = new Visit(api, pool);
+      await attend(visit, signal);
+      ({ deleted } = visit);
+    });
+    link = await askForLink(
+      deleted
+        ? t("The server has no election at this link. The organiser may have deleted it, for instance after a test. If you did not expect that, ask them.", "Le serveur n'a aucune élection à cette adresse. L'organisateur l'a peut-être supprimée, par exemple après un test. Si cela vous surprend, contactez-le.")
+        : t("This link is no longer valid. Ask the organiser for a new one.", "Ce lien n'est plus valable. Demandez-en un nouveau à l'organisateur."),
+    );
   }
 }
 

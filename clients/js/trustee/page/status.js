@@ -47,8 +47,10 @@ function describeStage({ stage, hold, vote }) {
 
 /** Say where the election stands, inside the screen that is shown. @param {State} state */
 export function reportWaiting(state) {
-  const { stage, awaited, trustees, you } = state;
-  const names = trustees.filter(({ id }) => id !== you.id && awaited.includes(id)).map(({ name }) => name);
+  const { stage, awaited, trustees, you, signers = [] } = state;
+  // A chair who has signed is still listed as awaited, since they may end the count.
+  const hasSigned = (/** @type {string} */ id) => stage === "minutes" && signers.includes(id);
+  const names = trustees.filter(({ id }) => id !== you.id && awaited.includes(id) && !hasSigned(id)).map(({ name }) => name);
   const text = sentences(describeStage(state), names.length > 0 && t("Waiting for {names}…", "En attente de {names}…", { names: listed(names) }));
   const settled = stage === "scheduled" || stage === "voting" || stage === "ended";
   report(settled ? notice("plain", text) : working(text));

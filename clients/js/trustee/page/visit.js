@@ -36,6 +36,8 @@ export class Visit extends EventTarget {
   remarks;
   /** Whether the server has refused the link. */
   revoked = false;
+  /** Whether it did so because it has no such election. */
+  deleted = false;
   /** Whether a key exists that this browser has neither made nor opened a share of (RMT-19). */
   #unknownKey = false;
   #polled = Promise.resolve();
@@ -76,7 +78,8 @@ export class Visit extends EventTarget {
       this.state = state;
     } catch (error) {
       reached = false;
-      this.revoked = error instanceof ServiceError && error.status === 401;
+      this.deleted = error instanceof ServiceError && error.status === 404 && !error.passing;
+      this.revoked = this.deleted || (error instanceof ServiceError && error.status === 401);
     }
     showFrame(this, reached || this.revoked, this.#unknownKey);
     if (this.revoked || this.state?.revision !== before) this.dispatchEvent(new Event("change"));

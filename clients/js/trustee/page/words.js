@@ -71,5 +71,9 @@ export const moment = (seconds) => (language) => {
 export const duration = (seconds) =>
   seconds < 90 ? `${Math.max(1, Math.round(seconds))}\u00a0s` : `${Math.round(seconds / 60)}\u00a0min`;
 
+/** An exact length of time, in words. @param {number} minutes At least two. @returns {Phrase} */
+export const period = (minutes) =>
+  minutes % 60 || minutes === 60 ? t("{minutes} minutes", "{minutes} minutes", { minutes }) : t("{hours} hours", "{hours} heures", { hours: minutes / 60 });
+
 /** @param {string} digits @param {number} size */
 export const grouped = (digits, size) => digits.replace(new RegExp(`(.{${size}})(?=.)`, "g"), "$1 ");

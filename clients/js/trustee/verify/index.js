@@ -98,10 +98,10 @@ export { verifyRollList } from "./roll.js";
 
 /**
  * A proposed act that may be signed. `digest` is the 32 bytes to sign, and `name` goes into `sign-<name>.json`.
- * `rollDigest` is the digest of the roll (ATT-2), in hexadecimal.
+ * `rollDigest` is the digest of the roll (ATT-2), in hexadecimal; `former` is the election that a seal replaces.
  *
  * @typedef {{ name: string, digest: Uint8Array, election: ElectionFacts } & (
- *   { kind: "seal", act: import("../../src/kinds.js").Seal, rollDigest: string }
+ *   { kind: "seal", act: import("../../src/kinds.js").Seal, rollDigest: string, former?: Pick<ElectionFacts, "seal" | "manifest"> }
  *   | { kind: "open", act: { time: number, early: boolean } }
  *   | { kind: "amend", act: import("../../src/kinds.js").Amendment }
  *   | { kind: "close", act: { time: number, early: boolean }, box: Box, closing: ClosingFacts }

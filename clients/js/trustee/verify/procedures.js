@@ -6,7 +6,7 @@ import { hex } from "../../src/bytes.js";
 import { canonicalBytes } from "../../src/documents.js";
 import { verifyBureau } from "../../src/election.js";
 import { framedDigest } from "../../src/hashes.js";
-import { AMENDMENT, SEAL } from "../../src/kinds.js";
+import { AMENDMENT, MANIFEST, SEAL } from "../../src/kinds.js";
 import { readNoteKey } from "../../src/notes.js";
 import { boxFingerprint, marksOf, signedDigest, verifyClosingAct, verifyMarks, verifyOpening, withdrawalOf } from "./acts.js";
 import { estimateBallots, verifyBallots } from "./ballots.js";
@@ -59,18 +59,18 @@ async function proposedSeal(files, context) {
   const setup = await readSetup(files, context, true);
   const { seal: act, election: { manifest, keys, inForce } } = setup; // prettier-ignore
   const [digest, keysDigest] = [await signedDigest(act), keysDigestOf(setup)];
-  await verifyReplacement(files, act);
+  const former = await verifyReplacement(files, act);
   // Stored seals that fix neither the weights nor who made the key still verify, but no new one is signed.
   ensure(manifest.version > 1 && (keys.ceremony === "dealer" || act.circle), "ACT-1", "acts/seal.json");
   await verifyKey(files, context, setup);
   const rollDigest = hex(await framedDigest("evote/v1/roll", manifest.roll.map(canonicalBytes)));
   const election = { id: "", seal: act, sealDigest: hex(digest), manifest, keys, keysDigest, inForce, remembered: false };
-  return { kind: "seal", name: "seal", digest, act, election, rollDigest };
+  return { kind: "seal", name: "seal", digest, act, election, rollDigest, former };
 }
 
 /**
  * Check that a proposed seal replaces exactly the record's seal, or none, and that the vote has not been opened. The former
- * election may have another key, so nothing else of it is verified.
+ * election may have another key, so nothing else of it is verified. Return its seal and manifest.
  *
  * @param {ServerFiles} files
  * @param {import("../../src/kinds.js").Seal} act
@@ -79,9 +79,12 @@ async function verifyReplacement(files, act) {
   const former = files.has("record/seal.json") ? await files.read("record/seal.json", SEAL) : undefined;
   if (former && isSame({ ...former.document, signatures: [] }, { ...act, signatures: [] })) throw new NotDue("ACT-8", "in-force");
   ensure(isSame(act.supersedes, former ? [former.digest] : []), "ACT-1", "acts/seal.json");
-  if (!former) return;
+  if (!former) return undefined;
   const log = await readLog(files, await checking("record/seal.json", () => readNoteKey(former.document.log_key)), []);
   if (log.has("open")) throw new NotDue("ACT-1", "in-force");
+  const manifest = await files.read("record/manifest.json", MANIFEST);
+  ensure(manifest.digest === former.document.manifest, "ACT-1", "record/manifest.json");
+  return { seal: former.document, manifest: manifest.document };
 }
 
 /** @param {ServerFiles} files @param {Context} context @returns {Promise<Proposal>} */
