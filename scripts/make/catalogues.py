@@ -193,12 +193,12 @@ def _name(call: ast.Call) -> str:
     return function.id if isinstance(function, ast.Name) else getattr(function, "attr", "")
 
 
-def _literals(node: ast.expr) -> list[str] | None:
+def literals_of(node: ast.expr) -> list[str] | None:
     """Return the literals that an expression may be; None if it computes a text."""
     if isinstance(node, ast.Constant):
         return [node.value] if isinstance(node.value, str) else []
     if isinstance(node, ast.IfExp):
-        first, second = _literals(node.body), _literals(node.orelse)
+        first, second = literals_of(node.body), literals_of(node.orelse)
         return None if first is None or second is None else first + second
     if isinstance(node, ast.JoinedStr | ast.BinOp):
         return None
@@ -242,7 +242,7 @@ def _read_call(texts: Texts, path: str, call: ast.Call, takers: Mapping[str, Tak
     name = _name(call)
     if name == "argument" and not any(keyword.arg == "metavar" for keyword in call.keywords):
         texts.add(str(ast.literal_eval(call.args[0])).upper(), path, call.lineno)
-    if name in _OF_CLICK and isinstance(call.func, ast.Attribute) and _literals(call.args[0]) != []:
+    if name in _OF_CLICK and isinstance(call.func, ast.Attribute) and literals_of(call.args[0]) != []:
         texts.faults.append(f"{path}:{call.lineno}: say it with translated")
     taker = takers.get(name)
     if taker is None:
@@ -259,7 +259,7 @@ def _read_call(texts: Texts, path: str, call: ast.Call, takers: Mapping[str, Tak
 
 
 def _read_text(texts: Texts, path: str, call: ast.Call, given: ast.expr, taker: Taker) -> None:
-    literals = _literals(given)
+    literals = literals_of(given)
     if literals is None:
         texts.faults.append(f"{path}:{call.lineno}: the text is not a literal")
         return

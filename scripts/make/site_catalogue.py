@@ -33,16 +33,21 @@ def messages_of(path: Path) -> Iterator[Message]:
     if path.suffix == ".py":
         yield from (found[1] for found in extract_from_file("python", path, KEYWORDS))
         return
+    if not settings.configured:
+        settings.configure()
     for one, more in _CALL.findall(templatize(path.read_text(encoding="utf-8"))):
         yield (ast.literal_eval(one), ast.literal_eval(more)) if more else ast.literal_eval(one)
 
 
+def source_files() -> list[Path]:
+    """Return the site's modules and templates."""
+    return sorted([*SITE.rglob("*.py"), *(SITE / "templates").rglob("*.*")])
+
+
 def extract() -> Texts:
     """Return every text of the site."""
-    if not settings.configured:
-        settings.configure()
     texts = Texts()
-    for path in sorted([*SITE.rglob("*.py"), *(SITE / "templates").rglob("*.*")]):
+    for path in source_files():
         for message in messages_of(path):
             texts.places.setdefault(message, []).append((path.relative_to(ROOT).as_posix(), 0))
     return texts
