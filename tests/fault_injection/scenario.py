@@ -225,6 +225,7 @@ STEPS = [
     Step("lists text rehearsal one b.pdf"),
     Step("lists import e lists.csv"),
     Step("lists rules e one"),
+    Step("options e"),
     Step("lists profession e one b b.pdf"),
     *_drawing_steps("commit"),
     Step("draw announce e"),

@@ -22,7 +22,7 @@ from evote.manifest.contests import AnyContest, Contest, QuestionContest
 from evote.manifest.lot_drawing_model import Drawing, Origin
 from evote.manifest.questions import Question
 from evote.manifest.roll_commitment import RollCommitment
-from evote.manifest.substitute_contest_pairing import find_pairs
+from evote.manifest.substitute_contest_pairing import find_pairs, is_proportional
 from evote.manifest.trustee_threshold_policy import KeyPolicy
 from evote.params import ParameterSet, parameter_set
 
@@ -233,6 +233,19 @@ class Election(Document):
     def witness_keys(self) -> tuple[WitnessKey, ...]:
         """The public keys of the witnesses that cosign the election's log, in order."""
         return tuple(witness.witness_key for witness in self.witnesses)
+
+    def permits(self, option: Literal["checking_minutes", "early_closing", "sign_in"]) -> bool:
+        """Tell whether the election could be sealed with this voting option, so that a front end may offer it.
+
+        Spec: MAN-19
+        """
+        if option == "checking_minutes":
+            return not self.policy.is_server_held
+        is_council = any(
+            is_proportional(contest) and contest.questions[0].strike for contest in self.contests
+        )
+        is_civil_service = "delegates-two-thirds" in self.policy.shape_rules
+        return not (is_council or is_civil_service)
 
     def contest(self, contest_id: str) -> AnyContest:
         """Return a contest by id.

@@ -17,6 +17,7 @@ from evote.manifest.model import Draft, Manifest, Software
 from evote.manifest.roll_commitment import RollCommitment
 from evote.manifest.small_unit_merging import join_small_rolls
 from evote.manifest.validation import verify_manifest
+from evote.manifest.voting_options import verify_voting_options
 from evote.record.roll import Roll
 from evote.record.signed_acts import Seal
 
@@ -61,6 +62,7 @@ def make_manifest(draft: Draft, roll: tuple[RollCommitment, ...], software: Soft
 
     Raises `ParameterError` if the manifest breaks a rule.
     """
+    verify_voting_options(draft)
     fields = {name: getattr(draft, name) for name in Draft.model_fields if name not in ("type", "version")}
     made = Manifest.make(**fields, version=format_version(draft), roll=roll, software=software)
     manifest = Manifest.from_bytes(made.to_bytes())  # what a verifier could not read must not be sealed

@@ -59,15 +59,15 @@ def _manifests(elections: VectorFile, manifests: VectorFile) -> None:
 
     for field, value, wrong in (
         ("checking_minutes", 5, (4, 10_081)),
-        ("early_closing", True, (False, 1)),
+        ("early_closing", True, (False, "true")),
         ("sign_in", "link", ("password",)),
-        ("ballot_audit", False, (True, 0)),
+        ("ballot_audit", False, (True, "false")),
     ):
         chosen = owners(None).replace(version=4, **{field: value})
         elections.accept(f"version 4, with {field}", **_sealed(chosen, TOY.election.keys))
         elections.reject("ENC-5", "it claims version 3", VERSION, 3)
         for other in wrong:
-            elections.reject("ENC-5", f"{field} is {str(other).lower()}", ["manifest", field], other)
+            elections.reject("ENC-5", f"{field} is {other!r}", ["manifest", field], other)
 
     add("a reserved seat for the oldest", "reserved_to", reserved_to("oldest-candidate", ""))
     manifests.reject("QST-11", "no seat is reserved", [*RULE, "reserved"])

@@ -35,6 +35,7 @@ from evote.manifest.voter_anonymity_check import (
     describe_small_groups,
     describe_turnout_risks,
 )
+from evote.manifest.voting_options import describe_voting_options, verify_voting_options
 from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.first_round_winners import reelection_warnings, verify_none_barred
@@ -197,6 +198,8 @@ def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
         (Phrase("Box and attendance list"), _check_empty, ()),
         (Phrase("Register and box separate"), _check_separate_databases, ()),
     ]
+    if list(describe_voting_options(draft)):
+        checks.append((Phrase("Voting options"), _check_voting_options, ()))
     for name, check, warnings in checks:
         try:
             yield CheckItem(name, check(context, draft), doubts=tuple(warnings))
@@ -265,6 +268,11 @@ def _check_lists(context: BoxContext, draft: Draft) -> Phrase:
         )
         return Joined("; ", [summary, balanced])
     return summary
+
+
+def _check_voting_options(_context: BoxContext, draft: Draft) -> Phrase:
+    verify_voting_options(draft)
+    return Joined(" ", list(describe_voting_options(draft)))
 
 
 def _check_order(_context: BoxContext, draft: Draft) -> Phrase:

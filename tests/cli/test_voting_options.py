@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`evote options`, and the elections that cannot have an option (MAN-19)."""
+
+from __future__ import annotations
+
+import pytest
+
+from evote.errors import EncodingError, ParameterError
+from evote.manifest import KeyPolicy
+from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy
+from evote.office.setup.pre_sealing_checklist import check_set_up
+from evote.protocol.manifest_and_seal_building import make_manifest
+from evote.software import software
+from support.questions import contest, named
+
+from .test_counting_rules import said
+from .test_ranking_setup import election
+
+
+def test_options_are_set_kept_and_unset(tmp_path):
+    office = election(tmp_path, contest(named("Yes", "No")))
+    before = office.draft
+    assert "24 hours" in said("options", office.folder, "--checking-minutes", 1440, "--early-closing")
+    shown = said("options", office.folder, "--sign-in", "link", "--no-ballot-audit")
+    assert all(
+        words in shown for words in ("24 hours", "closed early", "whoever gets the link", "not offered")
+    )
+    assert str(check_set_up(office.folder)[-1].found) == shown
+    assert "5" in said("options", office.folder, "--checking-minutes", 4)
+    assert office.draft.checking_minutes == 1440
+    unset = ("--checking-minutes", 0, "--no-early-closing", "--sign-in", "usual", "--ballot-audit")
+    assert said("options", office.folder, *unset) == "No voting option is set."
+    assert office.draft == before
+
+
+@pytest.mark.parametrize(
+    ("template", "policy", "option", "value"),
+    [
+        ("works-council", None, "early_closing", True),
+        ("works-council", None, "sign_in", "link"),
+        ("board", sample_key_policy(), "early_closing", True),
+        ("board", sample_key_policy(), "sign_in", "link"),
+        ("board", KeyPolicy.server_held("Server"), "checking_minutes", 15),
+    ],
+)
+def test_sealing_refuses_an_option_that_is_not_permitted(template, policy, option, value):
+    assert QUESTION_TEMPLATES["board"](0).permits(option)
+    draft = QUESTION_TEMPLATES[template](0)
+    with pytest.raises(ParameterError) as refused:
+        make_manifest(draft.replace(policy=policy or draft.policy, **{option: value}), (), software())
+    assert (refused.value.check, refused.value.subject) == ("MAN-19", option)
+
+
+@pytest.mark.parametrize(
+    ("option", "word", "number"), [("early_closing", "true", 1), ("ballot_audit", "false", 0)]
+)
+def test_a_number_is_not_read_as_a_boolean(option, word, number):
+    draft = QUESTION_TEMPLATES["board"](0).replace(**{option: bool(number)})
+    with pytest.raises(EncodingError):
+        draft.from_bytes(
+            draft.to_bytes().replace(f'{option}":{word}'.encode(), f'{option}":{number}'.encode())
+        )
