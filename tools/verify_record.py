@@ -271,13 +271,13 @@ decision:seats  =seats rule; 1-1000 seats; =highest-average|largest-remainder me
     =oldest-candidate|most-votes reserved_to
 reserve  text category; 1-1000 seats
 decision:most-votes  =most-votes rule; 1-1000 seats; ratio majority; =valid|voters|registered of;
-    =oldest-candidate|lot*1-1 tie_rule; id none_of_the_above
+    =oldest-candidate|lot|run-off*1-1 tie_rule; id none_of_the_above
 decision:answer  =answer rule; ratio majority quorum; =valid|voters|registered of; id*1-254 abstentions;
     =people quorum_of
 decision:counts  =counts rule; bool grades
-decision:ranking  =ranking rule; =schulze|borda method; 1-255 seats; =oldest-candidate|lot*1-1 tie_rule;
+decision:ranking  =ranking rule; =schulze|borda method; 1-255 seats; =oldest-candidate|lot|run-off*1-1 tie_rule;
     id none_of_the_above
-decision:judgment  =judgment rule; text*2-10 grades; 1-255 seats; =oldest-candidate|lot*1-1 tie_rule;
+decision:judgment  =judgment rule; text*2-10 grades; 1-255 seats; =oldest-candidate|lot|run-off*1-1 tie_rule;
     id none_of_the_above
 ratio  0-1000 numerator; 1-1000 denominator
 option  id id; text name affiliation; union*0-20 unions; candidate*0-1000 candidates; profession*0-1
@@ -997,6 +997,8 @@ def fill_seats(q: Object, found: Object, order: list[list[str]]) -> list[str]:
             break
         if 0 < found.vacant < len(tier):
             found.tied = tier
+            if q.result.tie_rule == ["run-off"]:  # SEA-25
+                break
             tier = by_lot(tier, found.lots) if drawn else sorted(tier, key=lambda name: min(ages[name]))
         found.winners += tier[: found.vacant]
         found.vacant = q.result.seats - len(found.winners)
@@ -1219,7 +1221,8 @@ class Verifier:
             later = OPTIONAL & item.keys() or item.get("options") == [] or item.get("of") == "voters"
             later = later or item.get("rule") in PREFERENTIAL
             check(m.version >= 3 or not later, "ENC-5 manifest.json (needs version 3)")
-            check(m.version >= 4 or not OPTIONAL_4 & item.keys(), "ENC-5 manifest.json (needs version 4)")
+            later = OPTIONAL_4 & item.keys() or item.get("tie_rule") == ["run-off"]
+            check(m.version >= 4 or not later, "ENC-5 manifest.json (needs version 4)")
         check((m.eligibility == "letters") == ("issuer" in m), "ELG-4 eligibility")
         if "issuer" in m:
             self.issuer = note_key(m.issuer, 1, "ELG-4 issuer")
@@ -1360,7 +1363,9 @@ class Verifier:
         names, ties = ids(q.options), q.result.get("tie_rule", ["lot"])
         ranks = [candidate.age_rank for item in q.options for candidate in item.candidates]
         check(distinct([*names, "blank"], ranks, ties), f"MAN-1 {q.name}")
-        check(ties[-1] in ("lot", "oldest-candidate") and "lot" not in ties[:-1], f"MAN-10 {q.name}")
+        check(
+            ties[-1] in ("lot", "oldest-candidate", "run-off") and "lot" not in ties[:-1], f"MAN-10 {q.name}"
+        )
         for drawing in q.drawing:
             self.drawing_rules(drawing, "lists", q.name, names, b"")
             check(drawing.order == names, f"MAN-14 {q.name}")

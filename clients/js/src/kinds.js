@@ -78,7 +78,7 @@ function question(version) {
   const majority = { majority: THRESHOLD, of: oneOf("valid", "registered", ...(third ? ["voters"] : [])) };
   const candidates = list(object(PERSON, third ? { category: words } : {}), 0, 1000);
   const reserved = list(object({ category: words, seats: SEATS.seats }), 1, 20);
-  const tie = { tie_rule: list(oneOf("oldest-candidate", "lot"), 1, 1) };
+  const tie = { tie_rule: list(oneOf("oldest-candidate", "lot", ...(fourth ? ["run-off"] : [])), 1, 1) };
   const preferential = [
     object({ rule: oneOf("ranking"), method: oneOf("schulze", "borda"), seats: integer(1, 255), ...tie }, none),
     object({ rule: oneOf("judgment"), grades: list(words, 2, 10), seats: integer(1, 255), ...tie }, none),

@@ -38,6 +38,7 @@ DECISIONS: Final = {
     "most-candidates": Phrase("most candidates"),
     "oldest-candidate": Phrase("oldest candidate"),
     "lot": Phrase("drawing of lots"),
+    "run-off": Phrase("run-off"),
     "no-effect": Phrase("the tie changes nothing"),
 }
 STRIKE_OUT_RULES: Final = {

@@ -27,7 +27,13 @@ from evote.documents.question_text import (
 from evote.manifest import AnswerRule, MostVotesRule, Option, Question, SeatsRule, abstention_options
 from evote.phrases import Joined, Phrase
 from evote.record.tally import QuestionOutcome
-from evote.seats.majority_and_motion_results import MotionResult, abstention_votes, majority_of, motion_result
+from evote.seats.majority_and_motion_results import (
+    MotionResult,
+    abstention_votes,
+    majority_of,
+    motion_result,
+    run_off_options,
+)
 
 
 def decision_thresholds(question: Question) -> tuple[Fraction, ...]:
@@ -116,14 +122,26 @@ def describe_verdict(question: Question, outcome: QuestionOutcome, registered: i
 
 
 def _describe_seats(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
+    tied = run_off_options(question, outcome)
+    if tied and not outcome.winners:
+        yield _describe_run_off(question, tied)
+        return
     if question.preferential:
         yield from _describe_chosen(question, outcome)
     elif question.options and question.seats:
         yield from _describe_elected(question, outcome)
+    if tied:
+        yield _describe_run_off(question, tied)
+        return
     if outcome.vacant and outcome.votes_cast and len(outcome.winners) < len(question.contenders):
         yield from describe_none_of_the_above(question)
     if outcome.vacant and fills_seats(question):
         yield describe_vacancies(question, outcome.vacant)
+
+
+def _describe_run_off(question: Question, tied: tuple[str, ...]) -> Phrase:
+    names = Joined("; ", [_option(question, option_id).name for option_id in tied])
+    return Phrase("Tied: {names}. A run-off must decide between them.", names=names)
 
 
 def describe_weighting() -> Phrase:
@@ -154,7 +172,7 @@ def _equal_claims(question: Question, seat: int) -> Phrase:
 
 def describe_candidate_tie(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
     """Yield a sentence on which candidates or proposals tied for the last seats, and how that was settled."""
-    if outcome.tied:
+    if outcome.tied and not run_off_options(question, outcome):  # the verdict announces a run-off
         tied = ", ".join(_option(question, option_id).name for option_id in outcome.tied)
         how = Phrase("Lots were drawn." if outcome.lots else "The oldest candidate goes first.")
         yield Joined(" ", [describe_tied(question, tied), how])

@@ -47,7 +47,7 @@ from evote.documents.record_reader import QuestionResult
 from evote.manifest import AnswerRule, CountsRule, MostVotesRule, Question
 from evote.phrases import Phrase
 from evote.record import paths
-from evote.seats.majority_and_motion_results import abstention_votes, majority_of
+from evote.seats.majority_and_motion_results import abstention_votes, majority_of, run_off_options
 
 _OTHER_BASES: Final = {"voters": Phrase("% of the voters"), "registered": Phrase("% of the electorate")}
 _WEIGHTED_BASES: Final = {
@@ -87,7 +87,7 @@ def question_blocks(result: QuestionResult, *, weighted: bool) -> Iterator[Block
             yield prose("The quorum is not reached: no seats are allocated.")
         return
     yield from preference_blocks(result) if question.preferential else _vote_blocks(result, weighted=weighted)
-    if result.outcome.tied:
+    if result.outcome.tied and not run_off_options(question, result.outcome):
         tied = comma_separated([result.name_of(option) for option in result.outcome.tied])
         yield Paragraph(describe_tied(question, tied))
         yield from (

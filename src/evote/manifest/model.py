@@ -227,7 +227,10 @@ class Election(Document):
         """Whether it has any other field of version 4."""
         if any(getattr(self, name) is not None for name in VOTING_OPTIONS):
             return True
-        return any(question.quorum_counts_people for question in self.questions.values())
+        return any(
+            question.quorum_counts_people or "run-off" in question.tie_rule
+            for question in self.questions.values()
+        )
 
     @property
     def witness_keys(self) -> tuple[WitnessKey, ...]:

@@ -16,7 +16,9 @@ MAX_GRADES: Final = 10
 """The most grades that a scale can have."""
 
 _Seats = Annotated[Count, Field(ge=1, lt=MAX_OPTIONS)]
-_TieRule = Annotated[tuple[Literal["oldest-candidate", "lot"], ...], Field(min_length=1, max_length=1)]
+_TieRule = Annotated[
+    tuple[Literal["oldest-candidate", "lot", "run-off"], ...], Field(min_length=1, max_length=1)
+]
 
 
 class RankingRule(Part):

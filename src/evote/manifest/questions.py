@@ -126,7 +126,9 @@ class MostVotesRule(Part):
     seats: Seats
     majority: Threshold
     of: Base
-    tie_rule: Annotated[tuple[Literal["oldest-candidate", "lot"], ...], Field(min_length=1, max_length=1)]
+    tie_rule: Annotated[
+        tuple[Literal["oldest-candidate", "lot", "run-off"], ...], Field(min_length=1, max_length=1)
+    ]
     none_of_the_above: Identifier | None = None
 
     @classmethod
@@ -398,7 +400,7 @@ class Question(Part):
         return 0 if isinstance(self.result, AnswerRule | CountsRule) else self.result.seats
 
     @property
-    def tie_rule(self) -> tuple[TieRule, ...]:
+    def tie_rule(self) -> tuple[TieRule | Literal["run-off"], ...]:
         """The tie-breaking rules in order; empty if the question fills no seats."""
         return () if isinstance(self.result, AnswerRule | CountsRule) else self.result.tie_rule
 

@@ -239,7 +239,7 @@ def _verify_tie_rule(name: str, question: Question) -> None:
     """Check that a question's tie rules are distinct, and that the last one always decides (MAN-10)."""
     _verify_unique("tie rule", name, question.tie_rule)
     *before, last = question.tie_rule or ("lot",)
-    if last not in ("lot", "oldest-candidate") or "lot" in before:
+    if last not in ("lot", "oldest-candidate", "run-off") or "lot" in before:
         raise refuse_contest(
             "MAN-10",
             name,

@@ -198,17 +198,44 @@ def derive_outcome(
         TallyMismatch: Lots were drawn without a tie (SEA-8).
         VerificationError: A drawing is invalid or has another subject (LOT).
 
-    Spec: SEA-1 to SEA-19, SEA-23, SEA-24, RNK-9
+    Spec: SEA-1 to SEA-19, SEA-23 to SEA-25, RNK-9
     """
-    ties, context, outcomes = (
-        _ties_of(election, counted, earlier),
-        _outcome_context(election, counted, earlier),
-        [],
-    )
+    ties = _ties_of(election, counted, earlier)
+    for name in counted.contest.by_name:
+        _verify_tie_drawing(name, ties.get(name), drawings.get(name))
+    return _build_outcome(election, counted, drawings, earlier, ties)
+
+
+def provisional_outcomes(
+    election: PublicElection, counts: Sequence[ContestCount], drawings: Mapping[str, Drawing]
+) -> tuple[dict[str, AnyOutcome], list[str]]:
+    """Return the outcomes while drawings are missing, and the names of the questions that depend on those.
+
+    The winners of these questions are arbitrary; only their votes may be shown.
+    """
+    outcomes: dict[str, AnyOutcome] = {}
+    undecided: dict[str, list[str]] = {}
+    for counted in counting_order(counts, outcomes):
+        contest, ties = counted.contest, _ties_of(election, counted, outcomes)
+        waits = undecided.get(contest.substitutes_of or "")
+        undecided[contest.id] = [
+            name for name in (contest.by_name if waits else ties) if name not in drawings
+        ]
+        outcomes[contest.id] = _build_outcome(election, counted, drawings, outcomes, ties)
+    return outcomes, [name for names in undecided.values() for name in names]
+
+
+def _build_outcome(
+    election: PublicElection,
+    counted: ContestCount,
+    drawings: Mapping[str, Drawing],
+    earlier: Mapping[str, AnyOutcome] | None,
+    ties: Mapping[str, DrawingSubject],
+) -> AnyOutcome:
+    context, outcomes = _outcome_context(election, counted, earlier), []
     for (name, question), count in zip(counted.contest.by_name.items(), counted.questions, strict=True):
         drawing = drawings.get(name)
-        _verify_tie_drawing(name, ties.get(name), drawing)
-        lots = drawing.order if drawing else ()
+        lots = drawing.order if drawing else ties[name].items if name in ties else ()
         decided = _apply_rule(question, count, context, lots)
         outcomes.append(
             QuestionOutcome.make(
@@ -258,10 +285,12 @@ def _apply_rule(
 def _elect_highest(
     question: Question, scores: Mapping[str, int], needed: int, lots: Sequence[str]
 ) -> dict[str, Any]:
-    """Give the seats to the options with the highest scores of at least `needed` (SEA-17, SEA-24)."""
+    """Give the seats to the options with the highest scores of at least `needed` (SEA-17, SEA-24, SEA-25)."""
     if question.none_of_the_above:
         needed = max(needed, scores.get(question.none_of_the_above, 0) + 1)
-    tie_order = lots if "lot" in question.tie_rule else _oldest_first(question)
+    tie_order = None
+    if "run-off" not in question.tie_rule:
+        tie_order = lots if "lot" in question.tie_rule else _oldest_first(question)
     winners, tied = most_votes(question.seats, scores, needed, tie_order)
     return {"winners": winners, "tied": tied, "vacant": question.seats - len(winners)}
 

@@ -69,28 +69,35 @@ def winning_answer(votes: Mapping[str, int], needed: int) -> tuple[str, ...]:
 
 
 def most_votes(
-    seats: int, votes: Mapping[str, int], needed: int, precedence: Sequence[str]
+    seats: int, votes: Mapping[str, int], needed: int, precedence: Sequence[str] | None
 ) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Elect the options with the most votes; return the winners by rank, and any options tied for the last seats.
 
     Args:
         votes: By option, in the order of the ballot.
         needed: The fewest votes that can win.
-        precedence: Options in the order in which they win a tie: by age, or as drawn.
+        precedence: Options in the order in which they win a tie: by age, or as drawn. None elects none of the tied.
 
     Raises:
         StateError: Lots must be drawn between the options named in `subject` (SEA-6).
 
-    Spec: SEA-17
+    Spec: SEA-17, SEA-25
     """
     ranked = sorted((option for option in votes if votes[option] >= needed), key=lambda key: -votes[key])
     if len(ranked) <= seats or votes[ranked[seats - 1]] > votes[ranked[seats]]:
         return tuple(ranked[:seats]), ()
     tied = tuple(option_id for option_id in ranked if votes[option_id] == votes[ranked[seats]])
+    ahead = ranked[: ranked.index(tied[0])]
+    if precedence is None:
+        return tuple(ahead), tied
     if not set(tied) <= set(precedence):
         raise lots_required(",".join(tied))
-    ahead = ranked[: ranked.index(tied[0])]
     return (*ahead, *sorted(tied, key=precedence.index))[:seats], tied
+
+
+def run_off_options(question: Question, outcome: QuestionOutcome) -> tuple[str, ...]:
+    """Return the ids of the tied options between which a run-off must decide; () if none is needed (SEA-25)."""
+    return outcome.tied if "run-off" in question.tie_rule else ()
 
 
 def median_grade(votes: Mapping[str, int]) -> tuple[str, ...]:

@@ -47,6 +47,10 @@ def names(size: int, seats: int) -> Question:
     return question([1] * size, result=MostVotesRule.make(seats=seats, tie_rule=["oldest-candidate"]))
 
 
+def run_off(asked: Question) -> Question:
+    return asked.replace(result=asked.result.replace(tie_rule=["run-off"]))
+
+
 def _manifests(elections: VectorFile, manifests: VectorFile) -> None:
     manifests.rules = (*manifests.rules, "QST-12")
 
@@ -69,7 +73,11 @@ def _manifests(elections: VectorFile, manifests: VectorFile) -> None:
         for other in wrong:
             elections.reject("ENC-5", f"{field} is {other!r}", ["manifest", field], other)
 
+    for asked in (ranking(2), judgment(2), names(2, 1)):
+        add(f"a run-off under {asked.result.rule}", "tie_rule", _manifest(contest(run_off(asked))))
     add("a reserved seat for the oldest", "reserved_to", reserved_to("oldest-candidate", ""))
+    for file in (elections, manifests):
+        file.reject("ENC-5", "a run-off between lists", [*RULE, "tie_rule"], ["run-off"])
     manifests.reject("QST-11", "no seat is reserved", [*RULE, "reserved"])
     add("a quorum of people", "quorum_of", owners("people"))
     for asked in (ranking(2), judgment(2), names(2, 1)):
@@ -82,7 +90,7 @@ def _manifests(elections: VectorFile, manifests: VectorFile) -> None:
 
 
 def _outcomes(file: VectorFile) -> None:
-    file.rules = (*file.rules, "SEA-24")
+    file.rules = (*file.rules, "SEA-24", "SEA-25")
 
     def add(name: str, manifest: Manifest, votes: list[int], ballots: int = 0, **more: Any) -> None:
         count = {"blank": 0, "valid": sum(votes), "votes": votes, "struck": [], **more}
@@ -94,6 +102,14 @@ def _outcomes(file: VectorFile) -> None:
     for unit, manifest in (("votes", owners(None)), ("people", owners("people"))):
         add(f"a quorum of {unit}, and one large owner votes", manifest, [600, 0], 1)
         add(f"a quorum of {unit}, and four small owners vote", manifest, [300, 100], 4)
+    two_seats = _manifest(contest(run_off(names(4, 2))))
+    add("a run-off for the second seat", two_seats, [3, 5, 1, 3])
+    add("a run-off for both seats", two_seats, [3, 3, 1, 3])
+    add("no run-off between two who both win", two_seats, [3, 3, 1, 1])
+    add("no run-off level with none of the above", rejecting(run_off(names(3, 1))), [3, 3, 3])
+    for asked, table in ((ranking(2), [[0, 1], [1, 0]]), (judgment(2), [[1, 1, 0], [1, 1, 0]])):
+        tied = _manifest(contest(run_off(asked)))
+        add(f"a run-off under {asked.result.rule}", tied, list(map(sum, table)), valid=2, table=table)
     add("none of the above has most votes", rejecting(names(3, 1)), [2, 2, 5])
     add("one is ahead of none of the above, and one level with it", rejecting(names(3, 2)), [5, 3, 3])
     add("a tie ahead of none of the above", rejecting(names(3, 1)), [4, 4, 3])
