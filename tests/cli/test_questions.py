@@ -201,7 +201,7 @@ def test_second_round_creation_uses_sealed_manifest_and_resumes_after_interrupt(
         patch.setattr("evote.office.setup.second_round.import_roll", Mock(side_effect=KeyboardInterrupt))
         assert run("new", second, "--second-round", first).exit_code
     succeed("new", second, "--second-round", first)
-    assert (read_draft(second).title, len(voter_ids(second))) == ("CSE, second tour", 14)
+    assert (read_draft(second).title, len(voter_ids(second))) == ("CSE", 14)
     assert "BOX-12" in run("new", second, "--second-round", first).output
 
 

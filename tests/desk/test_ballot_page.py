@@ -300,13 +300,15 @@ def test_pasted_candidates_are_saved_and_selection_limit_follows_seats(at: Lapto
 
 
 @pytest.mark.e2e
-def test_birth_dates_are_stored_only_as_age_ranks_and_reranked_on_withdrawal(at: Laptop) -> None:
+def test_birth_dates_stay_in_one_private_file_and_go_with_their_candidate(at: Laptop) -> None:
     at.begin("order").save({"b0-0-lines": "A Roy + B Duc", "b0-0-seats": "1", "b0-0-tie": "oldest-candidate"})
     assert "Add the date of birth" in at.alert
     at.save({"b0-0-lines": "A Roy ; 1/2/1970 + B Duc ; 31/05/1964\nC Lys ; 2/2/1950 + D Val ; 3/3/1990"})
-    kept = b" ".join(one.read_bytes() for one in at.office.folder.rglob("*") if one.is_file())
-    assert not re.search(rb"\b1964\b|19640531", kept)  # random ids may contain these digits
-    at.step("ballots/").save({"b0-0-lines": "A Roy ; 3 + B Duc ; 2\nE Nez ; 1/1/1980 + F Pin ; 1/1/1981"})
-    assert "enter everybody’s date again" in at.alert
+    files = (one for one in at.office.folder.rglob("*") if one.is_file())
+    (kept,) = (one for one in files if re.search(rb"\b1964\b|19640531", one.read_bytes()))
+    assert (kept.parts[-3:], kept.stat().st_mode & 0o77) == (("private", "desk", "birth-dates.json"), 0)
+    at.step("ballots/").save({"b0-0-lines": "A Roy ; 3 + B Duc ; 1\nC Lys ; 2 + F Pin ; 1/1/1981"})
+    assert "enter everybody’s date again" in at.alert  # these ranks contradict the dates
     saved(at.fill({"b0-0-lines": "A Roy ; 3 + B Duc ; 2"}))
+    assert "1950" not in kept.read_text()
     assert [one.age_rank for one in at.office.draft.options[0].candidates] == [2, 1]

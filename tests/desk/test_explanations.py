@@ -66,7 +66,7 @@ def test_all_candidate_list_errors_are_reported_together(at: Laptop) -> None:
 
 @pytest.mark.e2e
 def test_late_candidate_gets_age_rank_without_reentering_birth_dates(at: Laptop) -> None:
-    at.begin("board").save(OLDEST | {"b0-0-lines": "Ada Roy ; 1/1/1960\nBo Duc ; 1/1/1980"})
+    at.begin("board").save(OLDEST | {"b0-0-lines": "Ada Roy ; 1\nBo Duc ; 2"})
     saved = "Ada Roy ; 1\nBo Duc ; 2\n"
     alert = at.step("ballots/").save({"b0-0-lines": saved + "Cy Lys ; 1/1/1970"}).alert
     assert "Cy Lys by the number of the next younger candidate, or by 3" in alert

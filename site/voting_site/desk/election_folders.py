@@ -42,6 +42,18 @@ SERVER, TRUSTEES, LAPTOP = "server", "trustees", "laptop"
 """Who may hold the key of an election on a server; see `DeskNotes.key_holder`."""
 STATION_FOLDER: Final = "station"
 """Holds the desk's own files in a copy that was joined by a link, which has no private folder."""
+CARRIED_NOTES: Final = (
+    "example",
+    "zone",
+    "organiser",
+    "support_email",
+    "number_name",
+    "key_holder",
+    "trustee_emails",
+    "stores_shares",
+    "language",
+)
+"""The fields of `DeskNotes` that a second round or a copy keeps."""
 _MAX_JSON_BYTES: Final = 256 << 20
 
 
@@ -52,7 +64,8 @@ class DeskNotes:
     Attributes:
         id: Identifies the election across transfers between desks.
         example: The key of the template that it was created from.
-        to_do: The setup steps that still hold the template's values.
+        copied_from: The name of the election of which it began as a copy, if any.
+        to_do: The setup steps that the organiser has yet to go through.
         number_name: The label of the voters' number, as in the site's setting NUMBER_NAME.
         journey: How many times it has been transferred.
         away: Whether it has been transferred to another desk.
@@ -71,6 +84,7 @@ class DeskNotes:
 
     id: str = ""
     example: str = ""
+    copied_from: str = ""
     to_do: list[str] = field(default_factory=list)
     zone: str = ""
     organiser: str = ""
@@ -205,6 +219,11 @@ class DeskElection:
     def update_notes(self, **changes: Any) -> None:
         """Change and save some fields of the admin app's metadata about the election."""
         write_json(self.desk_path("notes.json"), asdict(replace(self.notes, **changes)))
+
+    def holds_samples(self, step: str) -> bool:
+        """Tell whether a setup step still has a template's sample values, which its form must not show."""
+        notes = self.notes
+        return bool(step in notes.to_do and notes.example and not (notes.copied_from or self.is_second_round))
 
     def mark_step(self, step: str, *, done: bool) -> None:
         """Record whether a step of the election's setup, such as entering the ballots or the voters, is finished."""

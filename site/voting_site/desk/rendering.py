@@ -24,7 +24,7 @@ from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, find_election
 from voting_site.desk.ids_to_titles_in_messages import with_names
 from voting_site.desk.rehearsal import server_rehearsal_of
-from voting_site.desk.second_round import complete_if_needed
+from voting_site.desk.second_round import complete_if_needed, discard_spent_birth_dates
 from voting_site.desk.tie_rule_text import ties_in_words
 from voting_site.form_validation import FormError, as_form_error, translated
 from voting_site.middleware import TEXT_SIZES
@@ -93,6 +93,7 @@ def election_view(view: View) -> View:
             desk_election = next((active for active in backend().in_session() if active.name == name), None)
             if desk_election is None:
                 complete_if_needed(desk_election := find_election(name))
+                discard_spent_birth_dates(desk_election)
             with using_zone(desk_election.notes.zone), override(display_zone()):
                 return view(request, backend().status(desk_election), **more)
         except Http404:

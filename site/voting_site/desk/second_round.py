@@ -11,7 +11,8 @@ from evote.errors import EvoteError
 from evote.frontend.drafts import SECOND_ROUND_SUFFIX
 from evote.frontend.files import ElectionFolder, hold_lock, make_folder
 from evote.frontend.text import read_contest_result
-from voting_site.desk.election_folders import DeskElection, free_folder, list_elections
+from voting_site.desk import birth_dates
+from voting_site.desk.election_folders import CARRIED_NOTES, DeskElection, free_folder, list_elections
 from voting_site.desk.roll import voter_import
 from voting_site.result_publishing import is_published
 
@@ -79,17 +80,20 @@ def complete_if_needed(desk_election: DeskElection) -> None:
         _carry_over(first, desk_election)
 
 
+def discard_spent_birth_dates(desk_election: DeskElection) -> None:
+    """Delete the candidates' dates of birth once the second round is sealed, or the result needs none."""
+    if desk_election.is_copy or not (birth_dates.are_kept(desk_election) and desk_election.is_sealed):
+        return
+    if desk_election.is_second_round:
+        if first := other_round_of(desk_election):
+            birth_dates.discard(first)
+        birth_dates.discard(desk_election)
+    elif is_published(desk_election.folder) and not vacant_seats(desk_election):
+        birth_dates.discard(desk_election)
+
+
 def _carry_over(first: DeskElection, second: DeskElection) -> None:
     voter_import.carry_over(first, second)
+    birth_dates.keep(second, birth_dates.kept(first))
     notes = first.notes
-    kept = (
-        "zone",
-        "organiser",
-        "support_email",
-        "number_name",
-        "key_holder",
-        "trustee_emails",
-        "stores_shares",
-        "language",
-    )
-    second.update_notes(id=secrets.token_hex(16), **{name: getattr(notes, name) for name in kept})
+    second.update_notes(id=secrets.token_hex(16), **{name: getattr(notes, name) for name in CARRIED_NOTES})

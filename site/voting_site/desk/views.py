@@ -83,6 +83,7 @@ def results_context(desk_election: DeskElection) -> dict[str, Any]:
         "documents": {name: words for name, words in _DOCUMENTS.items() if is_file(files / name)},
         "results": [contest_context(record, public, contest) for contest in public.manifest.contests],
         "audience": audience_context(record, public),
+        "server_held_key": public.manifest.policy.is_server_held,
         "vacant": vacant,
         "second_round": vacant and second_round.second_round_of(desk_election),
         "minutes_file": f"minutes-{language()}.pdf",

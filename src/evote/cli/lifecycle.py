@@ -106,8 +106,10 @@ def _new_second_round(directory: Path, first: Path) -> None:
     empty = awaiting_candidates(draft)
     for name, question in draft.questions.items():
         short = short_name(draft, name)
-        say("  {id}: {name}", id=short, name=describe_seats(question))
-        if short in empty:
+        say("  {id}: {name}", id=short, name=describe_seats(question) if question.seats else question.title)
+        if not question.seats:
+            say("    It was not decided, and is asked again with the same quorum and majority.")
+        elif short in empty:
             say(
                 "    Nobody is left to stand. If there are no new candidates: evote lists none {directory} {contest}",
                 directory=directory,

@@ -27,6 +27,7 @@ from voting_site.desk.hosted import trustee_mail, voter_invitations
 from voting_site.desk.hosted.amendment_text import pending_amendment
 from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.roll import voter_import
+from voting_site.desk.second_round import discard_spent_birth_dates
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError
 from voting_site.office.account_import import ImportRefused, sync_accounts
@@ -124,6 +125,7 @@ class HostedElection:
                         "The record was not verified, so the results and the minutes are not published."
                     )
                     raise FormError(words)
+                discard_spent_birth_dates(self.desk_election)
                 return progress.stage == "ended"
 
     def _go_online(self, status: ElectionStatus) -> None:

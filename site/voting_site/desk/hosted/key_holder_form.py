@@ -54,7 +54,7 @@ def may_server_hold_key(status: ElectionStatus) -> bool:
 def saved_form(status: ElectionStatus) -> KeyHolderForm:
     """Return the form as it was last saved; for a new election, with nothing chosen and three empty lines."""
     notes, policy = status.notes, status.election.policy
-    if policy.is_server_held or ("bureau" in notes.to_do and notes.example):
+    if policy.is_server_held or status.desk_election.holds_samples("bureau"):
         bureau = key_policy_form.empty_form(notes.example)
         del bureau.people[MIN_TRUSTEES:]
     else:

@@ -17,12 +17,14 @@ from evote.errors import ParameterError
 from evote.frontend.drafts import MAX_PROFESSION_BYTES, PLACEHOLDER_OPTION_ID, WorksCouncil, is_invented
 from evote.frontend.text import CouncilDetails, collect_notices, council_contests, missing_fonts, name_key
 from evote.manifest import AnyContest, Candidate, Draft, Option, verify_election
+from voting_site.desk import birth_dates
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import TEMPLATES, titles_of
 from voting_site.desk.preference_limits import describe_limits
 from voting_site.desk.prepare import ballot_form, majority_quorum_fields, preference_form
 from voting_site.desk.prepare.ballot_form_to_draft import with_ballots
 from voting_site.desk.prepare.ballot_option_parsing import SpecialNames, people_of_list
+from voting_site.desk.prepare.birth_dates_to_age_ranks import typed_dates
 from voting_site.desk.prepare.candidates_table import fill_from_table, sample_names
 from voting_site.desk.prepare.candidates_upload import CandidatesUpload, earlier_menus
 from voting_site.desk.prepare.draft_pdf_attachments import is_stored, save_pdf
@@ -34,7 +36,7 @@ from voting_site.form_validation import FormError, collect_errors, read_upload
 
 
 def _has_template_ballots(status: ElectionStatus) -> bool:
-    return "ballots" in status.notes.to_do and status.notes.example in TEMPLATES
+    return status.desk_election.holds_samples("ballots") and status.notes.example in TEMPLATES
 
 
 def initial_form(status: ElectionStatus) -> list[ballot_form.BallotForm]:
@@ -59,6 +61,7 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
     names = SpecialNames(
         invented | sample_names() if draft.mode == "REAL" else (),
         {candidate.name for candidate in people} if desk_election.is_second_round else (),
+        birth_dates.kept(desk_election),
     )
     council, parts = WorksCouncil(desk_election.folder), ballot_form.attachable_parts(ballots)
     try:
@@ -84,6 +87,7 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
                 context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
                 return False
             _save(desk_election, draft, changed)
+            birth_dates.keep(desk_election, {**names.born, **typed_dates(ballot_form.questions_of(ballots))})
             if council_contests(changed):
                 council.save(_with_sexes(council, changed, ballots))
             return True
@@ -157,6 +161,7 @@ def _context(status: ElectionStatus, draft: Draft, ballots: list[ballot_form.Bal
         "lost": {file_name for file_name in files if not is_stored(status.desk_election.folder, file_name)},
         "fractions": majority_quorum_fields.COMMON_FRACTIONS,
         "bases": majority_quorum_fields.BASES,
+        "has_motions": not all(question.seats for question in draft.questions.values()),
         "second_round": status.desk_election.is_second_round,
     }
 

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import count
@@ -42,10 +42,12 @@ class SpecialNames:
     Attributes:
         invented: Sample names from templates, which no real candidate may have.
         maintained: Names from a first round, whose lists may stay even with more names than remaining seats.
+        born: The dates of birth that were typed earlier, by name.
     """
 
     invented: Collection[str] = ()
     maintained: Collection[str] = ()
+    born: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -228,7 +230,7 @@ def make_options(
 ) -> list[Option]:
     """Build a question's options (lists, candidates or answers) from the editing form; existing ones keep their ids."""
     typed, ranked = collect_errors(
-        partial(_read_options, question_form, old, names), partial(_ranks, old, question_form)
+        partial(_read_options, question_form, old, names), partial(_ranks, old, question_form, names.born)
     )
     known, ranks = {option.id: option for option in old.options}, iter(ranked)
     taken = {"blank", *(parsed.entry.was for parsed in typed)}
@@ -254,7 +256,7 @@ def make_options(
     return options
 
 
-def _ranks(old: Question, question_form: QuestionForm) -> Iterable[int]:
+def _ranks(old: Question, question_form: QuestionForm, born: Mapping[str, str]) -> Iterable[int]:
     """Return each candidate's rank by age (1 for the oldest), in the order in which the form lists the candidates.
 
     If ties are not broken by age, edited candidates are simply numbered in that order.
@@ -279,4 +281,5 @@ def _ranks(old: Question, question_form: QuestionForm) -> Iterable[int]:
             for candidate in question_form.people_in(text)
             if candidate[0] != none
         ],
+        born,
     )

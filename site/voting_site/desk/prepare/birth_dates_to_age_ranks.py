@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Converts candidates' dates of birth into age ranks for tie-breaking. The dates themselves are not stored."""
+"""Converts candidates' dates of birth into age ranks for tie-breaking. Only the ranks are published."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from evote.errors import ParameterError
 from evote.frontend.tables import AgeColumn, parse_birth_date, whole_number
 from evote.manifest import Question
-from voting_site.desk.prepare.ballot_form import OLDEST
+from voting_site.desk.prepare.ballot_form import OLDEST, QuestionForm
 from voting_site.form_validation import FaultsByLine, FormError, translated
 
 
@@ -32,10 +32,24 @@ def is_age(text: str) -> bool:
     return bool(whole_number(text) or parse_birth_date(text) or parse_birth_date(text, month_first=True))
 
 
-def age_ranks(old: Question, everybody: Sequence[CandidateAge]) -> list[int]:
+def typed_dates(questions: Sequence[QuestionForm]) -> dict[str, str]:
+    """Return the dates of birth that break ties in a valid form, in ISO format by name; "" for namesakes."""
+    found: dict[str, str] = {}
+    for question in (question for question in questions if question.tie == OLDEST and question.has_people):
+        people = question.people_in("\n".join([question.lines, *(entry.people for entry in question.parts)]))
+        month_first = any(
+            parse_birth_date(age, month_first=True) and not parse_birth_date(age) for _name, age in people
+        )
+        for name, age in people:
+            if day := parse_birth_date(age, month_first=month_first):
+                found[name] = str(day) if found.get(name, str(day)) == str(day) else ""
+    return found
+
+
+def age_ranks(old: Question, everybody: Sequence[CandidateAge], born: Mapping[str, str]) -> list[int]:
     """Return the candidates' ranks by age, from 1 for the oldest, for breaking ties.
 
-    Candidates without a valid age are left out; the caller reports them.
+    Candidates without a valid age are left out; the caller reports them. `born` has the dates that were kept.
     """
     people = dict(enumerate((candidate for candidate in everybody if is_age(candidate.age)), 1))
     saved = {candidate.name: candidate.age_rank for option in old.options for candidate in option.candidates}
@@ -45,8 +59,14 @@ def age_ranks(old: Question, everybody: Sequence[CandidateAge]) -> list[int]:
         for line, candidate in people.items()
         if OLDEST in old.tie_rule and saved.get(candidate.name) == ranks[line]
     }
-    if staying and not all(ranks.values()):
-        raise _date_among_ranks(next(people[line] for line in ranks if not ranks[line]), saved)
+    dated = [candidate for candidate in people.values() if not whole_number(candidate.age)]
+    if staying and dated:
+        by_rank = sorted((line for line in ranks if ranks[line]), key=ranks.__getitem__)
+        dates = [born.get(people[line].name, "") for line in by_rank]
+        if not all(dates) or dates != sorted(dates):  # the ranks may have been corrected since
+            raise _date_among_ranks(dated[0], saved)
+        people |= {line: people[line]._replace(age=day) for line, day in zip(by_rank, dates, strict=True)}
+        return _ranked_afresh(old, people, len(everybody) - len(people))
     # Somebody may have withdrawn, or be new and have the number of the next younger.
     keys = [(ranks[line], not staying or candidate.name in saved) for line, candidate in people.items()]
     last = max(saved.values(), default=0) + (len(people) - len(staying) if staying else 0)

@@ -116,7 +116,7 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
     """Handle the page for editing the vote's opening time, closing time and time zone; return whether it saved them."""
     desk_election, draft = status.desk_election, status.desk_election.office.draft
     typed = timetable_form.to_fields(draft)
-    if "hours" in status.notes.to_do and status.notes.example:
+    if desk_election.holds_samples("hours"):
         typed = {"zone": typed["zone"], "opens_hour": "09:00", "closes_hour": "17:00"}
     grace = (draft.timetable.grace_ends - draft.timetable.closes) // 60
     count = timetable_form.minutes_after((request.POST or typed).get("closes_hour", ""), grace)

@@ -45,9 +45,10 @@ class FirstRound(Document):
 def follows_first_round(directory: Location, election: Election) -> bool:
     """Tell whether an election is the second round of an earlier one.
 
-    Folders made by older releases lack `first-round.json`, and are recognised by their origin and title.
+    Folders made by older releases lack `first-round.json`, and are recognised by their origin and name.
     """
-    has_title = " ".join(plain_words(election.title)).endswith(("second round", "second tour"))
+    names = (" ".join(plain_words(name)) for name in (election.event, election.title))
+    has_title = any(name.endswith(("second round", "second tour")) for name in names)
     return is_file(directory / FIRST_ROUND_FILE) or (has_title and is_second_round(election))
 
 

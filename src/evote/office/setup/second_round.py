@@ -86,7 +86,7 @@ def plan_second_round(first: Location) -> SecondRound:
     """Compute the second round from the folder of a counted first round, without writing anything.
 
     Every question that left seats vacant is asked again two weeks later, without a quorum or majority requirement and
-    without the candidates who were elected.
+    without the candidates who were elected. Undecided motions go with them, unchanged.
 
     Raises:
         StateError: The first round is not counted (DOC-4), or it left no seat vacant (BOX-21).
@@ -181,20 +181,22 @@ def second_draft(
         further: Whether `sealed` is itself a second round.
     """
     filled, language = fill_seats(sealed, outcomes), sealed.languages[0]
+    if not any(seats.vacant for seats in filled.values()):
+        return None
     to_fill_in = translate(language, Phrase("To be filled in"))
     contests = {
         contest.id: again
         for contest in sealed.contests
-        if (again := _second_round_contest(contest, filled, to_fill_in))
+        if (again := _second_round_contest(contest, outcomes[contest.id], filled, to_fill_in))
     }
-    if not contests:
-        return None
+    # Any other title may be the name of the organisation.
+    names_round = sealed.title == sealed.event or _ROUND_SUFFIX.search(sealed.title)
     changes: dict[str, Any] = {
         "version": 1,  # of every draft; the sealing chooses that of the manifest
         "origin": sealed.origin[:198] + SECOND_ROUND_SUFFIX,
         **{
             name: translate(language, _round_title(getattr(sealed, name), further=further))
-            for name in ("event", "title")
+            for name in (("event", "title") if names_round else ("event",))
         },
         "timetable": {name: _two_weeks_later(time) for name, time in hours or sealed.timetable},
         "publication": sealed.publication.replace(
@@ -218,12 +220,16 @@ def _round_title(title: str, *, further: bool) -> Phrase:
 
 
 def _second_round_contest(
-    contest: AnyContest, filled: Mapping[str, FilledSeats], to_fill_in: str
+    contest: AnyContest, outcome: AnyOutcome, filled: Mapping[str, FilledSeats], to_fill_in: str
 ) -> AnyContest | None:
-    """Return a contest for the second round, reduced to its questions with vacant seats, or None if it has none."""
-    again = [
-        _second_round_question(filled[name], to_fill_in) for name in contest.by_name if filled[name].vacant
-    ]
+    """Return a contest for the second round, reduced to its vacant seats and undecided motions, or None."""
+    again = []
+    for (name, question), result in zip(contest.by_name.items(), outcome.questions, strict=True):
+        if filled[name].vacant:
+            again.append(_second_round_question(filled[name], to_fill_in))
+        elif not question.seats and (outcome.withheld or not result.quorum):
+            # Only the organisation's own rules can lower a motion's quorum or majority.
+            again.append(question.replace(drawing=()))
     if isinstance(contest, Contest):
         return contest.with_question(again[0]).replace(seats=again[0].seats) if again else None
     return contest.replace(questions=again) if again else None

@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a second round keeps of the first: kind, organisation, undecided motions and dates of birth."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from desk import works_council
+from desk.test_hosted_election import SUBMIT
+from support.desk_client import laptop
+from support.hosted_desk import CLOSES, HOURS, OPENS, Site, hosting
+
+MEMBERS = "Licence;Nom;Mail\n" + "".join(
+    f"{number};M{number};m{number}@example.org\n" for number in range(1, 31)
+)
+BALLOT = {
+    "b0-0-title": "Comptes ?",
+    "b0-0-majority": "2/3",
+    "b0-1-title": "Comité",
+    "b0-1-lines": "Ada Roy ; 1/1/1960\nBo Duc ; 1/1/1980",
+    "b0-1-tie": "oldest-candidate",
+    "b0-1-seats": 1,
+}
+
+
+def hold_meeting(site: Site, small: str, ballot: dict[str, object]) -> None:
+    """One member of thirty votes."""
+    site.desk.begin("association", "Club").save(ballot).save(HOURS).read(MEMBERS.encode())
+    site.desk.save({"key_holder": "server"}).fill(small=small, invite=False).press(SUBMIT)
+    assert not site.desk.alert
+    site.tick()
+    site.move_to(OPENS)
+    site.cast({"1": "comptes=yes comite=ada-roy"})
+    site.move_to(CLOSES)
+
+
+def test_second_round_keeps_kind_and_organisation_and_ranks_a_newcomer_by_date(stage) -> None:
+    with laptop(stage("council")) as at:
+        at.go(works_council.PAGE).press("Prepare the second round")
+        assert (at.office.draft.event, at.office.draft.title) == ("CSE 2027, second round", "Ateliers")
+        at.read(b"Scrutin;Liste;Nom;Naissance\nFull members;Libres;Di Val;1/1/1950\n").save()
+        ranks = {one.name: one.age_rank for option in at.office.draft.options for one in option.candidates}
+        assert ranks == {"Cy Lys": 2, "Di Val": 1, "Eva Nez": 1}
+        assert at.save().path.endswith("/review/")
+        assert "Proxies" not in at.text
+
+
+@pytest.mark.e2e
+def test_withheld_motion_is_asked_again_and_dates_go_with_the_second_seal(tmp_path: Path) -> None:
+    with hosting(tmp_path) as site:
+        hold_meeting(site, "withhold", BALLOT)
+        desk = site.return_at(CLOSES)
+        assert ("left unopened" in desk.text, "stay secret" in desk.text) == (True, False)
+        motion = desk.office.draft.contests[0].questions[0]
+        assert "Undecided questions are asked again" in desk.press("Prepare the second round").text
+        assert desk.office.draft.contests[0].questions[0] == motion
+        desk.save().save().press(SUBMIT)
+        assert len(list(tmp_path.rglob("birth-dates.json"))) == 2
+        site.tick()
+        assert list(tmp_path.rglob("birth-dates.json")) == []
+
+
+@pytest.mark.e2e
+def test_dates_of_birth_go_when_the_result_leaves_no_seat_vacant(tmp_path: Path) -> None:
+    with hosting(tmp_path) as site:
+        hold_meeting(site, "publish", BALLOT)
+        assert list(tmp_path.rglob("birth-dates.json")) == []
