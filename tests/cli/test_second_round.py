@@ -251,7 +251,7 @@ def test_second_round_fills_contest_without_candidates_and_no_further_round_is_s
     said = run("new", tmp_path / "third", "--second-round", second.folder).output
     assert ("the law provides no further round" in said, "stand again" in said) == (True, False)
     assert "Next: evote lists import" in said
-    assert Office(tmp_path / "third").draft.event.endswith("économique, tour supplémentaire")
+    assert Office(tmp_path / "third").draft.event.endswith("juin 2024, tour supplémentaire")
 
 
 def test_vote_command_explains_invalid_strike_outs_and_unknown_contest(rounds: Path, tmp_path: Path) -> None:

@@ -36,7 +36,7 @@ def test_voting_options_are_kept() -> None:
 
 
 def test_motion_without_quorum_goes_with_the_vacant_seats_and_a_decided_one_does_not() -> None:
-    decided, motion = Question.yes_or_no("Accounts"), Question.yes_or_no("Statutes")
+    decided, motion = Question.of_motion("Accounts"), Question.of_motion("Statutes")
     motion = motion.replace(result=motion.result.replace(quorum=motion.result.majority))
     asked = second((decided, votes(2, 3)), (motion, votes(5, 0)), BOARD).contests[0].questions
     assert ([one.title for one in asked], asked[0].result) == (["Statutes", "Board"], motion.result)
