@@ -37,20 +37,22 @@ class Letter:
     Attributes:
         link: Their personal link, printed as a QR code.
         password: Typed in place of the sign-in code, by a voter whom no such code can reach.
-        number: Their number, only if they cannot know it because the desk assigned it.
         address: Their postal address, on several lines.
         last_step: Replaces the instruction to vote, for a voter who cannot.
         number_label: What their number is called, in a vote that has no name for it.
+        asks_number: Whether they sign in with that number.
+        link_signs_in: Whether the QR code is enough. The other steps are then for a voter who cannot scan it.
     """
 
     name: str
     identifier: str = field(repr=False)
     link: str = field(repr=False)
     password: str = field(default="", repr=False)
-    number: str = ""
     address: str = field(default="", repr=False)
     last_step: str = ""
     number_label: str = ""
+    asks_number: bool = True
+    link_signs_in: bool = False
 
 
 def letters_pdf(
@@ -125,11 +127,12 @@ def _page(letter: Letter, url: str, number_name: str) -> dict[str, object]:
 
 def _steps(letter: Letter, url: str, number_name: str) -> list[tuple[str, str]]:
     """Return each instruction, with the value to type, if any."""
-    number = (
-        _("In the field “%(name)s”, enter:")
-        if letter.number
-        else _("Fill in the field “%(name)s”. This number is not in this letter: have it ready.")
-    )
+    number = _("Fill in the field “%(name)s”. This number is not in this letter: have it ready.")
+    start = _("Scan the QR code, or open this address to sign in:")
+    if letter.link_signs_in:
+        start = _("Scan the QR code, press “%(button)s” and go to the last step. Or open this address:") % {
+            "button": _("Continue to the vote")
+        }
     code = (
         _("Press “%(button)s”. You will receive nothing: enter this password as your sign-in code:")
         if letter.password
@@ -139,9 +142,9 @@ def _steps(letter: Letter, url: str, number_name: str) -> list[tuple[str, str]]:
     )
     vote = _("Make your choice and confirm it. Wait until the site says that your vote is recorded.")
     return [
-        (_("Scan the QR code, or open this address to sign in:"), url),
+        (start, url),
         (_("Enter your voter ID, unless it is already filled in:"), _one_line(letter.identifier)),
-        (number % {"name": number_name}, _one_line(letter.number)),
+        *([(number % {"name": number_name}, "")] if letter.asks_number else []),
         (code % {"button": _("Send me a sign-in code")}, _one_line(letter.password)),
         (_one_line(letter.last_step) or vote, ""),
     ]

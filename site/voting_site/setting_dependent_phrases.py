@@ -22,6 +22,11 @@ def support_contact() -> str:
     return _("the help desk") if site_settings.current().support_phone else _("the organiser")
 
 
+def link_warning() -> str:
+    """Return what every message says beside a link that signs in. A reply would quote the link."""
+    return _("Whoever has this link can sign in as you. Do not forward it, or quote it in a reply.")
+
+
 def provider_name() -> str:
     """Return the configured display name of the OpenID provider, or its host name if no name is configured."""
     return str(settings.OPENID_NAME or urlsplit(settings.OPENID).hostname)

@@ -126,7 +126,7 @@ def vote_in_a_browser(page: Page, server: NewServer, voter: str, *choices: str) 
     person.click("Send me a sign-in code")
     person.write("Sign-in code", sign_in_code(server, voter))
     person.click("Sign in")
-    person.heading("Hello")
+    person.list_ballots()
     links = person.page.locator("main a[href*='/scrutins/']").evaluate_all("all => all.map(one => one.href)")
     for ballot in dict.fromkeys(links):
         person.page.goto(ballot)

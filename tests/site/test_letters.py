@@ -20,7 +20,9 @@ from voting_site.votes import Vote, using_vote
 ADA = Letter(
     "Ada Roy", "ABCD234567", "https://vote.example/e/cse/#ABCD234567", address="3 rue Haute\n69001 Lyon"
 )
-BO = Letter("Bo Duc", "WXYZ234567", "https://vote.example/e/cse/#WXYZ234567", "1111 2222 3333 4444", "1002")
+BO = Letter(
+    "Bo Duc", "WXYZ234567", "https://vote.example/e/cse/#WXYZ234567", "1111 2222 3333 4444", asks_number=False
+)
 VOTE = Vote("cse", number_name="Matricule | Staff number", organiser="Ateliers Tilleul")
 MARKUP = '#panic("x") *b* <b> $x$ ] \\ {{ 7 }} %(name)s // @a'
 
@@ -62,7 +64,7 @@ def test_each_page_has_one_voters_secrets_outside_the_window() -> None:
         "“Staff number”. This",
     ):
         assert part in ada
-    for part in (BO.identifier, BO.password, "password", "“Staff number”, enter: 1002"):
+    for part in (BO.identifier, BO.password, "password"):
         assert part in bo
         assert part not in ada
 
@@ -84,7 +86,7 @@ def test_long_values_are_printed_whole_in_their_place(text: str) -> None:
 
 
 def test_markup_stays_text() -> None:
-    letter = Letter(f"Ada\n{MARKUP}\0", MARKUP, ADA.link, MARKUP, MARKUP, MARKUP)
+    letter = Letter(f"Ada\n{MARKUP}\0", MARKUP, ADA.link, MARKUP, MARKUP, number_label=MARKUP)
     with printed(letter, event=MARKUP, text=f"= Title\r\n- {MARKUP}") as document:
         (text,) = map(words, document)
     assert text.replace(" ", "").count(MARKUP.replace(" ", "")) == 7

@@ -295,7 +295,7 @@ def vote(
     voter.click("Send me a sign-in code")
     voter.write("Sign-in code", code())
     voter.click("Sign in")
-    voter.heading("Hello")
+    voter.list_ballots()
     ballots = voter.page.locator("main a[href*='/scrutins/']").evaluate_all("all => all.map(one => one.href)")
     assert ballots
     for ballot in dict.fromkeys(ballots):

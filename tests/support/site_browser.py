@@ -384,6 +384,15 @@ class Person:
         """Sign in with identifier, professional number and one-time code."""
         self.write("Sign-in code", self.ask_for_code(identifier))
         self.click("Sign in")
+        self.list_ballots()
+
+    def list_ballots(self) -> None:
+        """Wait until the sign-in is over. From an only ballot, which it opens at once, go to the list."""
+        self.page.wait_for_url(re.compile("/scrutins/"), wait_until="domcontentloaded")
+        vote, _, ballot = self.page.url.partition("/scrutins/")
+        if ballot:
+            self.page.wait_for_load_state()
+            self.page.goto(f"{vote}/scrutins/")
         self.heading("Hello")
 
     def ask_for_code(self, identifier: str = "") -> str:
@@ -406,7 +415,7 @@ class Person:
         self.show_identity()
         self.write("Ordre registration number", self.identity["number"])
         self.click("Sign in")
-        self.heading("Hello")
+        self.list_ballots()
 
     def show_identity(self) -> None:
         """Go to the OpenID provider, and come back."""

@@ -29,6 +29,8 @@ class Account(models.Model):
         is_landline: Whether `phone` cannot receive text messages.
         letter_made: When a letter with the present identifier was first made.
         imported: After a correction, the email, phone and identifier that the imported table has.
+        link_digest: The SHA-256 of the secret in the link that signs them in; empty until one is issued.
+        link_version: Grows with every revocation, so that a former link never comes back.
     """
 
     user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE)
@@ -43,6 +45,8 @@ class Account(models.Model):
     postal_address = models.TextField(blank=True, default="")
     letter_made = models.DateTimeField(null=True, blank=True)
     imported = models.JSONField(default=dict, blank=True)
+    link_digest = models.CharField(max_length=64, blank=True, default="", db_index=True)
+    link_version = models.PositiveIntegerField(default=0)
     passkeys: models.Manager[Passkey]
 
     class Meta:
@@ -134,6 +138,12 @@ def sign_out_everywhere(user: AbstractBaseUser) -> None:
     user.save(update_fields=["password"])
     SignInCode.objects.filter(account__user=user).delete()
     Passkey.objects.filter(account__user=user).delete()
+
+
+def revoke_link(account: Account) -> None:
+    """Make the link that signs a voter in useless for good. Their next invitation has another."""
+    Account.objects.filter(pk=account.pk).update(link_digest="", link_version=models.F("link_version") + 1)
+    account.refresh_from_db(fields=["link_digest", "link_version"])
 
 
 class Passkey(models.Model):

@@ -122,7 +122,7 @@ class ChannelCounts:
     Attributes:
         unusable_phones: Landlines; or on a site without text messages the phones of those who have no email.
         single: Those who get their identifier and their sign-in code the same way.
-        gives_number: Whether invitations also hold the voter's number.
+        gives_number: Whether the desk assigned the voters' numbers, which nobody is then asked for.
     """
 
     both: int

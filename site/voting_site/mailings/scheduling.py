@@ -23,6 +23,7 @@ from voting_site.outbox import queue
 from voting_site.outbox.content import Content
 from voting_site.outbox.models import Mailing, Message, Priority, State
 from voting_site.page_context import overall_status, vote_status_of
+from voting_site.sign_in.requirements import signs_in_by_link
 from voting_site.suspended_contests import resumed_at
 from voting_site.time_formatting import from_timestamp
 from voting_site.votes import current_vote, using_vote, vote_with_key
@@ -101,8 +102,9 @@ def start_due_mailings() -> None:
 
 def _queue_invitations(mailing: Mailing) -> None:
     sealed = served_elections()[0].public.manifest
-    # An invitation also says whether a voting code is needed.
+    # An invitation also says whether a voting code is needed, and how to sign in.
     hours = f"{sealed.timetable.opens} {sealed.timetable.closes}" + " codes" * bool(sealed.issuer)
+    hours += " link" * signs_in_by_link()
     if hours != mailing.hours:
         with transaction.atomic():
             control.lock_mailings()

@@ -6,7 +6,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager
 from typing import Final, NamedTuple
-from urllib.parse import quote
 
 from django.conf import settings
 from django.contrib.auth.models import User
@@ -25,7 +24,10 @@ from voting_site.outbox.content import Route
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import Mailing
 from voting_site.page_context import has_voting_codes, overall_phase, topics_of
+from voting_site.setting_dependent_phrases import link_warning
 from voting_site.sign_in.codes import letter_password
+from voting_site.sign_in.links import example_link, issue_link, issued_link
+from voting_site.sign_in.requirements import signs_in_by_link
 from voting_site.time_formatting import from_timestamp, in_language
 from voting_site.votes import current_vote
 
@@ -46,11 +48,6 @@ def example_account(email: str = "voter@example.org", phone: str = "+33600000000
     )
 
 
-def personal_link(account: Account) -> str:
-    """Return the sign-in page with the identifier after `#`, where no server or proxy logs it."""
-    return f"{current_vote().url}sign-in/#id={quote(account.identifier or '', safe='')}"
-
-
 def routes_for(mailing: Mailing, account: Account, *, is_personal: bool = True) -> list[Route]:
     """Return a mailing's email to a voter, then its text message, as far as the voter can get them.
 
@@ -58,16 +55,18 @@ def routes_for(mailing: Mailing, account: Account, *, is_personal: bool = True) 
     """
     letterhead, elections = Letterhead.current(), [served.manifest for served in served_elections()]
     with in_its_language(mailing):
-        link = personal_link(account) if is_personal else current_vote().url
         if mailing.kind == Mailing.Kind.INVITATION:
             hours = _lines(current_hours(), _proxies_given(account))
-            wording = _invitation(mailing, account, elections, hours, link)
+            wording = _invitation(
+                mailing, account, elections, hours, issue_link(account), by_link=signs_in_by_link()
+            )
         elif mailing.kind == Mailing.Kind.RESULTS:
             text = _("The results of the vote are published: %(link)s") % {
                 "link": f"{current_vote().url}results/"
             }
             wording = _Wording(_("Results: %(event)s") % {"event": letterhead.event}, [text], text)
         else:
+            link = issued_link(account) if is_personal else current_vote().url
             wording = _reminder(mailing, account, elections, link)
         return _routes(mailing, account, letterhead, wording)
 
@@ -77,7 +76,9 @@ def invitation_preview(invitation: Mailing, draft: Election) -> Route:
     account, timetable = example_account(), draft.timetable
     with in_its_language(invitation):
         hours = planned_hours(from_timestamp(timetable.opens), from_timestamp(timetable.closes))
-        wording = _invitation(invitation, account, [draft], hours, personal_link(account))
+        by_link = draft.sign_in == "link"
+        link = example_link(account, signs_in=by_link)
+        wording = _invitation(invitation, account, [draft], hours, link, by_link=by_link)
         return _routes(invitation, account, Letterhead.of(draft), wording)[0]
 
 
@@ -102,6 +103,8 @@ def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election],
         subject = _("Voting has resumed: %(event)s")
         hours = _lines(_("Voting has resumed after a suspension."), hours)
     subject %= {"event": elections[0].event}
+    if signs_in_by_link() and link != current_vote().url:
+        link = _lines(link, link_warning())
     if given := _proxies_given(account):
         return _Wording(subject, [hours, given, link], _lines(hours, given, link))
     held = _lines(
@@ -120,13 +123,13 @@ def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election],
 
 
 def _invitation(
-    mailing: Mailing, account: Account, elections: Sequence[Election], hours: str, link: str
+    mailing: Mailing, account: Account, elections: Sequence[Election], hours: str, link: str, *, by_link: bool
 ) -> _Wording:
-    field = {
-        "name": in_language(current_vote().number_name) or number_label_of(account),
-        "number": voter_id(account.user),
+    identifier = _("Your voter ID is %(identifier)s.") % {"identifier": account.identifier}
+    number = _("To sign in, you will also need to fill in the field “%(name)s”.") % {
+        "name": in_language(current_vote().number_name) or number_label_of(account)
     }
-    number = _("%(name)s: %(number)s") % field if mailing.gives_number else ""
+    warning = link_warning() if by_link else ""
     update = _("The election has changed: check its hours. This message replaces any earlier one.")
     link, code = _("Your personal link: %(link)s") % {"link": link}, _voting_code_notice(elections)
     paragraphs = [
@@ -134,12 +137,12 @@ def _invitation(
         _topics(elections),
         hours,
         link,
-        _("Your voter ID is %(identifier)s.") % {"identifier": account.identifier},
-        number or _("To sign in, you will also need to fill in the field “%(name)s”.") % field,
+        warning or identifier,
+        "" if by_link or mailing.gives_number else number,
         code,
     ]
     subject = _("Vote: %(event)s") % {"event": elections[0].event}
-    return _Wording(subject, paragraphs, _lines(hours, link, number, code))
+    return _Wording(subject, paragraphs, _lines(hours, link, warning, code))
 
 
 def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
@@ -151,15 +154,13 @@ def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
             Letter(
                 account.user.get_full_name(),
                 account.identifier or "",
-                personal_link(account),
+                issue_link(account),
                 letter_password(account),
-                # With the password beside it, the letter alone would be enough to vote.
-                voter_id(account.user)
-                if invitation.gives_number and not account.is_reached_by_letter
-                else "",
                 account.postal_address,
                 over or _proxies_given(account),
                 number_label_of(account),
+                asks_number=not invitation.gives_number,
+                link_signs_in=signs_in_by_link(),
             )
             for account in accounts
         ]

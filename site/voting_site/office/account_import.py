@@ -9,7 +9,7 @@ from typing import Any
 from django.contrib.auth.models import User
 from django.db import transaction
 
-from voting_site.accounts.models import Account, sign_out_everywhere
+from voting_site.accounts.models import Account, revoke_link, sign_out_everywhere
 from voting_site.accounts.voter_usernames import username_of, voter_id, voter_users
 from voting_site.mailings.control import invite_newcomers
 from voting_site.models import HelpDeskAction
@@ -100,6 +100,7 @@ def _update_account(user: User, fields: Fields, *, is_logged: bool) -> None:
         del values["needs_ordre_number"]  # what the voter's invitation says stays true
     account, _ = Account.objects.update_or_create(user=user, defaults=values)
     if any(fields[name] != before[name] for name in ("identifier", "email", "phone")):
+        revoke_link(account)
         Message.objects.filter(account=account).delete()
         Account.objects.filter(pk=account.pk).update(letter_made=None)
         if is_logged:

@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from django.db import transaction
 
-from voting_site.accounts.models import Account, sign_out_everywhere
+from voting_site.accounts.models import Account, revoke_link, sign_out_everywhere
 from voting_site.outbox.models import Message
 from voting_site.providers.texts import can_receive_texts
 from voting_site.votes import current_vote
@@ -40,7 +40,7 @@ def is_landline(phone: str) -> bool:
 
 @transaction.atomic
 def correct(account: Account, contacts: Mapping[str, str]) -> None:
-    """Change a voter's contact details. Their identifier changes too, since it may have reached somebody else."""
+    """Change a voter's contact details. Their identifier and link change too: somebody else may have them."""
     account.imported = as_imported(account)
     values = contacts_of(account) | dict(contacts)
     account.user.email, account.phone, account.postal_address = (values[name] for name in CONTACT_FIELDS)
@@ -48,6 +48,7 @@ def correct(account: Account, contacts: Mapping[str, str]) -> None:
     account.is_landline = is_landline(account.phone)
     account.save()
     account.user.save(update_fields=["email"])
+    revoke_link(account)
     sign_out_everywhere(account.user)
     Message.objects.filter(account=account).delete()
 

@@ -22,7 +22,7 @@ from voting_site.accounts.models import accounts_with, active_accounts, getting_
 from voting_site.accounts.voter_usernames import username_of
 from voting_site.downloads import download
 from voting_site.form_validation import FormError
-from voting_site.mailings import control, reach
+from voting_site.mailings import reach
 from voting_site.office import voter_letters, voter_page
 from voting_site.office.officer_sign_in import help_desk_or_organiser
 from voting_site.office.voter_corrections_upload import correct_from_upload
@@ -77,7 +77,6 @@ def voters(request: HttpRequest) -> HttpResponse:
         "counts": reach.channel_counts(),
         "code_reports": _code_reports(),
         "reads_bounces": reads_bounces(),
-        "gives_number": control.invitation().gives_number,
         "problems": list(outbox.problems()),
         "is_organiser": is_organiser,
         "shown": str(timezone.now().timestamp()),

@@ -27,6 +27,7 @@ from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import Mailing, Message, Priority, State
 from voting_site.page_context import overall_phase
 from voting_site.setting_dependent_phrases import support_contact
+from voting_site.sign_in.requirements import signs_in_by_link
 from voting_site.votes import current_vote
 
 _Kind = HelpDeskAction.Kind
@@ -78,7 +79,6 @@ def show(request: HttpRequest, key: int, **context: Any) -> HttpResponse:
         "version": _version(account),
         "helped": HelpDeskAction.objects.filter(account=account).select_related("officer")[:20],
         "next": others.filter(pk__gt=key).first() or others.first(),
-        "gives_number": control.invitation().gives_number,
         "problems": list(outbox.problems()),
     }
     return render(request, "office/voter.html", context)
@@ -110,7 +110,7 @@ def _resend(request: HttpRequest, account: Account) -> str:
             return str(latest.state)
         entry = log_action(request, _Kind.REQUESTED, account=account)
         reference = individual.invite_again(account)
-        messaging.warn_of_resending(account)
+        messaging.warn_of_resending(account, is_link=signs_in_by_link())
     if (state := queue.wait_for(reference, messaging.PAGE_WAIT_SECONDS)) in (State.SENT, State.DELIVERED):
         HelpDeskAction.objects.filter(pk=entry.pk).update(deed=_Kind.SENT)
     return state
@@ -140,7 +140,13 @@ def apply_correction(request: HttpRequest, account: Account, form: CorrectionFor
         text = _(
             "Your contact details or your voter ID for the vote have been replaced. If you did not expect this, "
             "contact %(assistance)s now."
-        ) % {"assistance": support_contact()}
+        )
+        if signs_in_by_link():
+            text = _(
+                "Your personal link for the vote has been replaced. If you did not expect this, "
+                "contact %(assistance)s now."
+            )
+        text %= {"assistance": support_contact()}
         for route in Letterhead.current().routes(account, _("Your voting account has changed"), text):
             if not (earlier and earlier.state == State.BOUNCED and earlier.channel == route.channel):
                 queue.enqueue([route], Priority.REQUESTED)

@@ -19,7 +19,7 @@ from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.mail import MailConnection
 from voting_site.outbox.models import Priority, State, new_reference
 from voting_site.providers.outcomes import DeliveryError
-from voting_site.setting_dependent_phrases import support_contact
+from voting_site.setting_dependent_phrases import link_warning, support_contact
 
 ALERT_WAIT_SECONDS: Final = 45
 PAGE_WAIT_SECONDS: Final = 5
@@ -65,19 +65,30 @@ def send_notice(account: Account, topic: str, text: str, *, phone_first: bool = 
         queue.enqueue(routes[::-1] if phone_first else routes, Priority.NOTICE)
 
 
-def send_identifier(account: Account | None, limit_key: str) -> None:
-    """Queue a voter's identifier by email and a warning by SMS; with no email address, the identifier by SMS."""
+def send_identifier(account: Account | None, limit_key: str, link: str = "") -> None:
+    """Queue a voter's identifier, or a `link` that signs in, by email with a warning by SMS; or else by SMS."""
     letterhead, routes = Letterhead.current(), []
     if account:
-        text = _("Your voter ID is %(identifier)s.") % {"identifier": account.identifier}
-        routes = letterhead.routes(account, _("Your voter ID"), text)[:1]
+        topic, text = (
+            _("Your voter ID"),
+            _("Your voter ID is %(identifier)s.") % {"identifier": account.identifier},
+        )
+        if link:
+            topic, text = _("Your personal link"), f"{link}\n\n{link_warning()}"
+        if account.user.email and (name := account.user.get_full_name()):  # two voters may share a mailbox
+            text = _("For %(name)s") % {"name": name} + f"\n\n{text}"
+        routes = letterhead.routes(account, topic, text)[:1]
     queue.enqueue(routes, Priority.REQUESTED, limit_key=limit_key)
-    warn_of_resending(account)
+    warn_of_resending(account, is_link=bool(link))
 
 
-def warn_of_resending(account: Account | None) -> None:
-    """Tell a voter by SMS that their identifier is emailed again, in case somebody else reads their mailbox."""
+def warn_of_resending(account: Account | None, *, is_link: bool = False) -> None:
+    """Tell a voter by SMS that their identifier or link is emailed again, in case somebody else reads their mailbox."""
     text = _("Your voter ID is being emailed to you. If you did not ask for it, contact %(assistance)s.")
+    if is_link:
+        text = _(
+            "Your personal link is being emailed to you. If you did not ask for it, contact %(assistance)s."
+        )
     letterhead, routes = Letterhead.current(), []
     if account and account.user.email:
         routes = letterhead.by_text(account, text % {"assistance": support_contact()})

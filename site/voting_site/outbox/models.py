@@ -59,7 +59,7 @@ class Mailing(models.Model):
         includes_givers: Whether a reminder also goes to givers of a proxy, as those of earlier releases were to.
         hours: The opening and closing that invitations gave. If they change, everybody is invited again.
         is_update: Whether that has happened.
-        gives_number: Whether the desk assigned the voters' numbers, so that they must be told.
+        gives_number: Whether the desk assigned the voters' numbers, which nobody is then asked for.
         cursor: How far a reminder or an announcement has been put into the outbox.
         addressed: How many voters a reminder or an announcement has concerned so far, reachable or not.
         unconfirmed: For how many of them the provider did not say that it accepted the message.

@@ -25,7 +25,7 @@ DEADLINE_SECONDS = 45.0
 """After this, the waiting page stands in for a page. A proxy would give up with an error after a minute."""
 QUEUE_FILE: Final = "private/queue.lock"
 _MAX_FORM_BYTES: Final = 8 << 10
-_SIGN_IN_PATHS: Final = ("/sign-in/", "/recover/")
+_SIGN_IN_PATHS: Final = ("/sign-in/", "/sign-in/link/", "/recover/")
 _PUBLIC_PATHS: Final = ("/", "/lists/", "/results/")
 _EXEMPT_PATHS: Final = ("/static/", "/published/", "/trustee/", "/office/", "/bureau/", "/help-desk/")
 """Downloads, and the work of officers and trustees, which may take long and is not safe to repeat."""

@@ -26,7 +26,7 @@ from voting_site.pages.proxies import proxy_notices
 from voting_site.pages.visited_ballot_pages import mark_opened, opened_urls
 from voting_site.question_text import subject_of
 from voting_site.sign_in.ballot_status_after_sign_out import delete_summary_cookie
-from voting_site.sign_in.views import SIGN_OUT_REASONS, signed_out_url
+from voting_site.sign_in.views import JUST_SIGNED_IN_KEY, SIGN_OUT_REASONS, signed_out_url
 from voting_site.support import support_for
 from voting_site.time_formatting import language
 
@@ -45,7 +45,7 @@ def home(request: HttpRequest) -> HttpResponse:
 @require_GET
 @login_required
 def dashboard(request: HttpRequest) -> HttpResponse:
-    """Show the signed-in voter's contests and whether they have voted in each."""
+    """Show the signed-in voter's contests and whether they have voted in each; after a sign-in, their only ballot."""
     own = voter_contests(request)
     context = {
         "done": sum(voter_contest.state == "voted" for voter_contest in own),
@@ -54,7 +54,9 @@ def dashboard(request: HttpRequest) -> HttpResponse:
         "without_candidates": list(_without_candidates(request)),
         "proxies": list(proxy_notices(request)),
     }
-    response = render(request, "dashboard.html", context)
+    has_more_to_say = len(own) != 1 or not own[0].open or context["without_candidates"] or context["proxies"]
+    is_skipped = request.session.pop(JUST_SIGNED_IN_KEY, False) and not (has_more_to_say or own[0].holder)
+    response = redirect(own[0].url) if is_skipped else render(request, "dashboard.html", context)
     delete_summary_cookie(response)  # every sign-in leads here
     return response
 
@@ -91,6 +93,7 @@ def vote(request: HttpRequest, election: str, contest: str, proxy: str = "") -> 
         "place": voter_contest.storage_name,
         "key": voter_contest.storage_secret("key"),
         "last": is_last,
+        "audit": voter_contest.served.manifest.ballot_audit is not False,
         "needsCode": issuer is not None,
         "draftKey": _session_key(request, voter_contest.url),  # for a choice, while the language changes
         "credentialKey": _session_key(request, f"credential of {issuer}"),

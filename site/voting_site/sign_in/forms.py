@@ -19,6 +19,7 @@ from voting_site.accounts.identifier_normalisation import (
 from voting_site.accounts.models import known_kinds, read_number, vote_accounts
 from voting_site.accounts.number_labels import number_label
 from voting_site.sign_in.codes import LONG_DIGITS, SHORT_DIGITS
+from voting_site.sign_in.requirements import asks_number
 from voting_site.time_formatting import in_language
 from voting_site.votes import current_vote
 
@@ -82,6 +83,19 @@ class NumberForm(forms.Form):
         return gettext("This is not the kind of number described above. Check how many digits it has.")
 
 
+class AddressForm(forms.Form):
+    """Asks a voter who has lost their invitation for the address that it was sent to."""
+
+    email = forms.EmailField(
+        label=_("Email address"),
+        max_length=254,
+        error_messages=dict.fromkeys(
+            ("required", "invalid", "max_length"), _("Type one email address, such as name@example.org.")
+        ),
+        widget=forms.EmailInput(NO_AUTOCOMPLETE),
+    )
+
+
 class SignInForm(NumberForm):
     """The first step of signing in: voter identifier and professional number."""
 
@@ -93,6 +107,11 @@ class SignInForm(NumberForm):
         widget=forms.TextInput({**NO_AUTOCOMPLETE, "autocapitalize": "characters", "autocorrect": "off"}),
     )
     field_order = ("identifier", "number")
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if not asks_number():
+            del self.fields["number"]
 
     def clean_identifier(self) -> str:
         """Return the sign-in identifier that the voter typed, in capitals and without spaces or hyphens."""

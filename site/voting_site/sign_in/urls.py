@@ -10,6 +10,7 @@ from voting_site.sign_in import openid, passkeys, views
 urlpatterns = [
     path("sign-in/", views.sign_in, name="sign-in"),
     path("sign-in/code/", views.enter_code, name="code"),
+    path("sign-in/link/", views.redeem_link, name="sign-in-link"),
     path("sign-in/openid/", openid.begin, name="openid"),
     path("sign-in/openid/back/", openid.callback, name="openid-back"),
     path("sign-in/openid/number/", views.enter_number, name="openid-number"),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Views for signing in (identifier, professional number, one-time code), signing out and identifier recovery.
+"""Views for signing in (identifier, number and one-time code, or a link), signing out and identifier recovery.
 
 Responses and their timing do not reveal whether an account exists (A54). Only someone who typed both values correctly
 learns that no code could be sent, or that the help desk blocked the account.
@@ -17,6 +17,7 @@ from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
+from django.views.decorators.debug import sensitive_post_parameters
 from django.views.decorators.http import require_GET, require_http_methods, require_POST
 
 from voting_site.accounts.contact_validation import masked_phone
@@ -24,6 +25,7 @@ from voting_site.accounts.models import (
     Account,
     SignInCode,
     accounts_with,
+    active_accounts,
     sends_texts,
     sign_out_everywhere,
     signing_in_with,
@@ -42,13 +44,17 @@ from voting_site.page_context import has_voting_codes, messages_go_to_desk
 from voting_site.setting_dependent_phrases import support_contact
 from voting_site.sign_in.ballot_status_after_sign_out import voter_leaving, with_ballot_summary
 from voting_site.sign_in.codes import is_code_queued, new_code, use_code, valid_codes
-from voting_site.sign_in.forms import CodeForm, NumberForm, SignInForm
+from voting_site.sign_in.forms import AddressForm, CodeForm, NumberForm, SignInForm
+from voting_site.sign_in.links import account_with_secret, issue_link
+from voting_site.sign_in.requirements import asks_number, signs_in_by_link
 from voting_site.votes import current_vote
 
 LOGOUT_URL_KEY = "leave"
 """Session key of the URL that signs the browser out of the OpenID provider."""
 PROVEN_IDENTITY_KEY = "proven"
 """Session key of the account field and value that an OpenID provider or a passkey has vouched for."""
+JUST_SIGNED_IN_KEY = "new"
+"""Session key that is set from a sign-in until the page that follows it."""
 SIGN_OUT_REASONS = ("signed-out", "idle", "everywhere", "here")
 
 
@@ -58,8 +64,9 @@ def sign_in(request: HttpRequest) -> HttpResponse:
     form = SignInForm(request.POST or None)
     if request.method == "POST" and form.is_valid():
         sign_out_previous_user(request)
-        identifier, number = form.cleaned_data["identifier"], form.cleaned_data["number"]
-        account = signing_in_with(number).filter(identifier=identifier).first()
+        identifier, number = form.cleaned_data["identifier"], form.cleaned_data.get("number", "")
+        accounts = signing_in_with(number) if "number" in form.fields else active_accounts()
+        account = accounts.filter(identifier=identifier).first()
         if account and not account.user.is_active:
             return render(request, "accounts/blocked.html")
         if is_code_queued(request, account):
@@ -69,6 +76,17 @@ def sign_in(request: HttpRequest) -> HttpResponse:
         send_code(code, typed, limit_key)
         return redirect("code")
     return render(request, "accounts/sign-in.html", {"form": form})
+
+
+@sensitive_post_parameters()
+@require_http_methods(["GET", "POST"])
+def redeem_link(request: HttpRequest) -> HttpResponse:
+    """Show the button that sends a personal link's secret, and sign its voter in. Opening the link does nothing."""
+    if not signs_in_by_link():
+        return redirect("sign-in")
+    if account := account_with_secret(request.POST.get("key", "")):
+        return complete_sign_in(request, account, mailed=bool(account.user.email))
+    return render(request, "accounts/link.html", {"is_refused": request.method == "POST"})
 
 
 @require_http_methods(["GET", "POST"])
@@ -100,6 +118,7 @@ def _code_news(last: SignInCode | None) -> dict[str, object]:
     minutes = code_wait_minutes()
     return {
         "last": last,
+        "asks_number": asks_number(),
         "sends_texts": sends_texts(),
         "wait": minutes and duration(minutes),
         "assistance": support_contact(),
@@ -108,7 +127,14 @@ def _code_news(last: SignInCode | None) -> dict[str, object]:
 
 
 def accept_identity(request: HttpRequest, field: str, value: str) -> HttpResponse:
-    """Store in the session the identity that OpenID or a passkey proved, then ask for the professional number."""
+    """Take the identity that OpenID or a passkey proved, then ask for the voter's number if they have one."""
+    if not asks_number():
+        account = active_accounts().filter(**{field: value}).first() if value else None
+        return (
+            complete_sign_in(request, account)
+            if account
+            else redirect(reverse("sign-in") + "?failed=unmatched")
+        )
     request.session.cycle_key()
     request.session[PROVEN_IDENTITY_KEY] = [field, value]
     return redirect("openid-number")
@@ -136,7 +162,7 @@ def enter_number(request: HttpRequest) -> HttpResponse:
 def complete_sign_in(request: HttpRequest, account: Account, *, mailed: bool = False) -> HttpResponse:
     """Sign a voter in with a fresh session, and notify them in case it was somebody else.
 
-    If the code went by email, the notice goes to the phone first, since an intruder may be reading the mailbox.
+    If the code or link went by email, the notice goes to the phone first, since an intruder may be reading the mailbox.
     """
     if not account.user.is_active:
         return render(request, "accounts/blocked.html")
@@ -144,6 +170,7 @@ def complete_sign_in(request: HttpRequest, account: Account, *, mailed: bool = F
     logout_url = request.session.get(LOGOUT_URL_KEY)
     request.session = type(request.session)()  # carry nothing else over from the anonymous session
     login(request, account.user, backend="django.contrib.auth.backends.ModelBackend")
+    request.session[JUST_SIGNED_IN_KEY] = True
     if logout_url:
         request.session[LOGOUT_URL_KEY] = logout_url
     send_notice(
@@ -167,19 +194,28 @@ def sign_out_previous_user(request: HttpRequest) -> None:
 
 @require_http_methods(["GET", "POST"])
 def recover(request: HttpRequest) -> HttpResponse:
-    """Recover a lost sign-in identifier: ask for the professional number, and resend it to the address on file."""
-    form = NumberForm(request.POST or None)
+    """Resend a lost identifier or link to the address on file, given the voter's number or else that address."""
+    by_link = signs_in_by_link()
+    by_address = by_link or not asks_number()
+    form = (AddressForm if by_address else NumberForm)(request.POST or None)
     if request.method == "POST" and form.is_valid():
         address = f"recoveries from {request.META.get('REMOTE_ADDR')}"
         if not within_limit(address, MAX_RECOVERIES_PER_ADDRESS):  # bulk requests are abuse
             return render(request, "accounts/recover.html", {"form": form, "limit": True}, status=429)
-        wanted = form.cleaned_data["number"]
-        limit_key = current_vote().scoped(f"recoveries {wanted}")
-        accounts: list[Account | None] = [*accounts_with(wanted)] or [None]
+        wanted = form.cleaned_data["email" if by_address else "number"]
+        found = _accounts_at(wanted) if by_address else accounts_with(wanted)
+        limit_key = current_vote().scoped(f"recoveries {wanted.lower()}")
+        accounts: list[Account | None] = [*found] or [None]
         for account in accounts if within_limit(limit_key, MAX_RECOVERIES) else ():
-            send_identifier(account, limit_key)
-        return render(request, "accounts/recovered.html")
+            send_identifier(account, limit_key, issue_link(account) if account and by_link else "")
+        return render(request, "accounts/recovered.html", {"by_address": by_address})
     return render(request, "accounts/recover.html", {"form": form})
+
+
+def _accounts_at(address: str) -> list[Account]:
+    """PostgreSQL also takes a dotless i for an i, and each such spelling would have a rate limit of its own."""
+    similar = active_accounts().filter(user__email__iexact=address)
+    return [account for account in similar if account.user.email.lower() == address.lower()]
 
 
 @csrf_exempt

@@ -25,7 +25,8 @@ export function drawAuditCode(selector, { text = "", picture = "" } = {}) {
 export function drawRecap(stage, place) {
   const ready = stage === "reviewing";
   find(".preparing").hidden = stage !== "checking";
-  find(".confirm").hidden = find(".commitment").hidden = !ready;
+  find(".confirm").hidden = !ready;
+  find(".commitment")?.toggleAttribute("hidden", !ready);
   const status = find("#encryption-status"); // a screen reader does not notice that the buttons appear
   status.textContent = status.dataset[stage] ?? "";
   if (stage !== "encrypting") find("#progress").value = 0;

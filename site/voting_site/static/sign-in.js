@@ -17,7 +17,7 @@ function followPersonalLink() {
   const field = document.querySelector("[name=identifier]");
   if (!identifier || !field) return;
   field.value = identifier;
-  field.form.number.focus();
+  (field.form.number ?? field.form.querySelector("button")).focus();
   history.replaceState(null, "", location.pathname + location.search); // others may use this browser
 }
 followPersonalLink();

@@ -93,7 +93,7 @@ async function listenToChoice() {
   addEventListener("popstate", ({ state }) => state === "choice" && back());
   // Not the second half of a double click on the button that was there before.
   for (const [button, action] of [[".confirm", "confirm"], ["#audit", "audit"], ["#after-audit", "again"]])
-    find(button).addEventListener("click", ({ detail }) => detail < 2 && controller[action]());
+    find(button)?.addEventListener("click", ({ detail }) => detail < 2 && controller[action]());
   const [carried] = await carriedOver;
   if (!carried) return;
   restoreFields(form, carried.subarray(1));
@@ -132,7 +132,7 @@ async function changeLanguage(event) {
 
 async function render() {
   const { state: { stage }, commitment, opening } = controller;
-  const [commitmentCode, openingCode] = await Promise.all([commitment, opening].map(auditCode));
+  const [commitmentCode, openingCode] = await Promise.all(settings.audit ? [commitment, opening].map(auditCode) : []);
   if (stage !== shown && stage === "reviewing") await calm();
   if (controller.state.stage !== stage) return; // the next drawing is already in line
   if (stage !== shown && controller.view.part === "receipt") await drawReceipt(stage === "recorded" ? now() : undefined);

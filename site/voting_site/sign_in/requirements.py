@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the current vote asks of a voter who signs in. Forms, pages, messages and letters all ask here."""
+
+from __future__ import annotations
+
+from voting_site.elections.registry import served_elections
+from voting_site.outbox.models import Mailing
+from voting_site.votes import current_vote
+
+
+def signs_in_by_link() -> bool:
+    """Tell whether the personal link is enough. A session opens all the vote's elections, so each must allow it."""
+    return {served.manifest.sign_in for served in served_elections()} == {"link"}
+
+
+def asks_number() -> bool:
+    """Tell whether voters type their number. One that the desk assigned can be guessed, and proves nothing."""
+    vote = current_vote()
+    invitation = Mailing.objects.filter(vote=vote.key, kind=Mailing.Kind.INVITATION)
+    return not (vote.desk_id and invitation.filter(gives_number=True).exists())
