@@ -7,10 +7,12 @@ Every file of the site is taken to speak to voters unless `STAFF_ONLY` matches i
 from __future__ import annotations
 
 import ast
+import calendar
 import json
 import re
 from collections.abc import Iterator
 from fnmatch import fnmatch
+from functools import cache
 from pathlib import Path
 
 from catalogues import ROOT, SOURCES, Message, Texts, literals_of
@@ -36,6 +38,10 @@ STAFF_ONLY = (
     "templates/desk/*",
     "templates/office/*",
 )
+_SHARED_WITH_STAFF = ("templates/office/parts/bureau-title.html",)
+_LANGUAGE_NAME = "Name of this language"
+_OF_DJANGO = (*calendar.day_name, *calendar.month_name[1:], "This field is required.")
+"""Django has these in French, but not in every language."""
 _STRING = r'("(?:[^"\\]|\\.)*")'
 _CHECKER_TEXT = re.compile(rf"\bt\(\s*{_STRING}")
 _CLIENT_TEXT = re.compile(rf": \[\s*{_STRING},\s*\"")
@@ -43,13 +49,14 @@ _CLIENT_TEXT = re.compile(rf": \[\s*{_STRING},\s*\"")
 Found = Iterator[tuple[Message, Path]]
 
 
+@cache
 def extract() -> Texts:
     """Return every text that voters read."""
     files = [
         path
         for path in source_files()
         if not any(fnmatch(path.relative_to(SITE).as_posix(), pattern) for pattern in STAFF_ONLY)
-    ]
+    ] + [SITE / name for name in _SHARED_WITH_STAFF]
     texts = Texts()
     for message, path in (*_of_site(files), *_of_library(files), *_of_scripts()):
         texts.places.setdefault(message, []).append((path.relative_to(ROOT).as_posix(), 0))
@@ -57,6 +64,7 @@ def extract() -> Texts:
 
 
 def _of_site(files: list[Path]) -> Found:
+    yield from ((message, SITE / "languages.py") for message in (_LANGUAGE_NAME, *_OF_DJANGO))
     for path in files:
         yield from ((message, path) for message in messages_of(path))
     for path in sorted(SITE.glob("texts/*.en.md")):
@@ -128,6 +136,7 @@ def _phrases(node: ast.AST) -> list[Message]:
 
 
 def _of_scripts() -> Found:
+    yield _LANGUAGE_NAME, CLIENT / "checker" / "languages.js"
     sources = dict.fromkeys(sorted(CLIENT.glob("checker/*.js")), _CHECKER_TEXT)
     for path, pattern in (sources | {CLIENT / "src" / "messages.js": _CLIENT_TEXT}).items():
         yield from ((json.loads(text), path) for text in pattern.findall(path.read_text(encoding="utf-8")))

@@ -20,9 +20,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from voting_site.asset_digests import PACKAGE
+from voting_site.languages import active_language
 from voting_site.setting_dependent_phrases import organiser_name
 from voting_site.support import help_line
-from voting_site.time_formatting import day_and_time, in_language, language
+from voting_site.time_formatting import day_and_time, in_language
 from voting_site.votes import current_vote
 
 _BATCH_SIZE: Final = 20
@@ -85,7 +86,7 @@ def letters_pdf(
         made = _("Made on %(time)s. It replaces any earlier letter, except the one with your voting code.")
         hours += " " + _("You also need the voting code that the election committee sends by letter.")
     data = {
-        "language": language(),
+        "language": active_language(),
         "accent": settings.ACCENT,
         "test": test_notice,
         "organiser": _one_line(organiser_name()),
@@ -110,6 +111,18 @@ def letters_pdf(
             )
             parts.append((f"/{start}.pdf", len(pages)))
         return _compile("joined.typ", {"title": data["event"], "parts": parts}, folder)
+
+
+def joined_pdf(documents: Sequence[tuple[bytes, int]], title: str) -> bytes:
+    """Join PDFs of letters, each given with its number of pages."""
+    if len(documents) == 1:
+        return documents[0][0]
+    with TemporaryDirectory() as folder:
+        parts = []
+        for index, (pdf, pages) in enumerate(documents):
+            Path(folder, f"{index}.pdf").write_bytes(pdf)
+            parts.append((f"/{index}.pdf", pages))
+        return _compile("joined.typ", {"title": _one_line(title), "parts": parts}, folder)
 
 
 def _compile(template: str, data: object, folder: str) -> bytes:

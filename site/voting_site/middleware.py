@@ -7,13 +7,35 @@ from collections.abc import Callable
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+from django.utils import translation
+from django.utils.cache import patch_vary_headers
 from django.utils.http import escape_leading_slashes
 
+from voting_site.languages import all_languages, offered_languages, preferred_language, staff_languages
 from voting_site.security_headers import CSP_HEADER, HEADERS, page_policy
 
 ANONYMOUS_PATHS = ("/proof/", "/proof/offline.html", "/proof/units.json", "/r", "/attendance/")
 """Pages on which session cookies are ignored, so that the site cannot know who checks a ballot."""
 TEXT_SIZES = ("1", "2", "3")
+_STAFF_PATHS = ("/office/", "/bureau/", "/help-desk/")
+
+
+def select_language(
+    get_response: Callable[[HttpRequest], HttpResponse],
+) -> Callable[[HttpRequest], HttpResponse]:
+    """Django middleware that activates the reader's language, among those in which the whole page exists."""
+
+    def middleware(request: HttpRequest) -> HttpResponse:
+        offered = staff_languages() if request.path_info.startswith(_STAFF_PATHS) else offered_languages()
+        request.offered_languages = offered  # type: ignore[attr-defined]
+        language = preferred_language(offered, request.COOKIES, request.headers.get("Accept-Language", ""))
+        translation.activate(language)
+        response = get_response(request)
+        patch_vary_headers(response, ["Accept-Language"])
+        response.setdefault("Content-Language", language)
+        return response
+
+    return middleware
 
 
 def headers_and_preferences(
@@ -25,7 +47,7 @@ def headers_and_preferences(
     """
     default_headers = HEADERS | {CSP_HEADER: page_policy(settings.ACCENT)}
     preferences = {
-        "lang": (settings.LANGUAGE_COOKIE_NAME, tuple(dict(settings.LANGUAGES))),
+        "lang": (settings.LANGUAGE_COOKIE_NAME, tuple(all_languages())),
         "text": ("text", TEXT_SIZES),
     }
 

@@ -7,11 +7,13 @@ from collections.abc import Iterable
 from fractions import Fraction
 
 from django import template
+from django.utils import numberformat
 from django.utils.formats import number_format
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
 from evote.frontend.text import rounded_percent
+from voting_site.languages import active_language, translated
 from voting_site.time_formatting import language
 
 register = template.Library()
@@ -20,14 +22,22 @@ register = template.Library()
 @register.filter
 def number(value: int) -> str:
     """Format an integer with the reader's thousands separator."""
-    return number_format(value, force_grouping=True)
+    if active_language() == language():
+        return number_format(value, force_grouping=True)
+    return numberformat.format(
+        value, _decimal_sign(), grouping=3, thousand_sep=translated("1,234.5")[1], force_grouping=True
+    )
+
+
+def _decimal_sign() -> str:
+    return translated("1,234.5")[-2]
 
 
 @register.filter
 def hundredths(value: Fraction) -> str:
     """Format a fraction to two decimals, rounding halves up as the minutes do."""
     units, rest = divmod(int(100 * value + Fraction(1, 2)), 100)
-    return f"{number(units)}{',' if language() == 'fr' else '.'}{rest:02}"
+    return f"{number(units)}{_decimal_sign()}{rest:02}"
 
 
 @register.filter
@@ -37,7 +47,7 @@ def percent_of(part: int, whole: int, thresholds: Iterable[Fraction] = ()) -> st
     That is where rounding would reach or cross one of `thresholds`, such as a majority or a quorum (SEA-21).
     """
     share = f"{rounded_percent(Fraction(part, whole) if whole else Fraction(0), thresholds, places=1):f}"
-    return f"{share.replace('.', ',')}\u202f%" if language() == "fr" else f"{share}%"
+    return translated("{whole}%").format(whole=share.replace(".", _decimal_sign()))
 
 
 @register.filter

@@ -21,10 +21,9 @@ from evote.frontend.text import (
     describe_seats,
     describe_winning_rule,
     join_sentences,
-    translate,
 )
 from evote.manifest import AnyContest, CountsRule, Option, Question, SeatsRule
-from voting_site.time_formatting import language
+from voting_site.languages import translated
 
 Kind = Literal["lists", "names", "pairs", "choices", "answers", "grades"]
 Subject = Literal["lists", "candidates", "questions", "both"]
@@ -131,9 +130,7 @@ class QuestionText:
     @property
     def rules(self) -> str:
         """The sentences that explain how the winners follow from the votes."""
-        return translate(
-            language(), join_sentences(describe_winning_rule(self.question, weighted=self.weighted))
-        )
+        return translated(join_sentences(describe_winning_rule(self.question, weighted=self.weighted)))
 
     def _count_with_noun(self, number: int) -> str:
         if self.kind == "names":
@@ -162,20 +159,20 @@ def at_stake(contest: AnyContest) -> str:
     """Return a phrase saying how many seats (or pairs of seats) a contest fills, or else how many questions it asks."""
     number = len(contest.questions)
     if number == 1 and contest.questions[0].seats:
-        return translate(language(), describe_seats(contest.questions[0]))
+        return translated(describe_seats(contest.questions[0]))
     return ngettext("%(number)s question", "%(number)s questions", number) % {"number": number}
 
 
 @register.filter
 def backed_by(option: Option) -> str:
     """Return sentences stating which organisation backs a list or candidate, and how a joint list's votes are split."""
-    return translate(language(), join_sentences(describe_affiliation(option)))
+    return translated(join_sentences(describe_affiliation(option)))
 
 
 @register.filter
 def without_candidates(contest: AnyContest) -> str:
     """Return the sentence that a contest has no candidates, or an empty string if it has some."""
-    return "" if contest.has_candidates else translate(language(), describe_no_candidates())
+    return "" if contest.has_candidates else translated(describe_no_candidates())
 
 
 @register.filter

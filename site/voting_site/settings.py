@@ -84,7 +84,7 @@ MIDDLEWARE = [
     "django.middleware.gzip.GZipMiddleware",
     "voting_site.middleware.headers_and_preferences",
     "django.contrib.sessions.middleware.SessionMiddleware",
-    "django.middleware.locale.LocaleMiddleware",
+    "voting_site.middleware.select_language",
     "django.middleware.common.CommonMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
@@ -166,6 +166,10 @@ FILE_UPLOAD_HANDLERS = ["django.core.files.uploadhandler.MemoryFileUploadHandler
 LANGUAGE_CODE = "fr"
 LANGUAGES = [("fr", "Français"), ("en", "English")]
 LOCALE_PATHS = [HERE / "locale"]
+VOTER_LANGUAGES = [code.lower() for code in config.texts("VOTER_LANGUAGES", ",")]
+installed = {"en", *(path.name for path in LOCALE_PATHS[0].iterdir())}
+if not installed.issuperset(VOTER_LANGUAGES):
+    raise SettingError(f"The setting VOTER_LANGUAGES takes any of: {', '.join(sorted(installed))}.")
 try:
     TIME_ZONE = zone_by_name(config.text("TIME_ZONE", "Europe/Paris")).key
 except ParameterError as error:

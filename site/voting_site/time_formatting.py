@@ -11,30 +11,50 @@ from functools import cache
 
 from django import template
 from django.utils.dates import MONTHS, WEEKDAYS
-from django.utils.formats import date_format
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.timezone import get_current_timezone_name, localtime
 from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 
-from evote.frontend.text import Language, translate, zone_by_name, zone_in_words
+from evote.frontend.text import Language, zone_by_name, zone_in_words
+from voting_site.languages import active_language, translated
 
 register = template.Library()
 
 
 def language() -> Language:
-    """Return the language of the current request, "fr" or "en"."""
+    """Return the language of staff pages and documents: "fr", or "en" for a reader of any other."""
     return "fr" if get_language() == "fr" else "en"
 
 
 def in_language(setting: str) -> str:
     """Pick the text in the reader's language from a bilingual setting, written as «French | English».
 
-    A setting without the `|` is returned whole.
+    A setting without the `|` is returned whole. Other languages get the English, unless it is a usual name of the
+    voter's number.
     """
     french, _, english = setting.partition("|")
+    if usual := _usual_number_name(english):
+        return usual[:1].upper() + usual[1:]
     return (english if english and language() == "en" else french).strip()
+
+
+@register.filter
+def within_sentence(setting: str) -> str:
+    """Return a bilingual name as it is written within a sentence, where German keeps a noun's capital."""
+    return _usual_number_name(setting.partition("|")[2]) or in_language(setting).lower()
+
+
+def _usual_number_name(english: str) -> str:
+    if active_language() == language():
+        return ""
+    return {
+        "voter number": _("voter number"),
+        "staff number": _("staff number"),
+        "membership number": _("membership number"),
+        "licence number": _("licence number"),
+    }.get(english.strip().lower(), "")
 
 
 def from_timestamp(seconds: float) -> datetime:
@@ -44,24 +64,24 @@ def from_timestamp(seconds: float) -> datetime:
 
 def zone_words() -> str:
     """Return the name of the current time zone in words, such as «Paris time»."""
-    return translate(language(), zone_in_words(zone_by_name(get_current_timezone_name())))
+    return translated(zone_in_words(zone_by_name(get_current_timezone_name())))
 
 
 @register.simple_tag
 def day_names() -> str:
-    """Return the translated names of the weekdays from Monday, separated by spaces, for `time.js`."""
-    return _calendar_names(language())[0]
+    """Return the translated names of the weekdays from Monday, separated by commas, for `time.js`."""
+    return _calendar_names(active_language())[0]
 
 
 @register.simple_tag
 def month_names() -> str:
-    """Return the translated names of the months, separated by spaces, for `time.js`."""
-    return _calendar_names(language())[1]
+    """Return the translated names of the months, separated by commas, for `time.js`."""
+    return _calendar_names(active_language())[1]
 
 
 @cache
-def _calendar_names(_language: Language) -> list[str]:
-    return [" ".join(map(str, names.values())) for names in (WEEKDAYS, MONTHS)]
+def _calendar_names(_language: str) -> list[str]:
+    return [",".join(map(str, names.values())) for names in (WEEKDAYS, MONTHS)]
 
 
 @register.simple_tag
@@ -77,7 +97,18 @@ def day(time: datetime) -> str:
     """Format a date with its weekday, such as «Monday 1 June 2026»."""
     local = localtime(time)
     first = "er" if language() == "fr" and local.day == 1 else ""
-    return f"{date_format(local, 'l j')}{first}\u00a0{date_format(local, 'F Y')}"
+    return _date(WEEKDAYS[local.weekday()], f"{local.day}{first}", MONTHS[local.month], local.year)
+
+
+def _date(weekday: object, day: object, month: object, year: object) -> str:
+    parts = {"weekday": weekday, "day": day, "month": month, "year": year}
+    return _("%(weekday)s %(day)s\u00a0%(month)s %(year)s") % parts
+
+
+@register.simple_tag
+def time_pattern() -> str:
+    """Return how the language writes a date and time, with `$0` to `$4` for the parts, for `time.js`."""
+    return _("%(day)s at %(time)s") % {"day": _date("$0", "$1", "$2", "$3"), "time": "$4"}
 
 
 @register.filter

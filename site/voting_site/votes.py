@@ -17,7 +17,7 @@ from contextvars import ContextVar
 from dataclasses import asdict, dataclass, replace
 from functools import lru_cache
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
 
 from django.conf import settings
 from django.utils import timezone
@@ -51,6 +51,7 @@ class Vote:
         alerts_to: Who is emailed its integrity alerts, besides the site's ALERTS_TO.
         rehearsal: Whether it is a rehearsal, which is not listed and sends no message.
         support_email: Where its voters write for help; empty for the site's SUPPORT_EMAIL.
+        languages: Those that it offers besides French and English; None for the site's VOTER_LANGUAGES.
     """
 
     name: str = ""
@@ -63,6 +64,7 @@ class Vote:
     alerts_to: tuple[str, ...] = ()
     rehearsal: bool = False
     support_email: str = ""
+    languages: tuple[str, ...] | None = None
 
     @property
     def path(self) -> str:
@@ -156,6 +158,7 @@ def put_online(
     alerts_to: Sequence[str] = (),
     rehearsal: bool = False,
     support_email: str = "",
+    languages: Sequence[str] | None = None,
 ) -> Vote:
     """Serve a sealed election from the next request on, in every worker, and return its vote. Safe to repeat.
 
@@ -192,6 +195,7 @@ def put_online(
             tuple(alerts_to),
             rehearsal,
             support_email,
+            languages=None if languages is None else tuple(languages),
         )
         if vote != before:
             _write(vote)
@@ -200,10 +204,19 @@ def put_online(
 
 def set_support_email(folder: Path, address: str) -> None:
     """Change where the voters of an election write for help, if the desk has put it online."""
+    _change(folder, support_email=address)
+
+
+def set_languages(folder: Path, languages: Sequence[str]) -> None:
+    """Change which further languages an election offers, if the desk has put it online."""
+    _change(folder, languages=tuple(languages))
+
+
+def _change(folder: Path, **changes: Any) -> None:
     make_folder(settings.DESK / _VOTES_FOLDER, mode=0o700)
     with hold_lock(settings.DESK / _VOTES_FOLDER / "lock"):
         if (vote := vote_of(folder)) and vote.desk_id:
-            _write(replace(vote, support_email=address))
+            _write(replace(vote, **changes))
 
 
 def stop_serving(vote: Vote) -> None:
@@ -265,6 +278,7 @@ def _parse(data: bytes, name: str, desk: Path) -> Vote | None:
             tuple(map(str, stored.get("alerts_to", ()))),
             bool(stored.get("rehearsal")),
             str(stored.get("support_email", "")),
+            languages=None if stored.get("languages") is None else tuple(map(str, stored["languages"])),
         )
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
         log.error("%s cannot be read. Remove it, then put the election online again.", _file_of(name))  # noqa: TRY400

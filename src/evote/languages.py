@@ -70,15 +70,17 @@ def language_of_locale(environment: Mapping[str, str] = os.environ) -> Language:
 
 
 @cache
-def translations(language: Language) -> NullTranslations:
+def translations(language: str) -> NullTranslations:
     """Return the gettext catalogue for a language; for English, the source language, it leaves messages unchanged."""
     if language == "en":
         return ENGLISH
     return translation(DOMAIN, CATALOGUES, [language], fallback=True)
 
 
-def translate(language: Language, text: Phrase | Exception | str) -> str:
+def translate(language: str, text: Phrase | Exception | str) -> str:
     """Return a `Phrase`, an error of this library or a plain message as text in a language.
+
+    Beyond `LANGUAGES`, only the sentences that voters read are translated; anything else is returned in English.
 
     Spec: LNG-1
     """

@@ -69,7 +69,9 @@ class Phrase:
         if not values:
             return chosen
         filling = {name: _rendered(value, translations) for name, value in values.items()}
-        return _with_quoted_paths(_with_french_elision(chosen, filling), filling).format(**filling)
+        if translations.info().get("language") == "fr":  # other languages have a «de» too
+            chosen = _with_french_elision(chosen, filling)
+        return _with_quoted_paths(chosen, filling).format(**filling)
 
     def __str__(self) -> str:
         return self.render()

@@ -5,15 +5,16 @@ import { readBase64url, readHex } from "../src/bytes.js";
 import { verifyDevice } from "../src/device.js";
 import { Election } from "../src/election.js";
 import { DeviceError } from "../src/errors.js";
-import { button, byId, details, digest, element, fill, language, notice, p, setLanguage, small, update, working } from "../trustee/page/dom.js";
+import { button, byId, details, digest, element, fill, notice, p, small, update, working } from "../trustee/page/dom.js";
 import { t } from "../trustee/page/words.js";
 import { checkLog } from "./closing.js";
 import { readScanned } from "./codes.js";
 import { FAILED, codeInput } from "./input.js";
+import { offerLanguages } from "./languages.js";
 import { UNCHECKED, viewOf, viewOfLog } from "./screens.js";
 import { Session } from "./session.js";
 
-/** @typedef {{ election: string, files: string[], phone: string, log: string, closed: boolean }} Settings */
+/** @typedef {{ election: string, files: string[], phone: string, log: string, closed: boolean, languages?: Record<string, Record<string, string>> }} Settings */
 
 const NAME = t("Ballot checker", "Application de contrôle");
 const UNRELATED = t("This is not a commitment code, an opening code or a whole receipt.", "Ce n'est ni le QR code du récapitulatif, ni un code d'ouverture, ni un accusé de réception complet.");
@@ -105,21 +106,15 @@ function run(election, { election: id, phone, log, closed }) {
 const fail = (reason) =>
   show("failed", () => ({ title: UNCHECKED, tone: "wait", body: [notice("wait", reason), button(t("Reload the page", "Recharger la page"), () => location.reload())] }));
 
-/** @param {boolean} french */
-function speak(french) {
-  setLanguage(french ? "fr" : "en");
-  Object.assign(byId("language"), { hidden: false, lang: french ? "en" : "fr", textContent: french ? "English" : "Français" });
-}
-
 async function start() {
-  speak(Boolean(navigator.languages.find((tag) => /^(fr|en)\b/.test(tag))?.startsWith("fr")));
-  byId("language").addEventListener("click", () => speak(language() === "en"));
+  offerLanguages({}); // in case the settings are damaged
   for (const id of ["title", "name"]) fill(byId(id), NAME);
+  /** @type {Settings} */
+  const settings = JSON.parse(byId("settings").textContent ?? "");
+  offerLanguages(settings.languages ?? {});
   // A page that frames this one could cover its answers, and a policy in the page itself cannot forbid frames.
   if (top !== self) return fail(t("Open the checker in its own tab, at the address that the bureau announced.", "Ouvrez l'application de contrôle dans son propre onglet, à l'adresse annoncée par le bureau de vote."));
   await verifyDevice();
-  /** @type {Settings} */
-  const settings = JSON.parse(byId("settings").textContent ?? "");
   const [seal, manifest, keys, ...amendments] = settings.files.map(readBase64url);
   run(await Election.read({ seal, manifest, keys, amendments }, readHex(settings.election)), settings);
 }

@@ -151,8 +151,9 @@ const VERDICTS = {
   ],
 };
 
-/** @param {string} language */
-const columnOf = (language) => (/^fr\b/i.test(language) ? 1 : 0);
+/** @param {[english: string, french: string]} texts @param {string | Record<string, string>} language */
+const inLanguage = ([english, french], language) =>
+  (typeof language === "string" ? (/^fr\b/i.test(language) ? french : english) : language?.[english]) ?? english;
 
 /**
  * Explain an error to a voter. The text is empty if your page closed the client or cancelled the call with a plain `abort()`.
@@ -160,11 +161,12 @@ const columnOf = (language) => (/^fr\b/i.test(language) ? 1 : 0);
  * @param {unknown} error
  * @param {"open" | "cast" | "check"} step What failed: `open` for anything before sending, `cast` for `cast`, `vote` and
  *   `receipt`, and `check` for a look-up.
- * @param {string} [language] A language tag. Any language other than French gives English.
+ * @param {string | Record<string, string>} [language] A language tag, of which any but French gives English; or the content
+ *   of a file of `locales/`.
  * @returns {string}
  */
 export function explainError(error, step, language = "en") {
-  const text = (/** @type {string} */ name) => ERRORS[name][columnOf(language)];
+  const text = (/** @type {string} */ name) => inLanguage(ERRORS[name], language);
   const inDoubt = (/** @type {string} */ cause) => (step === "cast" ? `${cause} ${text("unconfirmed")}` : cause);
   if (error instanceof DeviceError) return error.kind === "Closed" ? "" : inDoubt(text(error.kind));
   if (error instanceof Refused) {
@@ -186,11 +188,11 @@ export function explainError(error, step, language = "en") {
  * Explain the result of `check` to a voter, including whether it rests on the service's word alone.
  *
  * @param {import("./client.js").Verdict} verdict
- * @param {string} [language] As for `explainError`.
+ * @param {string | Record<string, string>} [language] As for `explainError`.
  * @returns {string}
  */
 export function explainVerdict(verdict, language = "en") {
-  return sentencesOf(verdict).map((name) => VERDICTS[name][columnOf(language)]).join(" ");
+  return sentencesOf(verdict).map((name) => inLanguage(VERDICTS[name], language)).join(" ");
 }
 
 /** @param {import("./client.js").Verdict} verdict */

@@ -24,6 +24,7 @@ export { ServiceError };
  * @property {string} contest
  * @property {number} publishBy
  * @property {number} index Position in the log, or -1.
+ * @property {true} [cancelled] A signed cancellation is in force: there is no result, and no further ballot is published.
  * @property {string} [section] Where the ballot is counted, in the service's words; only if it was asked, and names one.
  */
 /** @typedef {import("./ballot.js").Prepared} Prepared */
@@ -287,6 +288,10 @@ export type Verdict = {
      * Position in the log, or -1.
      */
     index: number;
+    /**
+     * A signed cancellation is in force: there is no result, and no further ballot is published.
+     */
+    cancelled?: true | undefined;
     /**
      * Where the ballot is counted, in the service's words; only if it was asked, and names one.
      */

@@ -4,15 +4,16 @@
  * @param {unknown} error
  * @param {"open" | "cast" | "check"} step What failed: `open` for anything before sending, `cast` for `cast`, `vote` and
  *   `receipt`, and `check` for a look-up.
- * @param {string} [language] A language tag. Any language other than French gives English.
+ * @param {string | Record<string, string>} [language] A language tag, of which any but French gives English; or the content
+ *   of a file of `locales/`.
  * @returns {string}
  */
-export function explainError(error: unknown, step: "open" | "cast" | "check", language?: string): string;
+export function explainError(error: unknown, step: "open" | "cast" | "check", language?: string | Record<string, string>): string;
 /**
  * Explain the result of `check` to a voter, including whether it rests on the service's word alone.
  *
  * @param {import("./client.js").Verdict} verdict
- * @param {string} [language] As for `explainError`.
+ * @param {string | Record<string, string>} [language] As for `explainError`.
  * @returns {string}
  */
-export function explainVerdict(verdict: import("./client.js").Verdict, language?: string): string;
+export function explainVerdict(verdict: import("./client.js").Verdict, language?: string | Record<string, string>): string;

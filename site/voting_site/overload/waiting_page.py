@@ -11,7 +11,6 @@ from urllib.parse import parse_qsl, urlencode
 
 from django.conf import settings
 from django.core import signing
-from django.http import HttpRequest
 from django.template.loader import render_to_string
 from django.utils import translation
 from django.utils.translation import gettext as _
@@ -19,6 +18,7 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse, JSONResponse, Response
 
 from voting_site import site_settings
+from voting_site.languages import offered_languages, preferred_language
 from voting_site.middleware import ANONYMOUS_PATHS, TEXT_SIZES
 from voting_site.overload.admission_queue import Place
 from voting_site.security_headers import CSP_HEADER, HEADERS, page_policy
@@ -73,6 +73,7 @@ class Visit:
                 "place": place and {"seconds": place.seconds, **_in_words(place)},
                 "poll": self.vote.path + (f"{POLL_PATH}?lang={self._language}" if place else probe)[1:],
                 "pause": pause,
+                "offered_languages": offered_languages(self.vote),
                 "is_form": self.request.method == "POST",
                 "fields": parse_qsl(self.form.decode(errors="replace"), keep_blank_values=True),
                 "organiser": self.vote.organiser or site.organiser,
@@ -105,12 +106,10 @@ class Visit:
 
     @cached_property
     def _language(self) -> str:
-        if (chosen := self.request.query_params.get("lang", "")) in dict(settings.LANGUAGES):
+        offered, request = offered_languages(self.vote), self.request
+        if (chosen := request.query_params.get("lang", "")) in offered:
             return chosen
-        request = HttpRequest()
-        request.COOKIES = self.request.cookies
-        request.META["HTTP_ACCEPT_LANGUAGE"] = self.request.headers.get("accept-language", "")
-        return translation.get_language_from_request(request)
+        return preferred_language(offered, request.cookies, request.headers.get("accept-language", ""))
 
 
 def _in_words(place: Place) -> dict[str, str]:

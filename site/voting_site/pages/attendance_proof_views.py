@@ -31,6 +31,7 @@ from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
 from voting_site.asset_digests import PACKAGE, grouped_hex
 from voting_site.elections.registry import ServedElection, election_or_404, served_elections
+from voting_site.languages import active_language
 from voting_site.letters import qr_code
 from voting_site.outbox.content import Route
 from voting_site.outbox.letterhead import Letterhead
@@ -38,7 +39,7 @@ from voting_site.outbox.messaging import send_and_wait
 from voting_site.outbox.models import PENDING, State
 from voting_site.pages.custom_pages import emblem_file
 from voting_site.setting_dependent_phrases import organiser_name
-from voting_site.time_formatting import from_timestamp, language, time_with_zone
+from voting_site.time_formatting import from_timestamp, time_with_zone
 from voting_site.votes import current_vote
 
 LINK = re.compile(rb"proof=([\w-]{100,4000})")
@@ -101,7 +102,7 @@ def as_pdf(proof: VerifiedAttendance) -> bytes:
     Texts are passed to Typst as data, never as markup.
     """
     data = {
-        "language": language(),
+        "language": active_language(),
         "accent": settings.ACCENT,
         "organiser": organiser_name(),
         "title": _("Proof of voting"),

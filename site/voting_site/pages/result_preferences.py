@@ -13,9 +13,8 @@ from evote.frontend.text import (
     lay_out_profile,
     percent_in_words,
     standings,
-    translate,
 )
-from voting_site.time_formatting import language
+from voting_site.languages import translated
 
 MOST_NAMED_COLUMNS = 7
 
@@ -28,7 +27,7 @@ def preference_context(result: QuestionResult) -> dict[str, Any]:
     rows = {
         standing.index: {
             "standing": standing,
-            "summary": translate(language(), standing.summary),
+            "summary": translated(standing.summary),
             "segments": lay_out_profile(standing.row, question.scale) if question.scale else (),
             "bold": (question.scale.index(standing.grade),) if standing.grade else standing.beats,
         }
@@ -44,9 +43,9 @@ def preference_context(result: QuestionResult) -> dict[str, Any]:
     ]
     return {
         "order": list(rows.values()),
-        "explanation": [translate(language(), text) for text in describe_order(question, result.outcome)],
-        "help": translate(language(), describe_table(question)),
-        "half": translate(language(), percent_in_words(Fraction(1, 2), places=0)),
+        "explanation": [translated(text) for text in describe_order(question, result.outcome)],
+        "help": translated(describe_table(question)),
+        "half": translated(percent_in_words(Fraction(1, 2), places=0)),
         "legend": legend,
         "columns": columns,
         "named": len(columns) <= MOST_NAMED_COLUMNS,

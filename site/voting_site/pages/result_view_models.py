@@ -34,24 +34,23 @@ from evote.frontend.text import (
     join_sentences,
     percent_in_words,
     read_contest_result,
-    translate,
     valid_votes_label,
     winning_options,
 )
 from evote.manifest import AnswerRule, AnyContest, Base, Manifest, MostVotesRule, Option
 from evote.record import AnyOutcome, ListOutcome, QuestionOutcome
 from evote.seats import audience_contests, majority_of, motion_result, union_audience
+from voting_site.languages import translated
 from voting_site.number_tags import hundredths, number, percent_of
 from voting_site.pages.result_preferences import preference_context
 from voting_site.pages.seat_chart import draw_seat_chart
 from voting_site.question_text import QuestionText, question_texts
-from voting_site.time_formatting import language
 
 SHADES = ("first", "second", "third", "fourth")
 
 
 def _translated(sentences: Iterable[Phrase]) -> list[str]:
-    return [translate(language(), sentence) for sentence in sentences]
+    return [translated(sentence) for sentence in sentences]
 
 
 @dataclass(frozen=True)
@@ -125,12 +124,12 @@ class DisplayedResult:
         """The sentences that explain the counting rules by which the question's result follows from the votes."""
         question = self.reading.question
         notes = join_sentences([*describe_strike_out_rule(question), *describe_valid_votes(question)])
-        return f"{self.text.rules} {translate(language(), notes)}".strip()
+        return f"{self.text.rules} {translated(notes)}".strip()
 
     @property
     def valid_label(self) -> str:
         """The label for the number of valid votes, which says so if they include blank votes or abstentions."""
-        return translate(language(), valid_votes_label(self.reading.question))
+        return translated(valid_votes_label(self.reading.question))
 
     @property
     def _majority_base(self) -> Base:
@@ -273,7 +272,7 @@ def contest_context(
         "minutes": reading.minutes,
         "turnout": percent_of(reading.minutes.voters, reading.minutes.registered, quorums),
         "turnout_in_votes": percent_of(reading.minutes.weight, reading.registered, quorums),
-        "weighting": translate(language(), describe_weighting()) if reading.is_weighted else "",
+        "weighting": translated(describe_weighting()) if reading.is_weighted else "",
         "questions": questions,
         "mandates": _translated(describe_mandates(election.manifest, outcomes, contest.id, ties=False))
         if questions
@@ -314,8 +313,8 @@ def audience_context(record: RecordFolder, election: PublicElection) -> dict[str
             "audience": union,
             "votes": number(int(union.votes)) if union.votes.denominator == 1 else hundredths(union.votes),
             "count": ceil(union.votes),  # for the plural
-            "share": translate(language(), percent_in_words(union.share)),
-            "weight": translate(language(), percent_in_words(union.weight)),
+            "share": translated(percent_in_words(union.share)),
+            "weight": translated(percent_in_words(union.weight)),
         }
         for union in audience.unions
         if audience.valid

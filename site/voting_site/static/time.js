@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 // Hours: those of the server, told by the clock of the election.
 
-const { zone, zoneWords, here, days, months, offset, now: served } = document.body.dataset;
+const { zone, zoneWords, here, days, months, pattern, offset, now: served } = document.body.dataset;
 const french = document.documentElement.lang === "fr";
 const DAY = 86_400_000;
 
@@ -12,14 +12,15 @@ function offsetAt(time) {
   return new Date(`${there}Z`) - new Date(`${utc}Z`);
 }
 
-/** Write a time as `hours.py` does. */
+/** Write a time as `time_formatting.py` does. */
 function tell(time, ahead) {
   const local = new Date(+time + ahead);
   const [day, hour, minute] = [local.getUTCDate(), local.getUTCHours(), local.getUTCMinutes()];
   const two = (number) => `${number}`.padStart(2, "0");
-  const clock = french ? `à ${hour}\u00a0h${minute ? `\u00a0${two(minute)}` : ""}` : `at ${two(hour)}:${two(minute)}`;
-  const [weekday, month] = [days.split(" ")[(local.getUTCDay() + 6) % 7], months.split(" ")[local.getUTCMonth()]];
-  return `${weekday} ${day}${french && day === 1 ? "er" : ""}\u00a0${month} ${local.getUTCFullYear()} ${clock}`;
+  const clock = french ? `${hour}\u00a0h${minute ? `\u00a0${two(minute)}` : ""}` : `${two(hour)}:${two(minute)}`;
+  const [weekday, month] = [days.split(",")[(local.getUTCDay() + 6) % 7], months.split(",")[local.getUTCMonth()]];
+  const parts = [weekday, french && day === 1 ? "1er" : day, month, local.getUTCFullYear(), clock];
+  return pattern.replace(/\$(\d)/g, (_, place) => parts[place]);
 }
 
 const clocks = () => [Date.now(), performance.now()]; // of the device: one may be set, the other one stops while it sleeps

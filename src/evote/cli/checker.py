@@ -17,6 +17,7 @@ from evote.cli.terminal import options
 from evote.cli.terminal.console import say, say_digest
 from evote.cli.terminal.i18n import usage_error
 from evote.encoding import encode_base64url
+from evote.languages import CATALOGUES, LANGUAGES
 from evote.record import paths
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.sealed_election_data import PublicElection, verify_usable
@@ -44,7 +45,15 @@ _ADDRESS: Final = re.compile(
     metavar="URL",
     help="The address of the record, read after the closing; by default, a copy of its log beside the page.",
 )
-def checker(folder: Path, out: Path, announced: str | None, phone: str, log: str) -> None:
+@click.option(
+    "--offer",
+    multiple=True,
+    metavar="LANGUAGE",
+    help="A language to offer besides French and English, such as de; may be repeated.",
+)
+def checker(
+    folder: Path, out: Path, announced: str | None, phone: str, log: str, offer: tuple[str, ...]
+) -> None:
     """Write the checker: the page with which voters audit their ballots on a phone.
 
     The bureau or an independent expert hosts it, never the voting site. Write it again after every amendment, and after
@@ -59,6 +68,7 @@ def checker(folder: Path, out: Path, announced: str | None, phone: str, log: str
         raise usage_error("--phone takes a telephone number, such as +33 1 99 00 12 34.")
     if log and not _ADDRESS.fullmatch(log):
         raise usage_error("--log takes the https address of the record's folder.")
+    languages = _catalogues(offer)
     record = options.open_record_argument(folder / "record" if is_folder(folder / "record") else folder)
     election = record.election()
     verify_usable(election)
@@ -73,7 +83,7 @@ def checker(folder: Path, out: Path, announced: str | None, phone: str, log: str
     if copies_log:
         for name, data in record.while_still(partial(_log_files, record)).items():
             write_durably(out / _LOG_FOLDER / name, data)
-    html = _render(election, files, phone, log and log.rstrip("/") + "/", closed=closed)
+    html = _render(election, files, phone, log and log.rstrip("/") + "/", languages, closed=closed)
     write_durably(page, html)
     say("The checker is in {folder}. Publish that folder over HTTPS, apart from the voting site.", folder=out)
     say_digest(election.id, "Announce its address with the election id:")
@@ -84,6 +94,14 @@ def checker(folder: Path, out: Path, announced: str | None, phone: str, log: str
         say("It includes the public log: voters can now make their last check.")
     elif not log:
         say("After the closing, run this command again and publish the folder at the same address.")
+
+
+def _catalogues(offered: tuple[str, ...]) -> dict[str, object]:
+    """Return the checker's texts in each further language."""
+    files = {path.parent.name: path for path in sorted(CATALOGUES.glob("*/checker.json"))}
+    if set(offered) - {*files, *LANGUAGES}:
+        raise usage_error("--offer takes one of: {languages}.", languages=", ".join(files))
+    return {code: json.loads(read_bounded(files[code], _MAX_FILE_BYTES)) for code in files if code in offered}
 
 
 def _verify_target(page: Path, record: RecordFolder, election: PublicElection) -> None:
@@ -108,14 +126,27 @@ def _log_files(record: RecordFolder) -> dict[str, bytes]:
     return files | {name: record.bytes_of(name) for name in (paths.CLOSE, CHECKPOINT)}
 
 
-def _render(election: PublicElection, files: list[bytes], phone: str, log: str, *, closed: bool) -> bytes:
+def _render(
+    election: PublicElection,
+    files: list[bytes],
+    phone: str,
+    log: str,
+    languages: dict[str, object],
+    *,
+    closed: bool,
+) -> bytes:
     """Return the page for one election. It can connect only to where the log is."""
     settings = {
         "election": election.id.hex(),
         "phone": phone,
         "closed": closed,
         "log": log or f"{_LOG_FOLDER}/",
+        "languages": languages,
         "files": [encode_base64url(one) for one in files],
     }
     template = read_bounded(_TEMPLATE, _MAX_FILE_BYTES).decode()
-    return template.replace("@LOG@", log or "'self'").replace("@SETTINGS@", json.dumps(settings)).encode()
+    return (
+        template.replace("@LOG@", log or "'self'")
+        .replace("@SETTINGS@", json.dumps(settings).replace("<", "\\u003c"))
+        .encode()
+    )

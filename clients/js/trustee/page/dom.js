@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds elements. A string always becomes a text node, so nothing from the server is ever read as markup (RMT-13).
 
-import { grouped, say, t } from "./words.js";
+import { catalogues, grouped, say, t } from "./words.js";
 
 /** @typedef {import("./words.js").Phrase} Phrase */
 /** @typedef {import("./words.js").Language} Language */
@@ -12,7 +12,7 @@ import { grouped, say, t } from "./words.js";
 const phrases = new WeakMap();
 
 /** @returns {Language} */
-export const language = () => (document.documentElement.lang === "fr" ? "fr" : "en");
+export const language = () => ["fr", ...catalogues.keys()].find((code) => code === document.documentElement.lang) ?? "en";
 
 /** @param {Language} chosen */
 export function setLanguage(chosen) {

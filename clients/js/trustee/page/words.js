@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Texts in English and French. Both stand side by side where they are used, so that neither can be missing.
 
-/** @typedef {"en" | "fr"} Language */
+/** @typedef {string} Language "en", "fr", or one of `catalogues`. */
 /** @typedef {string | ((language: Language) => string)} Phrase A plain string is the same in both languages. */
 
-const LOCALES = { en: "en-GB", fr: "fr-FR" };
+/** The checker's further languages, each from the English text to its own. @type {Map<Language, Record<string, string>>} */
+export const catalogues = new Map();
+
+/** @param {Language} language */
+const localeOf = (language) => ({ en: "en-GB", fr: "fr-FR" })[language] ?? language;
 
 /** @param {Phrase} phrase @param {Language} language */
 export const say = (phrase, language) => (typeof phrase === "string" ? phrase : phrase(language));
@@ -18,22 +22,22 @@ export const say = (phrase, language) => (typeof phrase === "string" ? phrase : 
  * @returns {Phrase}
  */
 export const t = (english, french, values = {}) => (language) =>
-  (language === "en" ? english : french.replace(/ ([:;?!%»])/g, "\u00a0$1").replaceAll("« ", "«\u00a0"))
+  (language !== "fr" ? (catalogues.get(language)?.[english] ?? english) : french.replace(/ ([:;?!%»])/g, "\u00a0$1").replaceAll("« ", "«\u00a0"))
     .replaceAll("'", "’")
     .replace(/(\b[dD]e )?\{(\w+)\}/g, (_, of = "", name) => {
       const value = values[name];
       const text = say(typeof value === "number" || typeof value === "bigint" ? number(value) : value, language);
-      return (of && /^[aeiou]/i.test(text.normalize("NFD")) ? `${of[0]}’` : of) + text;
+      return (language === "fr" && of && /^[aeiou]/i.test(text.normalize("NFD")) ? `${of[0]}’` : of) + text;
     });
 
 /** @param {number | bigint} value @returns {Phrase} */
-export const number = (value) => (language) => value.toLocaleString(LOCALES[language]);
+export const number = (value) => (language) => value.toLocaleString(localeOf(language));
 
 /** Choose the singular or the plural; French counts zero as singular. @param {number} count @param {Phrase} one @param {Phrase} other @returns {Phrase} */
 export const plural = (count, one, other) => (language) => say(count === 1 || (count === 0 && language === "fr") ? one : other, language);
 
 /** "A, B and C". @param {Phrase[]} items @returns {Phrase} */
-export const listed = (items) => (language) => new Intl.ListFormat(LOCALES[language]).format(items.map((item) => say(item, language)));
+export const listed = (items) => (language) => new Intl.ListFormat(localeOf(language)).format(items.map((item) => say(item, language)));
 
 /** @param {(Phrase | false | undefined)[]} parts @returns {Phrase} */
 export const sentences = (...parts) => (language) => parts.flatMap((part) => (part ? [say(part, language)] : [])).join(" ");
@@ -46,9 +50,9 @@ export const sentences = (...parts) => (language) => parts.flatMap((part) => (pa
  * @returns {Phrase}
  */
 const zoneAt = (seconds) => (language) => {
-  const format = new Intl.DateTimeFormat(LOCALES[language], { timeZoneName: "long" });
+  const format = new Intl.DateTimeFormat(localeOf(language), { timeZoneName: "long" });
   const [before, hour, after] = [-3600, 0, 3600].map((shift) => new Date((seconds + shift) * 1000).getHours());
-  if (format.resolvedOptions().timeZone === "Europe/Paris" && hour !== before && hour !== after) return say(t("Paris time", "heure de Paris"), language);
+  if (!catalogues.has(language) && format.resolvedOptions().timeZone === "Europe/Paris" && hour !== before && hour !== after) return say(t("Paris time", "heure de Paris"), language);
   return format.formatToParts(seconds * 1000).find(({ type }) => type === "timeZoneName")?.value ?? "";
 };
 
@@ -61,7 +65,8 @@ const zoneAt = (seconds) => (language) => {
 export const moment = (seconds) => (language) => {
   const date = new Date(seconds * 1000);
   if (Number.isNaN(date.getTime())) return String(seconds);
-  const day = date.toLocaleDateString(LOCALES[language], { weekday: "long", day: "numeric", month: "long", year: "numeric" });
+  if (catalogues.has(language)) return `${date.toLocaleString(language, { dateStyle: "full", timeStyle: "short" })} (${say(zoneAt(seconds), language)})`;
+  const day = date.toLocaleDateString(localeOf(language), { weekday: "long", day: "numeric", month: "long", year: "numeric" });
   const [hour, minute] = [date.getHours(), date.getMinutes()].map((part) => String(part).padStart(2, "0"));
   const time = language === "en" ? `${day} at ${hour}:${minute}` : `${day.replace(" 1 ", " 1er ")} à ${date.getHours()}\u00a0h\u00a0${minute}`;
   return `${time} (${say(zoneAt(seconds), language)})`;
