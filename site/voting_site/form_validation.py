@@ -112,8 +112,8 @@ def verify_no_codes(data: bytes, field_id: str = "") -> None:
 def exposed_codes(finding: str, field_id: str) -> FormError:
     """Return the error for an upload that held voting codes, or may have."""
     advice = _(
-        "Voting codes that were sent here no longer protect anything, and must be made again. Tell the committee: before "
-        "the opening it starts again in a new folder, and afterwards it replaces those letters."
+        "Voting codes that were sent here no longer protect anything, and must be made again. Tell the committee: "
+        "before the opening it starts again in a new folder, and afterwards it replaces those letters."
     )
     return FormError(f"{finding} {advice}", field_id)
 

@@ -178,7 +178,9 @@ def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
     assert "Has signed" in site.look().text
     desk.press("Remind them")
     assert "The election is waiting for you" in mails_to("claire@home.example")[-1]
-    desk.press("End the log and publish")
+    assert "Publish without" in next_step(desk)
+    assert desk.page.select("#results table")
+    desk.press("Publish the results and the minutes")
     assert "2 seats are vacant" in site.look().text
     assert desk.office.verify().verified
 

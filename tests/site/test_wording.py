@@ -151,6 +151,7 @@ AVOIDED = {  # a pattern in either language -> what to write instead
     r"(?-i:\bCES?T\b)": "the zone once, in words",
     r"élections? d’essai|trial election": "élection de test; test election",
     r"Vote at any hour|Votez à toute heure": "Voting is open until",
+    r"\b(the|a|election) bureau\b|\bpresident\b": "committee; chair",
     r"Identify yourself": "Sign in",
     r"You are voting blank": "You are casting a blank vote",
     r"voting identifier": "voter ID",
@@ -168,7 +169,7 @@ AVOIDED_WITH_VOTERS = {
 }
 FOR_STAFF = re.compile(r"/(desk|office)/|/(models|form_validation)\.py$")
 EXCEPTED = {
-    "Election bureau",
+    "Election committee",
     "Help desk",
     "the help desk",
 }  # menus of staff; with a number

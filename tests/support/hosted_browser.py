@@ -123,7 +123,7 @@ def hold_works_council(site: BrowserSite) -> bytes:
     site.sign_in()
     wait_for_stage(page, "closing")
     bureau.sign_all(*trustees[:2])
-    expect(page.locator("[formaction$='/do/end/']")).to_be_visible(**_SOON)
+    expect(page.locator("#publish")).to_be_visible(**_SOON)
     organiser.look("signatures")
     bureau.sign_all(*trustees)
     minutes = download_minutes(page)

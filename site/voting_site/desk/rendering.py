@@ -20,6 +20,7 @@ from django.views.decorators.http import require_GET, require_http_methods
 
 from evote.errors import EvoteError
 from evote.frontend.text import council_contests, display_zone, using_zone
+from voting_site.counting_notices import period_in_words
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, find_election
 from voting_site.desk.ids_to_titles_in_messages import with_names
@@ -39,6 +40,7 @@ register.filter(translated)
 register.filter(council_contests)
 register.filter(ties_in_words)
 register.filter(with_names)
+register.filter(period_in_words)
 register.filter(server_rehearsal_of)
 
 

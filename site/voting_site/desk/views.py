@@ -81,13 +81,20 @@ def results_context(desk_election: DeskElection) -> dict[str, Any]:
     public, vacant = record.election(), second_round.vacant_seats(desk_election)
     return {
         "documents": {name: words for name, words in _DOCUMENTS.items() if is_file(files / name)},
-        "results": [contest_context(record, public, contest) for contest in public.manifest.contests],
+        "results": contest_results(desk_election),
         "audience": audience_context(record, public),
         "server_held_key": public.manifest.policy.is_server_held,
         "vacant": vacant,
         "second_round": vacant and second_round.second_round_of(desk_election),
         "minutes_file": f"minutes-{language()}.pdf",
     }
+
+
+def contest_results(desk_election: DeskElection) -> list[Any]:
+    """Return the result of each contest of a counted election."""
+    record = ElectionFolder(desk_election.folder).record
+    public = record.election()
+    return [contest_context(record, public, contest) for contest in public.manifest.contests]
 
 
 def turnout(desk_election: DeskElection) -> list[tuple[str, int, int]]:

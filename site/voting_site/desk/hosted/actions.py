@@ -15,10 +15,12 @@ from evote.software import software
 from voting_site.desk.election_folders import LAPTOP, SERVER
 from voting_site.desk.hosted import contact_form, lots_form, trustee_mail, voter_invitations
 from voting_site.desk.hosted.election import INVITING_STAGES, HostedElection
+from voting_site.desk.hosted.scheduler import retry_now
 from voting_site.desk.prepare import timetable_form
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, collect_errors, parse_text
 from voting_site.mailings.control import repeat_invitations
+from voting_site.outbox import status as outbox
 from voting_site.time_formatting import language
 from voting_site.votes import using_vote
 
@@ -46,6 +48,8 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         "link": has_bureau and has_begun,
         "remind": bool(set(awaited_trustees(status)) & notes.trustee_emails.keys()),
         "unfreeze": is_before and progress.frozen,
+        "hours": is_before and progress.frozen,
+        "replace": has_bureau and has_begun and is_before,
         "hold": is_before and progress.frozen and not progress.hold,
         "lift-hold": is_before and progress.hold,
         "contact": status.vote,
@@ -77,9 +81,16 @@ def out_of_date() -> FormError:
     return FormError(_("This is no longer possible. See below where the election stands."))
 
 
-def _reason(form: Form, action: str) -> str:
+def parse_reason(form: Form, action: str) -> str:
+    """Return the reason that was typed for an action."""
     field_id = f"{action}-reason"
     return parse_text(form.get(field_id, ""), field_id, missing=_("Give a reason. It will be published."))
+
+
+def _retry(status: ElectionStatus, form: Form) -> None:
+    outbox.resume_all()
+    if HostedElection(status.desk_election).is_managed:
+        retry_now(status.desk_election)
 
 
 def _put_online(status: ElectionStatus, form: Form) -> None:
@@ -122,7 +133,7 @@ def _extend(status: ElectionStatus, form: Form) -> None:
     old = office.election.timetable.closes
     closes, reason = collect_errors(
         partial(timetable_form.parse_time, form, "closes", display_zone(), old),
-        partial(_reason, form, "extend"),
+        partial(parse_reason, form, "extend"),
     )
     if closes <= old:
         raise FormError(_("Choose a time after the present closing."), "closes_day")
@@ -139,11 +150,11 @@ def _suspend_or_resume(action: str, status: ElectionStatus, form: Form) -> None:
     if chosen and chosen not in possible:
         raise out_of_date()
     amend = office.resume if resumes else office.suspend
-    amend(*([chosen] if chosen else possible), reason=_reason(form, action))
+    amend(*([chosen] if chosen else possible), reason=parse_reason(form, action))
 
 
 def _accept_software(status: ElectionStatus, form: Form) -> None:
-    status.desk_election.office.accept_software(reason=_reason(form, "software"))
+    status.desk_election.office.accept_software(reason=parse_reason(form, "software"))
 
 
 def _withdraw(status: ElectionStatus, form: Form) -> None:
@@ -154,13 +165,12 @@ def _withdraw(status: ElectionStatus, form: Form) -> None:
 
 def _record_lots(status: ElectionStatus, form: Form) -> None:
     lots_form.record(status.desk_election, lots_form.ties_to_draw(status.desk_election), form)
-    trustee_mail.notify(status, status.notes.trustee_emails, "minutes")
 
 
 def _correct_lots(status: ElectionStatus, form: Form) -> None:
     desk_election = status.desk_election
     lots_form.correct(
-        desk_election, lots_form.correctable(desk_election), form, _reason(form, "correct-lots")
+        desk_election, lots_form.correctable(desk_election), form, parse_reason(form, "correct-lots")
     )
     if desk_election.was_opened:
         trustee_mail.notify(status, status.notes.trustee_emails, "minutes")
@@ -174,6 +184,8 @@ ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
     "link": _send_link,
     "remind": lambda status, _form: trustee_mail.notify(status, awaited_trustees(status), "reminder"),
     "unfreeze": lambda status, _form: status.desk_election.exchange.unfreeze(),
+    "hours": lambda status, _form: status.desk_election.exchange.unfreeze(),
+    "retry": _retry,
     "hold": lambda status, _form: status.desk_election.exchange.hold(True),
     "lift-hold": lambda status, _form: status.desk_election.exchange.hold(False),
     "contact": contact_form.save,
@@ -187,3 +199,5 @@ ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
     "correct-lots": _correct_lots,
     "end": lambda status, _form: status.desk_election.exchange.end_log(),
 }
+NEXT_PAGES: Final = {"unfreeze": "review", "hours": "hours"}
+"""Where an action leads, if not back to the overview."""

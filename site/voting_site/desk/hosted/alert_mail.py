@@ -17,7 +17,8 @@ from django.utils.translation import gettext as _
 from evote.errors import EvoteError
 from voting_site import site_settings
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.form_validation import FormError, translated
+from voting_site.desk.hosted.status import alert_text, tie_notice
+from voting_site.form_validation import FormError
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.messaging import send_alert
 
@@ -54,7 +55,7 @@ def _problems(desk_election: DeskElection, failed_jobs: Iterable[str]) -> tuple[
         progress = desk_election.exchange.status()
     except (EvoteError, OSError):  # the other jobs fail on it too, and that is what is reported
         return desk_election.name, problems
-    problems |= {f"{alert.kind} {alert.check}": translated(alert.text) for alert in progress.alerts}
+    problems |= {f"{alert.kind} {alert.check}": alert_text(alert, progress) for alert in progress.alerts}
     if progress.stage == "tie":
-        problems["tie"] = _("The count ended in a tie. The committee must draw lots.")
+        problems["tie"] = tie_notice(progress)
     return progress.event, problems

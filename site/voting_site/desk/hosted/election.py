@@ -27,7 +27,6 @@ from voting_site.desk.hosted import trustee_mail, voter_invitations
 from voting_site.desk.hosted.amendment_text import pending_amendment
 from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.roll import voter_import
-from voting_site.desk.second_round import discard_spent_birth_dates
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError
 from voting_site.office.account_import import ImportRefused, sync_accounts
@@ -115,18 +114,30 @@ class HostedElection:
                 return False
             self.desk_election.exchange.advance(wait=False)
             with self._in_its_language() as status:
-                progress, folder = status.progress, self.desk_election.folder
+                progress = status.progress
                 if progress.stage == "preparation" and progress.frozen and not progress.server_held:
                     self.open_key_meeting()  # the submission was interrupted
                 if progress.stage in _SEALED_STAGES:
                     self._go_online(status)
-                if progress.stage == "ended" and not (is_published(folder) or publish(folder)):
-                    words = _(
-                        "The record was not verified, so the results and the minutes are not published."
-                    )
-                    raise FormError(words)
-                discard_spent_birth_dates(self.desk_election)
+                if progress.stage == "ended":
+                    self._publish(status)
                 return progress.stage == "ended"
+
+    def _publish(self, status: ElectionStatus) -> None:
+        """Publish the results, and say so by email; but not of those that an earlier release published."""
+        folder, mail_due = (
+            self.desk_election.folder,
+            self.desk_election.desk_path("publication-mail-due.json"),
+        )
+        if not is_published(folder):
+            write_json(mail_due, True)
+            if not publish(folder):
+                raise FormError(
+                    _("The record was not verified, so the results and the minutes are not published.")
+                )
+        if read_json(mail_due):
+            trustee_mail.announce_end(status)
+            remove_file(mail_due)
 
     def _go_online(self, status: ElectionStatus) -> None:
         """Serve the sealed election, and load its voters' accounts once for each seal."""
@@ -193,6 +204,8 @@ class HostedElection:
             kind, trustees = "amend", [trustee for trustee in everybody if trustee not in progress.signers]
         elif progress.stage == "closing":
             kind, trustees = "count", everybody
+        elif progress.stage == "minutes":
+            kind, trustees = "minutes", [trustee for trustee in everybody if trustee not in progress.signers]
         elif checking and time.time() < status.election.timetable.opens:
             kind, trustees = "check", checking
         else:

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, Final
@@ -107,16 +107,20 @@ def _verify_number(typed: KeyHolderForm, rows: list[int]) -> None:
 
 
 def _address(typed: KeyHolderForm, row: int, rows: list[int]) -> str:
+    earlier, name = (typed.emails[other] for other in rows if other < row), typed.bureau.people[row][0]
+    return parse_address(typed.emails[row], f"email-{row}", name, earlier, typed.key_holder)
+
+
+def parse_address(typed: str, field_id: str, name: str, taken: Iterable[str], key_holder: str) -> str:
     """Validate a trustee's address. No two may share one, since whoever reads it could take both seats (RMT-19)."""
-    text, field_id = clean_line(typed.emails[row]), f"email-{row}"
-    if not text and typed.key_holder == LAPTOP:
+    text = clean_line(typed)
+    if not text and key_holder == LAPTOP:
         return ""
     try:
         address = mail_address(text)
     except (ValueError, ValidationError):
         words = _("Enter the private email address of %(name)s.")
-        raise FormError(words % {"name": clean_line(typed.bureau.people[row][0])}, field_id) from None
-    earlier = {clean_line(typed.emails[other]).casefold() for other in rows if other < row}
-    if text.casefold() in earlier:
+        raise FormError(words % {"name": clean_line(name)}, field_id) from None
+    if text.casefold() in {clean_line(other).casefold() for other in taken}:
         raise FormError(_("Each trustee needs an address of their own."), field_id)
     return address

@@ -22,12 +22,18 @@ from voting_site.desk import encrypted_election_transfer, second_round, views
 from voting_site.desk.election_folders import TRUSTEES
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.hosted import contact_form, lots_form, trustee_mail, voter_invitations
-from voting_site.desk.hosted.actions import ACTIONS, awaited_trustees, offered_actions, out_of_date
+from voting_site.desk.hosted.actions import (
+    ACTIONS,
+    NEXT_PAGES,
+    awaited_trustees,
+    offered_actions,
+    out_of_date,
+)
+from voting_site.desk.hosted.alerts import alerts_of
 from voting_site.desk.hosted.amendment_text import describe_pending_amendment
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.scheduler import failures_of, last_change
 from voting_site.desk.hosted.status import HostedStatus
-from voting_site.desk.ids_to_titles_in_messages import with_names
 from voting_site.desk.prepare import timetable_form
 from voting_site.desk.prepare.key_policy_form import role_label
 from voting_site.desk.prepare.optimistic_locking import digest_of
@@ -35,7 +41,7 @@ from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_p
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
-from voting_site.form_validation import FormError, as_form_error, as_sentence
+from voting_site.form_validation import FormError, as_form_error
 from voting_site.models import HelpDeskAction
 from voting_site.office.voter_page import log_action
 from voting_site.outbox import status as outbox
@@ -43,7 +49,6 @@ from voting_site.result_publishing import is_published
 from voting_site.sign_in.codes import letter_password
 from voting_site.support import support_for
 from voting_site.suspended_contests import suspension_reasons
-from voting_site.time_formatting import language
 from voting_site.votes import using_vote
 
 _TURNOUT_SECONDS: Final = 20
@@ -101,11 +106,7 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         "offered": offered,
         "typed": request.POST,
         "server_held": status.election.policy.is_server_held,
-        "alerts": [
-            (as_sentence(with_names(alert.text, status.election)), alert.detail(language()))
-            for alert in progress.alerts
-        ],
-        "failures": failures_of(desk_election),
+        "alerts": list(alerts_of(status, offered)),
         "problems": list(outbox.problems()),
         "amendment": describe_pending_amendment(status),
         "awaited": [person.name for person in progress.participants if person.id in awaited_trustees(status)],
@@ -114,8 +115,15 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         context["password"] = encrypted_election_transfer.password_of(desk_election)
     elif desk_election.was_opened and "results" not in context:
         context["turnout"] = views.turnout(desk_election)
-    if not status.to_do and not desk_election.was_opened:
-        context["no_account"] = voter_import.sign_in_warning(desk_election)
+    if "end" in offered:
+        context["results"] = views.contest_results(desk_election)
+        context["unsigned"] = [
+            member.name
+            for _group, member in status.election.policy.members
+            if member.id not in progress.signers
+        ]
+    if "documents" in context and status.vote:
+        context["offers_announcement"] = not voter_invitations.are_results_announced(status.vote)
     if status.stage.is_sealed and not notes.away:
         context["election_id"] = grouped_hex(desk_election.office.election.id)
     if "link" in offered:
@@ -182,12 +190,12 @@ def run_action(request: HttpRequest, status: ElectionStatus, action: str) -> Htt
     if request.method != "POST":  # the language was changed on such a page
         return redirect(status.desk_election.url)
     try:
-        if action not in ACTIONS.keys() & offered_actions(status):
+        if action not in ACTIONS.keys() & {"retry", *offered_actions(status)}:
             raise out_of_date()
         ACTIONS[action](status, request.POST)
     except DISPLAYED_ERRORS as error:
         return _render(request, status, form_error=as_form_error(error), failed_action=action)
-    return redirect(status.desk_election.page("review") if action == "unfreeze" else status.desk_election.url)
+    return redirect(status.desk_election.page(NEXT_PAGES.get(action, "election")))
 
 
 @election_view

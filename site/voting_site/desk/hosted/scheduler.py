@@ -40,6 +40,14 @@ def failures_of(desk_election: DeskElection) -> list[str]:
     return list(dict.fromkeys(failure[language()] for failure in stored if failure))
 
 
+def retry_now(desk_election: DeskElection) -> None:
+    """End the delay after which an election's failed steps are tried again."""
+    for job in _JOBS:
+        if failure := read_json(_failure_file(desk_election, job)):
+            write_json(_failure_file(desk_election, job), failure | {"time": 0})
+    desk_election.exchange.retry()
+
+
 def _failure_file(desk_election: DeskElection, job: str) -> Path:
     return desk_election.desk_path(f"{job}-failure.json")
 
@@ -105,7 +113,7 @@ class Scheduler:
                     self._run_locked(desk_election, job)
         except Exception as error:  # noqa: BLE001 - whatever it is, the other elections go on
             self._failed_at[folder, job] = time.time()
-            log.error("A step of %s failed: %s", folder.name, type(error).__name__)  # noqa: TRY400 - no traceback
+            _log_failure(folder, error)
         finally:
             connection.close()
 
@@ -118,9 +126,10 @@ class Scheduler:
         run = {"advance": self._advance, "mail": self._mail, "alerts": self._alert}[job]
         try:
             run(HostedElection(desk_election))
-        except Exception as error:
+        except Exception as error:  # noqa: BLE001 - whatever it is, the organiser is told
             write_json(file, {"time": time.time(), **_in_both_languages(error)})
-            raise
+            _log_failure(desk_election.folder, error)
+            return
         if failure:
             remove_file(file)
 
@@ -142,6 +151,10 @@ class Scheduler:
         if self._mailed.get(desk_election.folder) != change:
             hosted.send_mail()
             self._mailed[desk_election.folder] = change
+
+
+def _log_failure(folder: Path, error: Exception) -> None:
+    log.error("A step of %s failed: %s", folder.name, type(error).__name__)
 
 
 def _in_both_languages(error: Exception) -> dict[str, str]:

@@ -8,10 +8,11 @@ from functools import cached_property
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from evote.office import ElectionStage
+from evote.office import Alert, ElectionStage, ExchangeStatus
 from voting_site.desk.election_folders import LAPTOP, STEPS
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus, NextStep, add_missing_keys
+from voting_site.form_validation import translated
 from voting_site.result_publishing import is_published
 
 
@@ -122,7 +123,7 @@ def _waiting_for(status: ElectionStatus) -> str:
     if stage == "voting":
         return _while_voting(status)
     if stage == "tie":
-        return _("The count ended in a tie. The committee must draw lots.")
+        return tie_notice(progress)
     if stage == "ended":
         return _("The site is verifying the record, and will then publish the results and the minutes.")
     if progress.server_held:
@@ -132,6 +133,22 @@ def _waiting_for(status: ElectionStatus) -> str:
             return _("The server is sealing the election.")
         return _("The server is making the key and sealing the election. This takes a few minutes.")
     return _waiting_for_trustees(status)
+
+
+def alert_text(alert: Alert, progress: ExchangeStatus) -> str:
+    """Word an alert, naming no trustees where the server holds the key."""
+    if alert.kind == "software" and progress.server_held:
+        return _(
+            "The server’s software is not the one that was sealed. A vote opens only once you accept it."
+        )
+    return translated(alert.text)
+
+
+def tie_notice(progress: ExchangeStatus) -> str:
+    """Say who must break a tie."""
+    if progress.server_held:
+        return _("The count ended in a tie. You must draw lots.")
+    return _("The count ended in a tie. The committee must draw lots.")
 
 
 def _while_voting(status: ElectionStatus) -> str:

@@ -10,6 +10,7 @@ from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
 from evote.errors import StateError
+from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import LAPTOP, SERVER
 from voting_site.desk.hosted import (
     contact_form,
@@ -71,7 +72,13 @@ def _save_key_holder(
     if notes.key_holder == LAPTOP and typed.key_holder != LAPTOP:
         trustee_mail.forget_link(desk_election, desk_election.exchange.STATION)
     desk_election.mark_step("bureau", done=False)  # until policy and notes are both saved
-    desk_election.office.revise(desk_election.office.draft.replace(policy=policy))
+    draft = desk_election.office.draft.replace(policy=policy)
+    if draft.checking_minutes and not draft.permits("checking_minutes"):
+        draft = draft.replace(checking_minutes=None)
+        backend().announce(
+            request, _("The server holds the key, so there is no checking period: votes are counted at once.")
+        )
+    desk_election.office.revise(draft)
     desk_election.update_notes(
         key_holder=typed.key_holder,
         trustee_emails=emails,

@@ -16,9 +16,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from evote.frontend.files import hold_lock
+from voting_site import site_settings
 from voting_site.desk.election_folders import LAPTOP, DeskElection, read_json, write_json
 from voting_site.desk.hosted.amendment_text import describe_pending_amendment
 from voting_site.desk.hosted.late_additions import describe_additions
+from voting_site.desk.prepare.key_policy_form import role_label
 from voting_site.desk.status import ElectionStatus
 from voting_site.outbox import queue
 from voting_site.outbox.letterhead import Letterhead
@@ -151,10 +153,46 @@ def _send_link(status: ElectionStatus, trustee: str, address: str, link: str) ->
         _("%(name)s, you are a trustee of “%(event)s”. This is your personal link:") % values,
         link,
         purpose,
+        *_people_and_dates(status),
         _("Keep this message, and do not forward it. It replaces any earlier link for this election."),
     ]
     subject = _("Your trustee’s link: %(event)s") % values
     return _send(status, subject, lines, address)
+
+
+def _people_and_dates(status: ElectionStatus) -> Iterator[str]:
+    """Yield what trustees need to arrange their meetings: who they are, who leads, and the deadlines."""
+    members = [member for _group, member in status.election.policy.members]
+    yield "\n".join(
+        [_("The trustees are:"), *(f"- {member.name} ({role_label(member.role)})" for member in members)]
+    )
+    for person in status.progress.participants:
+        if person.chair:
+            yield _("%(name)s leads the meetings, and arranges them with the others.") % {"name": person.name}
+    if "hours" in status.to_do or status.progress.stage == "ended":
+        return
+    if status.progress.meeting:
+        yield (
+            _("All must attend the key meeting, before the vote opens on %(opens)s (%(zone)s).")
+            % status.hours
+        )
+    yield _("You are needed for the count once voting closes, on %(closes)s (%(zone)s).") % status.hours
+
+
+def announce_end(status: ElectionStatus) -> None:
+    """Tell the trustees and the site's alert addresses that the results are published."""
+    desk_election, event = status.desk_election, status.election.event
+    subject = _("Results: %(event)s") % {"event": event}
+    lines = [event, _("The results and the minutes are published.")]
+    lines += [f"{status.vote.url}results/"] if status.vote else []
+    keep = _("Keep your link and your activation code until the organiser asks you to destroy your share.")
+    for trustee, address in status.notes.trustee_emails.items():
+        with _changing(desk_election, trustee) as contact:
+            if contact.topic != subject:
+                contact.topic, contact.notice = subject, _send(status, subject, [*lines, keep], address)
+    lines.append(_("You can announce them to the voters from the election’s page:"))
+    for address in site_settings.current().alerts_to:
+        _send(status, subject, [*lines, f"{settings.SITE_ADDRESS}{desk_election.url}"], address)
 
 
 def _send_notice(status: ElectionStatus, kind: str, address: str) -> str:
@@ -162,6 +200,7 @@ def _send_notice(status: ElectionStatus, kind: str, address: str) -> str:
     lines = [
         status.election.event,
         str(_NOTICES[kind]),
+        *(_people_and_dates(status) if kind == "join" else ()),
         *filter(None, [describe_pending_amendment(status), describe_additions(status.desk_election)]),
         _("Open the personal link that you were given as a trustee. If you have lost it, ask the organiser."),
     ]

@@ -8,7 +8,7 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import path
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 
-from voting_site.desk.hosted import late_elector, overview, rehearsal_views, submission
+from voting_site.desk.hosted import late_elector, overview, rehearsal_views, submission, trustee_replacement
 from voting_site.desk.hosted.upload_handlers import organiser_upload_handlers
 from voting_site.desk.rendering import View, get_or_post
 from voting_site.desk.urls import COMMON_ROUTES
@@ -38,6 +38,7 @@ _SERVER_ROUTES = [
     ("elections/<slug:name>/second-round/", overview.begin_second_round, "second-round"),
     ("elections/<slug:name>/revision", overview.revision, "revision"),
     ("elections/<slug:name>/do/<slug:action>/", overview.run_action, "do"),
+    ("elections/<slug:name>/replace/<str:trustee>/", trustee_replacement.replace_trustee, "replace-trustee"),
     ("elections/<slug:name>/link/", overview.show_link, "link"),
     ("elections/<slug:name>/identifiers.csv", overview.letters, "letters"),
     ("elections/<slug:name>/sealed-roll.csv", overview.sealed_roll, "sealed-roll"),

@@ -96,6 +96,12 @@ def summary(vote: Vote) -> dict[str, Any]:
         }
 
 
+def are_results_announced(vote: Vote) -> bool:
+    """Tell whether a mailing has told the voters of the results, or is going to."""
+    with using_vote(vote):
+        return control.vote_mailings(Mailing.Kind.RESULTS).exclude(stage=Mailing.Stage.STOPPED).exists()
+
+
 def last_change(vote: Vote) -> object:
     """Return a value that changes with the `summary`, and is cheap enough to ask for every few seconds."""
     invitations = Message.objects.filter(vote=vote.key, account__isnull=False)

@@ -118,11 +118,14 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
     typed = timetable_form.to_fields(draft)
     if desk_election.holds_samples("hours"):
         typed = {"zone": typed["zone"], "opens_hour": "09:00", "closes_hour": "17:00"}
-    grace = (draft.timetable.grace_ends - draft.timetable.closes) // 60
+    typed |= timetable_form.counting_fields(draft)
+    grace = int(typed["grace"])
     count = timetable_form.minutes_after((request.POST or typed).get("closes_hour", ""), grace)
     context |= {
         "typed": request.POST or typed,
         "zones": timetable_form.zones(typed["zone"]),
+        "periods": timetable_form.checking_choices(draft),
+        "may_close_early": draft.permits("early_closing"),
         "grace": grace,
         "count": count,
         "publishes_early": bool(draft.publication.times),

@@ -26,7 +26,12 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
         contest.replace(accept_small=True).model_dump_json() for contest in desk_election.election.contests
     ],
     "council": lambda desk_election: replace(WorksCouncil(desk_election.folder).details(), union_lists=set()),
-    "hours": lambda desk_election: (desk_election.election.timetable, desk_election.notes.zone),
+    "hours": lambda desk_election: (
+        desk_election.election.timetable,
+        desk_election.election.checking_minutes,
+        desk_election.election.early_closing,
+        desk_election.notes.zone,
+    ),
     "electors": lambda desk_election: (
         voter_import.stored_digest(desk_election),
         voter_upload.preview(desk_election),

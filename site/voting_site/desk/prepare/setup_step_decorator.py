@@ -24,7 +24,7 @@ TITLES: Final = {
     "ballots": gettext_lazy("Ballots and candidates"),
     "hours": gettext_lazy("Hours"),
     "electors": gettext_lazy("Electors"),
-    "bureau": gettext_lazy("Election committee"),
+    "bureau": gettext_lazy("Who holds the key"),
     "review": gettext_lazy("Review"),
 }
 

@@ -15,12 +15,13 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.drafts import daily_publication_times
 from evote.frontend.text import display_zone, zone_by_name
-from evote.manifest import Draft, Timetable
+from evote.manifest import MAX_GRACE, Draft, Timetable
 from voting_site.form_validation import FormError, collect_errors
 from voting_site.time_formatting import time_of_day
 
 _REGIONS = ("Africa/", "America/", "Asia/", "Atlantic/", "Australia/", "Europe/", "Indian/", "Pacific/")
 _YEAR = 366 * 86_400
+_CHECKING_MINUTES = (15, 24 * 60)
 
 
 def zones(current: str = "UTC") -> list[tuple[str, str]]:
@@ -59,7 +60,7 @@ def minutes_after(typed: str, minutes: int) -> str:
 def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the election draft with the opening and closing times of the submitted form.
 
-    The grace period after the closing keeps its length. Ballots are published at the closing; a draft that also has
+    What the form does not ask for stays as it is. Ballots are published at the closing; a draft that also has
     earlier publication times keeps them, unless the form asks to drop them.
     """
     zone, old = zone_by_name(form.get("zone", "")), draft.timetable
@@ -71,9 +72,43 @@ def with_hours(draft: Draft, form: Mapping[str, Any]) -> Draft:
     if closes <= time.time():
         raise FormError(_("This date and time have already passed."), "closes_day")
     verify_duration(opens, closes)
-    hours = old.replace(opens=opens, closes=closes, grace_ends=closes + old.grace_ends - old.closes)
+    hours = old.replace(opens=opens, closes=closes, grace_ends=closes + _parse_grace(form, old))
     times = () if form.get("at_closing") else _moved(draft.publication.times, old, hours)
-    return draft.replace(timetable=hours, publication=draft.publication.replace(times=times))
+    draft = draft.replace(timetable=hours, publication=draft.publication.replace(times=times))
+    return _with_counting(draft, form) if "grace" in form else draft
+
+
+def counting_fields(draft: Draft) -> dict[str, str]:
+    """Return the form's values for the grace period, the checking period and early closing."""
+    return {
+        "grace": str((draft.timetable.grace_ends - draft.timetable.closes) // 60),
+        "checking": str(draft.checking_minutes or ""),
+        "early_closing": "on" if draft.early_closing else "",
+    }
+
+
+def checking_choices(draft: Draft) -> list[str]:
+    """Return the checking periods on offer, in minutes, with any other that the draft has."""
+    periods = {*_CHECKING_MINUTES, draft.checking_minutes or _CHECKING_MINUTES[0]}
+    return [str(minutes) for minutes in sorted(periods)] if draft.permits("checking_minutes") else []
+
+
+def _parse_grace(form: Mapping[str, Any], old: Timetable) -> int:
+    seconds, most = old.grace_ends - old.closes, MAX_GRACE // 60
+    typed = form.get("grace", str(seconds // 60)).strip()
+    if not (typed.isdecimal() and len(typed) <= 2 and int(typed) <= most):
+        raise FormError(_("Enter a number of minutes from 0 to %(most)s.") % {"most": most}, "grace")
+    return seconds if int(typed) == seconds // 60 else 60 * int(typed)
+
+
+def _with_counting(draft: Draft, form: Mapping[str, Any]) -> Draft:
+    checking = form.get("checking", "")
+    if checking and checking not in checking_choices(draft):
+        raise FormError(_("Choose when votes are counted."), "checking")
+    may_close_early = "early_closing" in form and draft.permits("early_closing")
+    return draft.replace(
+        checking_minutes=int(checking) if checking else None, early_closing=may_close_early or None
+    )
 
 
 def verify_duration(opens: int, closes: int) -> None:

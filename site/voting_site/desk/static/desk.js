@@ -28,12 +28,11 @@ if (focused) {
 for (const pair of all(".fraction")) pair.querySelector("select").addEventListener("change", () => (pair.querySelector("input").value = ""));
 
 // When the count can start, as the closing time is typed.
-one("#closes_hour")?.addEventListener("input", ({ target }) => {
-  const count = one("#count");
-  if (!count) return;
-  count.hidden = !target.value;
+one("#count")?.closest("form").addEventListener("input", () => {
+  const [count, closes, grace] = [one("#count"), one("#closes_hour"), one("#grace").value.trim()];
+  count.hidden = !closes.value || !/^\d\d?$/.test(grace) || Boolean(one("[name=checking]:checked")?.value);
   if (count.hidden) return;
-  const [hours, minutes] = new Date(target.valueAsNumber + count.dataset.grace * 60_000).toISOString().slice(11, 16).split(":");
+  const [hours, minutes] = new Date(closes.valueAsNumber + grace * 60_000).toISOString().slice(11, 16).split(":");
   count.querySelector("output").textContent = document.documentElement.lang === "fr" ? `${Number(hours)}\u00a0h\u00a0${minutes}`.replace(/\s00$/, "") : `${hours}:${minutes}`;
 });
 
@@ -159,6 +158,24 @@ async function keepUpToDate(notice) {
     }
     revision = now;
   }
+
+  // A form that a meeting waits for is sent without leaving the page. A refusal is asked for again, to be shown.
+  addEventListener("submit", async (event) => {
+    const form = event.target;
+    if (!form.matches("[data-in-place]")) return;
+    event.preventDefault();
+    form.querySelector("button").disabled = true;
+    try {
+      const answer = await fetch(form.action, { method: "POST", body: new FormData(form), redirect: "manual" });
+      if (answer.type !== "opaqueredirect" || !notice.hidden) return answer.status ? form.submit() : notice.querySelector("a").click();
+      one("main > [role=alert]")?.remove();
+      await update(await fetch(notice.dataset.revisionFrom, { redirect: "error" }));
+      one("main").focus();
+      scrollTo(0, 0);
+    } catch {
+      notice.querySelector("a").click();
+    }
+  });
 
   // Asking keeps the session alive, so a page that is hidden, or was left alone for an hour, stops asking.
   while (Date.now() - lastUsed < 3_600_000) {

@@ -100,6 +100,15 @@ class Exchange:
         with lock_file(lock_path(self._office.folder, "advance")) as acquire:
             return Advance(self._office, self._used_keys).run() if acquire(wait=wait) else []
 
+    def retry(self) -> None:
+        """Have the next `advance` try failed steps again, and compare the folder with its seal, without delay."""
+        update_state(
+            self._office.folder,
+            lambda state: state.replace(
+                compared_at=0, failures=tuple(failure.replace(time=0) for failure in state.failures)
+            ),
+        )
+
     # Participants
 
     def issue_token(self, participant: str) -> str:

@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The alerts of a hosted election, each with its remedy and the button that applies it.
+
+Spec: RMT-15
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from django.conf import settings
+from django.urls import reverse
+from django.utils.translation import gettext as _
+
+from evote.office import Alert
+from voting_site.desk.hosted.scheduler import failures_of
+from voting_site.desk.hosted.status import alert_text
+from voting_site.desk.roll import voter_import
+from voting_site.desk.status import ElectionStatus
+from voting_site.outbox import status as outbox
+from voting_site.support import support_for
+from voting_site.time_formatting import language
+
+
+class Remedy(NamedTuple):
+    """What to do about an alert. The button posts an `action`, or else leads to `link`."""
+
+    text: str
+    button: str
+    action: str = ""
+    link: str = ""
+
+
+class DeskAlert(NamedTuple):
+    """A problem that the overview shows. One that is not grave stops nothing."""
+
+    text: str
+    remedy: Remedy
+    is_grave: bool = True
+
+
+def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
+    """Yield everything that needs the organiser's attention, given the actions on offer."""
+    desk_election, progress = status.desk_election, status.progress
+    failing = _("The server could not take the next step, and keeps trying.")
+    is_missed = "hours" in offered and time.time() >= status.election.timetable.closes
+    if is_missed:
+        text = _("The closing time has passed, and the vote was never opened.")
+        yield DeskAlert(text, Remedy(_("Choose later hours."), _("Change the hours"), "hours"))
+    for alert in progress.alerts:
+        detail = alert.detail(language())
+        text = f"{failing} {detail}" if detail else alert_text(alert, progress)
+        if not (is_missed and alert.kind == "late"):
+            yield DeskAlert(text, _remedy_for(alert, status, offered))
+    for text in outbox.problems():
+        yield DeskAlert(text, _mail_remedy())
+    for text in failures_of(desk_election):
+        yield DeskAlert(f"{failing} {text}", _retry())
+    if "contact" in offered and progress.stage != "ended" and not support_for(status.vote):
+        text = _("Voters have no way to contact you. Give them an email address.")
+        yield DeskAlert(text, Remedy("", _("Enter an address"), link="#support_email"), is_grave=False)
+    is_preparing = not (status.to_do or desk_election.was_opened or status.notes.away)
+    if is_preparing and (text := voter_import.sign_in_warning(desk_election)):
+        yield DeskAlert(text, _edit(status, "", "electors"), is_grave=False)
+
+
+def _remedy_for(alert: Alert, status: ElectionStatus, offered: set[str]) -> Remedy:
+    match alert.kind:
+        case "late" if "hours" in offered or status.may_change:
+            text = _(
+                "It opens as soon as it is ready. If that leaves voters too little time, choose later hours."
+            )
+            link = status.desk_election.page("hours")
+            return Remedy(text, _("Change the hours"), "" if status.may_change else "hours", link)
+        case "software" if "software" in offered:
+            text = _("Ask the site’s administrator whether it was upgraded.")
+            return Remedy(text, _("Accept the new software"), link="#software-reason")
+        case "software" if {"withdraw", "remind"} <= offered:
+            text = _("The trustees must first sign the pending proposal.")
+            return Remedy(text, _("Remind them by email"), "remind")
+        case "draft" | "key" | "roll" if "unfreeze" in offered or status.may_change:
+            return _edit(status, _("Check the election, then submit it for sealing."), "review")
+        case "software" | "draft" | "key" | "roll":
+            text = _("Ask the site’s administrator to restore what was sealed.")
+            return Remedy(text, _("Check again"), "retry")
+    if (alert.kind == "meeting" or alert.check == "RMT-22") and "new-key" in offered:
+        return Remedy(_("Every trustee then gets a new link."), _("Open a new key meeting"), "new-key")
+    return _retry()
+
+
+def _edit(status: ElectionStatus, text: str, page: str) -> Remedy:
+    if status.may_change:
+        return Remedy(text, _("Change the election"), link=status.desk_election.page(page))
+    return Remedy(text, _("Return to preparation"), "unfreeze")
+
+
+def _retry() -> Remedy:
+    return Remedy(
+        _("If it fails again, pass this message to the site’s administrator."), _("Try again now"), "retry"
+    )
+
+
+def _mail_remedy() -> Remedy:
+    if settings.SITE_SETTINGS_FILE:
+        text = _("If this lasts, check the account and its limits in the settings.")
+        return Remedy(text, _("Open the settings"), link=reverse("site-settings"))
+    return _retry()
