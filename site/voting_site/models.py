@@ -76,6 +76,50 @@ class OfficerVote(models.Model):
         return f"Vote of officer {self.pk}"
 
 
+class RecoveryCode(models.Model):
+    """The SHA-256 of one of an organiser's unused recovery codes."""
+
+    organiser = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, related_name="+")
+    digest = models.CharField(max_length=64)
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"Recovery code {self.pk}"
+
+
+class OrganiserLink(models.Model):
+    """The SHA-256 of the token in an unused link that was emailed to `address`.
+
+    Attributes:
+        organiser: Whose account it concerns; none for an invitation.
+        approver: The other organiser who made the invitation, or confirmed the reset.
+        reference: The email's, in the outbox.
+    """
+
+    class Kind(models.TextChoices):
+        """The one thing that a link allows."""
+
+        INVITATION = "invitation"
+        RESET = "reset"
+        ADDRESS = "address"
+
+    kind = models.CharField(max_length=10, choices=Kind.choices)
+    digest = models.CharField(max_length=64, unique=True)
+    address = models.EmailField()
+    organiser = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, null=True, related_name="+")
+    approver = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, null=True, related_name="+")
+    expires = models.DateTimeField()
+    reference = models.CharField(max_length=32)
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"Organiser's link {self.pk}"
+
+
 class AttendanceLookup(models.Model):
     """An audit log entry: an officer looked up whether a voter has voted. The answer is not stored."""
 

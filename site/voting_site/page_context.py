@@ -26,9 +26,11 @@ from evote.box import Phase
 from evote.errors import NotEligible, NotOpen
 from evote.frontend.wizards import is_past_grace
 from evote.manifest import AnyContest
+from voting_site import site_settings
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
 from voting_site.elections.registry import ServedElection, served_elections
 from voting_site.middleware import TEXT_SIZES
+from voting_site.pages.legal_facts import accessibility_status
 from voting_site.question_text import Subject, subject_of
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
 from voting_site.sign_in.requirements import asks_number, signs_in_by_link
@@ -336,7 +338,8 @@ def base_context(request: HttpRequest) -> dict[str, Any]:
         "asks_number": asks_number,
         "number_name": in_language(vote.number_name),
         "site_name": in_language(settings.SITE_NAME),
-        "accessibility": settings.ACCESSIBILITY,
+        "accessibility": accessibility_status(),
+        "logo": site_settings.current().logo,
         "address": f"{request.scheme}://{request.get_host()}{vote.path.rstrip('/')}",
         "text_size": size if (size := request.COOKIES.get("text")) in TEXT_SIZES else "1",
         "session_seconds": KIOSK_SECONDS if settings.KIOSK else settings.SESSION_COOKIE_AGE,

@@ -39,7 +39,13 @@ class Mailbox:
 
 @dataclass(frozen=True)
 class SiteSettings:
-    """The values of the settings that a page can change; `mail_works` is whether the last test email was accepted."""
+    """The values of the settings that a page can change.
+
+    Attributes:
+        mail_works: Whether the last test email was accepted.
+        legal: The facts of the legal pages that were given, by the name of their placeholder.
+        logo: A digest of the uploaded logo, which makes browsers fetch a new one; empty if there is none.
+    """
 
     organiser: str
     support_phone: str
@@ -48,6 +54,14 @@ class SiteSettings:
     mail_works: bool = False
     mail_per_minute: int | None = None
     bounces: Mailbox = Mailbox()
+    legal: dict[str, str] = field(default_factory=dict)
+    logo: str = ""
+
+
+def logo_file() -> Path:
+    """Return the path of the uploaded logo."""
+    file: Path = settings.SITE_SETTINGS_FILE.with_name("uploaded-logo.png")
+    return file
 
 
 def current() -> SiteSettings:

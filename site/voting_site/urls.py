@@ -17,6 +17,7 @@ from voting_site.office import (
     voter_list,
 )
 from voting_site.office.mailing_views import compose, mailings
+from voting_site.office.organisers import link_views
 from voting_site.outbox.reports import delivery_report
 from voting_site.pages import (
     attendance_proof_views,
@@ -63,6 +64,10 @@ urlpatterns = [
     path("office/", officer_home.office, name="office"),
     path("office/sign-in/", officer_sign_in.sign_in, name="officer-sign-in"),
     path("office/set-up/<slug:token>/", site_settings_views.set_up, name="first-run"),
+    path("office/reset/", link_views.request_reset, name="organiser-reset-request"),
+    path("office/reset/<slug:token>/", link_views.reset, name="organiser-reset"),
+    path("office/invitation/<slug:token>/", link_views.accept_invitation, name="organiser-invitation"),
+    path("office/address/<slug:token>/", link_views.confirm_address, name="organiser-address"),
     path("office/settings/", site_settings_views.change_settings, name="site-settings"),
     path("office/desk/", include("voting_site.desk.hosted.urls")),
     path("bureau/", bureau_dashboard.bureau, name="bureau"),

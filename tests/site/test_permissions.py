@@ -23,6 +23,7 @@ PUBLIC = {
     **dict.fromkeys(("eligibility/", "legal-notice/", "personal-data/", "accessibility/"), GET),
     **dict.fromkeys(("sign-in/", "sign-in/code/", "sign-in/openid/", "sign-in/openid/number/"), BOTH),
     **dict.fromkeys(("sign-in/link/", "recover/", "attendance/", "office/sign-in/"), BOTH),
+    **dict.fromkeys(("office/reset/", "office/reset/*/", "office/invitation/*/", "office/address/*/"), BOTH),
     **dict.fromkeys(
         ("sign-out/", "sign-in/passkey/", "sign-in/passkey/options/", "delivery-reports/*"), POST
     ),

@@ -27,6 +27,11 @@ from support.site_commands import environment
 from support.waiting import DEADLINE, wait_until
 
 EMAIL, PASSWORD = "secretariat@example.org", "a long password for one test"
+LEGAL_FACTS = {
+    "publisher": "Ateliers de démonstration, 1 rue de l’Exemple, Paris, 01 99 00 12 34",
+    "director": "Camille Roy, présidente",
+    "host": "Hébergeur de démonstration, 2 rue de l’Exemple, Lille, 03 53 01 12 34",
+}
 
 
 @dataclass
@@ -92,15 +97,21 @@ class NewServer:
 
         return wait_until(newest, lambda: f"{pattern} for {recipient} in {self.mails.delivered}\n{self.said}")
 
-    def set_up(self, page: Page, organisation: str) -> None:
+    def set_up(self, page: Page, organisation: str, legal_facts: dict[str, str] = LEGAL_FACTS) -> None:
         """Open the address that the command printed, and fill in its page."""
         page.goto(self.set_up_address)
+        self.scan_authenticator(page)
+        typed = {"organiser": organisation, "email": EMAIL, "password": PASSWORD, "password_again": PASSWORD}
+        typed |= legal_facts
+        _submit(page, typed | {"code": self._code(), "mail_host": "127.0.0.1", "mail_port": self.mail_port})
+        self.in_mail(EMAIL, re.escape(self.url))
+
+    def scan_authenticator(self, page: Page) -> str:
+        """Put the page's key into the organiser's app, and return the code that it shows."""
         self._authenticator = base64.b32decode(
             page.locator("#authenticator-key").inner_text().replace(" ", "")
         )
-        typed = {"organiser": organisation, "email": EMAIL, "password": PASSWORD, "password_again": PASSWORD}
-        _submit(page, typed | {"code": self._code(), "mail_host": "127.0.0.1", "mail_port": self.mail_port})
-        self.in_mail(EMAIL, re.escape(self.url))
+        return self._code()
 
     def sign_in_again(self, page: Page, address: str) -> None:
         """Come back to a page of the desk on another day."""

@@ -14,6 +14,7 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
+from voting_site.office.organisers import recovery_codes
 from voting_site.officer_permissions import BUREAU, HELP_DESK, ORGANISER, has_permission
 from voting_site.pages.vote_list import listed_votes
 
@@ -25,6 +26,7 @@ def office(request: HttpRequest) -> HttpResponse:
     officer = cast("User", request.user)
     if officer.has_usable_password() or not officer.is_staff:
         if officer.has_perm(ORGANISER):
+            recovery_codes.show_if_missing(request)
             return redirect(reverse("desk:index") + "?signed-in")
         return _choose_vote(request, officer)
     form = SetPasswordForm(officer, request.POST or None)

@@ -11,16 +11,14 @@ from typing import Any, Final
 
 from django import forms
 from django.conf import settings
-from django.contrib.auth.password_validation import validate_password
 from django.core.mail import EmailMessage
 from django.core.validators import RegexValidator, validate_email
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
-from django_otp.oath import TOTP
-from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from evote.frontend.files import write_durably
 from voting_site import site_settings
+from voting_site.office.organisers.forms import CredentialsForm, password_input
 from voting_site.outbox.bounces import open_inbox
 from voting_site.pages.custom_pages import TITLES, page_text
 from voting_site.providers.outcomes import DeliveryError
@@ -38,11 +36,6 @@ _HOST_NAME: Final = RegexValidator(
 )
 
 
-def _password_input(autocomplete: str) -> forms.PasswordInput:
-    """Return a password field that keeps what was typed when its form, which is never cached, is shown again."""
-    return forms.PasswordInput({"autocomplete": autocomplete}, render_value=True)
-
-
 def _host_field(**texts: Any) -> forms.CharField:
     return forms.CharField(required=False, max_length=253, validators=[_HOST_NAME], **texts)
 
@@ -53,11 +46,11 @@ def _user_field(**texts: Any) -> forms.CharField:
 
 
 def _password_field(**texts: Any) -> forms.CharField:
-    widget = _password_input("off")
+    widget = password_input("off")
     return forms.CharField(required=False, strip=False, max_length=1000, widget=widget, **texts)
 
 
-class OrganiserForm(forms.Form):
+class OrganiserForm(CredentialsForm):
     """The first organiser's account: email address, password, and proof that their authenticator app works."""
 
     email = forms.EmailField(
@@ -66,43 +59,7 @@ class OrganiserForm(forms.Form):
         max_length=150,
         widget=forms.EmailInput({"autocomplete": "username"}),
     )
-    password = forms.CharField(
-        label=_("Choose a password"),
-        help_text=_("At least 12 characters."),
-        strip=False,
-        max_length=1000,
-        validators=[validate_password],
-        widget=_password_input("new-password"),
-    )
-    password_again = forms.CharField(
-        label=_("The password again"), strip=False, widget=_password_input("new-password")
-    )
-    code = forms.CharField(
-        label=_("Code from your authenticator app"),
-        max_length=20,
-        widget=forms.TextInput({"autocomplete": "one-time-code", "inputmode": "numeric", "class": "short"}),
-    )
-
-    def __init__(self, data: Any, device: TOTPDevice) -> None:
-        super().__init__(data)
-        self.device = device
-        if settings.WITHOUT_TLS:
-            self.fields["code"].required = False
-            self.fields["code"].help_text = _("For a trial on this computer, you can leave this empty.")
-
-    def clean_code(self) -> str:
-        """Check the code against the device, allowing for the minutes that the rest of the form takes."""
-        code = "".join(self.cleaned_data["code"].split())
-        generator = TOTP(self.device.bin_key)
-        if code and not (re.fullmatch("[0-9]{6}", code) and generator.verify(int(code), tolerance=20)):
-            raise forms.ValidationError(_("Type the six digits that your authenticator app shows now."))
-        return code
-
-    def clean(self) -> None:
-        """Refuse two passwords that differ."""
-        again = self.cleaned_data.get("password_again")
-        if again and self.cleaned_data.get("password", again) != again:
-            self.add_error("password_again", _("The two passwords differ."))
+    field_order = ("email",)
 
 
 class IdentityForm(forms.Form):

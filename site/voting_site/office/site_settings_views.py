@@ -3,25 +3,25 @@
 
 from __future__ import annotations
 
-import base64
 from dataclasses import replace
 from typing import Any, cast
 
-import segno
 from django.conf import settings
 from django.contrib.auth import login
-from django.contrib.auth.models import Permission, User
-from django.db import transaction
+from django.contrib.auth.models import User
+from django.forms import Form
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
-from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_http_methods
-from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from evote.frontend.files import hold_lock
 from voting_site import first_run, site_settings
+from voting_site.office.legal_facts_form import LegalFactsForm
+from voting_site.office.logo_form import LogoForm
 from voting_site.office.officer_sign_in import officer_required
+from voting_site.office.organisers import recovery_codes
+from voting_site.office.organisers.accounts import create_organiser
 from voting_site.office.site_settings_forms import (
     DeliveryForm,
     IdentityForm,
@@ -38,9 +38,7 @@ def set_up(request: HttpRequest, token: str) -> HttpResponse:
     if not first_run.is_valid(token):
         return _expired(request)
     data = request.POST if request.method == "POST" else None
-    # Derived from the token, so that the same QR code is shown until the form is complete, and nothing is stored.
-    device = TOTPDevice(name="authenticator", key=salted_hmac("first authenticator", token).hexdigest())
-    account, identity = OrganiserForm(data, device), IdentityForm(data)
+    account, identity = OrganiserForm(data, token), IdentityForm(data)
     del identity.fields["alerts_to"]
     parts = _SettingsForms(request, identity, MailForm(data, None))
     if account.is_valid() & parts.is_valid() and (changed := parts.tested(account.cleaned_data["email"])):
@@ -48,18 +46,14 @@ def set_up(request: HttpRequest, token: str) -> HttpResponse:
             if not first_run.is_valid(token):  # a second tab was quicker
                 return _expired(request)
             parts.save(replace(changed, alerts_to=(account.cleaned_data["email"],)))
-            organiser = _create_organiser(account)  # last: until it exists, a crash leaves the page usable
+            # Last: until it exists, a crash leaves the page usable.
+            organiser = create_organiser(account.cleaned_data["email"], account)
             first_run.revoke_token()
         login(request, organiser)
+        recovery_codes.show_if_missing(request)
         request.session["site_notice"] = _saved_notice(changed, organiser.email)
         return redirect("desk:new")
-    secret = base64.b32encode(device.bin_key).decode()
-    authenticator = segno.make(f"otpauth://totp/{settings.ALLOWED_HOSTS[0]}?secret={secret}")
-    return parts.render(
-        account=account,
-        qr_code=authenticator.svg_data_uri(scale=4, light="white"),
-        secret=" ".join(secret[start : start + 4] for start in range(0, len(secret), 4)),
-    )
+    return parts.render(account=account)
 
 
 def _expired(request: HttpRequest) -> HttpResponse:
@@ -67,26 +61,15 @@ def _expired(request: HttpRequest) -> HttpResponse:
     return render(request, "office/set-up-expired.html", context, status=404)
 
 
-@transaction.atomic
-def _create_organiser(account: OrganiserForm) -> User:
-    email = account.cleaned_data["email"]
-    organiser = User.objects.create_user(email, email, account.cleaned_data["password"], is_staff=True)
-    organiser.user_permissions.add(Permission.objects.get(codename="prepare_elections"))
-    if account.cleaned_data["code"]:
-        account.device.user = organiser
-        account.device.save()
-    return organiser
-
-
 @require_http_methods(["GET", "POST"])
 @officer_required(ORGANISER)
 def change_settings(request: HttpRequest) -> HttpResponse:
-    """Let an organiser change the site's name, mail server and legal pages; every worker uses them at once."""
+    """Let an organiser change the site's name, logo, mail server and legal pages; every worker uses them at once."""
     if not settings.SITE_SETTINGS_FILE:
         raise Http404
     data, saved = request.POST if request.method == "POST" else None, site_settings.current()
     identity = IdentityForm(data, initial=vars(saved) | {"alerts_to": ", ".join(saved.alerts_to)})
-    parts = _SettingsForms(request, identity, MailForm(data, saved.mail))
+    parts = _SettingsForms(request, identity, MailForm(data, saved.mail), LogoForm(data, request.FILES))
     if parts.is_valid():
         recipient = cast("User", request.user).email or identity.cleaned_data["alerts_to"][0]
         if changed := parts.tested(recipient):
@@ -110,11 +93,15 @@ def _saved_notice(saved: site_settings.SiteSettings, recipient: str) -> str:
 class _SettingsForms:
     """The forms that both pages have."""
 
-    def __init__(self, request: HttpRequest, identity: IdentityForm, mail: MailForm) -> None:
+    def __init__(
+        self, request: HttpRequest, identity: IdentityForm, mail: MailForm, logo: LogoForm | None = None
+    ) -> None:
         data = mail.data if mail.is_bound else None
         self._request, self._identity, self._mail = request, identity, mail
         self._delivery, self._pages = DeliveryForm(data, site_settings.current()), LegalPagesForm(data)
-        self._forms = {"identity": identity, "mail": mail, "delivery": self._delivery, "pages": self._pages}
+        self._facts, self._logo = LegalFactsForm(data), logo
+        self._forms: dict[str, Form] = {"identity": identity, **({"logo_form": logo} if logo else {})}
+        self._forms |= {"mail": mail, "delivery": self._delivery, "facts": self._facts, "pages": self._pages}
 
     def is_valid(self) -> bool:
         return all(form.is_valid() for form in self._forms.values())
@@ -129,6 +116,7 @@ class _SettingsForms:
             saved,
             **self._identity.cleaned_data,
             mail=server,
+            legal=self._facts.facts(),
             mail_works=is_tested or (saved.mail_works and server == saved.mail),
             mail_per_minute=self._delivery.cleaned_data["mail_per_minute"],
             bounces=self._delivery.mailbox(),
@@ -136,7 +124,7 @@ class _SettingsForms:
 
     def save(self, changed: site_settings.SiteSettings) -> None:
         self._pages.save()
-        site_settings.save(changed)
+        site_settings.save(replace(changed, logo=self._logo.save()) if self._logo else changed)
 
     def render(self, **more: Any) -> HttpResponse:
         forms = (*filter(None, [more.get("account")]), *self._forms.values())

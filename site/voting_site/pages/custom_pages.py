@@ -22,9 +22,11 @@ from markdown_it import MarkdownIt
 from evote.errors import EvoteError
 from evote.frontend.files import read_bounded
 from evote.frontend.text import decode_text
-from voting_site import theme_colour_contrast
+from voting_site import site_settings, theme_colour_contrast
 from voting_site.asset_digests import PACKAGE, static_file
 from voting_site.pages.eligibility_rules import published_rules
+from voting_site.pages.legal_facts import has_unfillable_placeholder, missing_facts, with_facts
+from voting_site.pages.released_texts import is_released_model
 from voting_site.security_headers import CSP_HEADER, content_policy
 from voting_site.time_formatting import language
 from voting_site.votes import current_vote
@@ -50,12 +52,8 @@ class PageText:
 
     @property
     def has_placeholders(self) -> bool:
-        """Whether the page still contains a [placeholder] of the default text that the organiser must fill in."""
-        default = (PACKAGE / "texts" / self.file.name).read_text(encoding="utf-8")
-        text = " ".join(self.source.split())
-        return any(
-            " ".join(placeholder.split()) in text for placeholder in re.findall(r"\[[^\]]+\]", default)
-        )
+        """Whether the page has a [placeholder] that the organiser must still fill in."""
+        return bool(missing_facts(self.source)) or has_unfillable_placeholder(self.source)
 
     @property
     def is_default(self) -> bool:
@@ -65,7 +63,8 @@ class PageText:
     @property
     def html(self) -> SafeString:
         """The page's Markdown rendered as HTML, with `h1` demoted to `h2` since the page has its own title."""
-        return mark_safe(re.sub("<(/?)h1>", r"<\1h2>", markdown.render(self.source)))  # noqa: S308 - escaped
+        html = markdown.render(with_facts(self.source))
+        return mark_safe(re.sub("<(/?)h1>", r"<\1h2>", html))  # noqa: S308 - escaped
 
     @property
     def opening(self) -> SafeString:
@@ -88,7 +87,9 @@ def page_text(page: str, wanted: str) -> PageText:
         except (EvoteError, OSError, UnicodeError):
             log.error("%s cannot be read as text.", file.name)  # noqa: TRY400 - no traceback
             continue
-        if source.strip() not in ("", _default_text(page, code).source.strip()):
+        if source.strip() not in ("", _default_text(page, code).source.strip()) and not is_released_model(
+            source
+        ):
             return PageText(source, file, code)
     return _default_text(page, wanted)
 
@@ -111,6 +112,9 @@ def text_page(request: HttpRequest, page: str = "legal-notice") -> HttpResponse:
 
 def emblem_file() -> tuple[bytes, str]:
     """Return the organiser's emblem and its media type, or the default emblem in the accent colour."""
+    if site_settings.current().logo:
+        with suppress(OSError):
+            return site_settings.logo_file().read_bytes(), "image/png"
     if settings.EMBLEM:
         with suppress(OSError):
             return settings.EMBLEM.read_bytes(), mimetypes.guess_type(settings.EMBLEM)[0] or ""

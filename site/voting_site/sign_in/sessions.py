@@ -16,6 +16,7 @@ from django.utils import timezone
 
 from voting_site.accounts.models import RateLimitCounter, SignInCode
 from voting_site.accounts.rate_limits import this_hour
+from voting_site.models import OrganiserLink
 from voting_site.sign_in.codes import CODE_LIFETIME
 
 CLEANUP_SECONDS = 60
@@ -57,9 +58,10 @@ class SessionStore(DatabaseSessions):
 
     @classmethod
     def clear_expired(cls) -> None:
-        """Delete expired sessions, sign-in codes and rate-limit counters, and truncate SQLite's write-ahead log."""
+        """Delete expired sessions, codes, links and rate-limit counters, and truncate SQLite's write-ahead log."""
         super().clear_expired()
         SignInCode.objects.filter(made__lt=timezone.now() - CODE_LIFETIME).delete()
+        OrganiserLink.objects.filter(expires__lt=timezone.now()).delete()
         RateLimitCounter.objects.filter(hour__lt=this_hour()).delete()
         if connection.vendor == "sqlite":
             with connection.cursor() as cursor:

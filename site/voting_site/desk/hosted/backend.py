@@ -28,9 +28,15 @@ class HostedBackend(DeskBackend):
         self.host, self.zone = settings.HOST, settings.TIME_ZONE
 
     def page_context(self, request: HttpRequest) -> dict[str, Any]:
-        """Return the pending notice, and whether the site has a page of settings."""
-        notice = request.session.pop("site_notice", "")
-        return {"local": False, "site_notice": notice, "has_settings": bool(settings.SITE_SETTINGS_FILE)}
+        """Return the pending notice and recovery codes, and whether the site has a page of settings."""
+        from voting_site.office.organisers.recovery_codes import codes_to_show  # needs the database
+
+        return {
+            "local": False,
+            "site_notice": request.session.pop("site_notice", ""),
+            "recovery_codes": codes_to_show(request),
+            "has_settings": bool(settings.SITE_SETTINGS_FILE),
+        }
 
     def organiser(self, form: Mapping[str, str]) -> str:
         """Return the configured name."""

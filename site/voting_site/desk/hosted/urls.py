@@ -13,6 +13,8 @@ from voting_site.desk.hosted.upload_handlers import organiser_upload_handlers
 from voting_site.desk.rendering import View, get_or_post
 from voting_site.desk.urls import COMMON_ROUTES
 from voting_site.office.officer_sign_in import officer_required
+from voting_site.office.organisers.desk_page import organisers_page
+from voting_site.office.site_settings_views import change_settings
 
 
 def _for_organisers(view: View) -> View:
@@ -31,6 +33,8 @@ def _for_organisers(view: View) -> View:
 
 
 _SERVER_ROUTES = [
+    ("organisers/", organisers_page, "organisers"),
+    ("settings/", change_settings, "settings"),  # only below the desk do the proxies let a large logo through
     ("elections/<slug:name>/", overview.overview, "election"),
     ("elections/<slug:name>/bureau/", submission.bureau_page, "bureau"),
     ("elections/<slug:name>/review/", submission.review_page, "review"),

@@ -15,6 +15,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.models import OfficerVote
+from voting_site.office.organisers.accounts import revoke_recovery
 
 ROLE_PERMISSIONS = {
     "bureau": "see_turnout",
@@ -51,8 +52,9 @@ class Command(VoteCommand):
             raise CommandError(f"{name} is a voter. An officer needs a name of their own.")
         password = secrets.token_urlsafe(12)
         officer.set_password(password)
-        officer.last_login = None
+        officer.last_login, officer.is_active = None, True
         officer.save()
+        revoke_recovery(officer)
         officer.user_permissions.set([Permission.objects.get(codename=ROLE_PERMISSIONS[role])])
         if vote:  # without it, a new password leaves an officer's limit as it is
             OfficerVote.objects.update_or_create(officer=officer, defaults={"vote": chosen_vote(vote).key})
