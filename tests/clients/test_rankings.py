@@ -144,7 +144,8 @@ def test_trustee_sees_the_rules_before_the_seal_and_tables_before_the_minutes(
     alice.unlock()
     alice.reads("Voters rank the candidates.")
     text = text_of(alice.tab.page, axe)
-    assert "2 seats are to be filled. Schulze method" in text
+    assert "2 seats are to be filled. Voters rank the candidates." in text
+    assert "Schulze method" in text
     assert "From best to worst: “Good”, “Fair” and “Poor”." in text
     assert "fewer than 20 ballots" in text
     assert "one choice" not in text

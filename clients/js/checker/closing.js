@@ -13,6 +13,7 @@ import { Service } from "../src/service.js";
 
 /**
  * @typedef {{ answer: "right" | "wrong", cast: number, missing: number, opened: number, published: number, unreceipted: string[] } & Confirmation
+ *   | { answer: "cancelled" }
  *   | { answer: "wrong", closing: string }
  *   | { answer: "unchecked", reason: "unreachable" | "damaged" | "not-closed" | "no-closing" }} Finding
  *   `missing`: cast, but not in the log. `published`: opened, but in the log. `closing`: the rule that the closing breaks.
@@ -44,6 +45,7 @@ export async function checkLog(election, ballots, address, request) {
     }
     const closed = log.closed || box.size !== undefined;
     const missing = closed ? cast.filter((leaf) => !places.has(leaf)).length : 0;
+    if (!missing && !published && election.inForce.cancelled) return { answer: "cancelled" };
     if (!missing && !published && (box.unread || !closed)) return { answer: "unchecked", reason: box.unread ? "no-closing" : "not-closed" };
     const unreceipted = await Promise.all(scanned.filter((leaf) => places.has(leaf)).map((leaf) => shortCode(election.id, readHex(leaf))));
     return { answer: missing || published ? "wrong" : "right", cast: cast.length, missing, opened: opened.length, published, unreceipted, ...confirmation };

@@ -48,7 +48,7 @@ function run(election, { election: id, phone, log, closed }) {
     apply: (input) => act(() => session.apply(input)),
     restart: () => act(() => session.restart()),
     // An earlier request could tell the voting site who audits.
-    checkLog: closed || Date.now() / 1000 > election.inForce.graceEnds ? readLog : undefined,
+    checkLog: closed || election.inForce.cancelled || Date.now() / 1000 > election.inForce.graceEnds ? readLog : undefined,
     hasBallots: Object.values(session.state.memory.ballots).some((use) => use !== "scanned"),
   });
 

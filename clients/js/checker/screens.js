@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the checker says in each state.
 
+import { expectedSigner } from "../src/closed-box.js";
 import { bullets, button, element, facts, lead, notice, p, small, strong } from "../trustee/page/dom.js";
 import { moment, number, t } from "../trustee/page/words.js";
 import { showContent } from "./content.js";
@@ -72,12 +73,18 @@ const cite = (rule) => small(t("Mention this rule: {rule}.", "Règle à indiquer
 const comeBack = ({ election }) =>
   p(t("Open this page again on this phone after {time}, to check the public log.", "Rouvrez cette page sur ce téléphone après le {time}, pour contrôler le journal public.", { time: moment(election.inForce.graceEnds) }));
 
+/** @param {Context["election"]} election */
+const cancelledBy = (election) =>
+  expectedSigner(election) === "server"
+    ? t("Cancelled by the organiser: no result.", "Vote annulé par l'organisateur : aucun résultat.")
+    : t("Cancelled by the committee: no result.", "Vote annulé par le bureau : aucun résultat.");
+
 /** @param {Context} context */
-function offerLog({ checkLog, hasBallots }) {
+function offerLog({ election, checkLog, hasBallots }) {
   if (!checkLog) return undefined;
   return notice(
     "plain",
-    t("The closing time has passed.", "L'heure de clôture est passée."),
+    election.inForce.cancelled ? cancelledBy(election) : t("The closing time has passed.", "L'heure de clôture est passée."),
     hasBallots
       ? button(t("Check the public log", "Contrôler le journal public"), checkLog, "button")
       : t("This phone remembers no ballot to look for.", "Ce téléphone n'a en mémoire aucun bulletin à rechercher."),
@@ -192,8 +199,9 @@ export function viewOf(screen, context) {
 }
 
 /** @param {import("./closing.js").Finding} finding @param {Context} context @returns {View} */
-export function viewOfLog(finding, { phone, restart }) {
+export function viewOfLog(finding, { election, phone, restart }) {
   const back = button(BACK, restart);
+  if (finding.answer === "cancelled") return { title: cancelledBy(election), tone: "wait", body: [notice("plain", election.inForce.cancelled), back] };
   if (finding.answer === "unchecked")
     return { title: UNCHECKED, tone: "wait", body: [notice("wait", DOUBTS[finding.reason]), ["damaged", "no-closing"].includes(finding.reason) && help(phone), back] };
   if ("closing" in finding) return { title: WRONG, tone: "bad", body: [notice("bad", OTHER_LOG), help(phone), cite(finding.closing), back] };

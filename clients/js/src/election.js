@@ -24,6 +24,7 @@ const LONGEST_GRACE = 1800;
  * @property {number[]} publicationTimes
  * @property {import("./kinds.js").Software} software
  * @property {string[]} suspended Ids of contests.
+ * @property {string} [cancelled] The published reason, if the vote is cancelled.
  */
 
 /** A verified election. */
@@ -223,20 +224,29 @@ function asSealed({ timetable, publication, software }, noteKeys) {
  * @param {import("./kinds.js").Manifest} manifest
  * @param {import("./notes.js").NoteKey[]} noteKeys
  */
-export async function applyAmendment(now, { change, time }, manifest, noteKeys) {
-  if (change.what === "reference-key") {
+export async function applyAmendment(now, { version, change, time, reason }, manifest, noteKeys) {
+  require(!now.cancelled, "CAN-1", "A cancelled vote cannot be amended.");
+  if (change.what === "cancel") {
+    now.cancelled = reason;
+  } else if (change.what === "reference-key") {
     const key = await readNoteKey(change.key);
     const others = [...noteKeys, ...now.referenceKeys.map((one) => one.key)];
     const fresh = !others.some((one) => equal(one.publicKey, key.publicKey) || equal(one.id, key.id));
     require(fresh && key.name === noteKeys[1].name, "ACT-7", "The new reference key is misnamed or has been used before.");
     now.referenceKeys[now.referenceKeys.length - 1].withdrawn = change.cause;
     now.referenceKeys.push({ key, withdrawn: "" });
+  } else if (change.what === "hours" && version === 4) {
+    const { closes, grace_ends: graceEnds } = change;
+    const earlier = Math.max(time, manifest.timetable.opens) < closes && closes < now.closes;
+    const sameGrace = graceEnds - closes === now.graceEnds - now.closes;
+    require(manifest.early_closing && earlier && sameGrace, "AMD-1", "The closing time cannot be brought forward in this way.");
+    Object.assign(now, { closes, graceEnds }); // the publication times stay, since receipts have promised them
   } else if (change.what === "hours") {
     const { closes, grace_ends: graceEnds } = change;
     const later = time < now.closes && closes > now.closes && graceEnds >= now.graceEnds;
     const short = closes <= graceEnds && graceEnds <= closes + LONGEST_GRACE;
     require(later && short, "AMD-1", "The closing time can only be postponed, with a grace period of at most 30 minutes.");
-    if (graceEnds !== now.graceEnds) now.publicationTimes.push(graceEnds);
+    if (graceEnds > Math.max(...now.publicationTimes)) now.publicationTimes.push(graceEnds);
     Object.assign(now, { closes, graceEnds });
   } else if (change.what === "software") {
     const same = equal(canonicalBytes(change.software), canonicalBytes(now.software));

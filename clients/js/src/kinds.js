@@ -270,12 +270,14 @@ export const KEYS = new Kind("evote/keys", {
 /**
  * @typedef {{ what: "reference-key", key: string, cause: "lost" | "stolen" }
  *   | { what: "hours", closes: number, grace_ends: number }
+ *   | { what: "cancel" }
  *   | { what: "software", software: Software }
  *   | { what: "suspend" | "resume", contests: string[] }} Change
  */
 
 /**
  * @typedef {object} Amendment
+ * @property {1 | 4} version Version 4 brings the closing forward, or cancels the vote.
  * @property {string} election
  * @property {number} number
  * @property {number} time
@@ -284,16 +286,19 @@ export const KEYS = new Kind("evote/keys", {
  * @property {ActSignature[]} signatures
  */
 
+const AMENDED = { election: digest, number: integer(1, 100), time, reason: words, signatures: SIGNATURES };
+const HOURS = object({ what: oneOf("hours"), closes: time, grace_ends: time });
+
 /** @type {Kind<Amendment>} */
 export const AMENDMENT = new Kind("evote/amend", {
-  election: digest, number: integer(1, 100), time, reason: words, signatures: SIGNATURES,
+  ...AMENDED,
   change: either(
     object({ what: oneOf("reference-key"), key: words, cause: oneOf("lost", "stolen") }),
-    object({ what: oneOf("hours"), closes: time, grace_ends: time }),
+    HOURS,
     object({ what: oneOf("software"), software: SOFTWARE }),
     object({ what: oneOf("suspend", "resume"), contests: list(identifier, 0, 1000) }),
   ),
-}); // prettier-ignore
+}, 1 << 20, { 4: { ...AMENDED, change: either(HOURS, object({ what: oneOf("cancel") })) } }); // prettier-ignore
 
 /**
  * @typedef {object} BallotFields

@@ -79,7 +79,8 @@ export class LogReader {
     const named = typeof given === "string" ? await readReference(election, given) : undefined;
     const { contest, leafHash } = named ?? /** @type {Prepared} */ (given);
     const { text = "", publishBy = 0 } = named ?? {};
-    const known = { contest, publishBy };
+    const cancelled = election.inForce.cancelled !== undefined;
+    const known = { contest, publishBy, ...(cancelled && { cancelled }) };
     const late = Date.now() / 1000 > publishBy; // before the log is read, which may still grow
     const note = await this.#head(service);
     /** @type {() => Promise<Record<string, any>>} */
@@ -92,7 +93,7 @@ export class LogReader {
     }
     const { index, closed, dated, confirmed, closingSigner, closingUnread } = await this.#locate(service, note, leafHash, async () => (await ask()).index);
     const missing = index < 0 && named && (closed || (late && dated && (await dated()) > publishBy));
-    const presence = index >= 0 ? "found" : !named || named.withdrawn === "stolen" ? "unknown" : missing ? "missing" : "pending";
+    const presence = index >= 0 ? "found" : !named || named.withdrawn === "stolen" || (cancelled && !closed) ? "unknown" : missing ? "missing" : "pending";
     const told = mayBeWaiting(presence) && !closed ? await ask().catch(unanswered) : {};
     return { ...known, ...sectionIn(told), presence, overdue: late && presence === "pending", by: "device", index, confirmed, closingSigner, closingUnread, waiting: waitingIn(told) };
   }

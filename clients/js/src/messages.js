@@ -197,7 +197,7 @@ export function explainVerdict(verdict, language = "en") {
 
 /** @param {import("./client.js").Verdict} verdict */
 function sentencesOf({ presence, overdue, by, confirmed, closingSigner, closingUnread, waiting, cancelled }) {
-  if (cancelled) return [closingSigner === "server" ? "cancelledByServer" : "cancelled"];
+  if (cancelled) return [closingSigner === "server" ? "cancelledByServer" : "cancelled", ...(presence === "missing" ? [presence] : [])];
   if (confirmed) return [closingSigner];
   if (closingUnread) return ["listed", "closingUnread"];
   if (waiting === "absent" && presence === "pending") return ["absent"];

@@ -746,3 +746,18 @@ test("a refusal is told and not tried again", async () => {
   await assert.rejects(client.vote("council", "together"), { status: 200, kind: "NotUnderstood" });
   assert.equal(service.sent.length, 2);
 });
+
+test("a cancelled vote has no result, and only a ballot absent from its closed box is missing", async () => {
+  for (const [isClosed, presence, words] of [[false, "unknown", /no result\.$/], [true, "missing", /no result\. Your ballot is missing/]]) {
+    const service = await Service.open();
+    const client = new Client(API, service.fetch);
+    await client.open(hex(service.id));
+    if (isClosed) await service.close();
+    await service.amend({ what: "cancel" }, 4);
+    const verdict = await client.check(service.refer(new Uint8Array(32), "council"));
+    assert.deepEqual([verdict.cancelled, verdict.presence], [true, presence]);
+    assert.match(explainVerdict(verdict), words);
+    await service.amend({ what: "suspend", contests: [] });
+    await assert.rejects(client.open(hex(service.id)), { check: "CAN-1" });
+  }
+});

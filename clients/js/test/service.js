@@ -101,9 +101,9 @@ export class Service {
   }
 
   /** Put an amendment into force. */
-  async amend(change) {
+  async amend(change, version = 1) {
     const act = canonicalBytes({
-      type: "evote/amend", version: 1, election: base64url(this.id), number: this.amendments.length + 1,
+      type: "evote/amend", version, election: base64url(this.id), number: this.amendments.length + 1,
       time: this.manifest.timetable.opens, reason: "A test", change, signatures: [],
     }); // prettier-ignore
     this.amendments.push(act);

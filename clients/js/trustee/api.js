@@ -7,7 +7,7 @@ import { CouldNotCheck, PASSING, Refused, ServiceError } from "../src/errors.js"
 
 /**
  * @typedef {"preparation" | "key" | "drill" | "ready" | "seal" | "opening" | "scheduled" | "voting" | "closing"
- *   | "decryption" | "tie" | "minutes" | "ended"} Stage
+ *   | "decryption" | "tie" | "minutes" | "ended" | "cancelled"} Stage
  * @typedef {{step: "join" | "drill" | "sign" | "decrypt" | "check" | "end" | "destroy", act: string}} Duty
  * @typedef {{id: string, name: string}} Person
  * @typedef {number | "commit" | "reveal"} Round 0 holds the openings.
@@ -26,6 +26,8 @@ import { CouldNotCheck, PASSING, Refused, ServiceError } from "../src/errors.js"
  * @property {Duty[]} duties
  * @property {string[]} awaited Ids of trustees.
  * @property {string[]} [signers] Those who have signed the first pending act.
+ * @property {string} [abandoned] Why the organiser has declared the vote abandoned, or "".
+ * @property {boolean} [destruction_requested] The organiser is closing the file.
  * @property {boolean} hold
  * @property {string[]} alerts
  * @property {boolean} stores_shares
@@ -48,7 +50,10 @@ const UPLOAD_RATE = 4;
 const SMALL_LIMIT = 1 << 20;
 const LIST_LIMIT = 32 << 20;
 const ATTENDANCE_LIMIT = 256 << 20;
+const DOCUMENT_LIMIT = 128 << 20;
 const MESSAGE_LIMIT = 16 << 20;
+/** All local files share one storage, so a script in a saved document could erase the memory of a saved trustee's page (RMT-14). */
+const NO_SCRIPTS = `<!doctype html><meta charset=utf-8><meta http-equiv=Content-Security-Policy content="default-src 'none'; style-src 'unsafe-inline'; img-src data:; font-src data:">`;
 const LOOPBACK = /^(localhost|.+\.localhost|127(\.\d{1,3}){3}|\[::1\])$/;
 
 /** @typedef {import("../src/documents.js").Shape} Shape */
@@ -67,7 +72,7 @@ const STATE = having({
   zone: text,
   you: having({ id: text, name: text, role: oneOf("trustee", "observer", "station"), chair: flag }),
   trustees: list(having({ id: identifier, name: text }), 0, 1000),
-  stage: oneOf(..."preparation key drill ready seal opening scheduled voting closing decryption tie minutes ended".split(" ")),
+  stage: oneOf(..."preparation key drill ready seal opening scheduled voting closing decryption tie minutes ended cancelled".split(" ")),
   attempt: either(oneOf(""), matching(/^[0-9a-f]{16}$/)),
   duties: list(having({ step: text, act: matching(/^[a-z0-9-]{0,64}$/) }), 0, 1000),
   awaited: list(text, 0, 1000),
@@ -174,6 +179,13 @@ export class Api {
   /** Replace the caller's remarks on the minutes. @param {string} text */
   async postRemarks(text) {
     await this.#request("POST", "remarks", { body: utf8(JSON.stringify({ text })) });
+  }
+
+  /** Return the minutes as the server lays them out: a PDF, or else a web page. @param {"draft" | "final"} which */
+  async minutes(which) {
+    const bytes = await this.#request("GET", `minutes/${which}`, { limit: DOCUMENT_LIMIT });
+    if (new TextDecoder().decode(bytes.subarray(0, 5)) === "%PDF-") return { bytes, extension: "pdf" };
+    return { bytes: concat(utf8(NO_SCRIPTS), bytes), extension: "html" };
   }
 
   /** Let the log end once a quorum has signed the minutes. For the chair. */

@@ -166,6 +166,14 @@ test("CHK-8 refuses a missing ballot, and an opened ballot in the log", async ()
   assert.deepEqual(await afterClosing([A, B]), { ...RIGHT, answer: "wrong", published: 1 });
 });
 
+test("CHK-8 says that a vote is cancelled, and still finds a ballot missing from its closed box", async () => {
+  const cancel = (host) => host.amend({ what: "cancel" }, 4);
+  const beforeClosing = (host) => (host.entries.pop(), delete host.closing, cancel(host));
+  assert.deepEqual(await afterClosing([A], cancel), { answer: "cancelled" });
+  assert.deepEqual(await afterClosing([], beforeClosing), { answer: "cancelled" });
+  assert.equal((await afterClosing([], cancel)).missing, 1);
+});
+
 test("CHK-8 compares the log with the closing (CKP-1)", async () => {
   const withheld = (host) => delete host.closing;
   assert.deepEqual(await afterClosing([A], withheld), { answer: "unchecked", reason: "no-closing" });

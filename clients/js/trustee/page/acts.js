@@ -73,6 +73,7 @@ export async function signAct(visit, signal, name) {
   const send = () => sending(() => sign(visit, duty));
   if (proposal.kind === "seal") await signSeal(visit, signal, proposal, send, lapsed);
   else if (proposal.kind === "open") await signOpening(visit, signal, proposal, send, lapsed);
+  else if (duty.kind === "cancel") await signCancellation(visit, signal, duty, send, lapsed);
   else if (proposal.kind === "amend") await signAmendment(signal, proposal, send, lapsed);
 }
 
@@ -184,6 +185,7 @@ async function signOpening(visit, signal, { act, election }, send, lapsed) {
 
 /** @param {AbortSignal} signal @param {Proposal & { kind: "amend" }} proposal @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
 async function signAmendment(signal, { act, election }, send, lapsed) {
+  if (act.change.what === "cancel") throw new TypeError("A cancellation has its own screen.");
   const { title, effect, rows } = describeChange(act.change, election);
   show(
     "amend",
@@ -198,16 +200,58 @@ async function signAmendment(signal, { act, election }, send, lapsed) {
   conclude(notice("good", t("You have signed the amendment. It takes effect once enough trustees have signed.", "Vous avez signé l'acte modificatif. Il prend effet dès qu'assez de détenteurs l'ont signé.")));
 }
 
+/** CAN-3. @param {Visit} visit @param {AbortSignal} signal @param {import("../verify/index.js").Duty<any>} duty @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
+async function signCancellation(visit, signal, duty, send, lapsed) {
+  const { name, act, election } = duty.subject;
+  show(
+    "cancel",
+    t("Cancel the vote", "Annuler le vote"),
+    lead(t("With enough signatures, the vote ends without a result or minutes, and the reason is published. A new vote needs a new key.", "Avec assez de signatures, le vote prend fin sans résultat ni procès-verbal, et le motif est publié. Un nouveau vote exigera une nouvelle clé.")),
+    testNotice(election),
+    paper(facts([t("Election", "Élection"), electionName(election.manifest)], [t("Reason given", "Motif indiqué"), quoted(act.reason)])),
+    notice(
+      "wait",
+      strong(t("Signing is final", "Votre signature est définitive")),
+      t("This browser will never decrypt this vote, even if the cancellation is withdrawn. Do not decrypt it anywhere else: somebody could then see the result, and choose whether to cancel.", "Ce navigateur ne déchiffrera jamais ce vote, même si l'annulation est retirée. Ne le déchiffrez pas ailleurs : quelqu'un pourrait alors voir le résultat, puis choisir d'annuler ou non."),
+      t("Sign only if the committee has decided so, and you have not decrypted.", "Ne signez que si le bureau en a décidé ainsi, et si vous n'avez pas déchiffré."),
+    ),
+    lapsed,
+  );
+  const nobody = tick(t("Every trustee who sent me a fingerprint tells me that they have not decrypted", "Chaque détenteur qui m'a envoyé une empreinte m'assure ne pas avoir déchiffré"), "nobody-decrypted");
+  const isAsked = () => duty.needs.includes("nobody-decrypted");
+  nobody.node.hidden = !isAsked();
+  const actions = [submit(t("Sign the cancellation", "Signer l'annulation"), "sign-cancel"), submit(t("Do not sign", "Ne pas signer"), "decline", true)];
+  const signed = await ask(signal, nobody.node, actions, async (pressed) => {
+    if (pressed === "decline") return false;
+    await sending(() => duty.review()); // the closing time may have come since the screen was shown
+    if (isAsked()) {
+      nobody.node.hidden = false;
+      requireTicked([nobody], t("Ask each of them, then tick the box. If anybody has decrypted, do not sign.", "Interrogez chacun d'eux, puis cochez la case. Si quelqu'un a déchiffré, ne signez pas."));
+      await sending(() => duty.stateNobodyDecrypted());
+    }
+    await send();
+    return true;
+  });
+  if (signed) conclude(notice("good", t("You have signed the cancellation. It takes effect once enough trustees have signed.", "Vous avez signé l'annulation. Elle prend effet dès qu'assez de détenteurs l'ont signée.")));
+  else {
+    conclude(notice("plain", t("You have not signed. Tell the organiser and the other trustees. To sign after all, reload this page.", "Vous n'avez pas signé. Prévenez l'organisateur et les autres détenteurs. Pour signer malgré tout, rechargez cette page.")));
+    visit.decline(name);
+  }
+}
+
 /**
- * @param {import("../../src/kinds.js").Change} change
+ * @param {Exclude<import("../../src/kinds.js").Change, { what: "cancel" }>} change
  * @param {import("../verify/index.js").ElectionFacts} election
  * @returns {{ title: import("./words.js").Phrase, effect: import("./words.js").Phrase, rows: [import("./words.js").Phrase, import("./dom.js").Content][] }}
  */
 function describeChange(change, { manifest, inForce }) {
   if (change.what === "hours") {
+    const isEarlier = change.closes < inForce.closes;
     return {
-      title: t("Extend the vote", "Prolonger le vote"),
-      effect: t("The vote would close later. This cannot be undone.", "Le vote serait clos plus tard. Cette décision est définitive."),
+      title: isEarlier ? t("Close the vote early", "Avancer la clôture du vote") : t("Extend the vote", "Prolonger le vote"),
+      effect: isEarlier
+        ? t("Whoever has not voted by the new closing time could no longer vote. This page cannot tell whether everybody has. Enough trustees must sign before that time; otherwise the vote goes on.", "Quiconque n'aurait pas voté à la nouvelle heure de clôture ne le pourrait plus. Cette page ne peut pas savoir si tout le monde a voté. Assez de détenteurs doivent signer avant cette heure ; sinon, le vote continue.")
+        : t("The vote would close later. This cannot be undone.", "Le vote serait clos plus tard. Cette décision est définitive."),
       rows: [
         [t("Present closing", "Clôture actuelle"), moment(inForce.closes)],
         [t("New closing", "Nouvelle clôture"), moment(change.closes)],

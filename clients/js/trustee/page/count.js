@@ -3,8 +3,9 @@
 // (RMT-10 to RMT-12).
 
 import { hex } from "../../src/bytes.js";
-import { NotDue, Wrong, prepareDecryption, prepareSigning, previewCount } from "../verify/index.js";
+import { NotDue, Wrong, finalUseOf, prepareDecryption, prepareSigning, previewCount } from "../verify/index.js";
 import { lapsedNotice, testNotice, sign } from "./acts.js";
+import { holdCheckingPeriod } from "./checking.js";
 import { checkCredentials } from "./credentials.js";
 import { describeTurnout, electionName } from "./describe_election.js";
 import { copyButton, details, digest, element, facts, fill, h2, lead, notice, p, paper, strong } from "./dom.js";
@@ -27,6 +28,11 @@ export async function count(visit, signal) {
   const context = visit.context(share, signal);
   busy(t("Reading the closing…", "Lecture de l'acte de clôture…"));
   const preview = await previewCount(share, context, visit.answers);
+  const { election } = preview.subject;
+  if (election.inForce.cancelled) throw new NotDue("CAN-2", "cancelled");
+  const hasCancelled = (await finalUseOf(context.memory, election)) === "cancelled";
+  if (hasCancelled && !visit.owes("sign", "close")) throw new NotDue("CAN-3", "signed-cancellation");
+  const onlySigns = hasCancelled || election.manifest.checking_minutes !== undefined;
   const receipts = new ReceiptCheck(preview);
   const others = share.keys.trustees.filter(({ id }) => id !== share.trustee.id).map(({ name }) => name);
   /** Receipts may have been checked since the duty was prepared. @param {Duty} duty */
@@ -54,12 +60,12 @@ export async function count(visit, signal) {
   const signs = verified.kind === "close" && visit.owes("sign", "close");
   const pressed = `${verified.subject.closing.fingerprint} ${signs ? hex(verified.subject.digest) : ""}`;
   // A closing that is proposed again is another act, and needs another press.
-  if (!visit.consented.startsWith(pressed)) await askToDecrypt(signal, receipts, signs);
+  if (!visit.consented.startsWith(pressed) && (signs || !onlySigns)) await askToDecrypt(signal, receipts, signs, onlySigns);
   visit.consented = signs ? pressed : visit.consented || pressed;
   if (signs && visit.owes("sign", "close")) {
     await sign(visit, verified);
     const next = element("div", {});
-    const describe = () => fill(next, notice("good", afterSigning(verified)));
+    const describe = () => fill(next, notice("good", afterSigning(verified, hasCancelled)));
     describe();
     receipts.onChange = describe;
     conclude(next);
@@ -67,6 +73,7 @@ export async function count(visit, signal) {
   for (await visit.refresh(); !visit.owes("decrypt"); await visit.changed(signal)) reportWaiting(visit.state);
 
   const duty = await turnTo(await prepareDecryption(share, context, visit.answers));
+  if (duty.subject.election.inForce.cancelled) throw new NotDue("CAN-2", "cancelled");
   /** Check what was pasted while the page waited. If that fails, only a new press decrypts. */
   const checkPasted = () =>
     receipts.finish().catch((error) => {
@@ -76,8 +83,9 @@ export async function count(visit, signal) {
   for (await checkPasted(); duty.needs.length; await checkPasted()) {
     const [need] = duty.needs;
     if (need === "missing-ballots") await stopForMissingBallots(visit, signal, share, receipts);
-    else if (need === "voting-codes") await checkCredentials(visit, signal, share, duty, receipts);
-    else break; // another tab has seen a difference: decrypting is refused, and the count starts again
+    else if (need === "difference" || need === "fingerprints") break; // another tab has seen a difference: decrypting is refused, and the count starts again
+    else if (duty.needs.includes("checking-list") || duty.needs.includes("no-complaints")) await holdCheckingPeriod(signal, receipts);
+    else await checkCredentials(visit, signal, share, duty, receipts);
   }
   receipts.close();
   const decrypting = t("Decrypting your part of the totals…", "Déchiffrement de votre part des totaux…");
@@ -97,9 +105,11 @@ async function prepareCount(...given) {
   }
 }
 
-/** @param {Duty} duty */
-function afterSigning({ lacksBallots, subject }) {
+/** @param {Duty} duty @param {boolean} hasCancelled */
+function afterSigning({ lacksBallots, subject }, hasCancelled) {
+  if (hasCancelled) return t("You have signed the closing.", "Vous avez signé la clôture.");
   if (lacksBallots) return t("You have signed the closing. This page does not decrypt, since a ballot is missing.", "Vous avez signé la clôture. Cette page ne déchiffre pas, car il manque un bulletin.");
+  if (subject.election.manifest.checking_minutes) return t("You have signed the closing. Keep this page open: once enough trustees have signed, it gives you the list to send to the voters.", "Vous avez signé la clôture. Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, elle vous donnera la liste à diffuser aux électeurs.");
   return subject.election.manifest.issuer
     ? t("You have signed the closing. Keep this page open: once enough trustees have signed, you check the voters' signatures.", "Vous avez signé la clôture. Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, vous contrôlerez les signatures des électeurs.")
     : t("You have signed the closing. Keep this page open: it decrypts by itself once enough trustees have signed.", "Vous avez signé la clôture. Laissez cette page ouverte : elle déchiffrera d'elle-même dès qu'assez de détenteurs auront signé.");
@@ -171,26 +181,26 @@ function showDifference(signal, duty) {
   return ask(signal, undefined, [slip], () => sending(() => duty.retractDifference()));
 }
 
-/** Return a title and a button's label. With voting codes or a missing ballot, this press does not yet decrypt. @param {boolean} signs @param {Duty} duty */
-function wordsToGoOn(signs, { lacksBallots, subject }) {
+/** Return a title and a button's label. With voting codes or a missing ballot, this press does not yet decrypt. @param {boolean} signs @param {boolean} onlySigns @param {Duty} duty */
+function wordsToGoOn(signs, onlySigns, { lacksBallots, subject }) {
   const hasCodes = subject.election.manifest.issuer !== undefined;
-  if (signs && (hasCodes || lacksBallots)) return [t("Sign the closing", "Signez la clôture"), t("Sign the closing", "Signer la clôture")];
+  if (signs && (onlySigns || hasCodes || lacksBallots)) return [t("Sign the closing", "Signez la clôture"), t("Sign the closing", "Signer la clôture")];
   if (lacksBallots) return [t("Read the closing", "Relisez la clôture"), t("Go on without decrypting", "Poursuivre sans déchiffrer")];
   if (hasCodes) return [t("Read the closing", "Relisez la clôture"), t("Go on to the voters' signatures", "Passer aux signatures des électeurs")];
   if (signs) return [t("Sign the closing, and decrypt", "Signez la clôture et déchiffrez"), t("Sign and decrypt", "Signer et déchiffrer")];
   return [t("Decrypt the totals", "Déchiffrez les totaux"), t("Decrypt", "Déchiffrer")];
 }
 
-/** @param {AbortSignal} signal @param {ReceiptCheck} receipts Its duty has verified the box. @param {boolean} signs */
-async function askToDecrypt(signal, receipts, signs) {
+/** @param {AbortSignal} signal @param {ReceiptCheck} receipts Its duty has verified the box. @param {boolean} signs @param {boolean} onlySigns */
+async function askToDecrypt(signal, receipts, signs, onlySigns) {
   const { duty } = receipts;
   const { election, box, closing } = duty.subject;
   const lapsed = signs && (await lapsedNotice(duty.subject));
   signal.throwIfAborted();
-  const [title, action] = wordsToGoOn(signs, duty);
+  const [title, action] = wordsToGoOn(signs, onlySigns, duty);
   const goOn = submit(action, "decrypt");
   const reword = () => {
-    const [newTitle, newAction] = wordsToGoOn(signs, duty);
+    const [newTitle, newAction] = wordsToGoOn(signs, onlySigns, duty);
     retitle(newTitle);
     fill(goOn, newAction);
   };

@@ -19,6 +19,7 @@ const RULES = {
   "most-candidates": t("the most candidates", "le plus grand nombre de candidats"),
   "oldest-candidate": t("the greater age", "le bénéfice de l'âge"),
   lot: t("a drawing of lots", "un tirage au sort"),
+  "run-off": t("a run-off", "un second tour"),
   valid: t("of the valid votes", "des suffrages exprimés"),
   voters: t("of those who voted", "des votants"),
   registered: t("of the electorate", "des inscrits"),
@@ -372,12 +373,13 @@ function describeTable(question, cells, blank) {
 }
 
 /** @param {Contest} contest @param {import("../../src/kinds.js").Question} question @param {any} outcome A seats record, or one of its questions. */
-function describeOutcome(contest, { options, result }, { lists, winners = [], median = [], order, votes_cast: valid, vacant, quorum }) {
+function describeOutcome(contest, { options, result }, { lists, winners = [], tied = [], median = [], order, votes_cast: valid, vacant, quorum }) {
   const nameOf = (/** @type {string} */ id) => options.find((option) => option.id === id)?.name ?? id;
   const filled = /** @type {{ list: string, elected: string[] }[]} */ (lists).filter(({ elected }) => elected.length > 0);
   const names = listed(winners.map(nameOf));
   const whoIsElected = t("Elected: {names}", "Élus : {names}", { names });
   const describeTier = (/** @type {string[]} */ ids) => sentences(listed(ids.map(nameOf)), ids.length > 1 && t("(equal)", "(ex æquo)"));
+  const isRunOff = tied.length > 0 && /** @type {any} */ (result)?.tie_rule?.includes("run-off");
   const lines = [
     quorum === false && t("The quorum is not reached.", "Le quorum n'est pas atteint."),
     ...filled.map(({ list, elected }) => t("Elected from {list}: {names}", "Élus de la liste {list} : {names}", { list: nameOf(list), names: listed(elected) })),
@@ -387,7 +389,8 @@ function describeOutcome(contest, { options, result }, { lists, winners = [], me
     result?.rule === "answer" &&
       (winners.length ? t("The answer is: {answer}", "Réponse retenue : {answer}", { answer: nameOf(winners[0]) }) : t("No answer is adopted.", "Aucune réponse n'est retenue.")),
     median.length > 0 && t("Median grade: {grade}", "Mention médiane : {grade}", { grade: nameOf(median[0]) }),
-    vacant > 0 && t("Vacant seats: {vacant}", "Sièges vacants : {vacant}", { vacant }),
+    isRunOff && t("Tied: {names}. A run-off must decide between them.", "À égalité : {names}. Un second tour doit les départager.", { names: listed(tied.map(nameOf)) }),
+    vacant > 0 && !isRunOff && t("Vacant seats: {vacant}", "Sièges vacants : {vacant}", { vacant }),
   ].filter(Boolean);
   const why =
     vacant > 0 && quorum !== false && Boolean(contest.substitutes_of) &&

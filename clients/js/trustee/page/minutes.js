@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// The screens after the count: results and minutes, the end of the log, and destroying the key share (KEY-12).
+// The screens after the count: results and minutes, and the end of the log.
 
-import { readHex } from "../../src/bytes.js";
-import { findingsAgainstCount, prepareSigning, verifyAdoption } from "../verify/index.js";
+import { findingsAgainstCount, prepareSigning } from "../verify/index.js";
 import { lapsedNotice, testNotice, sign } from "./acts.js";
 import { missingStatements, ownRemarks, withStatements } from "./decisions.js";
 import { describeResults, electionName } from "./describe_election.js";
-import { details, h2, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
-import { sending } from "./problems.js";
-import { Mistake, ask, busy, conclude, field, requireTicked, show, shown, submit, tick } from "./screen.js";
+import { details, download, h2, language, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
+import { actionButton, sending } from "./problems.js";
+import { Mistake, add, ask, busy, conclude, field, show, shown, submit } from "./screen.js";
 import { showStatus } from "./status.js";
-import { memory, shareEntry } from "./storage.js";
+import { memory } from "./storage.js";
 import { unlock } from "./unlock.js";
-import { t } from "./words.js";
+import { say, t } from "./words.js";
 
 /** @typedef {import("./visit.js").Visit} Visit */
 
@@ -24,6 +23,38 @@ const describeFindings = ({ missing, refusal }) => [
   missing.length > 0 && notice("wait", t("Receipts whose ballot you found missing: {count}. The remarks should say so before you sign.", "Accusés dont vous n'avez pas retrouvé le bulletin : {count}. Les observations doivent le mentionner avant que vous signiez.", { count: missing.length })),
   refusal && notice("wait", t("Your check of the voters' signatures failed (rule {rule}). The remarks should say so before you sign.", "Votre contrôle des signatures des électeurs a échoué (règle {rule}). Les observations doivent le mentionner avant que vous signiez.", { rule: refusal.check })),
 ];
+
+const DOCUMENTS = {
+  draft: {
+    label: t("Download the draft minutes", "Télécharger le projet de procès-verbal"),
+    stem: t("draft-minutes", "projet-de-proces-verbal"),
+    caveat: t("The server makes this document, and this page does not check it. You sign the results and remarks shown here: if the document differs, do not sign.", "Ce document est établi par le serveur, et cette page ne le vérifie pas. Vous signez les résultats et les observations affichés ici : si le document en diffère, ne signez pas."),
+  },
+  final: {
+    label: t("Download the final minutes", "Télécharger le procès-verbal définitif"),
+    stem: t("minutes", "proces-verbal"),
+    caveat: t("The server makes this document, and this page does not check it. What the trustees signed is in the published record.", "Ce document est établi par le serveur, et cette page ne le vérifie pas. Ce que les détenteurs ont signé figure au dossier public."),
+  },
+};
+
+/** It is saved, never shown: nothing from the server may run in this page's origin (RMT-13). @param {Visit} visit @param {keyof DOCUMENTS} which */
+function documentOffer(visit, which) {
+  const { label, stem, caveat } = DOCUMENTS[which];
+  const save = async () => {
+    const { bytes, extension } = await visit.api.minutes(which);
+    const name = `${say(stem, language())}.${extension}`;
+    download(name, bytes);
+    return p(t("Look for {name} in your downloads.", "Retrouvez {name} dans vos téléchargements.", { name }));
+  };
+  return paper(actionButton(label, `${which}-minutes`, save), small(caveat));
+}
+
+/** Add the adopted minutes, if there are any, to the screen that is shown. @param {Visit} visit */
+export function offerFinalMinutes(visit) {
+  if (visit.state.stage !== "ended" || visit.state.you.role !== "trustee" || document.getElementById("final-minutes")) return;
+  document.getElementById("draft-minutes")?.parentElement?.remove();
+  add(documentOffer(visit, "final"));
+}
 
 /** @param {Visit} visit @param {AbortSignal} signal */
 export async function signMinutes(visit, signal) {
@@ -46,6 +77,7 @@ export async function signMinutes(visit, signal) {
     describeResults(proposal),
     small(t("This page does not check how the votes give seats and winners. Anybody can, from the published record.", "Cette page ne vérifie pas le passage des voix aux sièges et aux décisions. Chacun peut le faire à partir du dossier public.")),
     describeRemarks(act.remarks),
+    documentOffer(visit, "draft"),
     missing.length ? notice("bad", strong(t("Your statement is missing from the minutes", "Votre déclaration manque au procès-verbal")), ...missing.map((line) => quoted(line))) : reminder,
   );
   const own = ownRemarks(visit);
@@ -78,35 +110,4 @@ export async function offerToEnd(visit, signal) {
   showStatus(visit.state);
   const content = p(t("Enough trustees have signed. The minutes become final when the rest have signed too, or when you end the count. After that, nobody can add remarks.", "Assez de détenteurs ont signé. Le procès-verbal devient définitif quand les autres ont signé aussi, ou quand vous mettez fin au dépouillement. Plus personne ne peut alors ajouter d'observations."));
   await ask(signal, content, [submit(t("End without waiting", "Terminer sans attendre"), "end", true)], () => sending(() => visit.api.end()));
-}
-
-/** Destruction is for later, so it gets a screen only on request. @param {Visit} visit @param {AbortSignal} signal */
-export async function offerToDestroy(visit, signal) {
-  showStatus(visit.state);
-  const later = p(t("Keep your activation code until the result can no longer be challenged; the organiser will tell you when. Then open your link again, and destroy your key share.", "Conservez votre code d'activation tant que le résultat peut être contesté ; l'organisateur vous indiquera la date. Rouvrez alors votre lien et détruisez votre fragment de clé."));
-  await ask(signal, later, [submit(t("Go on to destroy my share", "Passer à la destruction de mon fragment"), "to-destroy", true)], () => {});
-  const share = await unlock(visit, signal, t("Your code is needed one last time, to sign that your share is destroyed.", "Votre code sert une dernière fois, pour attester la destruction de votre fragment."));
-  const adopted = await verifyAdoption(visit.context(share, signal));
-  const { election } = adopted;
-  signal.throwIfAborted();
-  show(
-    "destroy",
-    t("Destroy your key share", "Détruisez votre fragment de clé"),
-    lead(t("The minutes of “{title}” are adopted. Once the shares are destroyed, nobody can ever decrypt a ballot. The result can still be verified.", "Le procès-verbal de « {title} » est adopté. Une fois les fragments détruits, plus personne ne pourra déchiffrer un bulletin. Le résultat reste vérifiable.", { title: electionName(election.manifest) })),
-    details(t("See the results again", "Revoir les résultats"), describeResults(adopted)),
-  );
-  const done = [
-    tick(t("I have destroyed every note of my activation code", "J'ai détruit toute trace de mon code d'activation"), "destroyed"),
-    tick(t("I have erased every copy of my share file, if I had any", "J'ai effacé toute copie de mon fichier de fragment, si j'en avais"), "destroyed"),
-  ];
-  await ask(signal, done.map(({ node }) => node), [submit(t("Sign that my share is destroyed", "Attester la destruction de mon fragment"), "destroy")], async () => {
-    requireTicked(done, t("Do both first, and tick the boxes.", "Faites d'abord ces deux choses, puis cochez les cases."));
-    const entry = shareEntry(share.keys.digest, share.trustee.id);
-    // If the storage cannot be read, it gave no cached file either.
-    if (await memory.get(entry).catch(() => undefined)) await memory.set(entry, true);
-    const { name, bytes } = await share.stateDestroyed(readHex(election.id), Math.floor(Date.now() / 1000));
-    await sending(() => visit.api.putInbox(name, bytes));
-  });
-  visit.share = undefined;
-  conclude(notice("good", strong(t("Your statement is recorded", "Votre attestation est enregistrée")), t("This browser no longer has your share, and the server deletes its copy. Thank you.", "Ce navigateur ne détient plus votre fragment, et le serveur efface sa copie. Merci.")));
 }

@@ -6,7 +6,7 @@ import { CouldNotCheck, Refused, ServiceError } from "../../src/errors.js";
 import { AttemptReplaced } from "../keys/index.js";
 import { NotDue, Unchecked } from "../verify/index.js";
 import { WorkerFailure } from "../workers.js";
-import { notice, p, small } from "./dom.js";
+import { button, element, fill, notice, p, small, working } from "./dom.js";
 import { Mistake, ask, conclude, pause, report, show, submit } from "./screen.js";
 import { moment, t } from "./words.js";
 
@@ -31,6 +31,7 @@ const WRONG = {
   "note-missing": t("Some marks rely on a replacement letter or a proxy that your notes.csv lacks. It may be outdated: get the newest from the issuer. If it is the newest, the server may have voted for these voters.", "Certains émargements reposent sur un courrier de remplacement ou une procuration qui manque dans votre fichier notes.csv. Il est peut-être périmé : reprenez-le sur le poste émetteur. S'il est à jour, le serveur a pu voter à la place de ces électeurs."),
   "bad-signature": t("Some voters are marked as having voted without a valid signature. The server may have voted for them.", "Certains électeurs sont émargés sans signature valide. Le serveur a pu voter à leur place."),
   "keys-refused": t("The vote cannot open with keys that failed the check. If your files are the right ones and the newest, the election must be sealed again.", "Le vote ne peut pas ouvrir avec des clés dont le contrôle a échoué. Si vos fichiers sont les bons et sont à jour, l'élection doit être scellée de nouveau."),
+  decrypted: t("You are asked to cancel a vote that you have already decrypted. Somebody may know the result, so this page does not sign.", "On vous demande d'annuler un vote que vous avez déjà déchiffré. Quelqu'un connaît peut-être le résultat : cette page ne signe donc pas."),
   "invalid-invitation": t("The invitation to the key meeting is invalid.", "L'invitation à la réunion de création de la clé est invalide."),
   "no-consent": t("The committee has not accepted this way of making a key.", "Le bureau n'a pas accepté cette méthode de création de clé."),
   "absent-trustees": t("The invitation leaves out a trustee. On this page, all of them must take part.", "L'invitation omet un détenteur. Sur cette page, tous doivent participer."),
@@ -64,12 +65,24 @@ const UNCHECKED = {
   device: DEVICE,
 };
 
+/** @type {Record<string, Phrase>} */
+export const NOT_DUE = {
+  cancelled: t("Cancelled by the committee: no result.", "Vote annulé par le bureau : aucun résultat."),
+  "signed-cancellation": t("You have signed a cancellation of this vote, so this page never decrypts it. If too few other trustees can, the vote has to be cancelled.", "Vous avez signé une annulation de ce vote : cette page ne le déchiffrera donc jamais. Si les autres détenteurs ne suffisent pas, le vote devra être annulé."),
+  "not-a-list": t("This file is not a list of tracking codes. Choose the text file that voters received.", "Ce fichier n'est pas une liste de codes de vérification. Choisissez le fichier texte reçu par les électeurs."),
+  "list-of-another": t("This list belongs to another election. If it is the one that voters received, save a new list and send it.", "Cette liste concerne une autre élection. Si c'est celle que les électeurs ont reçue, enregistrez-en une nouvelle et diffusez-la."),
+  "other-codes": t("The tracking codes in this list are not those of the box. Tell every trustee. Voters need a new list, and the whole period to check it.", "Les codes de vérification de cette liste ne sont pas ceux de l'urne. Prévenez tous les détenteurs. Il faut aux électeurs une nouvelle liste, et tout le délai pour la consulter."),
+  "short-period": t("This list's deadline left voters too little time. Save a new list, and send it.", "La date limite de cette liste laissait trop peu de temps aux électeurs. Enregistrez une nouvelle liste et diffusez-la."),
+};
+
 /** @param {NotDue} error @returns {Phrase} */
 function notDue({ code, time }) {
   const when = { time: moment(time) };
   if (code === "too-early") return t("By this computer's clock, the vote does not close until {time}. The page does not count before then.", "D'après l'horloge de cet ordinateur, le vote ne sera clos que le {time}. La page ne dépouille pas avant.", when);
   if (code === "dated-ahead") return t("The act is dated {time}, which is in the future by this computer's clock. Check your clock.", "L'acte est daté du {time}, ce qui est dans le futur d'après l'horloge de cet ordinateur. Vérifiez votre horloge.", when);
-  if (code === "too-late") return t("The vote closed on {time}, and can no longer be extended.", "Le vote est clos depuis le {time} et ne peut plus être prolongé.", when);
+  if (code === "too-late") return t("This change of hours had to be signed before {time}. The closing time stays as it was.", "Ce changement d'horaire devait être signé avant le {time}. L'heure de clôture reste inchangée.", when);
+  if (code === "checking") return t("This is the right list, but voters have until {time} to check it. Come back then.", "C'est la bonne liste, mais les électeurs ont jusqu'au {time} pour la consulter. Revenez à ce moment-là.", when);
+  if (code in NOT_DUE) return NOT_DUE[code];
   if (code === "open-need") return t("Something needs your attention first. The page shows it in a moment.", "Un point demande d'abord votre attention. La page l'affiche dans un instant.");
   if (code === "awaits-witnesses") return t("Waiting for the witnesses to cosign the closing…", "En attente du contreseing de la clôture par les témoins…");
   return t("The server does not yet show what it asks you to act on. The page keeps looking.", "Le serveur ne présente pas encore l'acte qu'il vous demande de traiter. La page continue de le chercher.");
@@ -100,6 +113,20 @@ export async function sending(send) {
     if (error instanceof Refused || error instanceof Mistake) throw error;
     throw new Mistake(explain(error).text);
   }
+}
+
+/** A button outside any form, which says below itself how it fared. @param {Phrase} label @param {string} id @param {() => Promise<import("./dom.js").Content>} act */
+export function actionButton(label, id, act) {
+  const outcome = element("div", { role: "status" });
+  let isRunning = false;
+  const press = async () => {
+    if (isRunning) return;
+    isRunning = true;
+    fill(outcome, working(t("One moment…", "Un instant…")));
+    fill(outcome, await act().catch((error) => notice("wait", explain(error).text)));
+    isRunning = false;
+  };
+  return element("div", { id, class: "flow" }, button(label, press), outcome);
 }
 
 /** Show why a task failed, and resolve when it is to be tried again. @param {unknown} error @param {AbortSignal} signal */

@@ -151,7 +151,7 @@ export function stopForMissingBallots(visit, signal, share, receipts) {
   show(
     "missing-ballots",
     t("Stop: a ballot is missing", "Arrêtez : il manque un bulletin"),
-    p(t("This page does not decrypt. A server that removes ballots changes the result, and can learn the votes of those that remain. A restored backup also loses ballots. Ask the organiser to explain, and decide together.", "Cette page ne déchiffre pas. Un serveur qui retire des bulletins modifie le résultat et peut connaître le contenu de ceux qui restent. La restauration d'une sauvegarde fait aussi perdre des bulletins. Demandez des explications à l'organisateur, puis décidez ensemble.")),
+    p(t("This page does not decrypt. A server that removes ballots changes the result, and can learn the votes of those that remain. A restored backup also loses ballots. Ask the organiser to explain, and decide together: have the organiser propose to cancel the vote, or accept the risk.", "Cette page ne déchiffre pas. Un serveur qui retire des bulletins modifie le résultat et peut connaître le contenu de ceux qui restent. La restauration d'une sauvegarde fait aussi perdre des bulletins. Demandez des explications à l'organisateur, puis décidez ensemble : lui faire proposer l'annulation du vote, ou accepter le risque.")),
     receipts.place(reword),
   );
   const regardless = details(

@@ -52,7 +52,7 @@ export function show(name, title, ...content) {
   const heading = element("h1", { tabindex: "-1" });
   status = element("div", { id: "status", class: "flow", role: "status", tabindex: "-1" });
   bar = element("progress", { "aria-labelledby": "status", hidden: "" });
-  fill(byId("screen"), stepsAround(name), heading, ...content, status, bar);
+  fill(byId("screen"), stepsAround(name === "checking" ? "decrypt" : name), heading, ...content, status, bar);
   retitle(title);
   main().dataset.screen = `${name} ${Number(main().dataset.screen?.split(" ")[1] ?? 0) + 1}`;
   scrollTo(0, 0);

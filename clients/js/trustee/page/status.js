@@ -2,6 +2,7 @@
 // What the page says while there is nothing to do: where the election stands, and who is awaited.
 
 import { notice, working } from "./dom.js";
+import { NOT_DUE } from "./problems.js";
 import { report, show, shown } from "./screen.js";
 import { duration, listed, moment, sentences, t } from "./words.js";
 
@@ -25,6 +26,7 @@ const STAGES = {
   tie: t("There is a tie. The organiser must hold a drawing of lots before the minutes can be signed.", "Il y a égalité. L'organisateur doit procéder à un tirage au sort avant la signature du procès-verbal."),
   minutes: t("The minutes await signatures.", "Le procès-verbal attend des signatures."),
   ended: t("The minutes are adopted, and the election has ended.", "Le procès-verbal est adopté et l'élection est terminée."),
+  cancelled: NOT_DUE.cancelled,
 };
 
 /** @param {State} state */
@@ -52,14 +54,15 @@ export function reportWaiting(state) {
   const hasSigned = (/** @type {string} */ id) => stage === "minutes" && signers.includes(id);
   const names = trustees.filter(({ id }) => id !== you.id && awaited.includes(id) && !hasSigned(id)).map(({ name }) => name);
   const text = sentences(describeStage(state), names.length > 0 && t("Waiting for {names}…", "En attente de {names}…", { names: listed(names) }));
-  const settled = stage === "scheduled" || stage === "voting" || stage === "ended";
+  const settled = stage === "scheduled" || stage === "voting" || stage === "ended" || stage === "cancelled";
   report(settled ? notice("plain", text) : working(text));
 }
 
 /** Like `reportWaiting`, on a screen of its own if the visit has no current one. @param {State} state */
 export function showStatus(state) {
   // A proposed seal may have been withdrawn, and would go on calling the valid election id void.
-  const outdated = shown() === "seal" && state.stage !== "seal" && state.stage !== "opening";
+  const isWithdrawn = shown() === "seal" && state.stage !== "seal" && state.stage !== "opening";
+  const outdated = isWithdrawn || (state.stage === "cancelled" && !["status", "cancel", "unlock", "destroy"].includes(shown()));
   if (outdated || BEFORE_A_VISIT.includes(shown())) show("status", t("Where the election stands", "Où en est l'élection"));
   reportWaiting(state);
 }

@@ -7,9 +7,10 @@ import { runDrill } from "../keys/index.js";
 import { Wrong, verifyElection } from "../verify/index.js";
 import { electionId, signAct } from "./acts.js";
 import { count } from "./count.js";
+import { offerToDestroy } from "./destruction.js";
 import { lead, notice } from "./dom.js";
 import { meet } from "./meeting.js";
-import { offerToDestroy, offerToEnd, signMinutes } from "./minutes.js";
+import { offerFinalMinutes, offerToEnd, signMinutes } from "./minutes.js";
 import { present } from "./problems.js";
 import { add, ask, busy, conclude, pause, show, shown, submit } from "./screen.js";
 import { showStatus } from "./status.js";
@@ -33,18 +34,18 @@ const FIRST_ANSWER = 3000;
 
 /** @param {Visit} visit @returns {Task} */
 function dueTask(visit) {
-  const { stage, attempt, duties, you } = visit.state;
-  const act = duties.find(({ step }) => step === "sign")?.act;
+  const { stage, attempt, you } = visit.state;
+  const act = visit.actToSign;
   if (you.role === "station") return { id: "station", run: refuseStation };
   if (stage === "key" && attempt && visit.state.meeting !== "laptop") return { id: `meeting ${attempt}`, run: meet, attended: true };
   if (visit.owes("drill")) return { id: `drill ${attempt}`, run: drill, attended: true };
   if (act === "minutes") return { id: `minutes ${visit.proposals.minutes}`, run: signMinutes };
   if (act && act !== "close") return { id: `${act} ${visit.proposals[act]}`, run: (_, signal) => signAct(visit, signal, act) };
+  if (visit.owes("destroy") && !visit.owes("decrypt") && !act) return { id: `destroy ${visit.state.destruction_requested}`, run: offerToDestroy, optional: true };
   // Between signing the closing and decrypting there is no duty, but the count goes on.
-  if (visit.owes("decrypt") || (stage === "closing" && you.role === "trustee")) return { id: `count ${visit.proposals.close}`, run: count, attended: true };
+  if (visit.owes("decrypt") || (stage === "closing" && you.role === "trustee" && (act || shown() !== "cancel"))) return { id: `count ${visit.proposals.close}`, run: count, attended: true };
   if (visit.owes("check")) return { id: "check", run: checkShare };
   if (visit.owes("end")) return { id: "end", run: offerToEnd, optional: true };
-  if (visit.owes("destroy")) return { id: "destroy", run: offerToDestroy, optional: true };
   return { id: "wait", run: wait, optional: true };
 }
 
@@ -54,6 +55,7 @@ export async function attend(visit, leave) {
   const whole = AbortSignal.any([leave, ended.signal]);
   visit.addEventListener("change", () => visit.revoked && ended.abort());
   visit.watch(whole);
+  lockDuringCheckingPeriod(whole);
   const slow = setTimeout(() => shown() || show("connecting", t("Connecting to the server", "Connexion au serveur")), FIRST_ANSWER);
   await visit.changed(whole).catch(() => {});
   clearTimeout(slow);
@@ -107,7 +109,7 @@ async function settle(visit, signal) {
 
 /** @param {Visit} visit @param {AbortSignal} signal */
 function keepAwake(visit, signal) {
-  const losesWork = () => (visit.state.stage === "key" ? visit.joined === visit.state.attempt && shown() !== "attempt-ended" : visit.share);
+  const losesWork = () => (visit.state.stage === "key" ? visit.joined === visit.state.attempt && shown() !== "attempt-ended" : visit.share && shown() !== "checking");
   addEventListener("beforeunload", (event) => losesWork() && event.preventDefault(), { signal });
   // The browser releases the lock whenever the page is hidden, and may refuse it.
   const request = async () => {
@@ -119,12 +121,30 @@ function keepAwake(visit, signal) {
   request();
 }
 
+/**
+ * A checking period may last days. If its screen is left alone, load the page again, which drops the opened share.
+ *
+ * @param {AbortSignal} signal
+ */
+function lockDuringCheckingPeriod(signal) {
+  let used = performance.now();
+  for (const type of ["input", "click"]) addEventListener(type, () => (used = performance.now()), { signal });
+  const timer = setInterval(() => {
+    if (shown() !== "checking" || !document.querySelector("form")) used = performance.now();
+    else if (performance.now() - used > UNATTENDED) location.reload();
+  }, 60_000);
+  signal.addEventListener("abort", () => clearInterval(timer));
+}
+
 /** @param {Visit} visit @param {AbortSignal} signal */
 async function wait(visit, signal) {
   const forget = setTimeout(() => (visit.share = undefined), UNATTENDED);
   signal.addEventListener("abort", () => clearTimeout(forget));
   const follow = async () => {
-    for (; ; await visit.changed(signal)) showStatus(visit.state);
+    for (; ; await visit.changed(signal)) {
+      showStatus(visit.state);
+      offerFinalMinutes(visit);
+    }
   };
   await Promise.all([follow(), offerElectionId(visit, signal)]);
 }

@@ -5,7 +5,7 @@ import { ServiceError } from "../../src/errors.js";
 import { sha256 } from "../../src/hashes.js";
 import { KEYS } from "../../src/kinds.js";
 import { Answers } from "../verify/index.js";
-import { byId, fill, notice, strong, update } from "./dom.js";
+import { byId, fill, notice, quoted, strong, update } from "./dom.js";
 import { busy } from "./screen.js";
 import { cache, exclusively, memory, shareEntry } from "./storage.js";
 import { duration, t } from "./words.js";
@@ -20,6 +20,8 @@ export class Visit extends EventTarget {
   state = /** @type {any} */ (undefined);
   /** The tag of each proposed act as last seen, by its name. It changes when the act is proposed again. @type {Record<string, string>} */
   proposals = {};
+  /** The same, for those that the trustee will not sign. @type {Map<string, string>} */
+  #declined = new Map();
   /** The opened key share. @type {import("../keys/index.js").KeyShare | undefined} */
   share;
   /** The attempt at a key that this tab has joined. */
@@ -103,6 +105,18 @@ export class Visit extends EventTarget {
     });
   }
 
+  /** Pass over a proposed act for this visit, so that it keeps the trustee from no other duty. @param {string} act */
+  decline(act) {
+    this.#declined.set(act, this.proposals[act]);
+    this.dispatchEvent(new Event("change"));
+  }
+
+  /** The name of the first act that the trustee is asked to sign. */
+  get actToSign() {
+    const isDeclined = (/** @type {string} */ act) => this.#declined.has(act) && this.#declined.get(act) === this.proposals[act];
+    return this.state.duties.find(({ step, act }) => step === "sign" && !isDeclined(act))?.act;
+  }
+
   /** @param {string} step @param {string} [act] */
   owes(step, act) {
     return this.state.duties.some((duty) => duty.step === step && (act === undefined || duty.act === act));
@@ -144,6 +158,14 @@ function showFrame({ state, share, invitedMode }, reached, unknownKey) {
         t("A key has been made in your name. If you took part, and have your activation code, go on. If not, somebody else may have used your link: tell the other trustees, and have the organiser start again with new links.", "Une clé a été créée en votre nom. Si vous y avez participé et avez votre code d'activation, continuez. Sinon, quelqu'un a peut-être utilisé votre lien : prévenez les autres détenteurs et demandez à l'organisateur de recommencer avec de nouveaux liens."),
       ),
     state?.hold && notice("wait", t("The organiser has put the opening on hold. The vote will not open until the hold is lifted.", "L'organisateur a bloqué l'ouverture. Le vote ne s'ouvrira pas tant que ce blocage n'est pas levé.")),
+    state?.abandoned &&
+      !state.destruction_requested &&
+      notice(
+        "wait",
+        strong(t("The organiser has declared this vote abandoned", "L'organisateur a déclaré ce vote abandonné")),
+        quoted(t("Reason given: {reason}", "Motif indiqué : {reason}", { reason: String(state.abandoned) })),
+        t("That is the organiser's word alone, and does not bind you. If enough trustees have their activation codes, you can still count.", "Cette déclaration n'engage que l'organisateur. Si assez de détenteurs ont leur code d'activation, vous pouvez encore dépouiller."),
+      ),
     state?.alerts.map((alert) => notice("bad", strong(t("The server reports a problem", "Le serveur signale un problème")), alert)),
     drift > CLOCK_TOLERANCE &&
       notice("wait", t("This computer's clock and the server's differ by about {gap}. Set your clock right, or tell the organiser.", "L'horloge de cet ordinateur et celle du serveur diffèrent d'environ {gap}. Mettez la vôtre à l'heure, ou prévenez l'organisateur.", { gap: duration(Math.round(drift / 300) * 300) })),

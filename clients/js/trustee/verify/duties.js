@@ -3,8 +3,9 @@
 // the trustee answers; only `Duty.sign` and `Duty.decrypt` use the share for an act or a count.
 
 import { hex } from "../../src/bytes.js";
+import { contentOfList, verifyList } from "./checking-list.js";
 import { verifyCredentials } from "./credentials.js";
-import { entries, read, recordDecryption, recordSigning, verifyKeyUnused, verifyOnlyBox, write } from "./memory.js";
+import { entries, finalUseOf, isCancellation, read, recordDecryption, recordSigning, verifyKeyUnused, verifyOnlyBox, write } from "./memory.js";
 import { NotDue, Unchecked, Wrong, ensure } from "./outcomes.js";
 import { clockOf, previewBox, verifyClosing, verifyProposal } from "./procedures.js";
 import { MAX_RECEIPT_CHARACTERS } from "./receipts.js";
@@ -14,11 +15,17 @@ import { MAX_RECEIPT_CHARACTERS } from "./receipts.js";
 /** @typedef {import("./index.js").Closed} Closed */
 /** @typedef {import("./index.js").Preview} Preview */
 /** @typedef {Pick<import("../keys/index.js").KeyShare, "trustee" | "signAct" | "decrypt">} Share */
-/** @typedef {"missing-ballots" | "difference" | "fingerprints" | "voting-codes"} Need */
+/** @typedef {"missing-ballots" | "difference" | "fingerprints" | "voting-codes" | "nobody-decrypted" | "checking-list" | "no-complaints"} Need */
 /** @typedef {Pick<Wrong, "check" | "code" | "subject" | "voters">} Refusal */
 
 /** Below this, a count is worth a warning even if the sealed minimum allows it. */
 const FEW_BALLOTS = 5;
+
+/** The rule that stops the share while a need is open. @type {Record<Need, string>} */
+const RULES = {
+  "missing-ballots": "CKP-3", difference: "RMT-11", fingerprints: "RMT-11", "voting-codes": "ELG-11",
+  "nobody-decrypted": "CAN-3", "checking-list": "CKP-5", "no-complaints": "CKP-5",
+}; // prettier-ignore
 
 /** What a trustee has seen and answered during one visit. It outlasts a duty, and is never stored. */
 export class Answers {
@@ -32,6 +39,12 @@ export class Answers {
   accepted = new Set();
   /** For what the check of the voting codes has passed, or the bureau has decided. */
   codes = "";
+  /** The digest of the cancellation for which the trustee states that nobody has decrypted. */
+  nobodyDecrypted = "";
+  /** The box's fingerprint, once the voters' list has passed. */
+  listed = "";
+  /** The same, once the trustee states that voters have had that list, and that no complaint is open. */
+  uncontested = "";
 }
 
 /** In the specification's order. A check throws, or returns its open need. @type {{ before: string[], run: (duty: Duty<any>) => Promise<Need | void> }[]} */
@@ -44,6 +57,8 @@ export const CHECKS = [
   { before: ["close", "decrypt"], run: checkFingerprints },
   { before: ["open", "decrypt"], run: checkVotingCodes },
   { before: ["close", "decrypt"], run: findSmallCounts },
+  { before: ["cancel"], run: checkNobodyDecrypted },
+  { before: ["decrypt"], run: checkPeriodHeld },
 ];
 
 /** 1. @param {Duty<Proposal>} duty */
@@ -58,7 +73,8 @@ async function checkClosingTime({ kind, subject: { election, closing }, context 
 }
 
 /** 3. @param {Duty<Closed>} duty */
-function checkOnlyDecryption({ subject, context }) {
+async function checkOnlyDecryption({ subject, context }) {
+  if ((await finalUseOf(context.memory, subject.election)) === "cancelled") throw new NotDue("CAN-3", "signed-cancellation");
   return verifyOnlyBox(subject, context.memory);
 }
 
@@ -106,6 +122,21 @@ async function findSmallCounts(duty) {
   duty.smallCounts = subject.box.contests.filter(({ fewest }) => fewest > 0 && fewest < enough);
 }
 
+/** 9. The server could hide the closing, so this browser's clock and memory count too. @param {Duty<Proposal & { kind: "amend" }>} duty @returns {Promise<Need | void>} */
+async function checkNobodyDecrypted({ subject: { election, digest, isClosed }, context, answers }) {
+  ensure((await finalUseOf(context.memory, election)) !== "decrypted", "CAN-3", "", "decrypted");
+  const hasShownBox = answers.shown || (await read(context.memory, entries.fingerprint(election)));
+  const mayBeClosed = isClosed || hasShownBox || clockOf(context) >= election.inForce.closes;
+  if (mayBeClosed && answers.nobodyDecrypted !== hex(digest)) return "nobody-decrypted";
+}
+
+/** 10. @param {Duty<Closed | Preview>} duty @returns {Promise<Need | void>} */
+async function checkPeriodHeld({ subject: { election, closing }, answers }) {
+  if (!election.manifest.checking_minutes) return;
+  if (answers.listed !== closing.fingerprint) return "checking-list";
+  if (answers.uncontested !== closing.fingerprint) return "no-complaints";
+}
+
 /**
  * Signing one act, or decrypting one box. Every method that changes something makes the checks again.
  *
@@ -124,7 +155,7 @@ export class Duty {
   smallCounts = [];
   #share;
 
-  /** @param {Proposal["kind"] | "decrypt"} kind @param {Subject} subject @param {Share} share @param {Context} context @param {Answers} answers */
+  /** @param {Proposal["kind"] | "cancel" | "decrypt"} kind @param {Subject} subject @param {Share} share @param {Context} context @param {Answers} answers */
   constructor(kind, subject, share, context, answers) {
     this.kind = kind;
     this.subject = subject;
@@ -257,13 +288,38 @@ export class Duty {
     await this.review();
   }
 
+  /** Return the content of a new list for the voters (CKP-4). */
+  newList() {
+    if (!("sums" in this.subject)) throw new TypeError("Only a verified, closed box is listed.");
+    return contentOfList(this.subject, clockOf(this.context));
+  }
+
+  /** Check the list that voters received (CKP-5). What was stated about another list no longer counts. @param {string} text Untrusted. */
+  async checkList(text) {
+    this.answers.listed = this.answers.uncontested = "";
+    await verifyList(text, { election: this.subject.election, closing: this.#closing }, clockOf(this.context));
+    this.answers.listed = this.#closing.fingerprint;
+    await this.review();
+  }
+
+  /** The trustee states that voters have had the checked list for the whole period, and that no complaint is open. */
+  async stateNoComplaints() {
+    this.answers.uncontested = this.answers.listed;
+    await this.review();
+  }
+
+  /** The trustee states that nobody who sent them a fingerprint has decrypted (CAN-3). */
+  async stateNobodyDecrypted() {
+    if ("digest" in this.subject) this.answers.nobodyDecrypted = hex(this.subject.digest);
+    await this.review();
+  }
+
   /** Make the checks a last time, and store what the share is about to do. @param {() => Promise<void>} record */
   #commit(record) {
     return this.context.exclusively(async () => {
       await this.#check();
       const [need] = this.needs;
-      const rules = { "missing-ballots": "CKP-3", difference: "RMT-11", fingerprints: "RMT-11", "voting-codes": this.kind === "open" ? "ELG-5" : "ELG-11" };
-      if (need) throw new NotDue(rules[need], "open-need");
+      if (need) throw new NotDue(this.kind === "open" ? "ELG-5" : RULES[need], "open-need");
       await record();
     });
   }
@@ -288,7 +344,7 @@ export class Duty {
 /** Verify a proposed act, and make its checks. @param {string} name As in `verifyProposal`. @param {Share} share @param {Context} context @param {Answers} answers */
 export async function prepareSigning(name, share, context, answers) {
   const proposal = await verifyProposal(name, context);
-  return new Duty(proposal.kind, proposal, share, context, answers).review();
+  return new Duty(isCancellation(proposal) ? "cancel" : proposal.kind, proposal, share, context, answers).review();
 }
 
 /** Verify the closed box, and make the checks before decrypting. @param {Share} share @param {Context} context @param {Answers} answers */

@@ -4,10 +4,12 @@
 // A function resolves if everything is right. Otherwise it rejects with `Wrong`, `Unchecked` or `NotDue`, or with the
 // reason of `context.signal`.
 
+export { MAX_LIST_BYTES, decodeList } from "./checking-list.js";
 export { Answers, Duty, findingsAgainstCount, prepareDecryption, prepareSigning, previewCount } from "./duties.js";
 export { MAX_ISSUER_FILE_BYTES } from "./issuer-files.js";
+export { finalUseOf } from "./memory.js";
 export { NotDue, Unchecked, Wrong } from "./outcomes.js";
-export { verifyAdoption, verifyElection } from "./procedures.js";
+export { verifyAdoption, verifyElection, verifyEnding } from "./procedures.js";
 export { MAX_RECEIPT_CHARACTERS } from "./receipts.js";
 export { verifyRollList } from "./roll.js";
 
@@ -69,6 +71,7 @@ export { verifyRollList } from "./roll.js";
  * @property {boolean} early
  * @property {string[]} signers Trustees' ids; verified only if the closing is in force.
  * @property {(text: string) => Promise<import("./receipts.js").Receipt[]>} checkReceipts
+ * @property {() => Promise<string[]>} trackingCodes Of all its ballots, sorted (CKP-4).
  */
 
 /**
@@ -103,7 +106,7 @@ export { verifyRollList } from "./roll.js";
  * @typedef {{ name: string, digest: Uint8Array, election: ElectionFacts } & (
  *   { kind: "seal", act: import("../../src/kinds.js").Seal, rollDigest: string, former?: Pick<ElectionFacts, "seal" | "manifest"> }
  *   | { kind: "open", act: { time: number, early: boolean } }
- *   | { kind: "amend", act: import("../../src/kinds.js").Amendment }
+ *   | { kind: "amend", act: import("../../src/kinds.js").Amendment, isClosed: boolean }
  *   | { kind: "close", act: { time: number, early: boolean }, box: Box, closing: ClosingFacts }
  *   | { kind: "minutes", act: { time: number, remarks: string }, box: Box, results: ContestResult[],
  *       stated: import("./kinds.js").Seats[] }

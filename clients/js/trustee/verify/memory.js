@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What this browser remembers, and must never contradict (BRD-15, SHR-5, RMT-9, RMT-11, RMT-15, RMT-22, CKP-3).
+// What this browser remembers, and must never contradict (BRD-15, SHR-5, RMT-9, RMT-11, RMT-15, RMT-22, CKP-3, CAN-3).
 
 import { hex } from "../../src/bytes.js";
 import { isSame } from "./kinds.js";
@@ -7,6 +7,9 @@ import { Unchecked, ensure } from "./outcomes.js";
 
 /** @typedef {import("./index.js").Memory} Memory */
 /** @typedef {Pick<import("./index.js").ElectionFacts, "id" | "keysDigest">} Election */
+
+/** Signing a cancellation binds the key to this root, which no box has. Pages of earlier releases then refuse to decrypt too. */
+const NO_BOX = "0".repeat(64);
 
 /** Where a duty's findings are stored. Browsers hold what earlier pages wrote under these names. */
 export const entries = {
@@ -101,7 +104,8 @@ export async function verifyKeyUnused(memory, keys) {
  * @param {import("./index.js").Proposal} proposal
  * @param {Memory} memory
  */
-export async function recordSigning({ kind, digest, election }, memory) {
+export async function recordSigning(proposal, memory) {
+  const { kind, digest, election } = proposal;
   const keys = hex(election.keysDigest);
   if (kind === "seal") {
     await remember(memory, `signed-seal/${keys}`, hex(digest));
@@ -109,7 +113,18 @@ export async function recordSigning({ kind, digest, election }, memory) {
     const signed = await recall(memory, `opening/${election.sealDigest}`);
     ensure(!signed || signed === election.id, "RMT-9", "acts/open.json", "second-opening");
     await remember(memory, `opening/${election.sealDigest}`, election.id);
+  } else if (isCancellation(proposal)) {
+    await remember(memory, `served/${keys}`, { election: election.id, root: NO_BOX });
   }
+}
+
+/** @param {import("./index.js").Proposal} proposal */
+export const isCancellation = (proposal) => proposal.kind === "amend" && proposal.act.change.what === "cancel";
+
+/** Return what this browser has done with the key, for good (CAN-3). @param {Memory} memory @param {Election} election */
+export async function finalUseOf(memory, { keysDigest }) {
+  const served = await recall(memory, `served/${hex(keysDigest)}`);
+  return !served ? "none" : served.root === NO_BOX ? "cancelled" : "decrypted";
 }
 
 /**
@@ -120,7 +135,7 @@ export async function recordSigning({ kind, digest, election }, memory) {
  */
 export async function verifyOnlyBox({ election, root }, memory) {
   const served = await recall(memory, `served/${hex(election.keysDigest)}`);
-  ensure(!served || (served.election === election.id && served.root === hex(root)), "SHR-5", "record/close.json", "second-box");
+  ensure(!served || served.root === NO_BOX || (served.election === election.id && served.root === hex(root)), "SHR-5", "record/close.json", "second-box");
 }
 
 /**

@@ -5,7 +5,8 @@ import { Refused } from "../../src/errors.js";
 
 /**
  * @typedef {"invalid" | "other-key" | "other-election" | "other-history" | "second-box" | "second-opening" | "key-reused"
- *   | "list-differs" | "not-the-list" | "other-issuer" | "weak-key" | "key-missing" | "note-missing" | "bad-signature" | "keys-refused"} WrongCode
+ *   | "list-differs" | "not-the-list" | "other-issuer" | "weak-key" | "key-missing" | "note-missing" | "bad-signature" | "keys-refused"
+ *   | "decrypted"} WrongCode
  *
  * - `invalid`: a file breaks the rule `check`.
  * - `other-key`: `keys.json` is not the one that the trustee's share file names.
@@ -19,6 +20,7 @@ import { Refused } from "../../src/errors.js";
  * - `other-issuer`, `weak-key`, `key-missing`: the three refusals of ELG-5.
  * - `note-missing`, `bad-signature`: the two refusals of ELG-11.
  * - `keys-refused`: the bureau would open the vote although this browser has refused the voters' keys.
+ * - `decrypted`: a cancellation is proposed although this browser has decrypted (CAN-3).
  */
 
 /** The files were read in full, twice, and break a rule. `message` is for developers. */
@@ -68,17 +70,23 @@ export class Unchecked extends Error {
 }
 
 /**
- * @typedef {"no-proposal" | "in-force" | "not-closed" | "too-early" | "dated-ahead" | "too-late" | "awaits-witnesses" | "open-need"} NotDueCode
+ * @typedef {"no-proposal" | "in-force" | "not-closed" | "too-early" | "dated-ahead" | "too-late" | "awaits-witnesses" | "open-need"
+ *   | "cancelled" | "signed-cancellation" | "checking" | ListFault} NotDueCode
  *
  * - `no-proposal`: no such act is proposed (any more), or nothing is sealed yet.
  * - `in-force`: the record already holds the act, or has moved past it.
  * - `not-closed`: the record holds no signed closing (or, for `verifyAdoption`, no adopted minutes).
  * - `too-early`: by this device's clock, the closing time in force (`time`) has not come.
  * - `dated-ahead`: the act's `time` is more than five minutes ahead of this device's clock (ACT-12).
- * - `too-late`: by this device's clock, the vote closed at `time`, so it cannot be extended (AMD-1).
+ * - `too-late`: by this device's clock, `time` has passed, before which a change of hours had to be signed (AMD-1).
  * - `awaits-witnesses`: too few witnesses have cosigned the closing checkpoint (ACT-6).
  * - `open-need`: a duty still needs something from the trustee.
+ * - `cancelled`: the record holds a cancellation.
+ * - `signed-cancellation`: this browser has signed one, so it never decrypts (CAN-3).
+ * - `checking`: by this device's clock, the deadline (`time`) of the list of tracking codes has not passed (CKP-5).
  */
+
+/** @typedef {"not-a-list" | "list-of-another" | "other-codes" | "short-period"} ListFault Why a list of tracking codes will not do. */
 
 /** Nothing was found wrong, but the trustee must not sign or decrypt now. */
 export class NotDue extends Error {

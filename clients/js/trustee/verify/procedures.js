@@ -10,6 +10,7 @@ import { AMENDMENT, MANIFEST, SEAL } from "../../src/kinds.js";
 import { readNoteKey } from "../../src/notes.js";
 import { boxFingerprint, marksOf, signedDigest, verifyClosingAct, verifyMarks, verifyOpening, withdrawalOf } from "./acts.js";
 import { estimateBallots, verifyBallots } from "./ballots.js";
+import { trackingCodes } from "./checking-list.js";
 import { verifyCount } from "./count.js";
 import { withRereading } from "./files.js";
 import { CLOSING, MINUTES_ACT, OPENING, isSame, total } from "./kinds.js";
@@ -103,10 +104,12 @@ async function proposedAmendment(files, context, name) {
   const [{ act }, { inForce }] = [proposal, record.election];
   ensure(name === `amend-${act.number}`, "ACT-7", `acts/${name}.json`);
   await verifyAmendment(record, structuredClone(inForce), act, `acts/${name}.json`);
-  if (record.log.has(deadlineOf(act))) throw new NotDue("AMD-4", "in-force");
+  const deadline = deadlineOf(act);
+  if (record.log.has(deadline.kind) || record.log.has("result")) throw new NotDue(deadline.rule, "in-force");
   verifyNotAhead(act, 0, context);
-  if (act.change.what === "hours" && clockOf(context) >= inForce.closes) throw new NotDue("AMD-1", "too-late", inForce.closes);
-  return { kind: "amend", ...proposal };
+  const lapses = act.change.what === "hours" ? Math.min(inForce.closes, act.change.closes) : Infinity;
+  if (clockOf(context) >= lapses) throw new NotDue("AMD-1", "too-late", lapses);
+  return { kind: "amend", ...proposal, isClosed: record.closing !== undefined };
 }
 
 /** @param {ServerFiles} files @param {Context} context @returns {Promise<Proposal>} */
@@ -165,6 +168,7 @@ const closingFacts = async (record, { ballots, early, signatures }) => ({
   early,
   signers: signatures.map(({ trustee }) => trustee),
   checkReceipts: receiptChecker(record),
+  trackingCodes: () => trackingCodes(record),
 });
 
 /**
@@ -202,6 +206,21 @@ export function verifyAdoption(context) {
   });
 }
 
+/**
+ * Verify how the election has ended, before a trustee destroys their share (KEY-12). `abandoned` is the organiser's word alone.
+ *
+ * @param {Context} context
+ * @returns {Promise<{ election: import("./index.js").ElectionFacts } & ({ ending: "cancelled" | "abandoned", reason: string }
+ *   | { ending: "adopted" } & Awaited<ReturnType<typeof verifyAdoption>>)>}
+ */
+export async function verifyEnding(context) {
+  const { facts: election, abandoned, log } = await withRereading(context, (files) => verifyRecord(files, context));
+  const { cancelled, closes } = election.inForce;
+  if (cancelled) return { election, ending: "cancelled", reason: cancelled };
+  if (abandoned && !log.has("result") && clockOf(context) >= closes) return { election, ending: "abandoned", reason: abandoned };
+  return { ending: "adopted", ...(await verifyAdoption(context)) };
+}
+
 /** @param {ServerFiles} files @param {Context} context */
 async function verifyRecord(files, context) {
   const record = await readRecord(files, context);
@@ -226,6 +245,7 @@ async function verifyClosedRecord(files, context) {
  * @param {import("../../src/documents.js").Kind<T>} kind
  */
 async function readProposal({ files, withdrawn, facts }, name, kind) {
+  if (facts.inForce.cancelled) throw new NotDue("CAN-2", "cancelled");
   const { document: act } = await files.read(`acts/${name}.json`, kind);
   if (withdrawn.has(await withdrawalOf(name, act))) throw new NotDue("ACT-11", "no-proposal");
   return { name, act, digest: await signedDigest(act), election: facts };

@@ -42,6 +42,7 @@ import { sumNames } from "./sums.js";
  *   log: Log,
  *   facts: import("./index.js").ElectionFacts,
  *   withdrawn: Set<string>,
+ *   abandoned: string,
  *   closed?: { size: number, root: Uint8Array, cosignatures: number },
  * }} VerifiedRecord `closed` is the closing checkpoint.
  */
@@ -49,6 +50,7 @@ import { sumNames } from "./sums.js";
 const README_DIGEST = "fb2e4b94c786d8786249e4d5832965bd813c334218cecf3405dd111d27a5451e";
 const MAX_FILE_BYTES = 64 << 20;
 const NUMBERED = /^(amendments\/([1-9][0-9]?|100)|events\/([1-9][0-9]{0,4}|100000))\.json$/;
+const OF_COUNT = /^record\/(shares|results|seats|lots|minutes|destroyed|end)[/.]/;
 const OF_LOG = /^(tile\/(entries|[0-9])|ballots)\/(x[0-9]{3}\/)*[0-9]{3}(\.p\/[0-9]{1,3})?$/;
 
 /**
@@ -73,11 +75,12 @@ export async function readRecord(files, context) {
   const remembered = await followLog(memory, id, log);
 
   const acts = await verifyActs(files, setup, log);
-  const withdrawn = await verifyEvents(files, log, acts.indices);
+  if (election.inForce.cancelled) verifyCancelled(files, log);
+  const { withdrawn, abandoned } = await verifyEvents(files, log, acts.indices);
   await verifyFiles(files, setup, log, context);
   const closed = acts.closing && (await readClosingCheckpoint(files, setup, log));
   const { manifest, keys, inForce } = election;
-  return { ...setup, ...acts, files, log, withdrawn, closed, facts: { id, seal, sealDigest, manifest, keys, keysDigest, inForce, remembered } };
+  return { ...setup, ...acts, files, log, withdrawn, abandoned, closed, facts: { id, seal, sealDigest, manifest, keys, keysDigest, inForce, remembered } };
 }
 
 /**
@@ -121,7 +124,8 @@ async function verifyActs(files, setup, log) {
       const [number, { suspended }] = [inForce.amendments.length + 1, inForce];
       const name = `record/amendments/${number}.json`;
       const act = await readAct(index, `amend-${number}`, name, AMENDMENT);
-      ensure(!kindsSoFar.has(deadlineOf(act)), "AMD-4", name);
+      const deadline = deadlineOf(act);
+      ensure(!kindsSoFar.has(deadline.kind), deadline.rule, name);
       await verifyAmendment(setup, inForce, act, name);
       inForce.amendments.push(`evote/amend/v1 ${digest}\n`);
       const changed = everyContest.filter((contest) => suspended.includes(contest) !== inForce.suspended.includes(contest));
@@ -132,8 +136,17 @@ async function verifyActs(files, setup, log) {
   return acts;
 }
 
-/** Return the kind of entry after which an amendment comes too late (AMD-4). @param {import("../../src/kinds.js").Amendment} act */
-export const deadlineOf = ({ change }) => (change.what === "reference-key" || change.what === "software" ? "result" : "close");
+/** Return the kind of entry after which an amendment comes too late, and the rule that says so. @param {import("../../src/kinds.js").Amendment} act */
+export function deadlineOf({ change: { what } }) {
+  if (what === "cancel") return { kind: "share", rule: "CAN-2" };
+  return { kind: what === "reference-key" || what === "software" ? "result" : "close", rule: "AMD-4" };
+}
+
+/** Spec: CAN-2. @param {ServerFiles} files @param {Log} log Its last amendment is a cancellation. */
+function verifyCancelled(files, log) {
+  ensure(!log.has("result") && log.entries.slice(log.sizeAt("amend")).every(({ kind }) => kind === "event"), "CAN-2", "record/checkpoint");
+  for (const name of files.below("record/")) ensure(!OF_COUNT.test(name), "CAN-2", name);
+}
 
 /**
  * Check that an amendment is the next of this election and that its change is allowed, and make that change.
@@ -149,7 +162,8 @@ export async function verifyAmendment(setup, inForce, act, name) {
 }
 
 /**
- * Check the chain of operations, and that no act in force had been withdrawn. Return the details of all withdrawals.
+ * Check the chain of operations, and that no act in force had been withdrawn. Return the details of all withdrawals, and
+ * the reason for which the organiser declared the vote abandoned, or "".
  *
  * Spec: EVT-1, ACT-11
  *
@@ -172,7 +186,7 @@ async function verifyEvents(files, log, indices) {
     ensure((indices.get(event.detail) ?? -1) < entries[i].index, "ACT-11", nameOf(i));
     withdrawn.add(event.detail);
   }
-  return withdrawn;
+  return { withdrawn, abandoned: events.find(({ document }) => document.operation === "abandoned")?.document.reason ?? "" };
 }
 
 /**
