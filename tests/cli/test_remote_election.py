@@ -17,6 +17,7 @@ from evote.record import MinutesAct
 from evote.storage import read_files
 from evote.verify import verify_record
 from support.command_line_trustee import CommandLineTrustee
+from support.desk_data import text_of_pdf
 from support.hosted import CODE, TRUSTEES, HostedElection
 from support.seeding import seed_secrets
 from support.trustees_on_a_call import PAST_OPENING, Call, on_a_call, past_election
@@ -142,7 +143,7 @@ def test_late_trustee_compares_fingerprints_and_chair_ends_the_log(call: Call) -
     call.hosted.play("bruno")
     alice = call["alice"]
     alice.answers.code, alice.answers.ends_log = CODE, True
-    alice.answers.overrides = {"'none':": ["abc", "none"]}
+    alice.answers.overrides = {"'none':": ["abc", "none"], "Your choice (number):": ["3"]}
     call.run("alice")
     assert "A fingerprint has 64 digits" in alice.said
     assert alice.said.endswith("Waiting for Bruno Petit, Chloé Durand")
@@ -151,6 +152,9 @@ def test_late_trustee_compares_fingerprints_and_chair_ends_the_log(call: Call) -
     assert "Not yet signed: Chloé Durand." in alice.said
     assert (alice.terminal.end(), call.hosted.stage) == (0, "ended")
     assert alice.screens == ["command", "Decrypting", "Signing the minutes"]
+    draft, final = (text_of_pdf(path.read_bytes()) for path in sorted(alice.home.rglob("minutes-*.pdf")))
+    assert ("NOT SIGNED" in draft, "Signed electronically" in draft) == (True, False)
+    assert ("NOT SIGNED" in final, "Signed electronically" in final) == (False, True)
 
 
 def sync(call: Call, name: str, *options: str) -> list[list[str]]:

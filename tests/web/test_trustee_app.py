@@ -43,7 +43,7 @@ PAGE = Path(evote.web.__file__).with_name("trustee.html")
 ROUTES = (
     "GET state", "GET files", "GET files/manifest.json", "PUT inbox/checked.json", "PUT key", "GET share", "PUT share",
     "POST remarks", "POST end", "GET circle/invitation", "POST circle/invitation", "GET circle/0123456789abcdef/1",
-    "GET circle/0123456789abcdef/1/1", "PUT circle/0123456789abcdef/1/1", "POST attendance",
+    "GET circle/0123456789abcdef/1/1", "PUT circle/0123456789abcdef/1/1", "POST attendance", "GET minutes/draft",
 )  # fmt: skip
 
 

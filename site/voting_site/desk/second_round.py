@@ -10,7 +10,7 @@ from evote import Office
 from evote.errors import EvoteError
 from evote.frontend.drafts import SECOND_ROUND_SUFFIX
 from evote.frontend.files import ElectionFolder, hold_lock, make_folder
-from evote.frontend.text import read_contest_result
+from evote.frontend.text import read_contest_result, run_off_options
 from voting_site.desk import birth_dates
 from voting_site.desk.election_folders import CARRIED_NOTES, DeskElection, free_folder, list_elections
 from voting_site.desk.roll import voter_import
@@ -18,13 +18,27 @@ from voting_site.result_publishing import is_published
 
 
 def vacant_seats(desk_election: DeskElection) -> int:
-    """Return how many seats a counted first round left vacant; 0 for a rehearsal or a second round."""
+    """Return how many seats a counted first round left vacant; 0 for a rehearsal.
+
+    After a second round it is 0 too, unless the sealed rule calls for a run-off.
+    """
     record = ElectionFolder(desk_election.folder).record
     public = record.election()
-    if desk_election.notes.rehearsal or desk_election.is_second_round:
+    if desk_election.notes.rehearsal or (desk_election.is_second_round and not needs_run_off(desk_election)):
         return 0
     contests = (read_contest_result(record, public, contest) for contest in public.manifest.contests)
     return sum(question.outcome.vacant for contest in contests for question in contest.questions)
+
+
+def needs_run_off(desk_election: DeskElection) -> bool:
+    """Tell whether a counted election has a tie that its rule leaves to a run-off."""
+    record = ElectionFolder(desk_election.folder).record
+    public = record.election()
+    return any(
+        run_off_options(result.question, result.outcome)
+        for contest in public.manifest.contests
+        for result in read_contest_result(record, public, contest).questions
+    )
 
 
 def _with_origin(origin: str) -> DeskElection | None:

@@ -85,6 +85,7 @@ def results_context(desk_election: DeskElection) -> dict[str, Any]:
         "audience": audience_context(record, public),
         "server_held_key": public.manifest.policy.is_server_held,
         "vacant": vacant,
+        "run_off": vacant and second_round.needs_run_off(desk_election),
         "second_round": vacant and second_round.second_round_of(desk_election),
         "minutes_file": f"minutes-{language()}.pdf",
     }

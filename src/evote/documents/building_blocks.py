@@ -125,7 +125,7 @@ class Paragraph:
     """A paragraph of a document; `kind` selects its style."""
 
     text: Value
-    kind: Literal["paragraph", "note", "strong", "quote", "warning"] = "paragraph"
+    kind: Literal["paragraph", "note", "strong", "quote", "warning", "heading"] = "paragraph"
 
 
 @dataclass(frozen=True, slots=True)
@@ -194,7 +194,7 @@ class BlankLines:
 class Signatures:
     """Boxes for handwritten signatures, each with a person's name, role, and whether they signed electronically."""
 
-    places: tuple[tuple[str, Value, Value], ...]
+    places: tuple[tuple[Value, Value, Value], ...]
 
 
 Block: TypeAlias = (
@@ -240,6 +240,7 @@ class Printout:
     Attributes:
         cautions: Why it is not valid, if it is not.
         lead: The contents of the first page.
+        compact: Whether to use less space between blocks, and smaller signature boxes.
     """
 
     title: Phrase
@@ -247,6 +248,7 @@ class Printout:
     cautions: tuple[Caution, ...]
     lead: Sequence[Block]
     chapters: Sequence[Chapter]
+    compact: bool = False
 
 
 def mode_cautions(election: PublicElection) -> tuple[Caution, ...]:

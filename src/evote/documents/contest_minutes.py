@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from evote.documents.building_blocks import (
+    BarChart,
     Block,
     Cell,
     Chapter,
@@ -32,6 +33,7 @@ from evote.documents.question_minutes import question_blocks
 from evote.documents.question_text import contest_name, describe_second_round, fills_seats, join_sentences
 from evote.documents.record_reader import ContestResult, RecordContents
 from evote.documents.server_key_text import server_decryption_summary
+from evote.documents.voting_options_text import describe_options_used
 from evote.documents.works_council_results_text import describe_double_mandates, describe_seat_changes
 from evote.manifest import QuestionContest, SeatsRule
 from evote.phrases import Phrase
@@ -60,7 +62,15 @@ def contest_chapter(reading: RecordContents, counted: ContestResult) -> Chapter:
         else Section(Phrase("Trustees and fingerprints"), (_trustees(counted), _fingerprints(counted))),
         *closing_sections(reading),
     ]
-    done = [_procedure_summary(reading, counted), *_describe_hours(reading, counted)] if stood else []
+    done = (
+        [
+            _procedure_summary(reading, counted),
+            *_describe_hours(reading, counted),
+            *describe_options_used(reading.election.manifest),
+        ]
+        if stood
+        else []
+    )
     return Chapter(
         Phrase("Minutes of the count" if stood else "Minutes of a contest without candidates"),
         minutes.title,
@@ -69,6 +79,31 @@ def contest_chapter(reading: RecordContents, counted: ContestResult) -> Chapter:
         tuple(sections),
         header=contest_name(reading.election.manifest, counted.contest.id),
     )
+
+
+def annex_sections(reading: RecordContents, counted: ContestResult) -> Iterator[Section]:
+    """Yield what a contest's chapter holds, for the annex of short minutes, without what that states elsewhere."""
+    name = contest_name(reading.election.manifest, counted.contest.id)
+    if not counted.contest.has_candidates:
+        yield Section(name, tuple(_blocks_without_candidates(counted)))
+        return
+    course = join_sentences([_procedure_summary(reading, counted), *_describe_hours(reading, counted)])
+    body = dict.fromkeys(text for text in (counted.minutes.body, counted.minutes.college) if text != name)
+    yield Section(
+        name,
+        (
+            *(Paragraph(text, kind="note") for text in body),
+            Paragraph(course),
+            *_turnout_blocks(reading, counted),
+            *_hourly_turnout_blocks(counted),
+            *(() if reading.is_server_held else (_trustees(counted),)),
+            fingerprint_table(
+                Phrase("Fingerprints"), (Phrase("Minutes of this contest"), counted.minutes.digest())
+            ),
+        ),
+    )
+    for section in () if counted.is_withheld else _result_sections(reading, counted):
+        yield Section(section.title, [block for block in section.blocks if not isinstance(block, BarChart)])
 
 
 def _blocks_without_candidates(counted: ContestResult) -> Iterator[Block]:

@@ -49,6 +49,8 @@ from evote.documents.question_text import (
 )
 from evote.documents.record_reader import ContestResult, RecordContents
 from evote.documents.server_key_text import server_proof_explanation
+from evote.documents.short_minutes import annex, has_short_minutes, signature_page
+from evote.documents.voting_options_text import describe_ending, describe_options_used
 from evote.documents.works_council_results_text import (
     audience_title,
     describe_audience_basis,
@@ -65,21 +67,27 @@ def minutes_printout(
 ) -> Printout:
     """Return the printable minutes of the election, covering the given contests (default: all).
 
+    The whole minutes take the short form where the election allows it.
     An unknown contest id raises `ParameterError` (MAN-1).
 
     Spec: DOC-4
     """
-    chosen = reading.contests if contests is None else [reading.contest(contest) for contest in contests]
-    chapters: list[Chapter] = [contest_chapter(reading, counted) for counted in chosen]
-    if operations:
-        chapters.append(operations_chapter(reading))
-    chapters.append(proof_chapter(reading))
+    is_short = contests is None and operations and has_short_minutes(reading.election.manifest)
+    if is_short:
+        chapters = [annex(reading, proof_chapter(reading).sections)]
+    else:
+        chosen = reading.contests if contests is None else [reading.contest(contest) for contest in contests]
+        chapters = [contest_chapter(reading, counted) for counted in chosen]
+        if operations:
+            chapters.append(operations_chapter(reading))
+        chapters.append(proof_chapter(reading))
     return Printout(
         title=Phrase("Minutes of the election"),
         election=reading.election,
         cautions=tuple(cautions(reading)),
-        lead=tuple(_first_page(reading)),
+        lead=(*_warnings(reading), *(signature_page if is_short else _first_page)(reading)),
         chapters=tuple(chapters),
+        compact=is_short,
     )
 
 
@@ -105,14 +113,19 @@ def cautions(reading: RecordContents) -> Iterator[Caution]:
         )
 
 
-def _first_page(reading: RecordContents) -> Iterator[Block]:
+def _warnings(reading: RecordContents) -> Iterator[Block]:
     manifest = reading.election.manifest
     if reading.is_server_held:  # RMT-21
         yield Paragraph(Phrase("The operator of this site can read individual votes."), kind="warning")
     yield from (
         Paragraph(warning, kind="warning") for warning in describe_double_mandates(manifest, reading.outcomes)
     )
-    yield from map(Paragraph, describe_second_round(manifest))
+
+
+def _first_page(reading: RecordContents) -> Iterator[Block]:
+    manifest = reading.election.manifest
+    course = (*describe_second_round(manifest), *describe_ending(reading), *describe_options_used(manifest))
+    yield from map(Paragraph, course)
     yield _contests_table(reading)
     struck = any(question.strike for question in manifest.questions.values())
     if elected := _elected_rows(reading):

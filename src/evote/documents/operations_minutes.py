@@ -44,6 +44,7 @@ from evote.documents.server_key_text import (
     server_destruction_blocks,
     server_signature_blocks,
 )
+from evote.documents.voting_options_text import describe_abandonment, describe_early_closing
 from evote.manifest import Manifest
 from evote.manifest.trustee_threshold_policy import SERVER
 from evote.phrases import Phrase
@@ -64,21 +65,24 @@ def operations_chapter(reading: RecordContents) -> Chapter:
         manifest.title,
         (manifest.event,),
         (Paragraph(Phrase("All times are in {zone}.", zone=ZoneName()), kind="note"),),
-        (
-            Section(
-                Phrase("Custody of the key" if reading.is_server_held else "Bureau and key"),
-                tuple(_bureau_blocks(reading)),
-            ),
-            Section(Phrase("Sealing, opening, closing"), tuple(_timeline_blocks(reading))),
-            Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading))),
-            Section(Phrase("Log of operations"), tuple(_log_blocks(reading))),
-            Section(Phrase("Destruction of the key"), tuple(server_destruction_blocks(reading)))
-            if reading.is_server_held
-            else Section(Phrase("Destruction of the key shares"), tuple(_destruction_blocks(reading))),
-            *closing_sections(reading),
-        ),
+        (*operations_sections(reading), *closing_sections(reading)),
         header=Phrase("Minutes of the operations"),
     )
+
+
+def operations_sections(reading: RecordContents) -> Iterator[Section]:
+    """Yield the sections on the key, the timeline, incidents, the log, and the key's destruction."""
+    yield Section(
+        Phrase("Custody of the key" if reading.is_server_held else "Bureau and key"),
+        tuple(_bureau_blocks(reading)),
+    )
+    yield Section(Phrase("Sealing, opening, closing"), tuple(_timeline_blocks(reading)))
+    yield Section(Phrase("Incidents and changes"), tuple(incident_blocks(reading)))
+    yield Section(Phrase("Log of operations"), tuple(_log_blocks(reading)))
+    if reading.is_server_held:
+        yield Section(Phrase("Destruction of the key"), tuple(server_destruction_blocks(reading)))
+    else:
+        yield Section(Phrase("Destruction of the key shares"), tuple(_destruction_blocks(reading)))
 
 
 def _bureau_blocks(reading: RecordContents) -> Iterator[Block]:
@@ -252,6 +256,15 @@ def incident_blocks(reading: RecordContents, contest: str = "") -> Iterator[Bloc
 
     Spec: DOC-5
     """
+    yield from list(_incident_blocks(reading, contest)) or [prose("None.")]
+
+
+def has_incidents(reading: RecordContents) -> bool:
+    """Tell whether the minutes report any incident or change."""
+    return any(_incident_blocks(reading, ""))
+
+
+def _incident_blocks(reading: RecordContents, contest: str) -> Iterator[Block]:
     election = reading.election
     found = incidents_of(election, contest) if contest else incidents(election)
     if found:
@@ -292,13 +305,17 @@ def incident_blocks(reading: RecordContents, contest: str = "") -> Iterator[Bloc
                 alerts,
             )
         )
-    if not (found or is_late or early or alerts):
-        yield prose("None.")
+    yield from map(Paragraph, describe_abandonment(reading))
 
 
 def _incident_row(incident: Incident, manifest: Manifest) -> tuple[Cell, ...]:
     when: Value = DateTime(incident.time) if incident.time >= 0 else Phrase("before the opening")
-    return (display_name(CHANGES, incident.what), when, _incident_detail(incident, manifest), incident.reason)
+    what = (
+        Phrase("Early closing")
+        if any(describe_early_closing(incident))
+        else display_name(CHANGES, incident.what)
+    )
+    return (what, when, _incident_detail(incident, manifest), incident.reason)
 
 
 def _incident_detail(incident: Incident, manifest: Manifest) -> Value:
@@ -332,14 +349,14 @@ def closing_sections(reading: RecordContents) -> Iterator[Section]:
 
 
 def _observation_blocks(reading: RecordContents) -> Iterator[Block]:
-    """Yield the bureau's observations as paragraphs of the minutes, or ruled lines if the minutes are not adopted yet.
+    """Yield the bureau's observations as paragraphs of the minutes, or ruled lines if the minutes are not proposed yet.
 
     Spec: DOC-5
     """
-    if reading.act is None:
+    if reading.remarks is None:
         yield BlankLines(_LINES)
         return
-    lines = [line for line in reading.act.remarks.splitlines() if line.strip()]
+    lines = [line for line in reading.remarks.splitlines() if line.strip()]
     yield from map(Paragraph, lines)
     if not lines:
         yield prose(

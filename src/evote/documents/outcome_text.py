@@ -292,14 +292,28 @@ def describe_outcome(question: Question, outcome: QuestionOutcome, registered: i
 
     Do not call it for a contest that was left undecrypted for having too few ballots.
     """
+    yield from describe_totals(question, outcome)
+    yield from (_describe_standings if question.preferential else _describe_votes)(question, outcome)
+    yield from describe_candidate_tie(question, outcome)
+    yield from describe_verdict(question, outcome, registered)
+
+
+def describe_totals(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
+    """Yield a line with a question's valid and blank votes, unless nobody stood."""
     if question.options:
         totals = [Phrase("{name}: {detail}.", name=valid_votes_label(question), detail=outcome.votes_cast)]
         if question.blank:
             totals.append(Phrase("Blank: {blank}.", blank=outcome.blank))
         yield Joined(" ", totals)
-    yield from (_describe_standings if question.preferential else _describe_votes)(question, outcome)
-    yield from describe_candidate_tie(question, outcome)
-    yield from describe_verdict(question, outcome, registered)
+
+
+def describe_scores(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
+    """Yield each option's votes, or its standing in a ranking or judgment. No drawing of lots changes these."""
+    if not question.preferential:
+        yield from _describe_votes(question, outcome.replace(lists=()))
+        return
+    for standing in standings(question, outcome):
+        yield Phrase("{name}: {detail}", name=standing.option.name, detail=standing.summary)
 
 
 def _describe_standings(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:

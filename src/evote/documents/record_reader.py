@@ -166,6 +166,7 @@ class RecordContents:
         checkpoint: The log's checkpoint at the closing.
         contests: In manifest order.
         destroyed: The trustees' signed declarations that their key shares were destroyed.
+        proposed_remarks: For a draft, the remarks of the minutes that await signatures.
     """
 
     election: PublicElection
@@ -178,6 +179,12 @@ class RecordContents:
     act: MinutesAct | None
     destroyed: tuple[ShareDestruction, ...]
     ended: bool
+    proposed_remarks: str | None = None
+
+    @property
+    def remarks(self) -> str | None:
+        """The remarks of the adopted or proposed minutes; None if there are no such minutes."""
+        return self.proposed_remarks if self.act is None else self.act.remarks
 
     @property
     def is_server_held(self) -> bool:

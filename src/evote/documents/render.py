@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
 from jinja2 import Environment, PackageLoader, StrictUndefined, Template
 
+from evote.board.acts_awaiting_signatures import MINUTES, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.documents.building_blocks import Printout
 from evote.documents.candidate_lists import lists_printout
@@ -27,15 +29,15 @@ from evote.documents.works_council_form_figures import cerfa_csv
 from evote.errors import ParameterError, StateError
 from evote.languages import Language, display_zone
 from evote.phrases import printable
-from evote.record import paths
+from evote.record import MinutesAct, paths
 from evote.record.sealed_election_data import PublicElection
 from evote.record.setup_verification import verify_setup
 from evote.storage.file_location_type import Location, RecordSource, as_location, suffix_of
 from evote.storage.files import exists, is_file, write_durably
-from evote.verify.local_workers import local_engine
+from evote.verify.local_workers import local_engine, options_with_cache
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import VerifyOptions
-from evote.verify.report import Report, no_progress
+from evote.verify.report import Report, no_progress, raise_first_finding
 
 
 def find_record(folder: RecordSource) -> Location:
@@ -56,7 +58,31 @@ def read_verified(
     """Verify a published record, given its path or its election folder, and return its contents with the report."""
     record = find_record(folder)
     with local_engine(workers if isinstance(record, Path) else 1) as engine:
-        return read_record(record, verify_so_far(record, progress, VerifyOptions(engine)))
+        reading = read_record(record, verify_so_far(record, progress, VerifyOptions(engine)))
+    return _with_proposed_remarks(reading, as_location(folder))
+
+
+def _with_proposed_remarks(reading: RecordContents, directory: Location) -> RecordContents:
+    """Add the remarks of the minutes that await signatures in an election folder, but none of the signatures."""
+    acts = ActsFolder(directory)
+    if reading.act is not None or not acts.has(MINUTES):
+        return reading
+    return replace(reading, proposed_remarks=acts.read(MINUTES, MinutesAct).remarks)
+
+
+def render_trustees_minutes(directory: Location, language: Language, workers: int | None = 1) -> bytes:
+    """Return the draft or final minutes of an election folder as PDF, or as HTML without typst.
+
+    Somebody is waiting, so ballots that this machine has verified are not verified again. An invalid record raises.
+    """
+    record = find_record(directory)
+    with options_with_cache(workers if isinstance(record, Path) else 1) as options:
+        report = verify_so_far(record, no_progress, options)
+    raise_first_finding(report)
+    paper = minutes_printout(_with_proposed_remarks(read_record(record, report), directory))
+    with suppress(StateError):  # typst is not installed
+        return render_printout(paper, language, pdf=True)
+    return render_printout(paper, language, pdf=False)
 
 
 def render_documents(

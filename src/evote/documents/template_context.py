@@ -63,6 +63,7 @@ class _Composer:
             "page": place.split("\n"),
             "electionLabel": self.write(Phrase("Election")),
             "fingerprint": self.write(building_blocks.Fingerprint(paper.election.id)),
+            "compact": paper.compact,
             "lead": self.blocks(paper.lead),
             "chapters": [self.chapter(chapter) for chapter in paper.chapters],
         }
@@ -109,7 +110,7 @@ class _Composer:
                 return {"type": "space", "lines": block.lines}
             case building_blocks.Signatures():
                 places = [
-                    {"name": name, "role": self.write(role), "state": self.write(state)}
+                    {"name": self.write(name), "role": self.write(role), "state": self.write(state)}
                     for name, role, state in block.places
                 ]
                 return {"type": "signatures", "places": places}

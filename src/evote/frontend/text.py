@@ -27,6 +27,8 @@ if TYPE_CHECKING:
         LANGUAGES, Language, describe_error, display_zone, language_of_locale, translate, using_zone, zone_by_name,
         zone_in_words,
     )  # fmt: skip
+    from evote.office.count.provisional_results import ProvisionalResult, read_provisional_results
+    from evote.seats.majority_and_motion_results import run_off_options
     from evote.notices import Notices, collect_notices, notice
     from evote.phrases import Phrase, printable
 
@@ -42,6 +44,7 @@ __all__ = [
     "Notices",
     "Phrase",
     "ProfileSegment",
+    "ProvisionalResult",
     "QuestionResult",
     "SeatLayout",
     "Standing",
@@ -87,10 +90,12 @@ __all__ = [
     "printable",
     "quorum_needed",
     "read_contest_result",
+    "read_provisional_results",
     "render_candidate_lists",
     "render_documents",
     "role_name",
     "rounded_percent",
+    "run_off_options",
     "standings",
     "strip_invisible_marks",
     "translate",

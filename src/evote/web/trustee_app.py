@@ -312,6 +312,16 @@ async def put_share(request: Request, service: Service, seat: Caller) -> Respons
     return service.written()
 
 
+@trustee_router.get("/v1/minutes/{version}")
+async def get_minutes(version: str, request: Request, service: Service, seat: Caller) -> Response:
+    """The minutes as a document: `draft` while they await signatures, and `final` once the log has ended."""
+    if version not in ("draft", "final"):
+        raise NotFound
+    document = await service.call(partial(seat.read_minutes, _language(request), draft=version == "draft"))
+    media_type = "application/pdf" if document.startswith(b"%PDF") else "text/html"
+    return Response(document, media_type=media_type, headers={"Content-Disposition": "attachment"})
+
+
 @trustee_router.post("/v1/remarks")
 async def post_remarks(request: Request, service: Service, seat: Caller) -> Response:
     """Replace the caller's remarks for the minutes."""

@@ -47,6 +47,7 @@ from evote.wizard.dkg_steps import HELP_WRITING, show_dkg_participants, show_key
 from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, check_receipts
 from evote.wizard.election_setup_session import show_draft
 from evote.wizard.prompts import MenuEntry, confirm, offer, show_lines, tell, waiting
+from evote.wizard.remote_minutes import READ_DRAFT, save_minutes
 from evote.wizard.remote_remarks import RemoteRemarks
 from evote.wizard.result_steps import DESTRUCTION_DESCRIPTION, undestroyed, verify_finished_record
 from evote.wizard.runner import QUIT_ENTRY, QuitSession
@@ -222,6 +223,8 @@ class StationSteps:
             more.append((again, partial(self._enter_remarks, state)))
         if may_end:
             more.append((Phrase("Nobody else will sign or add observations: end the log"), self._end_log))
+        if name == MINUTES:
+            more.append((READ_DRAFT, partial(save_minutes, self.directory)))
         keys = task.election.keys
         unsigned = [trustee for trustee in _awaited(state, keys) if trustee.id not in state.signers]
         self._offer_turns(keys, _SIGNS, unsigned, partial(sign_act, task), more)

@@ -44,6 +44,7 @@ from evote.wizard.prompts import (
     waiting,
     wording_for_ui,
 )
+from evote.wizard.remote_minutes import READ_DRAFT, save_minutes
 from evote.wizard.remote_new_share import NewShareKeeper
 from evote.wizard.remote_remarks import RemoteRemarks
 from evote.wizard.remote_stage_text import (
@@ -108,6 +109,8 @@ class RemoteTrusteeSession:
             else:
                 break
         show_lines(describe_stage(self.state, self.files.copy))
+        if self.state.stage == "ended" and self.state.you.role == "trustee":
+            save_minutes(self.files.copy)
 
     def join(self, chosen_code: str = "", *, again: bool = False) -> None:
         """Take part in the key meeting, and then in the drill."""
@@ -310,10 +313,12 @@ class RemoteTrusteeSession:
 
     def _accepts_minutes(self) -> bool:
         """Ask whether to sign the minutes as they are; otherwise send the trustee's remarks, which changes them."""
-        entries = [Phrase("Sign the minutes"), Phrase("Write or replace my remarks"), LATER]
+        entries = [Phrase("Sign the minutes"), Phrase("Write or replace my remarks"), READ_DRAFT, LATER]
         if self.state.remarks_closed:
             del entries[1]
-        if choose_or_quit(entries) is entries[0]:
+        while (chosen := choose_or_quit(entries)) is READ_DRAFT:
+            save_minutes(self.files.copy)
+        if chosen is entries[0]:
             return True
         draft = RemoteRemarks.of(self.files.copy, self.state)
         send = partial(self.election.send_remarks, current_ui().ask_remarks(draft))

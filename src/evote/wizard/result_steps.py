@@ -16,6 +16,7 @@ from evote.errors import StateError
 from evote.languages import translate
 from evote.office.ceremony.share_check_and_destruction import read_destructions
 from evote.office.count.pipeline import Outcome
+from evote.office.count.provisional_results import read_provisional_results
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties, tie_subjects
 from evote.office.organiser_api import Office
@@ -25,7 +26,7 @@ from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import is_file
 from evote.wizard.lot_drawing_steps import run_drawings
 from evote.wizard.manual_lots import correction_menu
-from evote.wizard.prompts import MenuEntry, confirm, offer, progress_bar, tell
+from evote.wizard.prompts import MenuEntry, confirm, offer, progress_bar, show_lines, tell
 from evote.wizard.results_summary import show_results
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep
 from evote.wizard.share_operations import RETENTION_ADVICE, SharePrompt, destroy_share, keeps_shares
@@ -108,6 +109,9 @@ class ResultSteps:
                 if not ties:
                     raise
                 tell("There is a tie. Lots are drawn first; then the whole result is shown.")
+            for result in read_provisional_results(self.office.folder):
+                tell("{text}", text=result.title)
+                show_lines(Phrase("  {line}", line=line) for line in (*result.scores, *result.sentences))
             run_drawings(self.office.folder, ties)
 
     def _result_step(self) -> GuidedStep:

@@ -23,7 +23,7 @@ from evote.frontend.files import hold_lock, make_folder, remove_file, try_lock
 from evote.frontend.text import display_zone, using_zone
 from evote.office import Exchange
 from voting_site.desk.election_folders import LAPTOP, SERVER, DeskElection, read_json, write_json
-from voting_site.desk.hosted import trustee_mail, voter_invitations
+from voting_site.desk.hosted import minutes_notes, trustee_mail, voter_invitations
 from voting_site.desk.hosted.amendment_text import pending_amendment
 from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.roll import voter_import
@@ -112,6 +112,7 @@ class HostedElection:
         with try_lock(self.desk_election.desk_path("advancing.lock")) as free:
             if not free:
                 return False
+            minutes_notes.update_remarks(self.desk_election)
             self.desk_election.exchange.advance(wait=False)
             with self._in_its_language() as status:
                 progress = status.progress

@@ -16,6 +16,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from evote.errors import StateError
+from evote.frontend.text import join_sentences, read_provisional_results, translate
 from evote.manifest import Drawing, DrawingSubject, Election
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
@@ -87,6 +88,20 @@ def _without_order(draft: Election) -> list[str]:
 def ties_to_draw(desk_election: DeskElection) -> list[Draw]:
     """Return a draw for each tie that the count waits for."""
     return [Draw(desk_election.election, [table.subject]) for table in desk_election.office.open_ties()]
+
+
+def provisional_results(desk_election: DeskElection) -> list[dict[str, Any]]:
+    """Return the figures to show beside the draw; the questions that await it come first."""
+    results = read_provisional_results(desk_election.folder)
+    return [
+        {
+            "title": result.title,
+            "awaits_lots": result.awaits_lots,
+            "scores": [translate(language(), score) for score in result.scores],
+            "text": translate(language(), join_sentences(result.sentences)),
+        }
+        for result in sorted(results, key=lambda result: not result.awaits_lots)
+    ]
 
 
 def correctable(desk_election: DeskElection) -> list[Draw]:

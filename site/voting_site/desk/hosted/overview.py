@@ -140,6 +140,7 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         context["lacks_contact"] = progress.stage != "ended" and not support_for(status.vote)
     if "lots" in offered:
         context["draws"] = lots_form.ties_to_draw(desk_election)
+        context["provisional"] = lots_form.provisional_results(desk_election)
     if "correct-lots" in offered:
         context["recorded_draws"] = lots_form.correctable(desk_election)
     if progress.stage == "voting":

@@ -8,7 +8,14 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import path
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 
-from voting_site.desk.hosted import late_elector, overview, rehearsal_views, submission, trustee_replacement
+from voting_site.desk.hosted import (
+    complaints,
+    late_elector,
+    overview,
+    rehearsal_views,
+    submission,
+    trustee_replacement,
+)
 from voting_site.desk.hosted.upload_handlers import organiser_upload_handlers
 from voting_site.desk.rendering import View, get_or_post
 from voting_site.desk.urls import COMMON_ROUTES
@@ -39,6 +46,7 @@ _SERVER_ROUTES = [
     ("elections/<slug:name>/bureau/", submission.bureau_page, "bureau"),
     ("elections/<slug:name>/review/", submission.review_page, "review"),
     ("elections/<slug:name>/add-elector/", late_elector.add_elector, "add-elector"),
+    ("elections/<slug:name>/missing-voter/", complaints.missing_voter, "missing-voter"),
     ("elections/<slug:name>/second-round/", overview.begin_second_round, "second-round"),
     ("elections/<slug:name>/revision", overview.revision, "revision"),
     ("elections/<slug:name>/do/<slug:action>/", overview.run_action, "do"),

@@ -156,6 +156,13 @@ def sync(
 
 def _say_what_is_due(election: RemoteElection, state: RemoteState, files: TrusteeFiles) -> None:
     say_each(describe_stage(state, files.copy))
+    if state.stage in ("minutes", "ended"):
+        say(
+            "To read the draft minutes: {command}"
+            if state.stage == "minutes"
+            else "To print the final minutes: {command}",
+            command=_command_line("minutes", files.copy, "--out", "minutes"),
+        )
     if commands := list(_due_commands(election, state, files)):
         say("Due now:")
         for command in commands:

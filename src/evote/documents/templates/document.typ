@@ -2,6 +2,7 @@
 // The layout of a document. All texts come as data, and are set as text: none is markup.
 
 #let data = json(bytes(sys.inputs.data))
+#let compact = data.at("compact", default: false)
 #let soft = luma(30%)
 #let hair = 0.4pt + luma(55%)
 #let fine = 0.3pt + luma(80%)
@@ -33,11 +34,11 @@
   title: if data.stamp != "" { data.stamp + " – " + data.title } else { data.title },
   description: data.event + " – " + data.election,
 )
-#set text(font: "Libertinus Serif", size: 10.5pt, lang: data.language, hyphenate: true, overhang: false)
+#set text(font: "Libertinus Serif", size: if compact { 9.5pt } else { 10.5pt }, lang: data.language, hyphenate: true, overhang: false)
 #set par(justify: true, leading: 0.62em, spacing: 0.9em)
 #set page(
   paper: "a4",
-  margin: (x: 21mm, top: 24mm, bottom: 22mm),
+  margin: (x: 21mm, top: if compact { 20mm } else { 24mm }, bottom: 22mm),
   header-ascent: 8mm,
   header: context if here().page() > 1 {
     set text(size: 8.5pt, fill: soft)
@@ -72,7 +73,7 @@
 #show heading: set par(justify: false)
 #show heading.where(level: 1): one => align(center, block(below: 0.7em, text(size: 17pt, one.body)))
 #show heading.where(level: 2): one => block(
-  above: 1.7em, below: 0.8em, width: 100%, inset: (bottom: 0.25em), stroke: (bottom: hair), sticky: true,
+  above: if compact { 1.2em } else { 1.7em }, below: 0.8em, width: 100%, inset: (bottom: 0.25em), stroke: (bottom: hair), sticky: true,
   text(size: 11.5pt, one.body),
 )
 #show raw: set text(font: "DejaVu Sans Mono")
@@ -92,11 +93,11 @@
 // Whether a table is set on one page: a long one is divided, and its head repeated.
 #let is-short(table) = {
   let sizes = table.rows.flatten().map(cell => cell.text.len())
-  table.rows.len() <= 26 and sizes.sum(default: 0) < 2000 and calc.max(0, ..sizes) < longest-whole
+  table.rows.len() <= (if compact { 8 } else { 26 }) and sizes.sum(default: 0) < 2000 and calc.max(0, ..sizes) < longest-whole
 }
 #let width-of(column) = if column.width == 0 { auto } else { column.width * 1fr }
 
-#let data-table(one, size: 9.5pt) = {
+#let data-table(one, size: if compact { 9pt } else { 9.5pt }) = {
   set text(size: size, number-width: "tabular", number-type: "lining", hyphenate: false)
   set par(justify: false, leading: 0.5em)
   let last = one.rows.len()
@@ -106,7 +107,7 @@
     columns: one.columns.map(width-of),
     align: (x, _) => if one.columns.at(x).number { right } else { left },
     inset: (x, y) => (
-      top: 0.42em, bottom: 0.42em,
+      y: if compact { 0.33em } else { 0.42em },
       left: if x == 0 { 2pt } else { 5pt },
       right: if x == one.columns.len() - 1 and not one.wide { 2pt } else { 5pt },
     ),
@@ -201,7 +202,7 @@
 #let signature-places(one) = block(breakable: one.places.len() > 12 or one.places.any(who => who.name.len() >= longest-whole), width: 100%, {
   set par(justify: false, leading: 0.5em)
   grid(
-    columns: (1fr, 1fr),
+    columns: (1fr,) * if compact { calc.clamp(one.places.len(), 2, 3) } else { 2 },
     column-gutter: 5mm,
     row-gutter: 4mm,
     stroke: hair,
@@ -238,6 +239,10 @@
     )
   }
   else if one.type == "paragraph" { block(width: 100%, below: 1.1em, sticky: one.leads, par(one.text)) }
+  else if one.type == "heading" {
+    show heading: it => block(above: 1.1em, below: 0.6em, width: 100%, inset: (bottom: 0.2em), stroke: (bottom: hair), sticky: true, text(size: 11.5pt, it.body))
+    heading(level: 1, one.text)
+  }
   else if one.type == "strong" { block(width: 100%, above: 1.4em, below: 1.1em, par(justify: false, strong(one.text))) }
   else if one.type == "quote" { block(width: 100%, below: 1.1em, inset: (left: 4mm), outset: (y: 0.55em), stroke: (left: 2pt + rgb(data.colours.track)), par(one.text)) }
   else if one.type == "note" { block(width: 100%, below: 1.2em, sticky: true, text(size: 9.5pt, fill: soft, one.text)) }

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 
 from evote.errors import StateError
 from evote.manifest import Drawing, DrawingSubject
+from evote.office.count.provisional_results import save_provisional_results
 from evote.office.lots.commit_reveal import DrawingTable, next_step
 from evote.office.lots.in_progress_drawing_files import call_for_tie, called_tie
 from evote.phrases import Joined, Phrase
@@ -50,6 +51,7 @@ def decide_contests(
         if ties.keys() <= drawings.keys():
             outcomes[counted.contest.id] = derive_outcome(election, counted, drawings, outcomes)
     if waiting:
+        save_provisional_results(directory, election, counts, drawings)
         raise _undecided_ties_error(directory, waiting)
     return {count.contest.id: outcomes[count.contest.id] for count in counts}, drawings
 

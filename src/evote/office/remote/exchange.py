@@ -20,6 +20,7 @@ from evote.office.organiser_api import Office
 from evote.office.remote import key_meeting, submission
 from evote.office.remote.advance import Advance
 from evote.office.remote.refusal import ExchangeRefusal
+from evote.office.remote.remarks import changed_organiser_remarks
 from evote.office.remote.seat import Seat, advance_lock, close_remarks
 from evote.office.remote.snapshot import STATION, Snapshot
 from evote.office.remote.status import ExchangeStatus, read_status
@@ -27,6 +28,7 @@ from evote.office.remote.stored_state import (
     TokenHash,
     exchange_folder,
     lock_path,
+    organiser_remarks_path,
     read_state,
     set_state,
     update_state,
@@ -34,7 +36,7 @@ from evote.office.remote.stored_state import (
 from evote.office.remote.used_keys import UsedKeys
 from evote.record.roll import Roll
 from evote.storage.file_location_type import Location, LocationLike, as_location
-from evote.storage.files import lock_file
+from evote.storage.files import lock_file, write_durably
 from evote.verify.parallel.cache import state_folder
 
 
@@ -225,6 +227,17 @@ class Exchange:
         """Tell whether the organiser holds the opening, or has taken the draft back; far cheaper than `status`."""
         state = read_state(self._office.folder)
         return state.hold or state.submission == "withdrawn"
+
+    def set_remarks(self, text: str) -> None:
+        """Replace the organiser's remarks for the minutes. They are published as such, so they must name no voter.
+
+        Raises `StateError` for a change once the minutes are proposed (MIN-2).
+        """
+        if changed_organiser_remarks(self._snapshot(), text) is None:  # without waiting for the lock
+            return
+        with advance_lock(self._office.folder):
+            if (labelled := changed_organiser_remarks(self._snapshot(), text)) is not None:
+                write_durably(organiser_remarks_path(self._office.folder), labelled.encode(), mode=0o600)
 
     def end_log(self) -> None:
         """Close the remarks in the chair's place, so that `advance` ends the log.

@@ -13,17 +13,19 @@ from evote.board.acts_awaiting_signatures import MINUTES
 from evote.board.operations_journal import Journal
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
+from evote.errors import StateError
+from evote.languages import translate
 from evote.office.count.remarks_for_minutes import Remarks, publishable_remarks
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote.refusal import ExchangeRefusal, judging
 from evote.office.remote.snapshot import STATION, Snapshot
-from evote.office.remote.stored_state import TrusteeRemarks
+from evote.office.remote.stored_state import TrusteeRemarks, organiser_remarks_path
 from evote.phrases import Phrase
 from evote.record import MinutesAct, paths
 from evote.record.operations_audit_log import withdrawal
 from evote.storage.file_location_type import Location
-from evote.storage.files import remove_file
+from evote.storage.files import is_file, read_bounded, remove_file
 
 MAX_CHARACTERS: Final = 10_000  # for one participant, as published, so that nobody can fill the minutes alone
 MAX_CHANGES: Final = 10  # to proposed minutes: each voids the signatures, so no limit would mean a veto
@@ -43,7 +45,40 @@ def combined_remarks(snapshot: Snapshot, entries: Sequence[TrusteeRemarks]) -> s
 
 def wanted_remarks(snapshot: Snapshot) -> str | None:
     """Return the text that the minutes must have; None if nobody has posted any, and the proposed text stands."""
-    return combined_remarks(snapshot, snapshot.state.remarks) if snapshot.state.remarks else None
+    entries, noted = snapshot.state.remarks, _organiser_lines(snapshot)
+    if not (entries or noted):
+        return None
+    others = combined_remarks(snapshot, entries) if entries else _entered_by_command(snapshot)
+    return "\n".join([*noted, *others.splitlines()])
+
+
+def _organiser_lines(snapshot: Snapshot) -> list[str]:
+    path = organiser_remarks_path(snapshot.directory)
+    return (
+        read_bounded(path, 4 * MAX_CHARACTERS).decode(errors="replace").splitlines() if is_file(path) else []
+    )
+
+
+def _entered_by_command(snapshot: Snapshot) -> str:
+    noted = _organiser_lines(snapshot)
+    return "\n".join(
+        line for line in Remarks(snapshot.directory).proposed().splitlines() if line not in noted
+    )
+
+
+def changed_organiser_remarks(snapshot: Snapshot, text: str) -> str | None:
+    """Return the organiser's remarks as they would be published; None if nothing would change.
+
+    Proposed minutes cannot be changed in this way, or the organiser could void the trustees' signatures at will.
+    """
+    label = translate(snapshot.plan.languages[0], Phrase("Organiser"))
+    lines = [f"[{label}] {line}" for line in publishable_remarks(text).splitlines() if line.strip()]
+    if lines == _organiser_lines(snapshot):
+        return None
+    if snapshot.stage.has_reached(ElectionStage.MINUTES):
+        raise StateError("The organiser can no longer add to the minutes.", check="MIN-2")
+    _verify_length(labelled := "\n".join(lines))
+    return labelled
 
 
 def changed_remarks(snapshot: Snapshot, participant: str, text: str) -> list[TrusteeRemarks]:
@@ -70,14 +105,16 @@ def changed_remarks(snapshot: Snapshot, participant: str, text: str) -> list[Tru
             kind="conflict",
             check="RMT-18",
         )
-    if not entries and (earlier := Remarks(snapshot.directory).proposed()):  # entered by a command
+    if not entries and (earlier := _entered_by_command(snapshot)):
         entries[STATION] = TrusteeRemarks.make(participant=STATION, text=earlier)
     entries[participant] = former.replace(
         text=text, changes=former.changes + (snapshot.stage is ElectionStage.MINUTES)
     )
     _verify_length(combined_remarks(snapshot, [entries[participant]]))
     with judging():
-        publishable_remarks(combined_remarks(snapshot, list(entries.values())))
+        publishable_remarks(
+            "\n".join([*_organiser_lines(snapshot), combined_remarks(snapshot, list(entries.values()))])
+        )
     return list(entries.values())
 
 

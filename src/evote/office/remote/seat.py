@@ -20,7 +20,14 @@ from evote.box.election_phase import Phase, voting_phase
 from evote.languages import Language, translate
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
-from evote.office.remote import attendance, key_meeting, remarks, shared_files, stored_shares
+from evote.office.remote import (
+    attendance,
+    key_meeting,
+    minutes_document,
+    remarks,
+    shared_files,
+    stored_shares,
+)
 from evote.office.remote.refusal import ExchangeRefusal, absent, forbidden, judging, verify_size
 from evote.office.remote.relay import OPENINGS, FileRelay
 from evote.office.remote.snapshot import Participant, Snapshot
@@ -250,6 +257,11 @@ class Seat:
             stored_shares.erase_shares(self._directory, trustee, keep={*kept, keys})
 
     # The minutes
+
+    def read_minutes(self, language: Language = "en", *, draft: bool = False) -> bytes:
+        """Return the final minutes, or the draft that awaits signatures, as PDF; as HTML if typst is not installed."""
+        self._require_role("trustee", "station")
+        return minutes_document.read_minutes(self._snapshot(), language, self._zone, draft=draft)
 
     def post_remarks(self, text: str) -> None:
         """Replace this participant's remarks for the minutes, which are then proposed again and must be signed again.

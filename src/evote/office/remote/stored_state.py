@@ -96,6 +96,11 @@ def exchange_folder(directory: Location) -> Location:
     return ElectionFolder(directory).hosting_state.parent
 
 
+def organiser_remarks_path(directory: Location) -> Location:
+    """Return the path of the organiser's lines for the minutes."""
+    return exchange_folder(directory) / "organiser-remarks.txt"
+
+
 def server_key_folder(directory: Location) -> Location:
     """Return the private folder of a key that the server holds."""
     return exchange_folder(directory) / "server-key"

@@ -54,6 +54,7 @@ from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter, Roll
 from evote.record.tally import AnyOutcome, QuestionOutcome
 from evote.seats.elected_candidates import double_mandates, elected_names, elected_places, order_names
+from evote.seats.majority_and_motion_results import run_off_options
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, write_durably
 from evote.verify.options_and_state import VerifyOptions
@@ -225,7 +226,9 @@ def _second_round_contest(
     """Return a contest for the second round, reduced to its vacant seats and undecided motions, or None."""
     again = []
     for (name, question), result in zip(contest.by_name.items(), outcome.questions, strict=True):
-        if filled[name].vacant:
+        if tied := run_off_options(question, result):
+            again.append(_run_off_question(_second_round_question(filled[name], to_fill_in), tied))
+        elif filled[name].vacant:
             again.append(_second_round_question(filled[name], to_fill_in))
         elif not question.seats and (outcome.withheld or not result.quorum):
             # Only the organisation's own rules can lower a motion's quorum or majority.
@@ -252,6 +255,14 @@ def _second_round_question(first: FilledSeats, to_fill_in: str) -> Question:
         result = result.replace(reserved_to="most-votes")
     again = with_options(question.replace(result=result, most=min(question.most, first.vacant)), options)
     return with_reserved_seats(again, first.reserved)
+
+
+def _run_off_question(question: Question, tied: tuple[str, ...]) -> Question:
+    """Keep only the tied options (SEA-25). Lots settle another tie, since the same voters may well vote alike."""
+    rule = question.result.replace(tie_rule=["lot"], none_of_the_above=None)
+    return with_options(
+        question.replace(result=rule), tuple(option for option in question.options if option.id in tied)
+    )
 
 
 def _remaining_options(first: FilledSeats) -> Iterator[Option]:

@@ -1,0 +1,163 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The short form of the minutes, for a club or a meeting: one page to sign, and an annex with the rest.
+
+Spec: DOC-4
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from evote.documents.building_blocks import (
+    Block,
+    Cell,
+    Chapter,
+    Column,
+    DateTime,
+    Fingerprint,
+    Lines,
+    Paragraph,
+    Section,
+    Signatures,
+    Strong,
+    Table,
+    ZoneName,
+    prose,
+)
+from evote.documents.contest_minutes import annex_sections, turnout
+from evote.documents.operations_minutes import closing_sections, has_incidents, operations_sections
+from evote.documents.outcome_text import (
+    describe_candidate_tie,
+    describe_scores,
+    describe_totals,
+    describe_valid_votes,
+    describe_verdict,
+    describe_weighting,
+)
+from evote.documents.question_text import contest_name, describe_second_round, join_sentences
+from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
+from evote.documents.voting_options_text import describe_ending, describe_options_used
+from evote.manifest import Election, SeatsRule, motion_answers
+from evote.phrases import Joined, Phrase
+
+_MAX_SCORES: Final = 12  # of one question on the first page
+_MAX_REMARK_LINES, _LINE_LENGTH = 6, 110
+
+
+def has_short_minutes(election: Election) -> bool:
+    """Tell whether one signed page can serve for the whole election.
+
+    Works councils and the civil service (MAN-19) sign minutes for each contest. A manifest does not name its legal
+    basis, so every vote for lists is treated as theirs.
+    """
+    has_lists = any(isinstance(question.result, SeatsRule) for question in election.questions.values())
+    return election.permits("early_closing") and not has_lists
+
+
+def signature_page(reading: RecordContents) -> Iterator[Block]:
+    """Yield the first page: hours, turnout, every verdict, observations and signatures."""
+    manifest = reading.election.manifest
+    hours = Phrase(
+        "The electronic vote was open from {opened} to {closed} ({zone}).",
+        opened=DateTime(reading.opened),
+        closed=DateTime(reading.closed),
+        zone=ZoneName(),
+    )
+    course = [
+        *describe_second_round(manifest),
+        hours,
+        *describe_ending(reading),
+        *describe_options_used(manifest),
+    ]
+    if has_incidents(reading):
+        course.append(Phrase("The annex lists the incidents and changes."))
+    yield Paragraph(join_sentences(course))
+    yield Paragraph(Phrase("What was decided"), kind="heading")
+    yield from (_results_table(reading, counted) for counted in reading.contests)
+    observations, signatures = closing_sections(reading)
+    yield Paragraph(observations.title, kind="heading")
+    if _has_long_remarks(reading):
+        yield prose("Observations were made. They are given in full in section 1 of the annex.")
+    else:
+        yield from observations.blocks
+    yield Paragraph(Phrase("Signatures"), kind="heading")
+    yield Paragraph(
+        Phrase(
+            "The annex is part of these minutes. Fingerprint of the ballot box at the closing:\n{root}",
+            root=Fingerprint(reading.checkpoint.root),
+        ),
+        kind="note",
+    )
+    yield from signatures.blocks
+    if reading.is_server_held:  # the record names no officer, but a club's rules usually want two to sign
+        by_hand = Phrase("Name and handwritten signature, if required")
+        yield Signatures(((Phrase("Chair"), by_hand, ""), (Phrase("Secretary"), by_hand, "")))
+
+
+def annex(reading: RecordContents, proof: Sequence[Section]) -> Chapter:
+    """Return the annex, in which contests, operations and proof follow each other without page breaks."""
+    sections = [next(closing_sections(reading))] if _has_long_remarks(reading) else []
+    for counted in reading.contests:
+        sections += annex_sections(reading, counted)
+    sections += [*operations_sections(reading), *proof]
+    return Chapter(
+        Phrase("Annex"), Phrase("Detailed results, operations and proof"), (), (), sections, Phrase("Annex")
+    )
+
+
+def _has_long_remarks(reading: RecordContents) -> bool:
+    lines = (reading.remarks or "").splitlines()
+    return sum(1 + len(line) // _LINE_LENGTH for line in lines if line.strip()) > _MAX_REMARK_LINES
+
+
+def _results_table(reading: RecordContents, counted: ContestResult) -> Table:
+    rows: list[tuple[Cell, ...]] = [
+        (result.question.title, Phrase("Too few ballots to open."), "–")
+        if counted.is_withheld
+        else _row(result)
+        for result in counted.questions
+    ]
+    columns = (
+        Column(Phrase("Question"), width=5),
+        Column(Phrase("Result"), width=6),
+        Column(Phrase("Votes"), width=6),
+    )
+    return Table(join_sentences(_describe_turnout(reading, counted)), columns, rows)
+
+
+def _describe_turnout(reading: RecordContents, counted: ContestResult) -> Iterator[Phrase]:
+    def figure(name: Phrase, value: object) -> Phrase:
+        return Phrase("{name}: {detail}.", name=name, detail=value)
+
+    manifest = reading.election.manifest
+    if len(reading.contests) > 1:
+        yield Phrase("{text}", text=f"{contest_name(manifest, counted.contest.id)} –")
+    yield figure(Phrase("Registered voters"), counted.minutes.registered)
+    if not counted.contest.has_candidates:
+        return
+    yield figure(
+        Phrase("Present or represented" if manifest.proxy_limit else "Voters"), counted.minutes.voters
+    )
+    yield figure(Phrase("Turnout"), turnout(counted))
+    if counted.is_weighted:
+        yield figure(Phrase("Turnout in votes"), turnout(counted, in_votes=True))
+        yield describe_weighting()
+
+
+def _row(result: QuestionResult) -> tuple[Cell, ...]:
+    question, outcome = result.question, result.outcome
+    verdict = (
+        *describe_verdict(question, outcome, result.registered),
+        *describe_candidate_tie(question, outcome),
+    )
+    figures = [*describe_totals(question, outcome), *describe_valid_votes(question)]
+    if result.quorum and outcome.quorum:
+        figures.append(Phrase("The quorum is reached."))
+    scores = (
+        [] if motion_answers(question) else list(describe_scores(question, outcome))
+    )  # its verdict has them
+    if len(scores) > _MAX_SCORES:
+        scores = [Phrase("See the annex for each choice.")]
+    lines = (join_sentences(figures), *([Joined("; ", scores)] if len(scores) > 4 else scores))
+    return question.title, Strong(Lines(verdict)) if verdict else "–", Lines(lines)
