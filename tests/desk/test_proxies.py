@@ -35,7 +35,8 @@ def test_organiser_registers_proxies_holder_votes_and_giver_revokes(tmp_path: Pa
     with hosting(tmp_path / "site") as site:
         desk = prepare_meeting(site.desk).step("proxies/").fill(limit=2).press("Save the limit")
         desk.read(b"Giver;Holder\n2;1\n").follow("Back to the review").press(SUBMIT)
-        site.look().follow("Proxies").fill(giver="M7", holder="6").press("Add the proxy").press("Revoke")
+        site.look().follow("Proxies").fill(giver="M7", holder="6").press("Add the proxy")
+        desk.press(desk.page.select_one("details:not([open]) > [name=revoke]"))  # it takes a second click
         assert "not on the roll" in desk.fill(giver="M3", holder="99").press("Add the proxy").alert
         assert desk.fill(holder="1").press("Add the proxy").office.proxies() == {"2": "1", "3": "1"}
         assert "no longer possible" in desk.post("proxies/", limit="9").alert

@@ -64,7 +64,7 @@ class Preparation:
             for giver, holder in proxies.items():
                 self._fill({"giver": giver, "holder": holder})
                 self.page.get_by_role("button", name="Add the proxy").click()
-                self.page.locator(f"[name=revoke][value='{giver}']").wait_for()
+                self.page.locator(f"[name=revoke][value='{giver}']").wait_for(state="attached")
             self.page.get_by_role("link", name="Back to the review").click()
         self._submit()
 

@@ -54,6 +54,10 @@ class DeskBackend(ABC):
         """Return the vote under which this machine's site serves an election, if it does."""
         return None
 
+    def corrected_contacts(self, desk_election: DeskElection) -> dict[str, dict[str, str]]:
+        """Return, by voter, the contact details that the help desk has changed since they were imported."""
+        return {}
+
     def drives(self) -> list[Path]:
         """Return the removable drives that may hold trustees' copies of elections."""
         return []

@@ -65,6 +65,7 @@ class DeskNotes:
         id: Identifies the election across transfers between desks.
         example: The key of the template that it was created from.
         copied_from: The name of the election of which it began as a copy, if any.
+        form_id: Identifies the form that created it, until it is first edited.
         to_do: The setup steps that the organiser has yet to go through.
         number_name: The label of the voters' number, as in the site's setting NUMBER_NAME.
         journey: How many times it has been transferred.
@@ -85,6 +86,7 @@ class DeskNotes:
     id: str = ""
     example: str = ""
     copied_from: str = ""
+    form_id: str = ""
     to_do: list[str] = field(default_factory=list)
     zone: str = ""
     organiser: str = ""

@@ -7,7 +7,7 @@ import os
 import secrets
 import time
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
@@ -23,6 +23,7 @@ from voting_site.time_formatting import language
 if TYPE_CHECKING:
     from django.utils.functional import _StrOrPromise as Words
 
+_QUICK_PARAMETERS: Final = "toy-512"
 STAFF: Final = "Matricule | Staff number"
 MEMBERS: Final = "Numéro d’adhérent | Membership number"
 LICENCES: Final = "Numéro de licence | Licence number"
@@ -156,3 +157,11 @@ def titles_of(election: Election) -> dict[str, str]:
 def as_real(draft: Draft) -> Draft:
     """Turn a test election's draft into a real one, replacing insecure toy cryptographic parameters by the default."""
     return draft.replace(mode="REAL", parameters=DEFAULT_PARAMETERS if draft.sizes.toy else draft.parameters)
+
+
+def with_mode(draft: Draft, form: Mapping[str, object]) -> Draft:
+    """Apply a form's choice between a real election and a test, which alone may have a quick, insecure key."""
+    if "trial" not in form:
+        return as_real(draft)
+    usual = parameters_for_tests() if draft.sizes.toy else draft.parameters
+    return draft.replace(mode="TEST", parameters=_QUICK_PARAMETERS if "quick" in form else usual)

@@ -96,6 +96,8 @@ def election_view(view: View) -> View:
             if desk_election is None:
                 complete_if_needed(desk_election := find_election(name))
                 discard_spent_birth_dates(desk_election)
+            if request.method == "POST" and desk_election.notes.form_id:  # it must no longer be replaced
+                desk_election.update_notes(form_id="")
             with using_zone(desk_election.notes.zone), override(display_zone()):
                 return view(request, backend().status(desk_election), **more)
         except Http404:

@@ -130,6 +130,11 @@ class ElectionStatus(ABC):
         return self.notes.away
 
     @property
+    def may_be_copied(self) -> bool:
+        """Whether a new draft may be made from this election: it is the organiser's own, and filled in."""
+        return not (self.desk_election.is_copy or self.notes.rehearsal or set(self.notes.to_do) - {"review"})
+
+    @property
     def may_be_deleted(self) -> bool:
         """Whether the election may be deleted: it is a draft whose key has not been created."""
         return (

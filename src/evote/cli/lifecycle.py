@@ -29,6 +29,7 @@ from evote.manifest.hospital_election_drafts import cspm_2024
 from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.manifest.voter_anonymity_check import ballots_to_cast, describe_turnout_risks
 from evote.office.organiser_api import Office
+from evote.office.setup.ballot_box_size import large_box_warnings
 from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
 from evote.office.setup.pre_sealing_checklist import (
@@ -166,9 +167,13 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         raise SystemExit(0 if items else 1)
     draft = read_draft(directory)
     voters = Office(directory).voters
-    few = [*small_ranking_warnings(draft, voters), *small_publication_warnings(draft, voters)]
+    of_roll = [
+        *large_box_warnings(draft, voters),
+        *small_ranking_warnings(draft, voters),
+        *small_publication_warnings(draft, voters),
+    ]
     show_lines(
-        describe_warnings([*odd_hours(directory), *candidate_warnings(directory, draft, voters), *few])
+        describe_warnings([*odd_hours(directory), *candidate_warnings(directory, draft, voters), *of_roll])
     )
     with showing_unsigned_act(directory, SEAL):
         election = Office(directory, actor, signed).seal(reason=reason)

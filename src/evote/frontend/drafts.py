@@ -22,13 +22,17 @@ if TYPE_CHECKING:
     )  # fmt: skip
     from evote.office.setup.pre_sealing_checklist import small_publication_warnings
     from evote.office.setup.candidates_on_roll import ineligibility_warnings
+    from evote.office.setup.ballot_box_size import large_box_warnings
+    from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 
 __all__ = [
-    "FEW_RANKING_VOTERS", "MAX_GRADES", "MAX_GROUP_SIZE", "MAX_PROFESSION_BYTES", "MAX_UNION_PARTS",
+    "FEW_RANKING_VOTERS", "FIRST_ROUND_FILE",
+    "MAX_GRADES", "MAX_GROUP_SIZE", "MAX_PROFESSION_BYTES", "MAX_UNION_PARTS",
     "PLACEHOLDER_OPTION_ID", "QUESTION_TEMPLATES", "SECOND_ROUND_SUFFIX", "WorksCouncil", "abstention_options",
     "candidate_errors", "candidates_in_both", "check_capacity", "daily_publication_times", "describe_overlong_list",
     "follows_first_round", "in_drawn_order", "ineligibility_warnings", "is_invented", "is_proportional",
-    "is_second_round", "is_titled_substitutes", "max_options", "means_none_of_the_above", "motion_answers",
+    "is_second_round", "is_titled_substitutes", "large_box_warnings",
+    "max_options", "means_none_of_the_above", "motion_answers",
     "namesake_warnings", "none_of_the_above_warnings", "overlong_lists", "reelection_errors", "reelection_warnings",
     "reserved_seat_warnings", "small_list_election", "small_publication_warnings", "small_ranking_warnings",
     "spelling_variants", "weighted_contests", "with_reserved_seats", "without_candidates",

@@ -70,9 +70,14 @@ def verify_size(election: Election, contest: QuestionContest, weight: int) -> No
     raise too_large(contest)
 
 
-def _fits(forms: int, ciphertexts: int, sizes: ParameterSet) -> bool:
+def raw_ballot_size(forms: int, ciphertexts: int, sizes: ParameterSet) -> int:
+    """Return the bytes of a ballot's numbers, before they are written as JSON."""
     move = sizes.ciphertext_bytes + sizes.challenge_bytes + sizes.response_bytes
-    size = forms * move + ciphertexts * sizes.ciphertext_bytes
+    return forms * move + ciphertexts * sizes.ciphertext_bytes
+
+
+def _fits(forms: int, ciphertexts: int, sizes: ParameterSet) -> bool:
+    size = raw_ballot_size(forms, ciphertexts, sizes)
     return forms <= MAX_FORMS and ciphertexts <= MAX_CIPHERTEXTS and size <= _MAX_BALLOT_BYTES
 
 

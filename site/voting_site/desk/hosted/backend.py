@@ -16,7 +16,7 @@ from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.encrypted_election_transfer import discard
 from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.rehearsal import discard_rehearsal
-from voting_site.votes import Vote, vote_of
+from voting_site.votes import Vote, using_vote, vote_of
 
 
 class HostedBackend(DeskBackend):
@@ -62,6 +62,24 @@ class HostedBackend(DeskBackend):
         """Add the notice to those that wait in the session."""
         request.session["site_notice"] = f"{request.session.get('site_notice', '')} {notice}".strip()
         return True
+
+    def corrected_contacts(self, desk_election: DeskElection) -> dict[str, dict[str, str]]:
+        """Read the corrections from the voters' accounts."""
+        from voting_site.accounts.models import active_accounts  # these need the database
+        from voting_site.accounts.voter_usernames import voter_id
+        from voting_site.office.corrections import contacts_of
+
+        if not (vote := vote_of(desk_election.folder)):
+            return {}
+        with using_vote(vote):
+            return {
+                voter_id(account.user): {
+                    name: value
+                    for name, value in contacts_of(account).items()
+                    if value != account.imported[name]
+                }
+                for account in active_accounts().exclude(imported={})
+            }
 
     def vote_of(self, folder: Path) -> Vote | None:
         """Look the folder up among the site's votes."""

@@ -358,11 +358,13 @@ def to_form(ballots: list[BallotForm]) -> dict[str, str]:
 
 
 def rearrange(ballots: list[BallotForm], command: str) -> str:
-    """Apply a button of the ballot-editing form, which adds, copies or removes a contest, question, list or file.
+    """Apply a button of the ballot-editing form, which adds, copies, moves or removes one of its parts.
 
     `command` is such as «add b0-1» or «remove b0-1-2». Return the field-name prefix of the item to focus.
     """
     action, _space, key = command.partition(" ")
+    if action in ("up", "down"):
+        return _move_question(ballots, key, -1 if action == "up" else 1)
     for ballot in ballots:
         if action == "copy" and key == ballot.key:
             copies = _copies(ballot)
@@ -390,6 +392,17 @@ def rearrange(ballots: list[BallotForm], command: str) -> str:
             if len(parts) > 1:
                 parts[:] = [part for part in parts if part.key != key]
         return key.rpartition("-")[0]
+    return ""
+
+
+def _move_question(ballots: list[BallotForm], key: str, step: int) -> str:
+    """Move a question up or down its ballot, and return its new key."""
+    for ballot in ballots:
+        for place, question_form in enumerate(ballot.parts):
+            if question_form.key == key:
+                ballot.parts.insert(max(0, place + step), ballot.parts.pop(place))
+                assign_keys(ballots)
+                return question_form.key
     return ""
 
 

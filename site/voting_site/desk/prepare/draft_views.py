@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import partial
-from typing import Any
+from typing import Any, Final
 
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
@@ -19,11 +19,11 @@ from evote.manifest import Draft, Manifest, verify_election
 from voting_site.desk import second_round
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection, create, list_elections
-from voting_site.desk.election_templates import TEMPLATES, as_real, first_draft, new_origin, titles_of
-from voting_site.desk.encrypted_election_transfer import discard
+from voting_site.desk.election_templates import TEMPLATES, first_draft, new_origin, titles_of, with_mode
 from voting_site.desk.prepare import candidates_table, key_policy_form, timetable_form
 from voting_site.desk.prepare.ballot_editor_page import initial_form
 from voting_site.desk.prepare.optimistic_locking import locking_context, verify_current
+from voting_site.desk.prepare.repeated_forms import form_id, replacing_untouched_draft
 from voting_site.desk.prepare.setup_step_decorator import TITLES, setup_step, verify_no_session
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.roll import voter_spreadsheet_parsing
@@ -38,6 +38,8 @@ from voting_site.form_validation import (
     read_upload,
 )
 
+_MAX_COPIES_OFFERED: Final = 3
+
 
 @get_or_post
 def new(request: HttpRequest) -> HttpResponse:
@@ -49,7 +51,14 @@ def new(request: HttpRequest) -> HttpResponse:
         except DISPLAYED_ERRORS as error:
             form_error = as_form_error(error)
     return render_page(
-        request, "new", examples=TEMPLATES, typed=request.POST, form_error=form_error, titles=TITLES.values()
+        request,
+        "new",
+        examples=TEMPLATES,
+        typed=request.POST,
+        form_error=form_error,
+        titles=TITLES.values(),
+        earlier=_earlier_elections(),
+        form_id=form_id(request.POST),
     )
 
 
@@ -61,14 +70,27 @@ def _create_from_form(request: HttpRequest) -> DeskElection:
         draft = Draft.from_edited_text(decode_text_file(data, DRAFT_FILE, "ENC-5").encode())
         verify_election(draft)
         return create(_without_shared_issuer(draft), to_do=["electors", "review"], zone=zone)
-    (title, organiser), kind = collect_errors(partial(_names, form), partial(_chosen_template, form))
+    (title, organiser), kind = collect_errors(partial(parse_names, form), partial(_chosen_template, form))
     template = TEMPLATES[kind]
     draft = first_draft(template, title, real="trial" not in form).replace(title=organiser or title)
-    for status in map(backend().status, list_elections()):  # left behind by the browser's Back button
-        if not status.load_error and status.notes.to_do == list(STEPS) and status.election.event == title:
-            discard(status.desk_election.folder)
-    names = {"organiser": organiser, "number_name": template.number_name}
-    return create(draft, example=kind, to_do=list(STEPS), zone=zone, **names)
+    notes = {"organiser": organiser, "number_name": template.number_name, "form_id": form_id(form)}
+    with replacing_untouched_draft(form, title):
+        return create(with_mode(draft, form), example=kind, to_do=list(STEPS), zone=zone, **notes)
+
+
+def _earlier_elections() -> list[ElectionStatus]:
+    """Return the latest elections that were held, to offer their copies; second rounds lack ballots, so not those."""
+    readable = (status for status in map(backend().status, list_elections()) if not status.load_error)
+    held = [
+        status
+        for status in readable
+        if status.may_be_copied
+        and status.desk_election.was_opened
+        and not status.desk_election.is_second_round
+    ]
+    return sorted(held, key=lambda status: (status.is_test, -status.election.timetable.opens))[
+        :_MAX_COPIES_OFFERED
+    ]
 
 
 def _without_shared_issuer(draft: Draft) -> Draft:
@@ -88,7 +110,7 @@ def _organiser(form: Mapping[str, Any]) -> str:
     return parse_text(typed, "organiser", missing="") if clean_line(typed) else ""
 
 
-def _names(form: Mapping[str, Any]) -> list[str]:
+def parse_names(form: Mapping[str, Any]) -> list[str]:
     """Validate a submitted form and return the name of the election and the name of the organisation that holds it."""
     title = partial(parse_text, form.get("title", ""), "title", missing=_("Give the election a name."))
     return collect_errors(title, partial(_organiser, form))
@@ -176,19 +198,23 @@ def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     verify_no_session(desk_election)
     if form:
         try:
-            (title, organiser), own = _names(form), draft.title not in (draft.event, status.notes.organiser)
+            (title, organiser), own = (
+                parse_names(form),
+                draft.title not in (draft.event, status.notes.organiser),
+            )
             changed = draft.replace(event=title, title=draft.title if own else organiser or title)
-            if ("trial" in form) != status.is_test:
+            has_new_mode = ("trial" in form) != status.is_test
+            if has_new_mode or (status.is_test and ("quick" in form) != draft.sizes.toy):
                 if status.has_begun_key:
                     raise FormError(
                         _("This is fixed once the key meeting has opened or a key exists."), "trial"
                     )
-                if draft.issuer:
+                if draft.issuer and has_new_mode:
                     words = _(
                         "Switch voting codes off first: a test and a real election must not share letters."
                     )
                     raise FormError(words, "trial")
-                changed = changed.replace(mode="TEST") if "trial" in form else as_real(changed)
+                changed = with_mode(changed, form)
             if (changed, organiser) != (draft, status.notes.organiser):
                 verify_current(request, desk_election, "rename")
             if (draft.mode, changed.mode) == ("TEST", "REAL"):
@@ -198,7 +224,12 @@ def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
             return redirect(desk_election.page("review"))
         except DISPLAYED_ERRORS as error:
             form_error = as_form_error(error)
-    typed = form or {"title": draft.event, "organiser": status.notes.organiser, "trial": status.is_test}
+    typed = form or {
+        "title": draft.event,
+        "organiser": status.notes.organiser,
+        "trial": status.is_test,
+        "quick": draft.sizes.toy,
+    }
     context = locking_context(request, desk_election, "rename", form_error)
     return render_page(request, "rename", status=status, typed=typed, form_error=form_error, **context)
 

@@ -20,6 +20,7 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     "rename": lambda desk_election: (
         desk_election.election.event,
         desk_election.election.mode,
+        desk_election.election.parameters,
         desk_election.notes.organiser,
     ),
     "ballots": lambda desk_election: [

@@ -72,3 +72,8 @@ def set_rules(desk_election: DeskElection, data: bytes | None) -> None:
     if new := None if data is None else EligibilityRules.read(data):
         new.verify_contests(desk_election.election)
     write_json(desk_election.desk_path(_RULES), new.to_csv().decode() if new else "")
+
+
+def copy_rules(source: DeskElection, copy: DeskElection) -> None:
+    """Give the copy of an election the same rules."""
+    write_json(copy.desk_path(_RULES), rules(source))

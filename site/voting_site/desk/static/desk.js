@@ -15,6 +15,17 @@ addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 // Reloading must not send the form again, which would replace the link that was just passed on.
 if (one("#link[data-secret]")) history.replaceState(null, "", location.href);
 
+// After Back, a form that made a draft keeps its id, so that sending it again replaces that draft.
+for (const field of all("[name=form_id]")) {
+  field.value = history.state?.formId ?? field.value;
+  history.replaceState({ formId: field.value }, "");
+}
+
+for (const button of all("[data-prints]")) {
+  button.hidden = false;
+  button.addEventListener("click", () => print());
+}
+
 // The field to correct, or the part that was just added.
 for (const wrong of all("[aria-invalid]")) wrong.closest("details")?.toggleAttribute("open", true);
 const focused = document.getElementById(document.body.dataset.focus);

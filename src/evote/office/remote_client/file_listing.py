@@ -15,11 +15,11 @@ from typing import Final, NamedTuple
 from evote.board.record_folder import max_file_bytes
 from evote.board.unsealed_key_record_reader import CEREMONY_FILES
 from evote.office.remote_client.http_connection import unusable_answer
+from evote.office.setup.ballot_box_size import MAX_TOTAL_BYTES
 from evote.storage.files import is_leftover
 
 MAX_LISTING_BYTES: Final = 32 << 20
 MAX_FILES: Final = 200_000
-MAX_TOTAL_BYTES: Final = 16 << 30
 _PART: Final = r"/[A-Za-z0-9](?:[A-Za-z0-9._-]{0,198}[A-Za-z0-9_-])?"  # Windows drops a final dot
 _NAME: Final = re.compile(
     rf"manifest\.json|ceremony/(?:{'|'.join(map(re.escape, CEREMONY_FILES))})"

@@ -17,6 +17,7 @@ from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
 
 FIRST_ROUND_FILE: Final = "first-round.json"
+"""The file in a second round's folder that names the first round's winners."""
 NO_FURTHER_ROUND: Final = Phrase(
     "The second round left seats vacant. For a works council the law provides no further round; another body "
     "may hold one only if its own rules say so."

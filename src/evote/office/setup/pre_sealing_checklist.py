@@ -37,6 +37,7 @@ from evote.manifest.voter_anonymity_check import (
 )
 from evote.manifest.voting_options import describe_voting_options, verify_voting_options
 from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
+from evote.office.setup.ballot_box_size import large_box_warnings
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.first_round_winners import reelection_warnings, verify_none_barred
 from evote.office.setup.validation import (
@@ -185,11 +186,15 @@ def small_publication_warnings(
 def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
     """Run each check of an election's set-up, and yield its summary and warnings, or the error that it raised."""
     timing = chain(odd_hours(context.directory), small_publication_warnings(draft, context.register.voters))
+    of_roll = chain(
+        small_ranking_warnings(draft, context.register.voters),
+        large_box_warnings(draft, context.register.voters),
+    )
     of_candidates = candidate_warnings(context.directory, draft, context.register.voters)
     checks: list[tuple[Phrase, Callable[[BoxContext, Draft], Phrase], Iterable[Phrase]]] = [
         (Phrase("Lists and candidates"), _check_lists, of_candidates),
         (Phrase("Order of the lists"), _check_order, ()),
-        (Phrase("Electoral roll"), _check_roll, small_ranking_warnings(draft, context.register.voters)),
+        (Phrase("Electoral roll"), _check_roll, of_roll),
         (Phrase("Timetable"), _check_timetable, timing),
         (_KEY, _check_key, ()),
         (_DRILL, _check_drill, ()),

@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copies an election as a new draft. Key, voter IDs, proxies, lots and voting codes are never copied."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from evote.frontend.drafts import FIRST_ROUND_FILE, SECOND_ROUND_SUFFIX, WorksCouncil
+from evote.frontend.files import ElectionFolder, is_file, write_durably
+from evote.frontend.tables import POSTAL_NAMES
+from evote.frontend.text import council_contests
+from evote.manifest import AnyContest, Draft
+from voting_site.desk import birth_dates
+from voting_site.desk.backend import backend
+from voting_site.desk.election_folders import CARRIED_NOTES, TRUSTEES, DeskElection, create
+from voting_site.desk.election_templates import new_origin
+from voting_site.desk.roll import voter_import, voter_upload
+from voting_site.result_publishing import is_published
+
+
+def copied_draft(source: DeskElection, old: Draft, name: str, organiser: str) -> Draft:
+    """Return an election's draft under a new name and origin. A second round stays one."""
+    has_own_title = old.title not in (old.event, source.notes.organiser)
+    return old.with_issuer(None).replace(
+        event=name,
+        title=old.title if has_own_title else organiser or name,
+        origin=new_origin(name) + SECOND_ROUND_SUFFIX * source.is_second_round,
+        contests=[_copied_contest(contest, {old.event: name}) for contest in old.contests],
+    )
+
+
+def _copied_contest(contest: AnyContest, renamed: dict[str, str]) -> AnyContest:
+    """Drop the drawn order, and rename whatever bore the election's name."""
+    for question in contest.questions:
+        title = renamed.get(question.title, question.title)
+        contest = contest.with_question(question.replace(drawing=(), title=title))
+    return contest.replace(
+        title=renamed.get(contest.title, contest.title), body=renamed.get(contest.body, contest.body)
+    )
+
+
+def create_copy(
+    source: DeskElection, draft: Draft, *, same_ballots: bool, same_electors: bool, **notes: str
+) -> DeskElection:
+    """Create the copy's folder. Whatever has changed or was purged is left as a step to do."""
+    old = source.notes
+    kept = {name: getattr(old, name) for name in CARRIED_NOTES} | notes
+    lacks_addresses = old.key_holder == TRUSTEES and not old.trustee_emails
+    # Steps are marked as done only once they are copied, so an interrupted copy asks for the rest.
+    to_do = ["ballots", "electors", *["bureau"] * lacks_addresses, "review"]
+    copy = create(draft, copied_from=source.election.event, to_do=to_do, **kept)
+    has_attachments = _copy_files(source, copy)
+    birth_dates.keep(copy, birth_dates.kept(source))
+    if council_contests(draft):
+        _copy_council_details(source, copy, same_electors=same_electors)
+    copy.mark_step("ballots", done=same_ballots and has_attachments)
+    voter_upload.copy_rules(source, copy)
+    if same_electors:
+        _copy_roll(source, copy)
+    return copy
+
+
+def _copy_council_details(source: DeskElection, copy: DeskElection, *, same_electors: bool) -> None:
+    details = WorksCouncil(source.folder).details()
+    if is_published(source.folder):  # the copy is then for another term
+        for name in ("previous-siret", "previous-date", "partial"):
+            details.employer.pop(name, None)
+    WorksCouncil(copy.folder).save(details if same_electors else replace(details, colleges={}))
+
+
+def _copy_files(source: DeskElection, copy: DeskElection) -> bool:
+    """Copy the attachments and a second round's list of winners; return whether no attachment is missing."""
+    folder = ElectionFolder(source.folder).professions
+    attachments = [folder / attachment.file for attachment in copy.election.attachments]
+    for file in filter(is_file, [source.folder / FIRST_ROUND_FILE, *attachments]):
+        write_durably(copy.folder / file.relative_to(source.folder), file.read_bytes())
+    return all(map(is_file, attachments))
+
+
+def _copy_roll(source: DeskElection, copy: DeskElection) -> None:
+    """Import the same electors, with the help desk's corrections: a wrong address must not get a voter ID again."""
+    if (table := voter_import.imported_table(source)) is None:
+        return
+    corrected = backend().corrected_contacts(source)
+    for row in table.rows.values():
+        changes = corrected.get(row["voter_id"], {})
+        if (address := changes.pop("postal_address", None)) is not None:
+            changes |= dict.fromkeys(POSTAL_NAMES, "") | {"postal_street": address}
+        row.update(changes)
+    voter_import.import_table(copy, table)

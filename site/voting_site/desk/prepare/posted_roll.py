@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The roll to print and post. It has names only: voters' numbers help them to sign in."""
+
+from __future__ import annotations
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.utils import timezone
+from django.views.decorators.http import require_GET
+
+from evote.frontend.text import plain_words
+from voting_site.desk.rendering import election_view, render_page
+from voting_site.desk.roll import voter_import
+from voting_site.desk.status import ElectionStatus
+from voting_site.time_formatting import day
+
+
+@require_GET
+@election_view
+def posted_roll(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Show each college's electors in alphabetical order."""
+    desk_election = status.desk_election
+    if desk_election.is_copy or status.notes.away or "electors" in status.to_do:
+        return redirect(desk_election.url)
+    table = voter_import.imported_table(desk_election)
+    rows = table.rows.values() if table else ()
+    names = {row["voter_id"]: f"{row['name']} {row.get('first_name', '')}".strip() for row in rows}
+    college_of = {contest.id: contest.college for contest in status.election.contests}
+    electors: dict[str, list[str]] = {college: [] for college in college_of.values()}
+    for voter in desk_election.office.voters():
+        for college in {college_of[slot.contest] for slot in voter.slots if slot.contest in college_of}:
+            electors[college].append(names.get(voter.id, voter.name))
+    colleges = [(college, sorted(people, key=plain_words)) for college, people in electors.items()]
+    return render_page(
+        request, "posted-roll", status=status, colleges=colleges, today=day(timezone.localtime())
+    )
