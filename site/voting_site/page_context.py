@@ -28,10 +28,13 @@ from evote.frontend.wizards import is_past_grace
 from evote.manifest import AnyContest
 from voting_site import site_settings
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
+from voting_site.counting_notices import checking_notice, counting_notices
 from voting_site.elections.registry import ServedElection, served_elections
+from voting_site.endings import Ending, early_closing_reason, ending_of
 from voting_site.middleware import TEXT_SIZES
 from voting_site.pages.legal_facts import accessibility_status
 from voting_site.question_text import Subject, subject_of
+from voting_site.result_publishing import shows_provisional_result
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
 from voting_site.sign_in.requirements import asks_number, signs_in_by_link
 from voting_site.support import support_for
@@ -53,6 +56,9 @@ class VoteStatus:
     Attributes:
         held: Whether the organiser keeps it from opening.
         suspended: Whether it would take ballots, but all its contests are suspended.
+        ending: How it ended without a result; the phase is then "closed".
+        closed_early: The published reason for which its closing was brought forward.
+        provisional: Whether it is "counted", but its minutes are not signed.
     """
 
     phase: str
@@ -61,6 +67,9 @@ class VoteStatus:
     grace_ends: datetime
     held: bool = False
     suspended: bool = False
+    ending: Ending | None = None
+    closed_early: str = ""
+    provisional: bool = False
 
     @property
     def until(self) -> datetime | None:
@@ -82,6 +91,9 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
     """Return an election's current phase and timetable."""
     public = served.public
     hours = public.timetable
+    opens, closes, grace_ends = map(from_timestamp, (hours.opens, hours.closes, hours.grace_ends))
+    if ending := ending_of(served.folder, public):
+        return VoteStatus("closed", opens, closes, grace_ends, ending=ending)
     phase = {
         Phase.DRAFT: "before",
         Phase.SEALED: "before",
@@ -91,20 +103,30 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
     }.get(served.phase, "closed")
     if phase == "grace" and is_past_grace(hours, time.time()):
         phase = "closed"
-    opens, closes, grace_ends = map(from_timestamp, (hours.opens, hours.closes, hours.grace_ends))
+    if provisional := phase == "closed" and shows_provisional_result(served.folder):
+        phase = "counted"
     held = phase == "before" and served.is_opening_held
     suspended = phase in _VOTING_PHASES and is_wholly_suspended(public)
-    return VoteStatus(phase, opens, closes, grace_ends, held, suspended)
+    return VoteStatus(
+        phase, opens, closes, grace_ends, held, suspended, None, early_closing_reason(public), provisional
+    )
 
 
 def overall_status() -> VoteStatus:
     """Return the phase and timetable that stand for all served elections together.
 
     An open election is preferred, and in the same phase one that is neither suspended nor held, then the first to open.
+    One that ended without a result comes last, so that it holds back no other's.
     """
     return min(
         map(vote_status_of, served_elections()),
-        key=lambda one: (PHASES.index(one.phase), one.suspended or one.held, one.opens, one.closes),
+        key=lambda one: (
+            bool(one.ending),
+            PHASES.index(one.phase),
+            one.suspended or one.held,
+            one.opens,
+            one.closes,
+        ),
     )
 
 
@@ -172,6 +194,11 @@ class VoterContest:
     def suspended(self) -> bool:
         """Whether the bureau has suspended voting in this contest, and the vote has not ended since."""
         return self.vote_status.phase in _VOTING_PHASES and self.served.public.is_suspended(self.contest.id)
+
+    @property
+    def checking_notice(self) -> str:
+        """What the receipt says of the checking period, if there is one."""
+        return checking_notice(self.served.manifest)
 
     @property
     def suspension_reason(self) -> str:
@@ -291,6 +318,10 @@ def _event_context() -> dict[str, Any]:
         "topics": event_topics,  # called only by the page that shows them
         "suspensions": event_suspensions,  # likewise
         "phase": vote_status.phase,
+        "counting_notices": counting_notices(
+            () if vote_status.ending or vote_status.phase == "counted" else manifests,
+            is_closed=bool(vote_status.closed_early) or vote_status.phase not in ("before", "open"),
+        ),
         "vote_status": vote_status,
         "is_test": manifest.mode == "TEST",
         "by_link": signs_in_by_link,  # called only by the pages that depend on it

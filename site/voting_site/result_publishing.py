@@ -21,6 +21,16 @@ def is_published(election: Path) -> bool:
     return (results_folder(election) / "record.tar").is_file()
 
 
+def show_provisional_result(election: Path) -> None:
+    """Let the site show a counted election's result while its minutes lack signatures."""
+    write_durably(results_folder(election) / "provisional", b"")
+
+
+def shows_provisional_result(election: Path) -> bool:
+    """Tell whether `show_provisional_result` was called."""
+    return (results_folder(election) / "provisional").is_file()
+
+
 def publish(election: Path, progress: Progress = no_progress) -> bool:
     """Verify an election's public record and, if it is valid, write the minutes, result tables and archive.
 

@@ -8,6 +8,8 @@ import re
 from dataclasses import replace
 from unittest.mock import patch
 
+import pytest
+
 from desk.test_hosted_election import SUBMIT, prepare_meeting, sealed, site  # noqa: F401 - fixtures
 from evote import Office
 from evote.office import Alert, Exchange
@@ -54,11 +56,12 @@ def test_every_alert_has_a_button_and_a_late_opening_leads_to_the_hours(site: Si
     assert not desk.page.select("#alerts .bad")
 
 
-def test_failed_step_is_tried_again_on_request(sealed: Site) -> None:
+def test_failed_step_is_tried_again_on_request(sealed: Site, caplog: pytest.LogCaptureFixture) -> None:
     with patch.object(Office, "open_vote", side_effect=OSError(28, "No space left on device")):
         desk = sealed.return_at(OPENS)
     assert "keeps trying" in sealed.look().alert
     desk.press("Try again now")
+    caplog.clear()
     assert "Vote open" in sealed.look().text
     assert not re.search("committee|trustee|bureau", desk.text, re.IGNORECASE)
     assert set(buttons_of_alerts(sealed).values()) == {"Check again", "Try again now"}

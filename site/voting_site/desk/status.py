@@ -21,6 +21,7 @@ from evote.office import Agenda, ElectionStage, ExchangeStatus
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection, DeskNotes
 from voting_site.desk.stage import DeskStage
+from voting_site.endings import Ending, ending_of
 from voting_site.form_validation import translated
 from voting_site.suspended_contests import is_wholly_suspended
 from voting_site.time_formatting import day, day_and_time, from_timestamp, time_of_day
@@ -96,6 +97,14 @@ class ElectionStatus(ABC):
         """The vote under which this server's site serves the election, if it does."""
         return backend().vote_of(self.desk_election.folder)
 
+    @cached_property
+    def ending(self) -> Ending | None:
+        """How the vote ended, if it was cancelled or abandoned."""
+        desk_election = self.desk_election
+        if desk_election.is_copy or not desk_election.is_sealed:
+            return None
+        return ending_of(desk_election.folder, desk_election.office.election)
+
     @property
     def has_key(self) -> bool:
         """Whether a key was made for the election's present trustees."""
@@ -115,7 +124,9 @@ class ElectionStatus(ABC):
     def may_change(self) -> bool:
         """Whether the election's draft may still be edited in this installation of the admin app."""
         desk_election, notes = self.desk_election, self.notes
-        return not (desk_election.is_copy or desk_election.was_opened or notes.away or notes.rehearsal)
+        return not (
+            desk_election.is_copy or desk_election.was_opened or notes.away or notes.rehearsal or self.ending
+        )
 
     @property
     def lacks_keys(self) -> bool:
@@ -165,12 +176,17 @@ class ElectionStatus(ABC):
     @property
     def stages(self) -> list[tuple[str, str]]:
         """Pairs of CSS class ("done", "now" or "") and name for all stages of the election, for its progress bar."""
+        if self.ending:
+            done = list(DeskStage)[: 4 if self.desk_election.was_opened else 2]
+            return [*(("done", stage.label) for stage in done), ("now", self.ending.label)]
         marks = chain(["done"] * list(DeskStage).index(self.stage), ["now"], repeat(""))
         return [(mark, stage.label) for stage, mark in zip(DeskStage, marks, strict=False)]
 
     @property
     def state(self) -> str:
         """A short label for the election's current stage."""
+        if self.ending:
+            return self.ending.label
         if self.is_suspended:
             return _("Vote suspended")
         return {

@@ -63,7 +63,8 @@ def index(request: HttpRequest) -> HttpResponse:
     past = [
         status
         for status in listed
-        if not status.desk_election.is_copy and status.stage is DeskStage.MINUTES and not status.next.button
+        if status.ending
+        or (not status.desk_election.is_copy and status.stage is DeskStage.MINUTES and not status.next.button)
     ]
     current = [status for status in listed if status not in past]
     if "signed-in" in request.GET and len(only := current or past) == 1:

@@ -24,6 +24,7 @@ from evote.record import Seal, paths
 from evote.web import create_app
 from voting_site.elections.integrity_alert_emails import raise_alert
 from voting_site.elections.web_api_authentication import authenticate_bureau, authenticate_voter
+from voting_site.endings import Ending, ending_of
 from voting_site.integrity_check_subprocess import finding_from_alert
 from voting_site.result_publishing import is_published, results_folder
 from voting_site.votes import Vote, all_votes, current_vote
@@ -88,6 +89,11 @@ class ServedElection:
     def phase(self) -> Phase:
         """The election's phase. For a finished one, reading it opens no database."""
         return Phase.TALLIED if self._opened is None and self.is_finished else self.box.phase
+
+    @property
+    def ending(self) -> Ending | None:
+        """How the vote ended, if without a result."""
+        return ending_of(self.folder, self.public)
 
     @property
     def is_opening_held(self) -> bool:

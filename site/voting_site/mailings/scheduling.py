@@ -37,6 +37,8 @@ def when_allowed(kind: str) -> Literal["now", "later", "never"]:
     vote, status = current_vote(), overall_status()
     if vote.rehearsal:
         return "never"
+    if kind == Mailing.Kind.NO_RESULT or status.ending:
+        return "now" if kind == Mailing.Kind.NO_RESULT and status.ending else "never"
     if kind == Mailing.Kind.RESULTS:
         return "now" if status.phase == "counted" else "later"
     if status.phase not in ("before", "open"):
@@ -105,6 +107,7 @@ def _queue_invitations(mailing: Mailing) -> None:
     # An invitation also says whether a voting code is needed, and how to sign in.
     hours = f"{sealed.timetable.opens} {sealed.timetable.closes}" + " codes" * bool(sealed.issuer)
     hours += " link" * signs_in_by_link()
+    hours += "e" * bool(sealed.early_closing) + f"c{sealed.checking_minutes}" * bool(sealed.checking_minutes)
     if hours != mailing.hours:
         with transaction.atomic():
             control.lock_mailings()

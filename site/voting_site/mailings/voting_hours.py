@@ -7,13 +7,14 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
+from voting_site.counting_notices import counting_notices
 from voting_site.elections.registry import served_elections
 from voting_site.page_context import VoteStatus, event_suspensions, overall_status, vote_status_of
 from voting_site.time_formatting import day_and_time, time_with_zone, zone_words
 
 
 def current_hours(*, closing_only: bool = False) -> str:
-    """Return the current vote's hours, by election if they differ, and the ballots that are suspended."""
+    """Return the current vote's hours, by election if they differ, suspended ballots, and how it may end."""
     hours = [
         (served.manifest.title, _hours_of(vote_status_of(served), closing_only=closing_only))
         for served in served_elections()
@@ -24,6 +25,8 @@ def current_hours(*, closing_only: bool = False) -> str:
     if not overall_status().suspended:
         titles = dict.fromkeys(contest.title for contest, _reason in event_suspensions())
         lines += [_("Suspended for now: %(ballot)s") % {"ballot": title} for title in titles]
+    if overall_status().phase in ("before", "open"):
+        lines += counting_notices(served.manifest for served in served_elections())
     return "\n".join(lines)
 
 

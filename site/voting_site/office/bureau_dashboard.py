@@ -125,6 +125,9 @@ def _timeline(served: ServedElection) -> list[tuple[str, str, str]]:
         (_("Count"), happened(paths.MINUTES, MinutesAct) or by_server or _("with the trustees")),
         (_("Minutes published"), ""),
     ]
+    if hours.ending:
+        done = steps[: 4 if record.has(paths.CLOSE) else 1 + record.has(paths.OPEN)]
+        return [*(("done", *step) for step in done), ("now", hours.ending.label, "")]
     reached = {Phase.SEALED: 1, Phase.OPEN: 2, Phase.CLOSED: 4, Phase.TALLIED: 5 + served.is_published}
     now = reached.get(served.phase, 3)
     return [
@@ -162,6 +165,9 @@ def _with_findings(served: ServedElection) -> QuerySet[IntegrityReport]:
 
 
 def _overdue_steps(served: ServedElection) -> Iterator[AttentionItem]:
+    if ending := served.ending:
+        yield AttentionItem(ending.explanation)
+        return
     election, phase = served.public, served.phase
     is_server_held = election.manifest.policy.is_server_held
     if vote_status_of(served).late:

@@ -58,6 +58,7 @@ def mailings(request: HttpRequest) -> HttpResponse:
         "reminders": [*map(_describe, control.vote_mailings(Mailing.Kind.REMINDER))],
         "resumptions": [*map(_describe, control.vote_mailings(Mailing.Kind.RESUMPTION))],
         "offers_resumption": scheduling.is_resumption_unannounced(),
+        "endings": [*map(_describe, control.vote_mailings(Mailing.Kind.NO_RESULT))],
         "announcements": [*map(_describe, control.vote_mailings(Mailing.Kind.RESULTS))],
     }
     return render(request, "office/mailings.html", context)

@@ -72,6 +72,7 @@ class Mailing(models.Model):
         REMINDER = "reminder"
         RESULTS = "results"
         RESUMPTION = "resumption"
+        NO_RESULT = "no-result"
 
     class Stage(models.TextChoices):
         """A STARTED mailing has all its messages in the outbox, or had them."""

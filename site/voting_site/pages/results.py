@@ -31,7 +31,8 @@ FILES = {
 @require_GET
 def results(request: HttpRequest) -> HttpResponse:
     """Show the votes, seats, elected candidates and turnout of every contest, and the files to download."""
-    counted = served_elections() if overall_phase() == "counted" else ()
+    endings = {served: served.ending for served in served_elections()}
+    counted = [served for served in endings if not endings[served]] if overall_phase() == "counted" else []
     elections = [
         {
             "served": served,
@@ -51,7 +52,7 @@ def results(request: HttpRequest) -> HttpResponse:
     ]
     ended = from_timestamp(max(act.time for act in acts)) if acts else None
     has_other_files = any(election["other_files"] for election in elections)
-    context = {"elections": elections, "ended": ended, "has_other_files": has_other_files}
+    context = {"elections": elections, "endings": endings, "ended": ended, "has_other_files": has_other_files}
     return render(request, "results.html", context)
 
 

@@ -42,13 +42,16 @@ def _listed(vote: Vote) -> ListedVote:
         served = served_elections(vote)[0]
         public, finished, record = served.public, served.is_finished, served.record
         opened, closed = record.has(paths.OPEN), record.has(paths.CLOSE)
+        ending = served.ending
     except ELECTION_FAILURES:
         return ListedVote(vote, vote.path, _("This vote cannot be shown at the moment"))
     hours, now = public.timetable, time.time()
-    is_past = closed or now >= hours.closes
+    is_past = closed or bool(ending) or now >= hours.closes
     with using_vote(vote):
         opens, closes = (time_with_zone(from_timestamp(moment)) for moment in (hours.opens, hours.closes))
-    if finished:
+    if ending:
+        state = ending.label
+    elif finished:
         state = _("The results are in")
     elif is_past:
         state = _("Voting is closed")

@@ -101,7 +101,7 @@ const PARTS = {
   audited: "opened",
   sending: "sent",
 };
-const CAUSES = ["Unsupported", "NotSignedIn", "AnotherVoter", "NotOpen", "BOX-16", "PRX-3", "BAL-3", "WGT-4", "ELG-8"];
+const CAUSES = ["Unsupported", "NotSignedIn", "AnotherVoter", "NotOpen", "BOX-16", "CAN-4", "PRX-3", "BAL-3", "WGT-4", "ELG-8"];
 /** Rules that mean the same to a voter as one of those. */
 const SAME_CAUSE = { "ELG-6": "ELG-8", "ELG-9": "WGT-4" };
 const WRONG_CODES = { "ELG-1": "CodeMistyped", "ELG-6": "CodeNotYours" };

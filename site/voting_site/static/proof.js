@@ -83,6 +83,7 @@ const lacksClosing = ({ counted }, { confirmed, closingUnread }) => closingUnrea
 /** Return the name of the text for a verdict on a reference. */
 function kindOf(one, verdict) {
   const { presence, overdue, confirmed, waiting } = verdict;
+  if (verdict.cancelled && presence !== "missing") return "cancelled"; // a missing ballot may be why, and is evidence
   if (presence === "pending" && waiting === "absent") return "absent";
   if ((presence === "found" || presence === "pending" || waiting === "found") && lacksClosing(one, verdict)) return "unconfirmed";
   const doubt = overdue && doubtOf(verdict);
@@ -129,7 +130,7 @@ async function check(typed) {
       const due = found.publishBy >= (await one.opened).inForce.graceEnds ? "closing" : "hour";
       keepTrue(said, one, { ...found, due });
       find("time", said)?.append(written(new Date(found.publishBy * 1000)));
-      if (found.by === "service" && !["unread", "listed", "absent", "unconfirmed"].includes(kind)) said.append(text("service"));
+      if (found.by === "service" && !["cancelled", "unread", "listed", "absent", "unconfirmed"].includes(kind)) said.append(text("service"));
       return said;
     } catch (error) {
       if (!(error instanceof Refused && error.check.startsWith("REF"))) throw error;
@@ -147,8 +148,10 @@ async function checkCode(typed) {
   } catch {
     return text(/^\d{8}(\d{8})?$/.test(typed.replace(/\s/g, "")) ? "sign-in" : "mistyped");
   }
+  let cancelled = 0;
   for (const one of clients) {
     await manifestOf(one);
+    if ((await one.opened).inForce.cancelled && ++cancelled === clients.length) return text("cancelled");
     const { ballots } = await one.client.find(typed);
     if (!ballots.length) continue;
     const listed = ballots.some((ballot) => lacksClosing(one, ballot)) ? "unconfirmed" : "listed-label";

@@ -139,7 +139,8 @@ def alert_text(alert: Alert, progress: ExchangeStatus) -> str:
     """Word an alert, naming no trustees where the server holds the key."""
     if alert.kind == "software" and progress.server_held:
         return _(
-            "The server’s software is not the one that was sealed. A vote opens only once you accept it."
+            "The server’s software is not the one that was sealed. A vote that has not opened yet waits until you "
+            "accept it."
         )
     return translated(alert.text)
 

@@ -61,6 +61,8 @@ class LaptopStatus(ElectionStatus):
                 "committee works from this laptop."
             )
             return NextStep(text)
+        if self.ending and self.ending.kind == "cancelled":  # an abandoned vote can still be counted
+            return NextStep(self.ending.explanation, _("Hold it again"), page="copy")
         if self.lacks_keys:
             return add_missing_keys()
         if self.stage is DeskStage.PREPARATION:

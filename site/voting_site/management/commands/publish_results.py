@@ -7,7 +7,7 @@ from django.core.management.base import CommandError
 
 from voting_site.elections.registry import served_elections
 from voting_site.management.vote_option import VoteCommand, chosen_vote
-from voting_site.page_context import overall_phase
+from voting_site.page_context import overall_phase, overall_status
 from voting_site.result_publishing import publish
 from voting_site.votes import using_vote
 
@@ -22,9 +22,11 @@ class Command(VoteCommand):
     def handle(self, *, vote: str, **_: object) -> None:
         """Verify the record of each of a vote's elections, and write its result files."""
         with using_vote(chosen_vote(vote)) as chosen:
-            if not chosen.folders or overall_phase() != "counted":
+            if not chosen.folders or overall_phase() != "counted" or overall_status().provisional:
                 raise CommandError("The record is not ended: there are no results yet.")
             for served in served_elections():
+                if served.ending:
+                    continue
                 if not publish(served.folder):
                     raise CommandError("The record is not verified. See: evote verify")
                 self.stdout.write(f"{served.published}")
