@@ -14,7 +14,7 @@ import { Election } from "../src/election.js";
 import { DeviceError, Refused, ServiceError } from "../src/errors.js";
 import { leafHash } from "../src/hashes.js";
 import { proveBallot } from "../src/log.js";
-import { explainError } from "../src/messages.js";
+import { explainError, explainVerdict } from "../src/messages.js";
 import { SEALED, Service, Signer, damaged, refusal } from "./service.js";
 
 const PAST = { publish: -2 };

@@ -17,7 +17,7 @@ export function verifyBureau(keys: import("./kinds.js").Keys, act: {
  * @param {import("./kinds.js").Manifest} manifest
  * @param {import("./notes.js").NoteKey[]} noteKeys
  */
-export function applyAmendment(now: InForce, { change, time }: import("./kinds.js").Amendment, manifest: import("./kinds.js").Manifest, noteKeys: import("./notes.js").NoteKey[]): Promise<void>;
+export function applyAmendment(now: InForce, { version, change, time, reason }: import("./kinds.js").Amendment, manifest: import("./kinds.js").Manifest, noteKeys: import("./notes.js").NoteKey[]): Promise<void>;
 /**
  * The settings in force after all amendments.
  *
@@ -29,6 +29,7 @@ export function applyAmendment(now: InForce, { change, time }: import("./kinds.j
  * @property {number[]} publicationTimes
  * @property {import("./kinds.js").Software} software
  * @property {string[]} suspended Ids of contests.
+ * @property {string} [cancelled] The published reason, if the vote is cancelled.
  */
 /** A verified election. */
 export class Election {
@@ -125,6 +126,10 @@ export type InForce = {
      * Ids of contests.
      */
     suspended: string[];
+    /**
+     * The published reason, if the vote is cancelled.
+     */
+    cancelled?: string | undefined;
 };
 import { PublicKey } from "./key.js";
 import { Plan } from "./questions.js";

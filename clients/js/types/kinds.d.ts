@@ -16,21 +16,6 @@ export const MANIFEST: Kind<Manifest>;
  */
 /** @type {Kind<Keys>} */
 export const KEYS: Kind<Keys>;
-/**
- * @typedef {{ what: "reference-key", key: string, cause: "lost" | "stolen" }
- *   | { what: "hours", closes: number, grace_ends: number }
- *   | { what: "software", software: Software }
- *   | { what: "suspend" | "resume", contests: string[] }} Change
- */
-/**
- * @typedef {object} Amendment
- * @property {string} election
- * @property {number} number
- * @property {number} time
- * @property {string} reason
- * @property {Change} change
- * @property {ActSignature[]} signatures
- */
 /** @type {Kind<Amendment>} */
 export const AMENDMENT: Kind<Amendment>;
 /** @type {Kind<Ballot>} */
@@ -308,6 +293,8 @@ export type Change = {
     closes: number;
     grace_ends: number;
 } | {
+    what: "cancel";
+} | {
     what: "software";
     software: Software;
 } | {
@@ -315,6 +302,10 @@ export type Change = {
     contests: string[];
 };
 export type Amendment = {
+    /**
+     * Version 4 brings the closing forward, or cancels the vote.
+     */
+    version: 1 | 4;
     election: string;
     number: number;
     time: number;
