@@ -32,6 +32,7 @@ from evote.office import Exchange, Proposal, RemoteDuty, Seat
 from evote.office.ceremony.dkg_transport import attempt_name
 from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
 from evote.office.ceremony.share_files import read_share_file
+from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.proposal import read_verified_closing
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import KeyRecord
@@ -277,7 +278,12 @@ class HostedElection:
             self.seat(trustee).end_log()
             return
         with self.acting(trustee) as holder:
-            if duty.step == "sign":
+            if duty.act.startswith("amend") or (
+                (duty.act or duty.step) in ("close", "decrypt")
+                and not self.office.election.manifest.allows_skipped_checks
+            ):
+                self._perform(holder, duty.act or duty.step)
+            elif duty.step == "sign":
                 holder.sign(Proposal.read(holder.folder, duty.act, clock=self.clock))
             elif duty.step == "decrypt":
                 holder.decrypt(read_verified_closing(holder.folder, 1, no_progress))
@@ -285,6 +291,17 @@ class HostedElection:
                 holder.destroy(by_hand=True)
             else:
                 getattr(holder, duty.step)()
+
+    def _perform(self, holder: Trustee[Location], name: str) -> None:
+        """Meet every need, and move the clock past any checking period of a real election."""
+        task = prepare_duty(holder.folder, name, holder.file, clock=self.clock).with_nobody_decrypted()
+        if task.fingerprint:
+            task = task.with_fingerprints([])
+        if "checking-list" in task.needs:
+            sent, manifest = task.checking_list(), task.election.manifest
+            self.clock.now += 60 * (manifest.checking_minutes or 0) * (manifest.mode == "REAL")
+            task = task.with_checking_list(sent).with_no_complaints()
+        holder.perform(task)
 
     def destruction_statement(self, trustee: str) -> bytes:
         """Return a trustee's statement for the sealed election (KEY-12), even if the share is still needed."""

@@ -37,7 +37,7 @@ def sign_receipt(
     verify_type("ballot", ballot, Ballot)
     if ballot.election != election.id:
         raise ParameterError("The ballot belongs to another election.", check="BAL-2")
-    due = election.timetable.grace_ends if publication_time is None else publication_time
+    due = election.publication_times[-1] if publication_time is None else publication_time
     if signer.note_key != current_reference_key(election) or due not in election.publication_times:
         raise ParameterError(
             "Give this election's reference key and one of its publication times.", check="REF-6"

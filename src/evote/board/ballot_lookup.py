@@ -25,6 +25,7 @@ from evote.crypto.merkle import leaf_hash
 from evote.errors import BoardInconsistency, EncodingError, VerificationError, WrongFile
 from evote.phrases import Phrase
 from evote.record import log_tiles, paths
+from evote.record.amendments import CANCELLED
 from evote.record.ballot import Ballot
 from evote.record.ballot_reference import (
     Reference,
@@ -93,6 +94,7 @@ class ReferenceVerdict:
             Only `BallotBox.check_reference` looks there.
         closing_unread: Found in a log that is closed, but the record lacks `close.json`. Whether it is in the closed
             box could not be checked, and the voter must be warned.
+        cancelled: Whether the bureau has cancelled the vote. If it never closed, an unpublished ballot is "unknown".
 
     Spec: REF-4, REF-7, CKP-1
     """
@@ -116,6 +118,7 @@ class ReferenceVerdict:
     closing_signer: ClosingSigner = "trustees"
     waiting: Waiting = "unknown"
     closing_unread: bool = False
+    cancelled: bool = False
 
     def __bool__(self) -> bool:
         is_doubtful = self.overdue or self.waiting == "absent"
@@ -143,6 +146,13 @@ class ReferenceVerdict:
     @property
     def presence_phrase(self) -> Phrase:
         """The verdict on whether the ballot is in the log, as a translatable text."""
+        if not self.cancelled:
+            return self._presence_phrase()
+        if self.presence == "missing" or self.confirmed:
+            return Phrase("{first} {second}", first=CANCELLED, second=self._presence_phrase())
+        return CANCELLED
+
+    def _presence_phrase(self) -> Phrase:
         if self.presence == "found" or (self.waiting == "found" and not self.overdue):
             return describe_found(self.closing_signer, confirmed=self.confirmed, unread=self.closing_unread)
         if self.signature and self.presence == "unknown":
@@ -247,6 +257,8 @@ def check_reference_in(
         presence = "missing" if late else "pending"
         if found.key.withdrawn == "stolen":  # the thief could have forged it
             presence = "unknown"
+        if election.cancellation and not closed:  # the waiting ballots were made unreadable
+            presence = "unknown"
     return ReferenceVerdict(
         signature=True,
         presence=presence,
@@ -262,6 +274,7 @@ def check_reference_in(
         confirmed=box.confirms(index),
         closing_signer=box.signer,
         closing_unread=box.unread,
+        cancelled=bool(election.cancellation),
     )
 
 

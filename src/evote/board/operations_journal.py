@@ -42,6 +42,7 @@ _BUREAU_OPERATIONS: Final = (
     "published",
     "closed",
     "amended",
+    "abandoned",
     "tally-started",
     "tally-finished",
     "share-destroyed",
@@ -97,6 +98,12 @@ class Journal:
         """Yield every journal event in order; raise StateError if the hash chain is broken (EVT-1)."""
         return (event for event, _ in self.chain())
 
+    def last(self, operation: Operation) -> Event | None:
+        """Return the latest event of an operation, reading backwards and without verifying the chain."""
+        numbers = range(_count_events(self.folder), 0, -1)
+        events = (read_document(self.folder / f"{number}.json", Event) for number in numbers)
+        return next((event for event in events if event.operation == operation), None)
+
     def chain(self) -> Iterator[tuple[Event, bytes]]:
         """Yield every journal event with its bytes; raise StateError if the hash chain is broken.
 
@@ -147,6 +154,7 @@ class Journal:
                     check="EVT-2",
                 )
             event = Event.make(
+                version=4 if operation == "abandoned" else 1,
                 number=end.number + 1,
                 previous=end.digest,
                 time=max(int(now) // MINUTE * MINUTE, end.time),

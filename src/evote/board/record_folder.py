@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from pathlib import Path
 from typing import Generic, cast, overload
 
@@ -268,6 +269,15 @@ class RecordFolder(Generic[Location_co]):
                 "{folder} holds no sealed election: there is no {file}.", folder=where, file=paths.SEAL
             )
         return Phrase("{folder} does not exist.", folder=where)
+
+    def is_cancelled(self) -> bool:
+        """Tell cheaply whether the last amendment is a cancellation; `PublicElection.cancellation` verifies it."""
+        last = 0
+        while self.has(paths.amendment_path(last + 1)):
+            last += 1
+        with suppress(*REFUSALS):  # whoever reads the election names the damaged file
+            return bool(last) and self.read(paths.amendment_path(last), Amendment).change.what == "cancel"
+        return False
 
     def _amendments(self) -> Iterator[Amendment]:
         for number in range(1, MAX_AMENDMENTS + 1):

@@ -39,6 +39,7 @@ from evote.protocol.ballot_verification import invalid_ballot
 from evote.record.ballot import Ballot, Slot
 from evote.record.ballot_reference import Receipt, make_receipt
 from evote.record.reseal_and_amendment_incidents import suspensions
+from evote.record.sealed_election_data import verify_not_cancelled
 
 _ATTEMPTS: Final = 3
 _MINUTE: Final = 60
@@ -64,6 +65,7 @@ def cast_ballot(
         ballot = Ballot.from_bytes(data)
     except REFUSALS as error:
         raise invalid_ballot(error) from None
+    verify_not_cancelled(context.election)
     # 2. Eligibility. 3. One ballot each: a ballot sent again gets its receipt, at any time.
     verify_may_act(context, voter, ballot.contest, holder)
     right = _settled_entitlement(context, voter, ballot.contest)
@@ -91,6 +93,7 @@ def connect_voter(context: BoxContext, voter: str, contest: str, holder: str | N
 
     Spec: BOX-8, BOX-16
     """
+    verify_not_cancelled(context.election)
     if holder is None:  # even if refused below: the proxy may yet be revoked
         note_connection(context, voter, contest, in_person=True)
     verify_may_act(context, voter, contest, holder)
@@ -190,6 +193,7 @@ def _verify_voting_hours(context: BoxContext) -> Phase:
     """
     phase = context.phase
     if phase not in (Phase.OPEN, Phase.GRACE):
+        verify_not_cancelled(context.election)
         waiting = phase in (Phase.DRAFT, Phase.SEALED)
         raise NotOpen("The vote is not open yet." if waiting else "The vote is closed.", check="BOX-8")
     hours, now = context.election.timetable, context.clock()
@@ -283,6 +287,7 @@ def find_receipt(context: BoxContext, data: bytes) -> Receipt:
     Spec: BOX-6
     """
     with locks.shared_lock(context.private):  # stops the slot key from being replaced meanwhile
+        verify_not_cancelled(context.election)
         stored = context.ballots.get(hashlib.sha256(data).digest())
     if stored is None:
         raise StateError("This ballot is not in the box.", check="BOX-6")

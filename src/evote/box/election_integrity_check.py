@@ -43,6 +43,7 @@ _STAGES: Final[dict[Phase, Stage]] = {
     Phase.CLOSING: "open",
     Phase.CLOSED: "closed",
     Phase.TALLIED: "end",
+    Phase.CANCELLED: "end",
 }
 
 
@@ -150,6 +151,8 @@ def _check_keys(context: BoxContext) -> Iterator[Alert]:
 
 def _check_stores(context: BoxContext) -> Iterator[Alert]:
     """Yield alerts where voter register, ballot box and public log disagree; voting is blocked only while counting."""
+    if context.phase == Phase.CANCELLED:  # unpublished ballots can no longer be read
+        return
     scan = BallotScan(context.ballots)
     try:
         high_water = context.high_water.read()
@@ -269,7 +272,7 @@ def _check_record(context: BoxContext) -> Iterator[Alert]:
 
 def _check_witnesses(context: BoxContext) -> Iterator[Alert]:
     """Once the vote has opened, yield alerts if too few witnesses cosign the log or one reports another history."""
-    if context.phase == Phase.SEALED:
+    if context.phase in (Phase.SEALED, Phase.CANCELLED):
         return
     asked = context.ask_witnesses()
     for name in asked.others:

@@ -25,6 +25,7 @@ class Phase(StrEnum):
 
     GRACE runs from `closes` until the bureau closes the vote, and ballots are accepted until `grace_ends` (both as
     amended). CLOSING runs from the proposal of the closing until it is signed; no ballot is accepted then.
+    CANCELLED can follow any phase from SEALED to CLOSED, and is final.
     """
 
     DRAFT = "draft"
@@ -34,6 +35,7 @@ class Phase(StrEnum):
     CLOSING = "closing"
     CLOSED = "closed"
     TALLIED = "tallied"
+    CANCELLED = "cancelled"
 
 
 _OF_THE_LOG: Final = {
@@ -68,10 +70,13 @@ class PhaseReader:
         folder = ElectionFolder(directory)
         self._state, self._closing = folder.private / STATE_FILE, folder.record.path / paths.CLOSE
         self._proposed_closing = ActsFolder(directory).path(CLOSE)
+        self._record, self._amendment = folder.record, folder.record.path / paths.amendment_path(1)
 
     def read(self) -> Phase:
         """Return the phase, as `phase_of` does."""
         phase = _read_log_phase(self._state)
+        if is_file(self._amendment) and self._record.is_cancelled():
+            return Phase.CANCELLED
         if phase != LogPhase.VOTING:
             return _OF_THE_LOG[phase]
         if is_file(self._closing):

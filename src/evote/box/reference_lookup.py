@@ -39,4 +39,4 @@ def check_reference(context: BoxContext, text: str, known: LogCache) -> Referenc
 
 def _may_be_waiting(verdict: ReferenceVerdict) -> bool:
     """Tell whether to look in the box. Without a valid signature, nobody may ask what it holds."""
-    return verdict.signature and verdict.presence in ("pending", "unknown")
+    return verdict.signature and not verdict.cancelled and verdict.presence in ("pending", "unknown")

@@ -158,7 +158,12 @@ def build_unit_trees(context: BoxContext) -> dict[str, UnitTrees]:
 
 def is_closed(context: BoxContext) -> bool:
     """Tell whether the vote is closed."""
-    return context.phase in (Phase.CLOSED, Phase.TALLIED)
+    phase = context.phase
+    return (
+        context.record.has(paths.CLOSE)
+        if phase == Phase.CANCELLED
+        else phase in (Phase.CLOSED, Phase.TALLIED)
+    )
 
 
 def _read_tree(

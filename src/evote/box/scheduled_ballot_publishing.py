@@ -25,7 +25,7 @@ from evote.record.sealed_election_data import PublicElection
 
 
 def publication_slot(election: PublicElection, now: float, closed_until: int) -> int:
-    """Return when a ballot cast now will be published: at the next scheduled time, or else when the grace period ends.
+    """Return when a ballot cast now will be published: at the next scheduled time, or else at the last one.
 
     Scheduled times up to `closed_until` are skipped.
 
@@ -34,7 +34,7 @@ def publication_slot(election: PublicElection, now: float, closed_until: int) ->
     for moment in election.manifest.publication.times:
         if moment >= now and moment > closed_until:
             return moment
-    return election.timetable.grace_ends
+    return election.publication_times[-1]
 
 
 def last_slot(election: PublicElection, now: float) -> int:
@@ -66,7 +66,7 @@ def publish_due(context: BoxContext, *, forced: bool = False) -> int:
             return 0
         context.publish_operations()  # events that a crash left unpublished
         done = last_slot(context.election, context.clock())
-        until = context.election.timetable.grace_ends if forced else done
+        until = context.election.publication_times[-1] if forced else done
         with context.exclusive_lock():
             context.ballots.close_slots(done)
         due = context.ballots.due(until)
@@ -115,7 +115,7 @@ def publish_rest(context: BoxContext) -> None:
 
     Spec: BOX-9
     """
-    until = context.election.timetable.grace_ends
+    until = context.election.publication_times[-1]
     context.ballots.close_slots(until)
     due = context.ballots.due(until, pausing=False)
     _, head = _append(context, due, pausing=False)

@@ -191,6 +191,9 @@ class BoxContext:
         """
         while True:
             with locks.exclusive_lock(self.private), self.register.alone():
+                if self.record.is_cancelled():  # without the slot key, no cast can be settled
+                    yield
+                    return
                 self.register.wait_for_others()
                 self.ballots.store.wait_for_others()
                 self.ballots.settle()

@@ -144,7 +144,7 @@ def verify_at_start(context: BoxContext) -> None:
         context.settle()
         if has_lock:
             verify_stores(context, during_casts=True)
-        else:
+        elif not context.record.is_cancelled():
             context.rollback_detector.verify_now()
 
 
@@ -174,6 +174,9 @@ def verify_stores(context: BoxContext, *, during_casts: bool = False) -> None:
     Spec: BOX-4
     """
     phase, ballots = log_phase(context.private), context.ballots
+    if context.record.is_cancelled() and context.election.cancellation:
+        ballots.keys.destroy()  # also in a spare folder that only this process was told of
+        return
     if phase in (LogPhase.CLOSED, LogPhase.ENDED) and not ballots.store.state().slot_key:
         ballots.keys.destroy()  # a crash or an unavailable spare folder may have left one
     if phase != LogPhase.VOTING:

@@ -14,6 +14,7 @@ from evote._internal.translatable_count_phrases import ballots_in_words, marks_i
 from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN
 from evote.board.operations_journal import SERVICE, election_detail
+from evote.board.record_folder import RecordFolder
 from evote.box import locks
 from evote.box.attendance_and_turnout import turnout_cells
 from evote.box.election_phase import log_phase, voters_finishing
@@ -37,7 +38,7 @@ from evote.manifest.roll_commitment import total_weight
 from evote.record import paths
 from evote.record.attendance import UnitTrees
 from evote.record.log_entry import LogPhase
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.record.signed_acts import Closing, Opening, UnitMarks, turnout_span
 from evote.verify.signed_acts import verify_opening_act
 
@@ -139,6 +140,7 @@ def _verify_openable(context: BoxContext) -> PublicElection:
     No voter may have connected either.
     """
     election = context.election
+    verify_not_cancelled(election)
     if log_phase(context.private) != LogPhase.SEALED:
         if context.acts.has(OPEN) and context.record.has(paths.OPEN):
             context.acts.clear(OPEN)
@@ -215,6 +217,8 @@ def _propose_once(context: BoxContext, act: Closing) -> None:
 
 def _verify_closable(context: BoxContext) -> None:
     """Check that the vote was opened, then repair the log and publish pending operations."""
+    if context.record.is_cancelled():
+        verify_not_cancelled(context.election)
     if log_phase(context.private) in (LogPhase.EMPTY, LogPhase.SEALED):
         raise NotOpen("The vote has not been opened.", check="ACT-3")
     with context.log() as log:
@@ -327,16 +331,16 @@ def _log_closing(context: BoxContext, act: Closing, actor: str) -> None:
         context.record_operation("closed", actor=actor, detail=election_detail(act.election), once=True)
         with context.log() as log:
             log.append([(Entry.of(Kind.CLOSE, act.to_bytes()), b"")])
-            _save_closing_checkpoint(context, log)
+            save_closing_checkpoint(context.record, context.election, log)
     elif not context.record.has(paths.CLOSING_CHECKPOINT):
         with context.log() as log:
-            _save_closing_checkpoint(context, log)
+            save_closing_checkpoint(context.record, context.election, log)
 
 
-def _save_closing_checkpoint(context: BoxContext, log: LogWriter) -> None:
+def save_closing_checkpoint(record: RecordFolder, election: PublicElection, log: LogWriter) -> None:
     """Save the log checkpoint whose last entry is the closing of the vote, even if the log has grown since."""
     kinds = [entry.kind for entry in log.entries(0, log.size)]
     size = kinds.index(Kind.CLOSE) + 1
-    root = context.record.log(context.election).root_at(size)
+    root = record.log(election).root_at(size)
     note = Checkpoint(log.signer.name, size, root).sign(log.signer)
-    write_durably(context.record.path / paths.CLOSING_CHECKPOINT, note)
+    write_durably(record.path / paths.CLOSING_CHECKPOINT, note)

@@ -32,6 +32,7 @@ from evote.office.status_and_next_step import Agenda
 from evote.office.trustee_file_checks import read_share_availability
 from evote.phrases import Phrase
 from evote.record import Closing, paths
+from evote.record.amendments import CANCELLED
 from evote.storage.files import is_file
 from evote.verify.claims.remaining_key_shares_check import Availability
 from evote.wizard.dealer_key_generation_steps import remind_of_handover
@@ -43,6 +44,7 @@ _PHASE_TEXTS = {
     Phase.GRACE: Phrase("It is closing time: connected voters may still finish, and the bureau can close."),
     Phase.CLOSING: Phrase("The closing is waiting for the bureau's signatures; no ballot is accepted."),
     Phase.CLOSED: Phrase("The vote is closed; the count is not finished."),
+    Phase.CANCELLED: CANCELLED,
     Phase.TALLIED: Phrase("The count is finished; the record is complete."),
 }
 _LABELS = {

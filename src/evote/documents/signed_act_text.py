@@ -43,6 +43,7 @@ from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
 from evote.record.amendments import (
     Amendment,
+    CancelChange,
     Change,
     EffectiveTerms,
     HoursChange,
@@ -340,6 +341,11 @@ def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordF
 
 def _describe_change(before: EffectiveTerms, after: EffectiveTerms, change: Change) -> Lines:
     match change:
+        case CancelChange():
+            yield Phrase("The vote is cancelled, without a result. A new vote needs a new key.")
+            yield Phrase(
+                "Signing is final: this tool will never decrypt this vote, even if the cancellation is withdrawn."
+            )
         case ReferenceKeyChange():
             cause = Phrase("stolen") if change.cause == "stolen" else Phrase("lost")
             yield Phrase("The ballot reference key is withdrawn as {cause}.", cause=cause)
@@ -350,7 +356,11 @@ def _describe_change(before: EffectiveTerms, after: EffectiveTerms, change: Chan
                     "the published log."
                 )
         case HoursChange():
-            yield Phrase("The vote closes later:   {hour}", hour=local_and_utc_time(change.closes))
+            if change.closes < before.timetable.closes:
+                yield Phrase("This act lapses unless it is in force before the new closing time.")
+                yield Phrase("The vote closes earlier: {hour}", hour=local_and_utc_time(change.closes))
+            else:
+                yield Phrase("The vote closes later:   {hour}", hour=local_and_utc_time(change.closes))
             yield Phrase("              instead of {hour}", hour=local_and_utc_time(before.timetable.closes))
             yield Phrase(
                 "Connected voters may finish until {hour}", hour=local_and_utc_time(change.grace_ends)

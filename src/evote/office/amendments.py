@@ -16,19 +16,22 @@ from typing import Final
 from evote.board import ElectionFolder, Entry, Kind
 from evote.board.acts_awaiting_signatures import CLOSE, ActsFolder, amendment_name
 from evote.board.file_repair import repair_acts
-from evote.board.log_writer import open_log
+from evote.board.log_writer import LogWriter, open_log
 from evote.board.operations_journal import Journal, publish_events
+from evote.board.witness.client import cosign_published
 from evote.box import locks
 from evote.box.election_phase import log_phase
 from evote.box.service_keys import REFERENCE_KEY
 from evote.box.stores.database_locations import private_folder
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import EncodingError, StateError, VerificationError, proposing
+from evote.office import endings
 from evote.phrases import Phrase
 from evote.record import paths
 from evote.record.amendments import (
     BEFORE_CLOSING,
     Amendment,
+    CancelChange,
     Cause,
     Change,
     HoursChange,
@@ -36,16 +39,19 @@ from evote.record.amendments import (
     ResumeChange,
     SoftwareChange,
     SuspendChange,
+    amendment_deadline,
 )
 from evote.record.ballot_reference import current_reference_key
 from evote.record.log_entry import LogPhase
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, move, storing
 from evote.storage.signing_key_files import load_key, save_key
 
 NEW_KEY_FILE: Final = "reference.key.new"
 _MAX_DETAIL: Final = 800  # characters of an event's detail
+_SIGNING_SECONDS: Final = 300  # for trustees who are at hand
+_SERVER_SIGNING_SECONDS: Final = 10
 _AMENDABLE: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
@@ -86,8 +92,41 @@ def propose_change(directory: Location, change: Change, *, reason: str, now: flo
     return _propose(directory, lambda _: change, reason, now)
 
 
+def propose_early_closing(directory: Location, closes: int | None, *, reason: str, now: float) -> Amendment:
+    """Propose to bring the closing forward; see `Office.close_early`.
+
+    Spec: AMD-1
+    """
+
+    def make(election: PublicElection) -> Change:
+        hours, new = election.timetable, soonest_closing(election, now) if closes is None else closes
+        return HoursChange.make(closes=new, grace_ends=new + hours.grace_ends - hours.closes)
+
+    return _propose(directory, make, reason, now, version=4)
+
+
+def soonest_closing(election: PublicElection, now: float) -> int:
+    """Return the earliest closing time that leaves time to sign, since the amendment lapses then."""
+    if election.manifest.policy.is_server_held:
+        return int(now) + _SERVER_SIGNING_SECONDS
+    return -(-(int(now) + _SIGNING_SECONDS) // 60) * 60
+
+
+def propose_cancellation(directory: Location, *, reason: str, now: float) -> Amendment:
+    """Propose to cancel the vote; see `Office.cancel_vote`.
+
+    Spec: CAN-1, CAN-4
+    """
+
+    def make(election: PublicElection) -> Change:
+        endings.verify_cancellable(directory, election)
+        return CancelChange.make()
+
+    return _propose(directory, make, reason, now, version=4)
+
+
 def _propose(
-    directory: Location, make: Callable[[PublicElection], Change], reason: str, now: float
+    directory: Location, make: Callable[[PublicElection], Change], reason: str, now: float, version: int = 1
 ) -> Amendment:
     """Propose the election's next amendment and return it; an identical pending proposal is kept instead.
 
@@ -98,7 +137,7 @@ def _propose(
         _verify_amendable(private)
         repair_acts(directory)
         election = record.election()
-        _ = election.in_force  # reading it verifies the earlier amendments
+        verify_not_cancelled(election)  # this also verifies the earlier amendments
         with open_log(directory) as log:
             amended = sum(entry.kind == Kind.AMEND for entry in log.acts())
         if amended != len(election.amendments):
@@ -108,6 +147,7 @@ def _propose(
         number = amended + 1
         folder, name = ActsFolder(directory), amendment_name(number)
         act = Amendment.make(
+            version=version,
             election=election.id,
             number=number,
             time=int(now),
@@ -116,7 +156,7 @@ def _propose(
             signatures=(),
         )
         act = folder.first_not_withdrawn(name, lambda time: act.replace(time=time), int(now))
-        _verify_in_time(folder, election, act.change, now)
+        _verify_in_time(folder, election, act, now)
         with proposing():
             election.verify_proposed(act)
         if folder.has(name):
@@ -136,12 +176,14 @@ def _propose(
         return act
 
 
-def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change, now: float) -> None:
+def _verify_in_time(folder: ActsFolder, election: PublicElection, act: Amendment, now: float) -> None:
     """Raise `StateError` if the vote has advanced too far for this kind of amendment.
 
     Spec: AMD-1, AMD-4
     """
-    record = folder.record
+    record, change = folder.record, act.change
+    if change.what == "cancel":
+        endings.verify_cancellable(folder.directory, election, proposed=True)
     if record.names_in("results"):
         raise StateError("The result is published; nothing more can be amended.", check="AMD-4")
     if change.what in BEFORE_CLOSING and record.has(paths.CLOSE):
@@ -153,14 +195,18 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, change: Change
             directory=folder.directory,
             check="AMD-4",
         )
+    if change.what == "hours" and act.version == 4 and now >= amendment_deadline(election.timetable, change):
+        raise StateError(
+            "That closing time has passed; an early closing must take effect before it.", check="AMD-1"
+        )
     if change.what == "hours" and now >= election.timetable.closes:
         raise StateError("The closing time has passed; it can no longer be postponed.", check="AMD-1")
 
 
-def is_too_late(folder: ActsFolder, election: PublicElection, change: Change, now: float) -> bool:
+def is_too_late(folder: ActsFolder, election: PublicElection, act: Amendment, now: float) -> bool:
     """Tell whether the vote has advanced too far for this kind of amendment ever to take effect."""
     try:
-        _verify_in_time(folder, election, change, now)
+        _verify_in_time(folder, election, act, now)
     except StateError:
         return True
     return False
@@ -211,16 +257,28 @@ def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool
                 before = replace(election, amendments=election.amendments[:logged])
                 _verify_appliable(private, before, act)
                 if not begun:  # an interrupted amendment may be finished at any time
-                    _verify_in_time(folder, before, act.change, now)
+                    _verify_in_time(folder, before, act, now)
             with locks.exclusive_lock(private):  # a concurrent cast sees the whole amendment or none of it
                 if act is not None:
-                    data = record.write(paths.amendment_path(number), act)
-                    _journal_amendment(Journal(private), act, actor, now)
-                    publish_events(record, Journal(private), log)
-                    log.append([(Entry.of(Kind.AMEND, data), b"")])
-                install_reference_key(private, record.election())
+                    _log_amendment(ElectionFolder(directory), log, act, actor, now)
+                election = record.election()
+                install_reference_key(private, election)
+                if election.cancellation:
+                    endings.stop_box(ElectionFolder(directory))
         folder.clear(amendment_name(number))
-        return record.election().amendments[number - 1]
+    if election.cancellation:  # no publication follows that would ask them
+        cosign_published(record, election, private)
+    return election.amendments[number - 1]
+
+
+def _log_amendment(folder: ElectionFolder, log: LogWriter, act: Amendment, actor: str, now: float) -> None:
+    """Write an amendment to the record, the journal and the log. The caller holds both locks."""
+    if act.change.what == "cancel":
+        endings.settle_record(folder, folder.election(), log)
+    data = folder.record.write(paths.amendment_path(act.number), act)
+    _journal_amendment(Journal(folder.private), act, actor, now)
+    publish_events(folder.record, Journal(folder.private), log)
+    log.append([(Entry.of(Kind.AMEND, data), b"")])
 
 
 def _read_approved(folder: ActsFolder, election: PublicElection, number: int, *, signed: bool) -> Amendment:
@@ -250,7 +308,7 @@ def is_appliable(directory: Location, name: str, now: float) -> bool:
     try:
         _verify_amendable(private)
         _verify_appliable(private, election, act)
-        _verify_in_time(folder, election, act.change, now)
+        _verify_in_time(folder, election, act, now)
     except (StateError, VerificationError, EncodingError):
         return False
     return True
@@ -266,6 +324,8 @@ def _journal_amendment(journal: Journal, act: Amendment, actor: str, now: float)
 def _describe_change(change: Change) -> str:
     """Describe an amendment's change in one line, for the log of operations."""
     match change:
+        case CancelChange():
+            return "vote cancelled"
         case ReferenceKeyChange():
             return f"reference key {change.cause}"
         case HoursChange():

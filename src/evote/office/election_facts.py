@@ -94,6 +94,8 @@ class ElectionFacts:
     def phase(self) -> Phase:
         """The phase; without the log's private state, the one that the published acts show."""
         if self.lacks_log_state:
+            if self.record.is_cancelled():
+                return Phase.CANCELLED
             acts = ((paths.END, Phase.TALLIED), (paths.CLOSE, Phase.CLOSED), (paths.OPEN, Phase.OPEN))
             return next((phase for name, phase in acts if self.record.has(name)), Phase.SEALED)
         phase = phase_of(self.directory)
@@ -147,7 +149,7 @@ class ElectionFacts:
 
     @cached_property
     def is_opened(self) -> bool:
-        """Whether the vote was opened, or its opening was interrupted; key and draft are then final."""
+        """Whether the vote was opened or cancelled, or its opening was interrupted; key and draft are then final."""
         return self.phase not in (Phase.DRAFT, Phase.SEALED) or self.record.has(paths.OPEN)
 
     @cached_property
@@ -239,8 +241,17 @@ class ElectionFacts:
         return amendment_name(len(self.election.amendments) + 1)
 
     @cached_property
+    def is_cancellation_proposed(self) -> bool:
+        """Whether `next_amendment` awaits signatures, and would cancel the vote."""
+        if not self.is_sealed or not self.is_proposed(self.next_amendment):
+            return False
+        return self.acts.read(self.next_amendment, Amendment).change.what == "cancel"
+
+    @cached_property
     def pending_acts(self) -> list[str]:
         """The acts that trustees may sign now, in the order in which they would take effect."""
+        if self.phase == Phase.CANCELLED:
+            return []
         if not self.is_hosted:  # one that names another key was proposed before this one was dealt
             return [name for name in self.acts.proposed() if self.acts.election_of(name).keys == self.keys]
         if self.is_sealed:

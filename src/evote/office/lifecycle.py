@@ -25,7 +25,7 @@ _CLOCK_SKEW_SECONDS: Final = 3600  # a trustee's own clock dates their statement
 
 ExchangeStage = Literal[
     "preparation", "key", "drill", "ready", "seal", "opening", "scheduled", "voting", "closing", "decryption", "tie",
-    "minutes", "ended",
+    "minutes", "ended", "cancelled",
 ]  # fmt: skip
 NextStep = Literal[
     "import_roll", "import_lists", "deal_keys", "drill", "draw", "seal", "sign", "open_vote", "vote", "amend",
@@ -59,6 +59,7 @@ class ElectionStage(Enum):
         COUNT: The results have yet to be published.
         MINUTES: The minutes are proposed.
         ENDED: The log has ended.
+        CANCELLED: The bureau has cancelled the vote, at any stage from OPENING to DECRYPTION. There is no result.
     """
 
     PREPARATION = "preparation"
@@ -79,6 +80,7 @@ class ElectionStage(Enum):
     COUNT = "count"
     MINUTES = "minutes"
     ENDED = "ended"
+    CANCELLED = "cancelled"
 
     def has_reached(self, other: ElectionStage) -> bool:
         """Tell whether this stage is `other`, or comes after it."""
@@ -113,11 +115,13 @@ PROJECTIONS: Final = {
     ElectionStage.COUNT: Projection("decryption", "count", "witnesses"),
     ElectionStage.MINUTES: Projection("minutes", "count", "witnesses"),
     ElectionStage.ENDED: Projection("ended", "verify", "end"),
+    ElectionStage.CANCELLED: Projection("cancelled", "verify", "seal"),
 }
 _STAGE_BY_PHASE: Final = {
     Phase.OPEN: ElectionStage.VOTING,
     Phase.GRACE: ElectionStage.GRACE,
     Phase.CLOSING: ElectionStage.CLOSING,
+    Phase.CANCELLED: ElectionStage.CANCELLED,
 }
 
 
@@ -169,6 +173,8 @@ def trustee_duties(facts: ElectionFacts, trustee: str) -> Iterator[tuple[DutySte
     """Yield each step for which a trustee's share is needed now, with the name of the act if it is to `sign`."""
     if facts.is_hosted and facts.has_destroyed(trustee):
         return
+    if _has_signed_cancellation(facts, trustee):
+        return
     stage = stage_of(facts)
     if stage is ElectionStage.DRILL and _owes_drill(facts, trustee):
         yield "drill", ""
@@ -179,6 +185,11 @@ def trustee_duties(facts: ElectionFacts, trustee: str) -> Iterator[tuple[DutySte
         yield "decrypt", ""
     if _may_destroy(facts, trustee):
         yield "destroy", ""
+
+
+def _has_signed_cancellation(facts: ElectionFacts, trustee: str) -> bool:
+    """Tell whether a trustee has signed a cancellation that is not yet in force; nothing more is asked of them."""
+    return facts.is_cancellation_proposed and trustee in facts.signatures(facts.next_amendment).act.signers
 
 
 def takes_decryptions(facts: ElectionFacts) -> bool:
@@ -223,4 +234,4 @@ def _may_destroy(facts: ElectionFacts, trustee: str) -> bool:
     stage = stage_of(facts)
     if stage is ElectionStage.MINUTES and not facts.is_hosted:
         return MINUTES not in facts.pending_acts or not _owes_signature(facts, trustee, MINUTES)
-    return stage is ElectionStage.ENDED
+    return stage.has_reached(ElectionStage.ENDED)

@@ -70,7 +70,7 @@ def _check_and_log_reception(directory: Location, actor: str, clock: Clock) -> N
         verify_stores(context)
         # The format has no operation for a reception; the comparison above is an integrity check.
         context.record_operation("integrity-checked", actor=actor, reason=_RECEIVED)
-        if log_phase(context.private) == LogPhase.VOTING:
+        if log_phase(context.private) == LogPhase.VOTING and not context.election.cancellation:
             # The sender keeps the old key, which with a backup of the box would link voters to their ballots.
             state = context.ballots.store.state()
             head = Checkpoint(context.manifest.origin, state.log_size, state.log_root)

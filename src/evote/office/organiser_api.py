@@ -29,7 +29,7 @@ from evote.errors import ParameterError, verify_type
 from evote.keys.activation_codes import verify_new_code
 from evote.languages import Language
 from evote.manifest import Draft, Drawing, Profession, Question, verify_election
-from evote.office import amendments, move_between_machines
+from evote.office import amendments, endings, move_between_machines
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.ceremony.dealer_key_generation import (
     dealing_lock,
@@ -87,6 +87,7 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
+from evote.record.operations_audit_log import Event
 from evote.record.roll import RegisteredVoter, Roll
 from evote.record.sealed_election_data import PublicElection
 from evote.software import software
@@ -515,6 +516,33 @@ class Office(Generic[LocationT_co]):
         until = new + old.grace_ends - old.closes if grace_ends is None else _seconds(grace_ends)
         return self._propose(HoursChange.make(closes=new, grace_ends=until), reason)
 
+    def close_early(self, closes: datetime | int | None = None, *, reason: str) -> Amendment:
+        """Propose to bring the closing forward, if the manifest has `early_closing`; `amend` applies it (AMD-1).
+
+        The proposal lapses at the new time. By default that is in five minutes, rounded up to the minute, or in ten
+        seconds if the server holds the key. The grace period keeps its length.
+        """
+        new = None if closes is None else _seconds(closes)
+        return amendments.propose_early_closing(self.folder, new, reason=reason, now=self.clock())
+
+    def cancel_vote(self, *, reason: str) -> Amendment:
+        """Propose to cancel a sealed vote that nobody has decrypted; `amend` applies it, and that is final (CAN-1).
+
+        It needs neither the databases nor the slot key. A trustee who signs can never decrypt this vote.
+        """
+        return amendments.propose_cancellation(self.folder, reason=reason, now=self.clock())
+
+    def abandon_vote(self, *, reason: str) -> Event:
+        """Declare a vote abandoned that no quorum can count or cancel, after its closing time (CAN-5).
+
+        This is the organiser's word alone: it erases nothing, and trustees can still count.
+        """
+        return endings.abandon_vote(self.folder, reason=reason, actor=self.actor, now=self.clock())
+
+    def abandonment(self) -> Event | None:
+        """Return the declaration of `abandon_vote`, unless the trustees have since decrypted or cancelled the vote."""
+        return endings.read_abandonment(self.folder)
+
     def suspend(self, *contests: str, reason: str) -> Amendment:
         """Propose to stop accepting ballots in the named contests, or in all. `amend` applies the proposal."""
         return self._propose(SuspendChange.make(contests=self._in_order(contests)), reason)
@@ -632,7 +660,7 @@ class Office(Generic[LocationT_co]):
             return audit_record(self.record, until=until, progress=progress, means=VerifyOptions(engine))
 
     def pack_record(self, out: Path) -> None:
-        """Write the record of a closed vote as a tar file on a disk, replacing any earlier one (ARC-4)."""
+        """Write the record of a closed or cancelled vote as a tar file on a disk, replacing any earlier one (ARC-4)."""
         from evote.office.archive.writer import pack_record
 
         pack_record(self.folder, out)
@@ -698,7 +726,10 @@ class Office(Generic[LocationT_co]):
                 "Name at least two people who can open the roll: if one code is lost, the other still works.",
                 check="ARC-2",
             )
-        documents, verified = render_documents(self.folder, self.workers, progress)
+        if self.election.cancellation:
+            documents, verified = dict[str, bytes](), self.verify(progress=progress).verified
+        else:
+            documents, verified = render_documents(self.folder, self.workers, progress)
         locks = tuple(RollKeeper(name, code) for name, code in keepers.items())
         cost = TOY_COST if manifest.sizes.toy else STANDARD_COST
         settings = ArchiveSettings(self.actor, reason or "archive", self.clock(), locks, cost, documents)

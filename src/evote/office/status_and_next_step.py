@@ -19,6 +19,7 @@ from evote.board.acts_awaiting_signatures import (
     SEAL,
     ActsFolder,
     act_name,
+    amendment_name,
     amendment_number,
 )
 from evote.board.record_folder import fallback_count_folder
@@ -68,7 +69,7 @@ class Wait:
 
     Attributes:
         kind: For programs: `roll`, `candidates`, `key`, `drill`, `lots`, `sealing`, `signatures`, `act`, `remarks`,
-            `service`, `proposal` (a damaged one), `closing`, `witnesses` or `decryption-shares`.
+            `service`, `proposal` (a damaged one), `closing`, `witnesses`, `checking` or `decryption-shares`.
         text: A description for people.
         missing: Ids of the trustees who can supply it, if trustees do.
         contest: For `lots`, the id of the contest.
@@ -129,10 +130,10 @@ def read_agenda(directory: Location, *, signed: bool = False, clock: Clock = sys
     if phase in (Phase.DRAFT, Phase.SEALED):
         session = Phrase("evote ceremony {directory}", directory=directory)
     found = _next_step(facts)
-    guided = found.step not in ("verify", "write_minutes")
+    guided = found.step not in ("verify", "write_minutes", "amend")
     command = found.command if found.command.values else found.command.filled(directory=directory)
     found = replace(found, command=command, phase=phase, session=session if guided else None)
-    return _with_pending_acts(directory, found, signed=signed)
+    return found if phase == Phase.CANCELLED else _with_pending_acts(directory, found, signed=signed)
 
 
 def _reached(last: Milestone) -> frozenset[Milestone]:
@@ -143,6 +144,12 @@ def _reached(last: Milestone) -> frozenset[Milestone]:
 
 def _next_step(facts: ElectionFacts) -> Agenda:
     """Return the election's next step, ignoring any acts that await the bureau's signatures."""
+    if facts.phase == Phase.CANCELLED:
+        if facts.folder.is_office and facts.acts.has(
+            amendment_name(len(facts.election.amendments))
+        ):  # interrupted
+            return Agenda("amend", Phrase("evote amend apply {directory}"), done=_reached("seal"))
+        return _step_at(facts, ElectionStage.CANCELLED)
     if facts.lacks_log_state and not facts.has_closing_checkpoint:
         return _step_on_copy(facts)
     if facts.phase == Phase.SEALED and (wait := _new_sealing_wait(facts)):
@@ -198,10 +205,18 @@ def _command_and_waits(facts: ElectionFacts, stage: ElectionStage) -> tuple[Phra
             decrypt = _COMMANDS["decrypt"].filled(directory=facts.directory)
             wait, command = _with_credential_check(facts.election, wait, decrypt)
             waits = [wait]
+            if facts.election.manifest.checking_minutes:
+                text = Phrase(
+                    "the checking period, which starts when a trustee sends electors the list: evote tally list "
+                    "{directory}",
+                    directory=facts.directory,
+                )
+                waits.insert(0, Wait("checking", text))
+                command = Phrase("{command} --list FILE", command=command)
         case ElectionStage.TIE:
             command = next_step(facts.directory, facts.open_ties[0])
             waits = [_tie_wait(tie.subject) for tie in facts.open_ties]
-        case ElectionStage.ENDED:
+        case ElectionStage.ENDED | ElectionStage.CANCELLED:
             command = Phrase("evote verify {record}", record=facts.record.path)
     return command, waits
 

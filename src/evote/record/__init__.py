@@ -12,6 +12,7 @@ if TYPE_CHECKING:
     from evote.record import paths
     from evote.record.amendments import (
         Amendment,
+        CancelChange,
         Cause,
         EffectiveTerms,
         HoursChange,
@@ -49,6 +50,7 @@ if TYPE_CHECKING:
         QuestionMinutes,
         Ratio,
     )
+    from evote.record.operations_audit_log import Event
     from evote.record.signatures import ActSignature, SignedAct, TrusteeSignature
     from evote.record.signed_acts import (
         BallotsHead,
@@ -80,11 +82,12 @@ if TYPE_CHECKING:
 __all__ = [
     "ATTENDANCE_NOTE_HEADER", "MAX_VOTER_ID_LENGTH", "Absence", "ActSignature", "Amendment", "AnyMinutes",
     "AnyOutcome", "Archive", "ArchivedFile", "AttendanceLine", "AttendanceNote", "AttendanceProof", "BallotsHead",
-    "Cause", "CircleRecord", "Claim", "Closing", "ContestMinutes", "ContestTurnout", "DecryptionShare", "Drill",
-    "DrillContribution", "DrillShares", "EffectiveTerms", "HoursChange", "IncidentEntry", "KeyGroup", "KeyHolder",
-    "KeyShareFile", "KeyShareHeader", "ListOutcome", "ListShare", "Machine", "Minutes", "MinutesAct", "Opening",
-    "QuestionMinutes", "QuestionOutcome", "QuestionsRecord", "Ratio", "ReferenceKey", "ReferenceKeyChange", "Result",
-    "ResumeChange", "Seal", "SeatStep", "SeatsRecord", "SignedAct", "SoftwareChange", "Sum", "SuspendChange",
-    "TrusteeRecord", "TrusteeSignature", "TurnoutCell", "UnionVotes", "UnitMarks", "Voucher", "paths",
+    "CancelChange", "Cause", "CircleRecord", "Claim", "Closing", "ContestMinutes", "ContestTurnout",
+    "DecryptionShare", "Drill", "DrillContribution", "DrillShares", "EffectiveTerms", "Event", "HoursChange",
+    "IncidentEntry", "KeyGroup", "KeyHolder", "KeyShareFile", "KeyShareHeader", "ListOutcome", "ListShare", "Machine",
+    "Minutes", "MinutesAct", "Opening", "QuestionMinutes", "QuestionOutcome", "QuestionsRecord", "Ratio",
+    "ReferenceKey", "ReferenceKeyChange", "Result", "ResumeChange", "Seal", "SeatStep", "SeatsRecord", "SignedAct",
+    "SoftwareChange", "Sum", "SuspendChange", "TrusteeRecord", "TrusteeSignature", "TurnoutCell", "UnionVotes",
+    "UnitMarks", "Voucher", "paths",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Amendments to a sealed election, and the effective terms that result from them.
 
-Only the reference key, the closing times, the software and suspensions can be amended; ballots are never affected.
+An amendment changes the reference key, the closing times, the software or suspensions, or cancels the vote.
 Each amendment is checked against the result of the earlier ones, so none can be read in isolation.
 
-Spec: ACT-7, AMD
+Spec: ACT-7, AMD, CAN-1
 """
 
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Annotated, Literal, Self
+from typing import Annotated, Final, Literal, Self
 
 from evote.crypto.signed_notes import NoteKey
 from evote.encoding import Count, Digest, Field, Identifier, Part, Text, Time
@@ -26,6 +26,7 @@ Cause = Literal["lost", "stolen"]
 """Why a reference key is withdrawn; with a stolen one, somebody else may have signed."""
 
 What = Literal["reference-key", "hours", "software", "suspend", "resume"]
+CANCELLED: Final = Phrase("Cancelled by the bureau: no result.")
 
 
 class ReferenceKeyChange(Part):
@@ -37,7 +38,7 @@ class ReferenceKeyChange(Part):
 
 
 class HoursChange(Part):
-    """An amendment that postpones the closing time and the end of the grace period.
+    """An amendment that moves the closing time and the end of the grace period.
 
     Spec: AMD-1
     """
@@ -80,8 +81,17 @@ class ResumeChange(Part):
     contests: Contests
 
 
+class CancelChange(Part):
+    """An amendment that cancels the vote for good, without a result.
+
+    Spec: CAN-1
+    """
+
+    what: Literal["cancel"] = "cancel"
+
+
 Change = Annotated[
-    ReferenceKeyChange | HoursChange | SoftwareChange | SuspendChange | ResumeChange,
+    ReferenceKeyChange | HoursChange | SoftwareChange | SuspendChange | ResumeChange | CancelChange,
     Field(discriminator="what"),
 ]
 BEFORE_CLOSING: tuple[What, ...] = ("hours", "suspend", "resume")
@@ -91,16 +101,27 @@ BEFORE_CLOSING: tuple[What, ...] = ("hours", "suspend", "resume")
 class Amendment(SignedAct):
     """`amendments/<n>.json`: a change of a sealed election, signed by the bureau.
 
+    Version 4 is for closing early and for cancelling.
+
     Spec: ACT-7, ACT-8
     """
 
     type: Literal["evote/amend"] = "evote/amend"
-    version: Literal[1] = 1
+    version: Literal[1, 4] = 1
     election: Digest
     number: Annotated[Count, Field(ge=1, le=MAX_AMENDMENTS)]
     time: Time
     reason: Text
     change: Change
+
+    def fits_version(self) -> bool:
+        """Tell whether the format version has this kind of change; for hours, AMD-1 decides."""
+        return self.change.what == "hours" or (self.version == 4) == (self.change.what == "cancel")
+
+
+def amendment_deadline(hours: Timetable, change: HoursChange) -> int:
+    """Return when a change of these hours lapses: at the earlier of the two closing times (AMD-1)."""
+    return min(hours.closes, change.closes)
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,9 +138,10 @@ class EffectiveTerms:
 
     Attributes:
         reference_keys: The keys of ballot references, the one in use last.
-        publication_times: When ballots are published: the sealed times, every earlier end of grace, and the end
-            of grace in force; ascending.
+        publication_times: When ballots are published: the sealed times, and every end of grace that was later than
+            all before it; ascending.
         suspended: Ids of the suspended contests.
+        cancelled: Whether the bureau has cancelled the vote.
 
     Spec: AMD-4
     """
@@ -129,6 +151,7 @@ class EffectiveTerms:
     publication_times: tuple[int, ...]
     software: Software
     suspended: frozenset[str] = frozenset()
+    cancelled: bool = False
 
     @classmethod
     def sealed(cls, seal: Seal, manifest: Manifest) -> Self:
@@ -155,9 +178,15 @@ class EffectiveTerms:
 
         Spec: ACT-7, AMD-1 to AMD-3
         """
+        if self.cancelled:
+            raise VerificationError("Nothing can be amended once the vote is cancelled.", check="CAN-1")
         match act.change:
+            case CancelChange():
+                return replace(self, cancelled=True)
             case ReferenceKeyChange():
                 return self._with_reference_key(act.change, seal, manifest)
+            case HoursChange() if act.version == 4:
+                return self._with_earlier_closing(act.change, act.time, manifest)
             case HoursChange():
                 return self._with_hours(act.change, act.time)
             case SoftwareChange():
@@ -212,8 +241,26 @@ class EffectiveTerms:
                 "The grace period starts at closing and lasts 30 minutes at most.", check="AMD-1"
             )
         hours = current.replace(closes=change.closes, grace_ends=change.grace_ends)
-        times = tuple(dict.fromkeys((*self.publication_times, hours.grace_ends)))
-        return replace(self, timetable=hours, publication_times=times)
+        added = (hours.grace_ends,) if hours.grace_ends > self.publication_times[-1] else ()
+        return replace(self, timetable=hours, publication_times=(*self.publication_times, *added))
+
+    def _with_earlier_closing(self, change: HoursChange, time: int, manifest: Manifest) -> EffectiveTerms:
+        """Return the election's terms with an earlier closing time.
+
+        The publication times stay: a new one would set apart the few ballots that are cast after the change.
+        """
+        current = self.timetable
+        if not manifest.early_closing:
+            raise VerificationError("The sealed rules do not allow closing early.", check="AMD-1")
+        if not current.opens < change.closes < current.closes:
+            raise VerificationError(
+                "An early closing must fall between the opening and the present closing time.", check="AMD-1"
+            )
+        if time >= change.closes:
+            raise VerificationError("The times were changed after the vote had closed.", check="AMD-1")
+        if change.grace_ends - change.closes != current.grace_ends - current.closes:
+            raise VerificationError("An early closing keeps the length of the grace period.", check="AMD-1")
+        return replace(self, timetable=current.replace(closes=change.closes, grace_ends=change.grace_ends))
 
     def _with_suspension(self, change: SuspendChange, manifest: Manifest) -> EffectiveTerms:
         """Return the election's terms with voting suspended in more contests; refuse any that is already suspended."""

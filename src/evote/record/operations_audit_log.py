@@ -40,6 +40,7 @@ Operation = Literal[
     "attendance-exported",
     "integrity-checked",
     "alert",
+    "abandoned",
 ]
 
 
@@ -54,7 +55,7 @@ class Event(Document):
     max_bytes: ClassVar[int] = 16 << 10
 
     type: Literal["evote/event"] = "evote/event"
-    version: Literal[1] = 1
+    version: Literal[1, 4] = 1
     number: Annotated[Count, Field(ge=1, le=paths.MAX_EVENTS)]
     previous: Digest
     time: Annotated[Time, Field(multiple_of=MINUTE)]
@@ -62,6 +63,10 @@ class Event(Document):
     operation: Operation
     reason: Remark
     detail: Remark
+
+    def fits_version(self) -> bool:
+        """Tell whether the event has version 4 if, and only if, it declares the vote abandoned."""
+        return (self.version == 4) == (self.operation == "abandoned")
 
 
 def withdrawal(name: str, act: SignedAct) -> str:
@@ -150,6 +155,7 @@ _TRANSLATIONS: Final[dict[str, _Translator]] = {
     ),
     "suspend (.+)": lambda found, _: Phrase("suspended: {contests}", contests=found[1]),
     "resume (.+)": lambda found, _: Phrase("resumed: {contests}", contests=found[1]),
+    "vote cancelled": lambda *_: Phrase("the vote is cancelled"),
     "ballots-and-marks-differ": lambda *_: Phrase("there are not as many ballots as attendance marks"),
     "ballot-lost": lambda *_: Phrase("a ballot is missing"),
     "ballot-altered": lambda *_: Phrase("a ballot was altered"),

@@ -11,6 +11,7 @@ from typing import Literal
 
 from evote.manifest import Timetable
 from evote.record.amendments import (
+    CancelChange,
     HoursChange,
     ReferenceKeyChange,
     ResumeChange,
@@ -38,7 +39,7 @@ class Incident:
         hours_after: The new timetable.
     """
 
-    what: What | Literal["resealed"]
+    what: What | Literal["resealed", "cancel"]
     number: int
     time: int
     reason: str
@@ -93,6 +94,8 @@ def incidents(election: PublicElection) -> tuple[Incident, ...]:
             case SuspendChange() | ResumeChange():
                 changed = state.suspended ^ after.suspended
                 found.append(Incident(change.what, *common, tuple(filter(changed.__contains__, every))))
+            case CancelChange():
+                found.append(Incident(change.what, *common, every))
         state = after
     return tuple(found)
 

@@ -14,11 +14,11 @@ from typing import Self
 
 from evote.crypto.big_integer_arithmetic import mpz
 from evote.crypto.paillier_public_key import PublicKey
-from evote.errors import ParameterError, VerificationError, verify_type
+from evote.errors import NotOpen, ParameterError, VerificationError, verify_type
 from evote.manifest import Manifest, Software, Timetable
 from evote.manifest.ballot_encoding_plan import BallotPlan
 from evote.proofs.ballot_validity import SelectionItem, SelectionStatement
-from evote.record.amendments import Amendment, EffectiveTerms, ReferenceKey
+from evote.record.amendments import CANCELLED, Amendment, EffectiveTerms, ReferenceKey
 from evote.record.ballot import Ballot
 from evote.record.keys import KeyRecord
 from evote.record.setup_verification import verify_setup
@@ -169,7 +169,7 @@ class PublicElection:
 
     @property
     def publication_times(self) -> tuple[int, ...]:
-        """The times at which ballots are published in the log; the last is the current end of the grace period.
+        """The times at which ballots are published in the log, unless the closing has published them before.
 
         An invalid amendment raises an error, as in `in_force`.
         """
@@ -182,6 +182,14 @@ class PublicElection:
         An invalid amendment raises an error, as in `in_force`.
         """
         return self.in_force.software
+
+    @property
+    def cancellation(self) -> Amendment | None:
+        """The amendment by which the bureau cancelled the vote, if it did (CAN-1).
+
+        An invalid amendment raises an error, as in `in_force`.
+        """
+        return self.amendments[-1] if self.in_force.cancelled else None
 
     def is_suspended(self, contest: str) -> bool:
         """Tell whether voting in a contest is currently suspended by an amendment.
@@ -269,6 +277,12 @@ def verify_usable(election: PublicElection) -> None:
     """Check a public function's argument `election`: its type, and then as `verify_setup` does."""
     verify_type("election", election, PublicElection)
     verify_setup(election)
+
+
+def verify_not_cancelled(election: PublicElection) -> None:
+    """Raise `NotOpen` if the bureau has cancelled the vote (CAN-4)."""
+    if election.cancellation:
+        raise NotOpen(CANCELLED, check="CAN-4")
 
 
 def election_id(given: bytes | str) -> bytes:

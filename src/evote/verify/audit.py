@@ -22,6 +22,7 @@ from evote.protocol.encrypted_unit_totals import empty_tallies, verify_ballots_f
 from evote.protocol.minutes_derivation import MinutesContext
 from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, expected_sums, mark_verified
 from evote.record import Closing, Drill, MinutesAct, Opening, Sum, paths
+from evote.record.amendments import CANCELLED
 from evote.record.checkpoint import Checkpoint
 from evote.record.key_verification import verify_key_record
 from evote.record.log_entry import Kind
@@ -29,6 +30,7 @@ from evote.record.sealed_election_data import PublicElection, election_id
 from evote.record.setup_verification import verify_seal
 from evote.storage.file_location_type import RecordSource, StoragePath
 from evote.verify.dkg_statement_check import audit_circle
+from evote.verify.endings import audit_cancellation
 from evote.verify.event_chain_check import audit_events, verify_not_withdrawn
 from evote.verify.file_inventory import (
     report_empty_files,
@@ -202,7 +204,9 @@ def _run_steps(
     if log_is_intact:
         _audit_files(report, state)
         audit_events(report, state)
-    if report.until == "end" and state.ballots is not None and Kind.END in state.kinds():
+    if log_is_intact and (cancellation := state.election.cancellation):
+        audit_cancellation(report, state, cancellation)
+    elif report.until == "end" and state.ballots is not None and Kind.END in state.kinds():
         audit_count(report, state)
         _audit_end(report, state)
     _audit_stage(report)
@@ -327,7 +331,7 @@ def _audit_files(report: Report, state: AuditState) -> None:
     with report.step("Every file is known and committed", "REC") as step:
         with step.finding("record", "REC-1"):
             verify_known_files(state.folder, state.election, step)
-        whole = report.until == "end" and Kind.END in state.kinds()
+        whole = report.until == "end" and (Kind.END in state.kinds() or bool(state.election.cancellation))
         verify_entries(state.folder, state.entries, step, whole=whole)
         with step.finding(paths.AMENDMENTS):
             verify_amendment_order(state.amended, state.digests(Kind.AMEND))
@@ -380,6 +384,12 @@ def _audit_stage(report: Report) -> None:
             report.step("The record has reached the requested stage", "END-1") as step,
             step.finding("record"),
         ):
+            if report.cancelled:
+                raise VerificationError(CANCELLED, check="END-1")
+            if report.abandoned:
+                raise VerificationError(
+                    "Unfinished: the organiser has declared this vote abandoned.", check="END-1"
+                )
             raise VerificationError(
                 "The record is under way and has reached '{stage}'; to verify it so far, use --until {stage}.",
                 stage=report.stage,

@@ -10,11 +10,13 @@ import hashlib
 from collections.abc import Container, Iterator
 
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN, amendment_name
-from evote.board.operations_journal import read_chain
+from evote.board.operations_journal import election_detail, read_chain
 from evote.errors import BoardInconsistency, VerificationError
+from evote.phrases import printable
 from evote.record import Amendment, SignedAct, paths
 from evote.record.log_entry import Kind
 from evote.record.operations_audit_log import withdrawal
+from evote.verify.endings import COUNTED, verify_abandonment
 from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report
 
@@ -26,12 +28,14 @@ def audit_events(report: Report, state: AuditState) -> None:
 
     Spec: EVT-1, ACT-11
     """
-    alerts, found, withdrawn = 0, [], []
+    alerts, found, withdrawn, abandonments = 0, [], [], []
     with report.step("The operations are chained, in the order of the log", "EVT") as step:
         with step.finding(paths.EVENTS, "EVT-1"):
             for event, data in read_chain(state.folder.path / paths.EVENTS):
                 alerts += event.operation == "alert"
                 withdrawn.append(event.detail if event.operation == "act-withdrawn" else "")
+                if (event.operation, event.detail) == ("abandoned", election_detail(state.election.id)):
+                    abandonments.append(event)
                 found.append(hashlib.sha256(data).digest())
             if found != state.digests(Kind.EVENT):
                 raise BoardInconsistency("The events, or their order, do not match the log.", check="EVT-1")
@@ -41,6 +45,16 @@ def audit_events(report: Report, state: AuditState) -> None:
             file = paths.amendment_path(act.number) if isinstance(act, Amendment) else f"{name}.json"
             with step.finding(file):
                 verify_not_withdrawn(name, act, state.withdrawn[:events])
+        for event in abandonments[:1]:
+            with step.finding(paths.event_path(event.number)):
+                verify_abandonment(state, event)
+                report.note(
+                    "The organiser declared the vote abandoned. That is their word alone, and binds no trustee. "
+                    "Reason: {reason}",
+                    reason=printable(event.reason),
+                )
+                if not state.election.cancellation and not COUNTED & state.kinds():
+                    report.abandoned = event.reason
         step.count = len(found)
     if alerts:
         report.note("Alerts in the log of operations: {alerts}. Read them with: evote events", alerts=alerts)

@@ -15,6 +15,7 @@ from typing import Final, Literal, LiteralString
 
 from evote.errors import REFUSALS, EvoteError, TooEarly, VerificationError
 from evote.phrases import Phrase, printable
+from evote.record.amendments import CANCELLED
 
 Stage = Literal["nothing", "sealed", "open", "closed", "end"]
 _MAX_FINDINGS_SHOWN: Final = 10
@@ -120,6 +121,9 @@ class Report:
         steps: The steps performed, in the order of the specification.
         remarks: Things the reader should know that are not failures.
         left_alone: Leftovers in the folder, which the verdict does not cover (ANS-3).
+        cancelled: The bureau's reason if it has cancelled the vote, else "". Such a record is verified up to "end",
+            but has no result.
+        abandoned: The organiser's reason if they have declared the vote abandoned and it is still unfinished, else "".
     """
 
     until: Stage
@@ -128,6 +132,8 @@ class Report:
     steps: list[Step] = field(default_factory=list)
     remarks: list[Phrase] = field(default_factory=list)
     left_alone: list[str] = field(default_factory=list)
+    cancelled: str = ""
+    abandoned: str = ""
 
     def __bool__(self) -> bool:
         return self.verified
@@ -135,6 +141,8 @@ class Report:
     def __str__(self) -> str:
         verified = "VERIFIED" if self.until == "end" else f"VERIFIED up to the stage '{self.until}'"
         lines = [verified if self.verified else "NOT VERIFIED"]
+        if self.cancelled:
+            lines.append(str(CANCELLED))
         for shown in (finding for step in self.steps for finding in step.shortened):
             where = "" if shown.subject in shown.detail else f"{shown.subject}: "
             lines.append(f"FAILED {shown.check}  {where}{shown.detail}")
@@ -194,4 +202,4 @@ def raise_first_finding(report: Report) -> None:
             subject=first.subject,
         )
     if not report.verified:
-        raise TooEarly(_NOT_YET[report.until], check="END-1")
+        raise TooEarly(CANCELLED if report.cancelled else _NOT_YET[report.until], check="END-1")

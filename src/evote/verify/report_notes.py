@@ -28,6 +28,7 @@ _INCIDENTS: Final = {
     "hours": Phrase(
         "Amendment {amendment}: the vote closes at {after} instead of {before}. Reason: {reason}"
     ),
+    "cancel": Phrase("Amendment {amendment}: the vote is cancelled. Reason: {reason}"),
     "software": Phrase("Amendment {amendment}: other software. Reason: {reason}"),
     "suspend": Phrase("Amendment {amendment}: suspended {contests}. Reason: {reason}"),
     "resume": Phrase("Amendment {amendment}: resumed {contests}. Reason: {reason}"),
@@ -51,7 +52,7 @@ def add_notes(report: Report, state: AuditState) -> None:
         report.note("{parameters} protects nothing: for tests only.", parameters=manifest.parameters)
     if any(act is not None and act.early for act in (opening, closing)):
         report.note("The vote was opened or closed before the sealed time (mode TEST).")
-    acts = (election.seal, opening, closing, state.minutes)
+    acts = (election.seal, opening, closing, state.minutes, election.cancellation)
     if any(act is not None and not act.signatures for act in acts):
         report.note("Acts of this test election are not signed by the bureau (mode TEST).")
     if closing is not None and closing.time > election.timetable.grace_ends:
@@ -61,11 +62,15 @@ def add_notes(report: Report, state: AuditState) -> None:
             "Voters sign their attendance with a voting code. These signatures are not in the record: only the "
             "bureau can check them, with the attendance list and the issuer's files."
         )
+    if manifest.checking_minutes:
+        report.note(
+            "This vote has a checking period. The record cannot prove that the trustees waited for its end."
+        )
     if state.destroyed:
         report.note("Declared destroyed: the key shares of {names}.", names=", ".join(state.destroyed))
     report.remarks += map(_describe_incident, incidents(election))
     _note_time_inversions(report, state)
-    if state.point is not None:
+    if state.point is not None and not election.cancellation:
         _note_small_contests(report, state)
     if report.stage == "end" and not report.failures:
         _note_stray_strike_outs(report, state)

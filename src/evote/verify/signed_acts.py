@@ -166,6 +166,10 @@ def verify_amendment_in_time(act: Amendment, logged: Container[Kind]) -> None:
         raise VerificationError(
             "Times and suspensions cannot be changed once the vote is closed.", check="AMD-4"
         )
+    if act.change.what == "cancel" and Kind.SHARE in logged:
+        raise VerificationError(
+            "Decryption has begun, so the vote can no longer be cancelled.", check="CAN-2"
+        )
     if Kind.RESULT in logged or Kind.END in logged:
         raise VerificationError("Nothing can be amended once the result is published.", check="AMD-4")
 
@@ -275,7 +279,7 @@ def audit_closing_checkpoint(
 ) -> None:
     """Check the log checkpoint saved when the vote closed, and the witnesses' cosignatures on it.
 
-    Their quorum is required from the stage "closed" on.
+    Their quorum is required from the stage "closed" on, except to end a cancelled vote.
 
     Spec: ACT-5, ACT-6, WIT-3
     """
@@ -286,7 +290,7 @@ def audit_closing_checkpoint(
     with step.finding(paths.CLOSING_CHECKPOINT, "ACT-6"):
         # An invalid cosignature is refused at any stage.
         found = count_cosignatures(folder, election.manifest, paths.CLOSING_CHECKPOINT)
-        if report.until in ("closed", "end"):
+        if report.until == "closed" or (report.until == "end" and not election.cancellation):
             verify_cosigned(folder, election.manifest)
             if election.manifest.witnesses and not step.failures:
                 report.note("Witnesses: {found}.", found=found.phrase)

@@ -116,7 +116,7 @@ class Service:
         """
         if record and (await self.election()).manifest.publication.audience == "public":
             return True
-        return await self.phase() in (Phase.CLOSED, Phase.TALLIED)
+        return await self.phase() in (Phase.CLOSED, Phase.TALLIED, Phase.CANCELLED)
 
     async def verify_bureau(self, request: Request) -> None:
         """Raise `BureauOnly` unless the application's `bureau` hook identifies the caller as a bureau member (WEB-5).

@@ -175,6 +175,7 @@ class ReferenceAnswer(Part):
         closing_signer="trustees",
         closing_unread=False,
         waiting="unknown",
+        cancelled=False,
     )
 
     signature: bool
@@ -194,6 +195,7 @@ class ReferenceAnswer(Part):
     closing_signer: ClosingSigner
     closing_unread: bool
     waiting: Waiting
+    cancelled: bool
 
 
 class FoundAnswer(Part):

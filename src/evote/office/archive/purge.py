@@ -18,9 +18,10 @@ from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import ElectionFolder
 from evote.errors import ParameterError, StateError
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
+from evote.office.endings import end_of_voting, read_abandonment
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.phrases import Phrase, printable
-from evote.record import Closing, Seal, paths
+from evote.record import Seal, paths
 from evote.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
 from evote.storage.file_location_type import Location, name_below
 from evote.storage.files import (
@@ -141,7 +142,7 @@ def two_years_after(moment: int) -> int:
 def read_purge(folder: Location) -> Purge:
     """Read when an election's data must be destroyed, and what has been destroyed so far.
 
-    Raises `StateError` unless `folder` is an archive or a closed election.
+    Raises `StateError` unless `folder` is an archive or a closed, cancelled or abandoned election.
 
     Spec: ARC-5
     """
@@ -154,13 +155,13 @@ def read_purge(folder: Location) -> Purge:
         election, closed = archive.election, archive.closed
     else:
         record = ElectionFolder(folder).record
-        if not record.has(paths.CLOSE):
+        if not (record.has(paths.CLOSE) or record.is_cancelled() or read_abandonment(folder)):
             raise StateError(
                 "{folder} is neither an archive bundle nor an election whose vote is closed.",
                 folder=printable(folder),
                 check="ARC-5",
             )
-        election, closed = (record.read(paths.SEAL, Seal).digest(), record.read(paths.CLOSE, Closing).time)
+        election, closed = (record.read(paths.SEAL, Seal).digest(), end_of_voting(folder))
     return Purge.make(election=election, closed=closed, due=two_years_after(closed), hold="", done=())
 
 

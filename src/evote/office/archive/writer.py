@@ -28,9 +28,10 @@ from evote.box.shared_box_resources import BoxContext
 from evote.crypto.password_encryption import PasswordCost, encrypt_with_key, encrypt_with_password
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, ParameterError, StateError, WrongFile, storage_error
+from evote.office.endings import end_of_voting
 from evote.office.trustee_file_checks import InboxValidator
 from evote.phrases import printable
-from evote.record import Closing, paths
+from evote.record import paths
 from evote.record.archive import (
     ARCHIVE_README,
     CONTENTS,
@@ -125,10 +126,10 @@ def make_archive(directory: Location, out: Location, settings: ArchiveSettings) 
     with _writing():
         make_folder(out.parent)
     with BoxContext.open(directory, clock=lambda: settings.now) as context:
-        if not context.record.has(paths.SEAL) or context.phase != Phase.TALLIED:
+        if not context.record.has(paths.SEAL) or context.phase not in (Phase.TALLIED, Phase.CANCELLED):
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
         sealed = _encrypt_roll(context, settings)
-        closed = context.record.read(paths.CLOSE, Closing).time
+        closed = end_of_voting(directory)
         sink = (
             _TarSink(local_path(out), out.name.removesuffix(".tar"), closed)
             if suffix_of(out) == ".tar"
@@ -145,7 +146,7 @@ def pack_record(directory: Location, out: Location) -> None:
     Spec: ARC-4
     """
     record = ElectionFolder(directory).record
-    closed = record.read(paths.CLOSE, Closing).time
+    closed = end_of_voting(directory)
     sink = _TarSink(local_path(out), "record", closed)
     with _writing(sink.abort):
         for name, path in sorted(_regular_files(record.path)):
@@ -274,7 +275,7 @@ def _write_archive(
         name, signer = _contents_signer(context)
         archive = Archive.make(
             election=context.election.id,
-            closed=context.record.read(paths.CLOSE, Closing).time,
+            closed=end_of_voting(context.directory),
             made=int(settings.now),
             files=tuple(listed),
             signer=name,

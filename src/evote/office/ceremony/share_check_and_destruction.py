@@ -54,8 +54,8 @@ def verify_share_not_needed(
 ) -> None:
     """Raise `StateError` if a key share to be destroyed may still be needed, or belongs to another election (KEY-8).
 
-    It is needed until its trustee or a lawful quorum has signed the minutes, or the record has ended and verifies.
-    `directory` is the trustee's untrusted copy.
+    It is needed until its trustee or a lawful quorum has signed the minutes, or the record has ended, or is
+    cancelled, and verifies. `directory` is the trustee's untrusted copy.
 
     Spec: KEY-12
     """
@@ -63,7 +63,8 @@ def verify_share_not_needed(
     record = ElectionFolder(directory).record
     if _has_adopted_minutes(ActsFolder(directory), election, share):
         return
-    if record.has(paths.END) and audit_record(record.path, progress=progress, means=means).verified:
+    is_final = record.has(paths.END) or election.cancellation
+    if is_final and audit_record(record.path, progress=progress, means=means).verified:
         return
     raise StateError(
         "This share is still needed: the count is not finished, or the record here is not verified. Destroy "

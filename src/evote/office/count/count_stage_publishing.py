@@ -24,6 +24,7 @@ from evote.errors import REFUSALS, EvoteError, StateError
 from evote.record import paths
 from evote.record.log_entry import Entry, Kind
 from evote.record.operations_audit_log import Operation
+from evote.record.sealed_election_data import verify_not_cancelled
 from evote.storage.files import remove_tree
 
 
@@ -51,6 +52,8 @@ def recovered_log(folder: ElectionFolder) -> Iterator[LogWriter]:
                 held.enter_context(locks.sequencer_lock(folder.private))
             writer = held.enter_context(open_log(folder.path))
             publish_events(folder.record, Journal(folder.private), writer)
+            if folder.record.is_cancelled():
+                verify_not_cancelled(folder.election())
         except REFUSALS as error:
             if error.check == "BRD-17":
                 raise

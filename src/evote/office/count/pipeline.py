@@ -38,6 +38,7 @@ from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, ke
 from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import paths
 from evote.record.log_entry import Kind
+from evote.record.sealed_election_data import verify_not_cancelled
 from evote.record.signed_acts import End, MinutesAct
 from evote.record.tally import AnyOutcome, DecryptionShare, Result, outcome_kind
 from evote.storage.file_location_type import Location, LocationT_co
@@ -96,6 +97,7 @@ def start_tally(
     """
     folder = ElectionFolder(directory)
     closing = _verify_closing(folder, progress, means)
+    verify_not_cancelled(closing.election)
     try:
         with recovered_log(folder) as writer:
             _publish_sums(CountLog(folder, writer, closing.point.size, actor, clock), closing)
@@ -325,6 +327,8 @@ def _count_outside_record(
     if any(entry.kind == Kind.END for _, entry in record.log(closing.election).entries()):
         return _read_outcome(record, closing)
     shares, refused = posted or read_posted_shares(directory, closing)
+    if not shares:  # only trustees who dispute a cancellation count after it
+        verify_not_cancelled(closing.election)
     verify_quorum(closing, shares, refused)
     outcome = Outcome(directory / paths.OPENED, ended=False, refused=refused, unlogged=unlogged)
     derived = _derive(directory, closing, shares, outcome)

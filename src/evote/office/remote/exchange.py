@@ -7,7 +7,8 @@ Spec: RMT-15 to RMT-19, RMT-21, RMT-22
 from __future__ import annotations
 
 import secrets
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from datetime import datetime
 from hashlib import sha256
 from hmac import compare_digest
 from pathlib import Path
@@ -34,6 +35,8 @@ from evote.office.remote.stored_state import (
     update_state,
 )
 from evote.office.remote.used_keys import UsedKeys
+from evote.phrases import Phrase
+from evote.record import Amendment, Event
 from evote.record.roll import Roll
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.storage.files import lock_file, write_durably
@@ -238,6 +241,32 @@ class Exchange:
         with advance_lock(self._office.folder):
             if (labelled := changed_organiser_remarks(self._snapshot(), text)) is not None:
                 write_durably(organiser_remarks_path(self._office.folder), labelled.encode(), mode=0o600)
+
+    def close_early(self, closes: datetime | int | None = None, *, reason: str) -> Amendment:
+        """Do `Office.close_early`, and advance: a server that holds the key signs and applies the act at once."""
+        return self._amend(lambda: self._office.close_early(closes, reason=reason))
+
+    def cancel_vote(self, *, reason: str) -> Amendment:
+        """Do `Office.cancel_vote`, and advance: a server that holds the key signs and applies the act at once."""
+        return self._amend(lambda: self._office.cancel_vote(reason=reason))
+
+    def _amend(self, propose: Callable[[], Amendment]) -> Amendment:
+        """Propose and advance under one lock, so that no slow step makes the act lapse, or decrypts in between."""
+        with advance_lock(self._office.folder):
+            if not self._snapshot().is_sealed:
+                raise StateError(
+                    "The election is {state}; there is nothing to amend.",
+                    state=Phrase("not sealed yet"),
+                    check="ACT-7",
+                )
+            act = propose()
+            Advance(self._office, self._used_keys).run()
+        return act
+
+    def abandon_vote(self, *, reason: str) -> Event:
+        """Do `Office.abandon_vote`, between two steps of `advance`."""
+        with advance_lock(self._office.folder):
+            return self._office.abandon_vote(reason=reason)
 
     def end_log(self) -> None:
         """Close the remarks in the chair's place, so that `advance` ends the log.

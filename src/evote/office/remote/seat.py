@@ -36,6 +36,7 @@ from evote.office.remote.stored_state import lock_path, read_state, set_state, s
 from evote.office.remote.used_keys import UsedKeys
 from evote.office.trustee_file_checks import InboxValidator
 from evote.record import DecryptionShare, paths
+from evote.record.amendments import CANCELLED
 from evote.record.key_share import KeyShareFile, ShareCheck
 from evote.storage.file_location_type import Location
 from evote.storage.files import hold_lock, holds, is_file, read_bounded, storing
@@ -57,8 +58,14 @@ def close_remarks(read_snapshot: Callable[[], Snapshot]) -> None:
                 set_state(snapshot.directory, remarks_closed=True)
 
 
+def _verify_not_cancelled(snapshot: Snapshot) -> None:
+    if snapshot.stage is ElectionStage.CANCELLED:
+        raise ExchangeRefusal(CANCELLED, kind="conflict", check="CAN-4")
+
+
 def _may_close_remarks(snapshot: Snapshot) -> bool:
     """Return False if the remarks are closed already; refuse if it is too early."""
+    _verify_not_cancelled(snapshot)
     if not snapshot.stage.has_reached(ElectionStage.MINUTES):
         raise ExchangeRefusal("The minutes are not proposed yet.", kind="conflict", check="RMT-18")
     if snapshot.stage is ElectionStage.ENDED or snapshot.state.remarks_closed:
@@ -127,6 +134,7 @@ class Seat:
             "share_stored": you.role == "trustee" and self._stored_share(snapshot, "") is not None,
             "remarks": [{"trustee": author, "text": text} for author, text in shown_remarks.items() if text],
             "remarks_closed": status.remarks_closed,
+            "abandoned": status.abandoned,
             "vote": _vote_state(snapshot) if status.stage in ("scheduled", "voting") else None,
         }
         revision = sha256(json.dumps([state, stamp]).encode()).hexdigest()[:32]
@@ -177,6 +185,8 @@ class Seat:
             return  # the others' signatures were enough
         if holds(inbox_folder(self._directory, trustee) / name, data):
             return
+        if kind is DecryptionShare:
+            _verify_not_cancelled(snapshot)
         if kind is DecryptionShare and not (snapshot.state.sums_published or snapshot.record.has(paths.END)):
             # Without the sums its proof could not be verified, and a bad share would be counted towards the quorum.
             raise ExchangeRefusal("The count has not started yet.", kind="conflict", check="SUM-3")
@@ -269,6 +279,7 @@ class Seat:
         A trustee's are published under their name; the station's are the bureau's.
         """
         self._require_role("trustee", "station")
+        _verify_not_cancelled(self._snapshot())
         # Judged before the lock too, so that a stream of refused requests cannot keep `advance` from running.
         if not remarks.changed_remarks(self._snapshot(), self.participant.id, text):
             return

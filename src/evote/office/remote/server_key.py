@@ -31,7 +31,7 @@ from evote.record.keys import KeyRecord
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, is_folder, read_bounded, read_document, remove_tree, write_durably
 
-WAIVED_NEEDS: Final[tuple[Need, ...]] = ("fingerprints", "voting-codes")
+WAIVED_NEEDS: Final[tuple[Need, ...]] = ("fingerprints", "voting-codes", "nobody-decrypted")
 """There is no other trustee, nobody brings the issuer's files, and the server would only be checking itself."""
 _MAX_CODE_BYTES: Final = 1024
 
@@ -68,7 +68,7 @@ def server_trustee(office: Office[Location], keys: KeyRecord) -> Trustee[Locatio
 
 
 def destroy_server_key(office: Office[Location]) -> None:
-    """Erase the server's share and code once it has signed the minutes, and post the statement of KEY-12.
+    """Erase the server's share and code after the minutes or a cancellation, and post the statement of KEY-12.
 
     The statement needs the share, and must not be posted while the share exists; so it waits in the private folder.
     """

@@ -6,11 +6,15 @@ Spec: RMT-15, RMT-17
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final, Literal
 
+from evote.board.operations_journal import Journal
+from evote.errors import StateError
 from evote.languages import Language
+from evote.office import endings
+from evote.office.amendments import soonest_closing
 from evote.office.lifecycle import PROJECTIONS, ElectionStage, ExchangeStage
 from evote.office.remote.snapshot import Participant, RemoteDuty, Snapshot
 from evote.office.remote.used_keys import KEY_ALREADY_USED
@@ -58,8 +62,8 @@ class ExchangeStatus:
 
     Attributes:
         stage: `preparation` (no key), `key` (it is being made), `drill`, `ready` (to be submitted), `seal`, `opening`
-            (to be signed), `scheduled`, `voting`, `closing`, `decryption`, `tie` (lots must be drawn), `minutes` or
-            `ended`.
+            (to be signed), `scheduled`, `voting`, `closing`, `decryption`, `tie` (lots must be drawn), `minutes`,
+            `ended` or `cancelled`.
         event: The election's name.
         mode: `REAL` or `TEST`.
         participants: The trustees, then the observers; no trustee if the server holds the key.
@@ -79,6 +83,12 @@ class ExchangeStatus:
         remarks_closed: Whether the log ends as soon as a quorum has signed the minutes.
         can_end: Whether a quorum has signed the minutes, and `Exchange.end_log` would end the log.
         alerts: What needs attention.
+        can_close_early: Whether the vote is open, and its rules and the time allow `Exchange.close_early`.
+        can_cancel: Whether the election is sealed and nobody has decrypted, as `Exchange.cancel_vote` requires.
+        can_abandon: Whether `Exchange.abandon_vote` is possible, and has not been done.
+        abandoned: The organiser's reason for declaring the vote abandoned, or "". Stage and duties do not change.
+        checking_until: In stage `decryption`, the earliest end of the checking period, in POSIX seconds; otherwise 0.
+            It only times reminders: the deadline is in the trustees' list.
     """
 
     stage: ExchangeStage
@@ -101,18 +111,26 @@ class ExchangeStatus:
     remarks_closed: bool
     can_end: bool
     alerts: tuple[Alert, ...]
+    can_close_early: bool = False
+    can_cancel: bool = False
+    can_abandon: bool = False
+    abandoned: str = ""
+    checking_until: int = 0
 
 
 def read_status(snapshot: Snapshot) -> ExchangeStatus:
     """Describe a hosted election."""
     state, everybody = snapshot.state, snapshot.participants.values()
     stage = PROJECTIONS[snapshot.stage].exchange
+    is_over = snapshot.stage.has_reached(ElectionStage.ENDED)
+    may_end = snapshot.is_sealed and not snapshot.stage.has_reached(ElectionStage.TIE)
+    abandonment = endings.read_abandonment(snapshot.directory) if may_end else None
     people = tuple(person for person in everybody if person.role != "station")
     duties = {person.id: tuple(snapshot.duties_of(person)) for person in everybody}
     if snapshot.meeting == "online":
         awaited = [snapshot.seats[index - 1] for index in snapshot.relay.awaited()]
     else:
-        awaited = [person.id for person in people if duties[person.id] and stage != "ended"]
+        awaited = [person.id for person in people if duties[person.id] and not is_over]
     act = next(iter(snapshot.pending_acts), "")
     return ExchangeStatus(
         stage=stage,
@@ -135,13 +153,44 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
         remarks_closed=state.remarks_closed,
         can_end=snapshot.can_end,
         alerts=tuple(_alerts(snapshot)),
+        can_close_early=snapshot.stage is ElectionStage.VOTING and _can_close_early(snapshot),
+        can_cancel=may_end
+        and _passes(lambda: endings.verify_cancellable(snapshot.directory, snapshot.election)),
+        can_abandon=may_end
+        and not abandonment
+        and _passes(lambda: endings.verify_abandonable(snapshot.directory, snapshot.election, snapshot.now)),
+        abandoned=abandonment.reason if abandonment else "",
+        checking_until=_checking_until(snapshot) if snapshot.stage is ElectionStage.DECRYPTION else 0,
     )
+
+
+def _passes(verify: Callable[[], None]) -> bool:
+    try:
+        verify()
+    except StateError:
+        return False
+    return True
+
+
+def _can_close_early(snapshot: Snapshot) -> bool:
+    election, hours = snapshot.election, snapshot.election.timetable
+    return (
+        bool(election.manifest.early_closing)
+        and hours.opens < soonest_closing(election, snapshot.now) < hours.closes
+    )
+
+
+def _checking_until(snapshot: Snapshot) -> int:
+    """Count from when the closing came into force, which may be long after the time that it states."""
+    minutes = snapshot.election.manifest.checking_minutes or 0
+    closed = Journal(snapshot.folder.private).last("closed") if minutes else None
+    return closed.time + 60 * minutes if closed else 0
 
 
 def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
     """Yield what needs attention: a difference from the seal, a late opening, an outdated meeting, failed steps."""
     state = snapshot.state
-    if state.difference and snapshot.is_sealed and snapshot.stage is not ElectionStage.ENDED:
+    if state.difference and snapshot.is_sealed and not snapshot.stage.has_reached(ElectionStage.ENDED):
         yield Alert(state.difference, DIFFERENCES[state.difference], "RMT-15")
     if _is_late(snapshot):
         yield Alert("late", Phrase("The opening time has passed, and the vote is not open."), "RMT-15")

@@ -54,15 +54,27 @@ class Steps:
         if snapshot.stage is ElectionStage.ENDED:
             if snapshot.acts.has(MINUTES):  # interrupted after the log's last entry
                 yield "end", self._count
+        elif snapshot.stage is ElectionStage.CANCELLED:
+            yield from self._after_cancelling()
         else:
             yield from self._freezing()
             yield from self._after_sealing() if snapshot.is_sealed else self._before_sealing()
             if snapshot.is_server_held and snapshot.keys:
-                for duty in snapshot.trustee_duties(SERVER):
+                duties = snapshot.trustee_duties(SERVER)
+                for duty in duties[:1] if snapshot.is_cancellation_proposed else duties:  # it comes first
                     yield f"server-{duty.step}", partial(self._act_as_trustee, duty)
         for trustee in snapshot.trustees if snapshot.is_opened else ():
             if snapshot.has_destroyed(trustee) and stored_keys(snapshot.directory, trustee):
                 yield "erase-share", partial(erase_shares, snapshot.directory, trustee)
+
+    def _after_cancelling(self) -> Iterator[Step]:
+        snapshot = self.snapshot
+        if snapshot.acts.has(amendment_name(len(snapshot.election.amendments))):  # interrupted
+            yield "amend", self._amend
+        elif not snapshot.state.key_registered:
+            yield "retire-key", self._finish_opening
+        elif snapshot.is_server_held and server_key.has_secrets(snapshot.directory):
+            yield "destroy-key", partial(server_key.destroy_server_key, self.office)
 
     def _freezing(self) -> Iterator[Step]:
         """Yield the steps that freeze an election sealed by other means, and finish `submit` or `unfreeze`."""
@@ -95,6 +107,10 @@ class Steps:
     def _after_sealing(self) -> Iterator[Step]:
         snapshot, state = self.snapshot, self.snapshot.state
         yield from self._amending()
+        if snapshot.is_cancellation_proposed and (
+            snapshot.is_server_held or snapshot.has_quorum(snapshot.next_amendment)
+        ):
+            return  # the other steps may need a database that is lost
         if snapshot.phase == Phase.SEALED:
             yield from self._opening()
         elif snapshot.acts.has(OPEN) or not state.key_registered:
@@ -122,7 +138,7 @@ class Steps:
             if pending != SEAL and (snapshot.is_for_another_seal(pending) or acts.is_withdrawn(pending)):
                 yield "discard-act", partial(acts.clear, pending)
         if snapshot.is_proposed(name):
-            if is_too_late(acts, snapshot.election, acts.read(name, Amendment).change, snapshot.now):
+            if is_too_late(acts, snapshot.election, acts.read(name, Amendment), snapshot.now):
                 yield "withdraw-amendment", partial(self.office.withdraw, name)
             elif snapshot.has_quorum(name):
                 yield "amend", self._amend

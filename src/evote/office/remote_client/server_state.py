@@ -20,7 +20,7 @@ MAX_STATE_BYTES: Final = 4 << 20
 _MAX_ITEMS: Final = 1000
 _ID: Final = "[a-z0-9][a-z0-9_-]{0,63}"
 _STAGE: Final = (
-    "preparation|key|drill|ready|seal|opening|scheduled|voting|closing|decryption|tie|minutes|ended"
+    "preparation|key|drill|ready|seal|opening|scheduled|voting|closing|decryption|tie|minutes|ended|cancelled"
 )
 _STEP: Final = "join|drill|sign|decrypt|check|end|destroy"
 _ACT: Final = "|seal|open|close|minutes|amend-[1-9][0-9]{0,2}"
@@ -51,7 +51,7 @@ class RemoteState:
         time: The server's clock, in POSIX seconds.
         zone: The election's time zone, or "".
         trustees: Their names, by id.
-        stage: One of the stages of RMT-17, from `preparation` to `ended`.
+        stage: One of the stages of RMT-17, from `preparation` to `ended`, or `cancelled`.
         attempt: The name of the current attempt at key generation, or "".
         duties: (step, act) for each thing that `you` have to do; only the step `sign` has an act.
         awaited: The ids of those who have something to do.
@@ -61,6 +61,7 @@ class RemoteState:
         stores_shares: Whether the server keeps the trustees' encrypted share files.
         share_stored: Whether it has yours.
         remarks: Each trustee's remarks for the minutes, by id.
+        abandoned: The organiser's reason for declaring the vote abandoned, or "". It binds no trustee.
     """
 
     revision: str
@@ -82,6 +83,7 @@ class RemoteState:
     share_stored: bool
     remarks: Mapping[str, str]
     remarks_closed: bool
+    abandoned: str = ""
 
 
 def _of_type(value: object, kind: type[Value]) -> Value:
@@ -142,6 +144,7 @@ def parse_state(data: bytes, shown: Callable[[str], str]) -> RemoteState:
             awaited=tuple(_matching(person, _ID) for person in _items(found["awaited"])),
             signers=tuple(_matching(person, _ID) for person in _items(found["signers"])),
             meeting=_matching(found["meeting"], "|online|laptop"),
+            abandoned=text(found.get("abandoned", "")),
             alerts=tuple(map(text, _items(found["alerts"]))),
             remarks={_matching(one["trustee"], _ID): remark(one["text"]) for one in _items(found["remarks"])},
             **{

@@ -206,6 +206,8 @@ def seal_election(
 
 def verify_not_opened(context: BoxContext) -> None:
     """Raise `StateError` if the vote was opened, after which the election cannot be sealed again (ACT-1)."""
+    if context.record.is_cancelled():
+        raise StateError("This vote is cancelled. Hold a new election, with a new key.", check="CAN-4")
     opened = log_phase(context.private) not in (LogPhase.EMPTY, LogPhase.SEALED)
     if opened or context.record.has(paths.OPEN):
         raise StateError("The vote has been opened; the seal can no longer change.", check="ACT-1")

@@ -32,11 +32,12 @@ from evote.office.trustee.pending import Duty, pending_duties
 from evote.office.trustee.preparation import gather_facts, make_task
 from evote.office.trustee.proposal import (
     Proposal,
+    is_cancellation,
     is_verified,
     read_verified_closing,
     verify_is_election,
 )
-from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.office.trustee.share_usage import NO_BOX, FileShareUsageLog
 from evote.office.trustee.task import Task, facts_of, with_supplied
 from evote.protocol.ballot_box_fingerprint import verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing, is_marked
@@ -224,6 +225,11 @@ class Trustee(Generic[LocationT_co]):
 
     def _sign(self, proposal: Proposal) -> LocationT_co:
         signature = sign_act(proposal.election.keys, proposal.act, self._share)
+        if is_cancellation(proposal):  # before the signature leaves this process
+            keys = proposal.election.keys.digest()
+            FileShareUsageLog.of_share_file(self.file, self.person.id, keys).bind(
+                keys, proposal.election.id, NO_BOX
+            )
         return ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
 
     def _decrypt(self, closing: VerifiedClosing, *, common: bool) -> list[LocationT_co]:

@@ -4,7 +4,7 @@
 Every front end reaches them through `prepare_duty`, and `Trustee` makes them again before it uses the share. They come
 after the verification of the record and of the act (`proposal.py`), and are cheap.
 
-Spec: RMT-10, RMT-11, RMT-22, SHR-5, CKP-3, ELG-5, ELG-11
+Spec: RMT-10, RMT-11, RMT-22, SHR-5, CKP-3, CKP-5, CAN-3, ELG-5, ELG-11
 """
 
 from __future__ import annotations
@@ -17,11 +17,13 @@ from evote._internal.clock import Clock
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL
 from evote.documents.signed_act_text import describe_small_counts
 from evote.errors import CouldNotCheck, StateError
+from evote.languages import hour_in_words
+from evote.manifest.voting_options import describe_period
 from evote.notices import notice
 from evote.office.remote.used_keys import KEY_ALREADY_USED
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.receipts import ClosedBox
-from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.office.trustee.share_usage import NO_BOX, FileShareUsageLog
 from evote.phrases import Phrase, utc
 from evote.protocol.ballot_box_fingerprint import box_fingerprint
 from evote.record import Closing
@@ -29,7 +31,18 @@ from evote.record.sealed_election_data import PublicElection
 from evote.tally.decrypt import verify_closed
 
 DECRYPT: Final = "decrypt"
-Need = Literal["missing-ballots", "difference", "fingerprints", "voting-codes"]
+Need = Literal[
+    "missing-ballots",
+    "difference",
+    "fingerprints",
+    "voting-codes",
+    "nobody-decrypted",
+    "checking-list",
+    "no-complaints",
+]
+NOBODY_DECRYPTED: Final = Phrase(
+    "Every trustee who sent me a fingerprint tells me that they have not decrypted."
+)
 MISSING_BALLOT: Final = Phrase(
     "A ballot that the server accepted is missing. Others may be. Tell every trustee."
 )
@@ -51,6 +64,9 @@ class DutyFacts:
         accepted: The missing references whose risk the bureau has accepted.
         known_refusal: The rule that the voting codes had broken when their need was met, if any.
         decisions: The bureau's, as the minutes are to give them.
+        cancels: Whether the act to sign cancels the vote.
+        has_closing: Then, whether this copy of the record has a closing.
+        deadline: That of the electors' list, once it has been found to be this box's.
     """
 
     name: str
@@ -67,6 +83,9 @@ class DutyFacts:
     accepted: frozenset[str] = frozenset()
     known_refusal: str = ""
     decisions: tuple[str, ...] = ()
+    cancels: bool = False
+    has_closing: bool = False
+    deadline: int | None = None
 
     @property
     def fingerprint(self) -> str:
@@ -187,6 +206,56 @@ def _small_counts_are_known(facts: DutyFacts) -> Findings:
         yield from (line for line in lines if isinstance(line, Phrase))
 
 
+def _nobody_has_decrypted(facts: DutyFacts) -> Findings:
+    """9. Otherwise the server could see the result, and then choose whether to publish it or the cancellation."""
+    election = facts.election
+    if facts.name == DECRYPT and election.cancellation:
+        yield Phrase(
+            "The bureau has cancelled this vote. Decrypt only if you dispute that; the record takes no result."
+        )
+    if not facts.cancels:
+        return
+    if facts.usage:
+        facts.usage.verify_allows(election.keys.digest(), election.id, NO_BOX)
+    # A server may hide the closing from this trustee.
+    may_be_closed = facts.has_closing or facts.memory.shown or facts.clock() >= election.timetable.closes
+    if may_be_closed and "nobody-decrypted" not in facts.met:
+        yield OpenNeed("nobody-decrypted", "CAN-3", _to_confirm(NOBODY_DECRYPTED))
+
+
+def _electors_have_checked(facts: DutyFacts) -> Findings:
+    """10. A voter whose ballot the server has dropped needs the box's codes, and time to tell the trustees."""
+    manifest = facts.election.manifest
+    if facts.name != DECRYPT or not manifest.checking_minutes:
+        return
+    if facts.deadline is None:
+        sentence = Phrase(
+            "This vote has a checking period. Open the list of tracking codes as electors received it."
+        )
+        yield OpenNeed("checking-list", "CKP-5", sentence)
+    elif manifest.mode == "REAL" and facts.clock() < facts.deadline:
+        raise StateError(
+            "Electors can check this list until {deadline}, and this machine's clock shows {now}. Come back then.",
+            deadline=hour_in_words(facts.deadline),
+            now=hour_in_words(int(facts.clock())),
+            check="CKP-5",
+        )
+    elif "no-complaints" not in facts.met:
+        yield OpenNeed("no-complaints", "CKP-5", _to_confirm(no_complaints_statement(facts.election)))
+
+
+def no_complaints_statement(election: PublicElection) -> Phrase:
+    """Return what a trustee confirms at the end of the checking period."""
+    return Phrase(
+        "Electors have had this list for {period}, and no trustee has a complaint left open.",
+        period=describe_period(election.manifest.checking_minutes or 0),
+    )
+
+
+def _to_confirm(statement: Phrase) -> Phrase:
+    return Phrase("Still to be confirmed: {statement}", statement=statement)
+
+
 Check = Callable[[DutyFacts], Findings | None]
 CHECKS: Final[tuple[Check, ...]] = (
     _key_is_unused,
@@ -197,6 +266,8 @@ CHECKS: Final[tuple[Check, ...]] = (
     _trustees_have_one_box,
     _voting_codes_are_checked,
     _small_counts_are_known,
+    _nobody_has_decrypted,
+    _electors_have_checked,
 )
 
 
@@ -223,7 +294,7 @@ def verify_ready(facts: DutyFacts, *, released_method: str = "") -> None:
         released_method: The caller, if it is `Trustee.sign` or `Trustee.decrypt`. Programs rely on their going on
             where they always have, so they issue a notice there, unless the election is newer than those programs.
     """
-    is_lenient = bool(released_method) and facts.election.manifest.allows_skipped_checks
+    is_lenient = bool(released_method) and not facts.cancels and facts.election.manifest.allows_skipped_checks
     for check in CHECKS:
         need = ""
         try:

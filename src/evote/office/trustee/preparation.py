@@ -6,6 +6,7 @@ Spec: RMT-9 to RMT-11, RMT-22
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Literal
 
 from evote._internal.clock import Clock, system_clock
@@ -17,13 +18,13 @@ from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.duties import DECRYPT, DutyFacts, remember_box, run_checks
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.pending import Duty
-from evote.office.trustee.proposal import Proposal, read_verified_closing
+from evote.office.trustee.proposal import Proposal, is_cancellation, read_verified_closing
 from evote.office.trustee.receipts import ClosedBox
 from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.office.trustee.task import Task, updated
 from evote.phrases import Phrase
 from evote.protocol.sum_verification import VerifiedClosing
-from evote.record import Closing
+from evote.record import Closing, paths
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.verify.log_audit import Progress
@@ -112,4 +113,7 @@ def gather_facts(
         FileShareUsageLog.of_share_file(share_file, trustee, election.keys.digest()) if share_file else None
     )
     memory = TrusteeMemory(election, share_file)
-    return DutyFacts(name, election, place, clock, memory, closing, box, root, trustee, usage)
+    facts = DutyFacts(name, election, place, clock, memory, closing, box, root, trustee, usage)
+    if isinstance(subject, Proposal) and is_cancellation(subject):
+        return replace(facts, cancels=True, has_closing=ElectionFolder(folder).record.has(paths.CLOSE))
+    return facts

@@ -23,8 +23,9 @@ from evote.phrases import Phrase, utc
 from evote.protocol.seal_verification import verify_proposed_seal, verify_sealed_circle
 from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import Amendment, Closing, MinutesAct, Opening, paths
+from evote.record.amendments import amendment_deadline
 from evote.record.log_entry import Kind
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.record.signatures import SignedAct
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.verify.audit import verify_closing
@@ -104,6 +105,11 @@ def lines_as_text(lines: Iterable[Phrase | bytes], language: Language) -> str:
     )
 
 
+def is_cancellation(proposal: Proposal) -> bool:
+    """Tell whether a proposed act would cancel the vote."""
+    return isinstance(proposal.act, Amendment) and proposal.act.change.what == "cancel"
+
+
 def is_verified(proposal: Proposal) -> bool:
     """Tell whether `Proposal.read` made this proposal, and not the caller."""
     return proposal._is_verified  # noqa: SLF001 - not for integrators
@@ -168,6 +174,8 @@ def verify_pending_act(
     if folder.is_in_force(name):
         raise StateError("The act {name} is already in force.", name=name, check="ACT-8", subject=name)
     folder.verify_not_withdrawn(name)
+    if record.is_cancelled():
+        verify_not_cancelled(record.election())
     if isinstance(act, Opening):
         election = verify_proposed_opening(record.path, act, means=means, progress=progress)
         _verify_clock(name, act.time, election.timetable.opens, now)
@@ -240,6 +248,18 @@ def _verify_not_closed(election: PublicElection, act: Amendment, now: float) -> 
 
     Spec: AMD-1
     """
+    if (
+        act.change.what == "hours"
+        and act.version == 4
+        and now >= amendment_deadline(election.timetable, act.change)
+    ):
+        raise StateError(
+            "This early closing had to be signed before {closes}, and this machine's clock shows {now}. Ask the "
+            "organiser to propose another time.",
+            now=utc(now),
+            closes=utc(act.change.closes),
+            check="AMD-1",
+        )
     if act.change.what == "hours" and now >= election.timetable.closes:
         raise StateError(
             "The vote closed {closes}, and this machine's clock shows {now}: the closing can no longer be "

@@ -73,6 +73,10 @@ class ClosedBox:
             raise CouldNotCheck("The record has changed since it was verified; start again.", check="CKP-2")
         return frozenset(leaf for leaf, kind in leaves if kind == Kind.BALLOT)
 
+    def tracking_codes(self) -> list[str]:
+        """Return the tracking code of every ballot, sorted."""
+        return sorted(short_code(self.election.id, leaf) for leaf in self._ballots)
+
     def check(self, text: str) -> list[CheckedReceipt]:
         """Return the verdict on each receipt in an untrusted text, or one `invalid` if it has only other words."""
         if len(text) > MAX_RECEIPTS_BYTES:

@@ -9,13 +9,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from contextlib import ExitStack, suppress
 from pathlib import Path
-from typing import Literal
+from typing import Final, Literal
 
 from evote.encoding import Digest, Document
 from evote.errors import CouldNotCheck, EncodingError, StateError, WrongFile
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, hold_lock, make_folder, read_document, write_durably
 from evote.verify.parallel.cache import state_folder
+
+NO_BOX: Final = bytes(32)
+"""The root to which signing a cancellation binds a share. No box has it, so earlier releases refuse too (CAN-3)."""
 
 
 class ShareUsage(Document):
@@ -50,7 +53,7 @@ class FileShareUsageLog:
         return cls((state_folder() / "served" / f"{key}-{trustee}.json", beside))
 
     def has_decrypted(self) -> bool:
-        """Tell whether the key share has been used for any election's count."""
+        """Tell whether the key share has been used for any election's count, or to sign a cancellation."""
         return any(map(exists, self._files))
 
     def bind(self, keys: bytes, election: bytes, closing_root: bytes) -> None:
@@ -83,6 +86,8 @@ class FileShareUsageLog:
         wanted = ShareUsage.make(keys=keys, election=election, closing_root=closing_root)
         for path in self._files:
             known = _read_usage(path)
+            if known is not None and known.closing_root != closing_root:
+                _verify_one_ending(known.closing_root, closing_root)
             if known is not None and known != wanted:
                 raise StateError(
                     "This key share was used for another box (see {place}); it opens one box only. Compare "
@@ -98,6 +103,14 @@ class FileShareUsageLog:
                 place=existing[0],
                 check="SHR-5",
             )
+
+
+def _verify_one_ending(known: bytes, wanted: bytes) -> None:
+    """Refuse to both cancel and decrypt: the server could see the result, and then choose which to publish."""
+    if known == NO_BOX:
+        raise StateError("This key share has signed a cancellation, so it never decrypts.", check="CAN-3")
+    if wanted == NO_BOX:
+        raise StateError("This key share has decrypted, so it cannot sign a cancellation.", check="CAN-3")
 
 
 def _read_usage(path: Location) -> ShareUsage | None:

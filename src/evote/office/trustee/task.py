@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`Task`: a trustee's duty that has been verified, and the inputs that a person gives before the share is used.
 
-Spec: CKP-2, CKP-3, RMT-11, ELG-5, ELG-11
+Spec: CKP-2 to CKP-5, CAN-3, RMT-11, ELG-5, ELG-11
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from evote.documents.signed_act_text import describe_election_id
 from evote.errors import CouldNotCheck, ParameterError, StateError, VerificationError, verify_type
 from evote.languages import Language, translate
 from evote.office.count.remarks_for_minutes import publishable_remarks
+from evote.office.trustee.checking_list import read_list, write_list
 from evote.office.trustee.credentials import check_issuer_files, export_list
 from evote.office.trustee.decisions import add_decisions
 from evote.office.trustee.duties import (
@@ -29,7 +30,7 @@ from evote.office.trustee.duties import (
     verify_ready,
 )
 from evote.office.trustee.proposal import Proposal, lines_as_text
-from evote.office.trustee.receipts import ReceiptVerdict, describe_receipts
+from evote.office.trustee.receipts import ClosedBox, ReceiptVerdict, describe_receipts
 from evote.phrases import Phrase
 from evote.protocol.ballot_box_fingerprint import parse_fingerprint, verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing
@@ -75,7 +76,8 @@ class Task:
         """What only a person can supply, in order. The checks are made again, and raise `StateError` if one refuses.
 
         `missing-ballots` is met by `with_decision`; `difference` by `with_mistake_declared`; `fingerprints` by
-        `with_fingerprints`; `voting-codes` by `with_issuer_files` or `with_decision`.
+        `with_fingerprints`; `voting-codes` by `with_issuer_files` or `with_decision`; `nobody-decrypted`,
+        `checking-list` and `no-complaints` by the `with_` method of that name.
         """
         return tuple(found.need for found in _open_needs(self._facts))
 
@@ -153,6 +155,43 @@ class Task:
         if mistakes:
             raise mistakes[0]
         return self if facts.memory.has_difference else meet_need(self, "fingerprints")
+
+    def checking_list(self, language: Language | None = None) -> str:
+        """Return the text file to send to electors: the box's tracking codes, and a deadline one period from now.
+
+        The task must be to decrypt an election with `checking_minutes`; none of its needs has to be met (CKP-4).
+        """
+        return write_list(
+            self._box_to_check(), self._facts.clock(), language or self.election.manifest.languages[0]
+        )
+
+    def with_checking_list(self, received: bytes | str) -> Task:
+        """Compare the box with the untrusted contents of the list, as electors received it.
+
+        Raises:
+            StateError: It is not exactly this box's list or, in mode REAL, its deadline has not passed (CKP-5).
+        """
+        verify_type("received", received, bytes, str)
+        deadline = read_list(self._box_to_check(), received)
+        facts = replace(self._facts, deadline=deadline, met=self._facts.met - {"no-complaints"})
+        run_checks(facts)
+        return updated(self, [Phrase("The list has exactly the tracking codes of this box.")], facts)
+
+    def _box_to_check(self) -> ClosedBox:
+        facts = self._facts
+        if not facts.election.manifest.checking_minutes:
+            raise ParameterError("This election has no checking period.", check="CKP-4")
+        if facts.name != DECRYPT or facts.box is None:
+            raise ParameterError("The list is made once the closing is in force.", check="CKP-4")
+        return facts.box
+
+    def with_no_complaints(self) -> Task:
+        """State, after `with_checking_list`, that electors have had it for the period, and no complaint is open."""
+        return meet_need(self, "no-complaints")
+
+    def with_nobody_decrypted(self) -> Task:
+        """To cancel: state that every trustee who sent this one a fingerprint says that they have not decrypted."""
+        return meet_need(self, "nobody-decrypted")
 
     def with_mistake_declared(self) -> Task:
         """State that the fingerprint that differed was not the first one that its sender sent, but something else.
@@ -276,7 +315,9 @@ def with_supplied(facts: DutyFacts, task: Task) -> DutyFacts:
     given = facts_of(task)
     if (given.election.id, given.fingerprint) != (facts.election.id, facts.fingerprint):
         return facts
-    supplied = {name: getattr(given, name) for name in ("met", "accepted", "known_refusal", "decisions")}
+    supplied = {
+        name: getattr(given, name) for name in ("met", "accepted", "known_refusal", "decisions", "deadline")
+    }
     return replace(facts, **supplied)
 
 

@@ -80,7 +80,7 @@ def settle_dispute(
         if not _log_extends(folder, election, note):
             reasons.append(Phrase("The log's key has signed a history other than this record's."))
             return Settlement("altered", tuple(reasons), verdict)
-    if verdict.overdue or verdict.closing_unread:
+    if verdict.overdue or verdict.closing_unread or (verdict.cancelled and verdict.presence == "unknown"):
         raise CouldNotCheck(verdict.presence_phrase, check="REF-9")
     reasons.append(verdict.presence_phrase)
     findings: dict[str, Ruling] = {"found": "unfounded", "pending": "early", "missing": "altered"}

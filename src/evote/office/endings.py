@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ending a vote without a result: what the service does at a cancellation, and the organiser's abandonment.
+
+Nothing here opens a database or needs the slot key, since their loss is a reason to cancel.
+
+Spec: CAN-4, CAN-5
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+from evote.board import ElectionFolder, Entry, Kind, LogWriter
+from evote.board.acts_awaiting_signatures import CLOSE, OPEN, ActsFolder
+from evote.board.log_writer import open_log
+from evote.board.operations_journal import Journal, election_detail, publish_events
+from evote.box import locks
+from evote.box.stores.ballot_sealing_key import SlotKeyFiles
+from evote.box.stores.database_locations import STORES_FILE, StoresFile, private_folder
+from evote.box.vote_opening_and_closing import save_closing_checkpoint
+from evote.errors import ParameterError, StateError, verify_type
+from evote.office.count.decryption_shares import has_posted_shares
+from evote.record import Closing, paths
+from evote.record.operations_audit_log import Event
+from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file, read_document, remove_tree, write_durably
+
+_ABANDONED: Final = "abandoned.json"  # a copy of the event, so that no page has to search the journal
+
+
+def _decrypting_trustees(directory: Location, election: PublicElection) -> list[str]:
+    if not ElectionFolder(directory).record.has(paths.CLOSE):
+        return []
+    return [trustee.id for trustee in election.keys.trustees if has_posted_shares(directory, trustee.id, ())]
+
+
+def _can_know_result(directory: Location, election: PublicElection) -> bool:
+    """Tell whether the count is published, or a quorum's decryption shares have arrived."""
+    record = ElectionFolder(directory).record
+    if any(map(record.names_in, ("shares", "results", "minutes"))):
+        return True
+    return not election.keys.still_needed(_decrypting_trustees(directory, election))
+
+
+def verify_cancellable(directory: Location, election: PublicElection, *, proposed: bool = False) -> None:
+    """Raise `StateError` if it is too late to cancel.
+
+    Once the act is `proposed` only a quorum's decryption stops it, since those who have signed can no longer count.
+    """
+    verify_not_cancelled(election)
+    if _can_know_result(directory, election) or (not proposed and _decrypting_trustees(directory, election)):
+        raise StateError("Decryption has begun, so the vote can no longer be cancelled.", check="CAN-4")
+
+
+def settle_record(folder: ElectionFolder, election: PublicElection, log: LogWriter) -> None:
+    """Log an interrupted opening or closing, and drop unlogged sums: after a cancellation, nobody could."""
+    record, logged = folder.record, {entry.kind for entry in log.acts()}
+    for kind, name in ((Kind.OPEN, paths.OPEN), (Kind.CLOSE, paths.CLOSE)):
+        if kind not in logged and record.has(name):
+            log.append([(Entry.of(kind, record.bytes_of(name)), b"")])
+    if record.has(paths.CLOSE) and not record.has(paths.CLOSING_CHECKPOINT):
+        save_closing_checkpoint(record, election, log)
+    if Kind.SUM not in logged:
+        remove_tree(record.path / "sums")
+
+
+def stop_box(folder: ElectionFolder) -> None:
+    """Destroy the slot key of a cancelled vote, and drop its other proposals. The caller holds the exclusive lock."""
+    stores = folder.private / STORES_FILE
+    spare = read_document(stores, StoresFile).spare_folder if is_file(stores) else ""
+    SlotKeyFiles(folder.private, Path(spare) if spare else None).destroy()
+    for name in (OPEN, CLOSE):
+        ActsFolder(folder.path).clear(name)
+
+
+def verify_abandonable(directory: Location, election: PublicElection, now: float) -> None:
+    """Raise `StateError` unless the closing time has passed, and the vote is neither cancelled nor decrypted."""
+    verify_not_cancelled(election)
+    if now < election.timetable.closes:
+        raise StateError("A vote can be declared abandoned only after its closing time.", check="CAN-5")
+    if _can_know_result(directory, election):
+        raise StateError("The vote is decrypted, so it cannot be declared abandoned.", check="CAN-5")
+
+
+def abandon_vote(directory: Location, *, reason: str, actor: str, now: float) -> Event:
+    """Log that the organiser has given the vote up; see `Office.abandon_vote`. Safe to repeat."""
+    verify_type("reason", reason, str)
+    if not reason.strip():
+        raise ParameterError("Give a reason; it is published.", check="CAN-5", subject="reason")
+    private, record = private_folder(directory), ElectionFolder(directory).record
+    with locks.sequencer_lock(private):
+        election, journal = record.election(), Journal(private)
+        verify_abandonable(directory, election, now)
+        with open_log(directory) as log:
+            detail = election_detail(election.id)
+            event = journal.record("abandoned", actor=actor, now=now, reason=reason, detail=detail, once=True)
+            publish_events(record, journal, log)
+        write_durably(private / _ABANDONED, event.to_bytes(), mode=0o600)
+    return event
+
+
+def read_abandonment(directory: Location) -> Event | None:
+    """Return the organiser's declaration, unless the vote has since been sealed again, cancelled or decrypted."""
+    folder = ElectionFolder(directory)
+    if not is_file(folder.private / _ABANDONED) or not folder.is_sealed:
+        return None
+    event, election = read_document(folder.private / _ABANDONED, Event), folder.election()
+    is_overtaken = election.cancellation or _can_know_result(directory, election)
+    return None if is_overtaken or event.detail != election_detail(election.id) else event
+
+
+def end_of_voting(directory: Location) -> int:
+    """Return the time of the closing or, for a vote that never closed, of its cancellation or abandonment (ARC-5)."""
+    record = ElectionFolder(directory).record
+    if not record.has(paths.CLOSE):
+        ending = record.election().cancellation if record.is_cancelled() else read_abandonment(directory)
+        if ending:
+            return ending.time
+    return record.read(paths.CLOSE, Closing).time

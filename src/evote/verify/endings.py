@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checking a record that the bureau has cancelled, or that the organiser has declared abandoned.
+
+Spec: CAN-2, CAN-5
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final
+
+from evote.errors import VerificationError
+from evote.protocol.sum_verification import expected_sums
+from evote.record import Amendment, Event, paths
+from evote.record.log_entry import Kind
+from evote.record.operations_audit_log import MINUTE
+from evote.verify.options_and_state import AuditState
+from evote.verify.report import Report
+from evote.verify.tally_checks import audit_sums
+
+_COUNT_FOLDERS: Final = ("shares", "results", "seats", "lots", "minutes", paths.DESTROYED)
+COUNTED: Final = frozenset({Kind.SHARE, Kind.RESULT, Kind.END})
+
+
+def audit_cancellation(report: Report, state: AuditState, act: Amendment) -> None:
+    """Verify that only events follow a valid cancellation, and that the record holds nothing of a count but sums."""
+    folder = state.folder
+    with report.step("Nothing is counted, and only events follow the cancellation", "CAN SUM") as step:
+        following = state.entries[len(state.kinds_before(Kind.AMEND, act.digest())) + 1 :]
+        with step.finding(paths.amendment_path(act.number)):
+            if any(kind != Kind.EVENT for kind, _ in following) or _has_later_ballot(state, len(following)):
+                raise VerificationError("Only events may follow a cancellation in the log.", check="CAN-2")
+        names = [name for top in _COUNT_FOLDERS for name in folder.names_in(top)]
+        for name in (*names, *filter(folder.has, (paths.MINUTES, paths.END))):
+            step.fail(VerificationError("A cancelled vote has no count.", check="CAN-2"), name)
+        if Kind.SUM in state.kinds() and state.point and state.ballots:
+            with step.finding("sums", "SUM-1"):
+                audit_sums(folder, expected_sums(state.election, state.point, state.tallies), step)
+    if not report.failures:
+        report.cancelled = act.reason
+        if report.until == "end":
+            report.stage = "end"
+
+
+def _has_later_ballot(state: AuditState, following: int) -> bool:
+    """Tell whether a ballot comes after the entry that has this many other entries after it."""
+    size = state.folder.log(state.election).checkpoint.size
+    return state.ballots is not None and state.ballots.size >= size - following
+
+
+def verify_abandonment(state: AuditState, event: Event) -> None:
+    """Refuse a declaration that has no reason, precedes the closing time then in force, or follows the count."""
+    before = state.kinds_before(Kind.EVENT, event.digest())
+    then = replace(state.election, amendments=state.election.amendments[: before.count(Kind.AMEND)])
+    if not event.reason or event.time + MINUTE <= then.timetable.closes or COUNTED.intersection(before):
+        raise VerificationError(
+            "A vote is declared abandoned with a reason, after its closing time and before any decryption.",
+            check="CAN-5",
+        )
