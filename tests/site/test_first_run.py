@@ -11,13 +11,16 @@ import smtplib
 import socket
 import ssl
 from collections.abc import Iterator
+from io import BytesIO
 from operator import call
 from pathlib import Path
 from unittest.mock import patch
 
 import pytest
 from django.core.mail import send_mail
+from django.test import override_settings
 from django_otp.oath import totp
+from PIL import Image
 
 from support.django_in_process import HOST, configured, site_application
 from support.form_client import Tab
@@ -248,3 +251,41 @@ def test_settings_page_needs_organiser_and_a_site_made_by_serve(tmp_path: Path) 
         assert office.visit("/office/settings/").response.status_code == 404
         assert office.visit("/office/set-up/anything/").response.status_code == 404
         assert Tab(site_application()).visit("/office/settings/").path == "/office/sign-in/"
+
+
+def test_logo_and_legal_facts_are_set_on_the_page(settings_page: Tab) -> None:
+    logo = (
+        b'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 2 2"><script>1</script><circle r="1"/></svg>'
+    )
+    tab = settings_page.fill(
+        logo=("logo.png", b"no picture"), compliance="full", host="*A* <b> [b](c)"
+    ).press(SEND)
+    assert all(said in tab.text for said in ("cannot be read as a PNG", "Name the audit"))
+    tab.fill(logo=("logo.svg", logo), audit="Audited in May.").press(SEND).visit("/legal-notice/")
+    assert "Publisher Club de judo <b> Hosting provider *A* <b> [b](c) Software" in tab.text
+    assert "Accessibility: fully compliant" in tab.page.footer.text
+    assert tab.http.get(tab.page.header.img["src"]).content.startswith(b"\x89PNG")
+    tab.visit("/office/settings/").fill(remove_logo=True, compliance="unstated").press(SEND)
+    assert "compliant" not in tab.visit("/accessibility/").page.body.text
+    assert tab.http.get("/emblem").headers["Content-Type"] == "image/svg+xml"
+
+
+@pytest.mark.e2e
+def test_large_logo_is_made_small(settings_page: Tab) -> None:
+    Image.new("RGB", (1200, 600), "red").save(picture := BytesIO(), "PNG", compress_level=0)
+    assert "limit is 5 MB" in settings_page.fill(logo=("a.png", picture.getvalue() * 3)).press(SEND).text
+    served = settings_page.fill(logo=("a.png", picture.getvalue())).press(SEND).http.get("/emblem").content
+    assert Image.open(BytesIO(served)).size == (160, 80)
+
+
+def test_no_legal_page_shows_a_placeholder(django_alone: None, tmp_path: Path) -> None:
+    from voting_site.pages.custom_pages import TITLES, page_text
+
+    assert not any("[" in page_text(page, code).html for page in TITLES for code in ("en", "fr"))
+    half_edited = (
+        "## Publisher\n\nThe club [sic]\n\n## Director\n\n[Name and position]\n"  # from an earlier release
+    )
+    (tmp_path / "legal-notice.en.md").write_text(half_edited)
+    with override_settings(PAGES=tmp_path):
+        text = page_text("legal-notice", "en")
+    assert (text.html, text.has_placeholders) == ("<h2>Publisher</h2>\n<p>The club [sic]</p>\n", True)
