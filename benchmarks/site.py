@@ -78,7 +78,8 @@ def vote(address: str, folder: Path, texts: Path, number: int) -> dict[str, floa
         done("sign in")
         page = re.search(rf"/scrutins/(\w+)/{CONTEST}/", board.text)
         api = f"/vote/{page[1]}/v1"
-        browser.get(page[0]).raise_for_status()
+        if board.url.path != page[0]:  # an only ballot opens at once
+            browser.get(page[0]).raise_for_status()
         for name in ("election", "seal.json", "manifest.json", "keys.json"):
             browser.get(f"{api}/{name}").raise_for_status()
         slot = browser.post(f"{api}/slot", json={"contest": CONTEST}).raise_for_status().json()

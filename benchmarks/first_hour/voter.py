@@ -54,7 +54,8 @@ class Voter:
         with closing(self.connection):
             await self._navigate("/")
             page = await self._sign_in()
-            page = await self._navigate(_find(rf'"(/scrutins/\w+/{contest}/)"', page))
+            if 'id="settings"' not in page:  # an only ballot opens at once
+                page = await self._navigate(_find(rf'"(/scrutins/\w+/{contest}/)"', page))
             api = json.loads(_find(r'id="settings"[^>]*>(.*?)</script>', page))["api"]
             with self._waiting("pages"):
                 for name in ("seal.json", "manifest.json", "keys.json", "election"):
@@ -69,7 +70,7 @@ class Voter:
                 self.receipt = json.loads((await self._call(f"{api}/ballot", self.ballot)).text)
 
     async def _sign_in(self) -> str:
-        """Return the list of ballots. If no code comes, ask once for another, as the page advises."""
+        """Return the page that follows. If no code comes, ask once for another, as the page advises."""
         while self.codes_requested < 2:
             self.codes_requested += 1
             page = await self._navigate("/sign-in/")

@@ -144,7 +144,7 @@ def vote_with_own_device(site: VotingSite, voter: Voter) -> None:
         before, token = site.now(), {"csrfmiddlewaretoken": http.cookies["csrftoken"]}
         http.post("/sign-in/", data={**token, **{one: voter.row[one] for one in ("identifier", "number")}})
         code = site.wait_for(rf"\{voter.row['phone']}: \D*(\d{{8}})\n", before)
-        assert http.post("/sign-in/code/", data={**token, "code": code}).url.path == "/scrutins/"
+        assert http.post("/sign-in/code/", data={**token, "code": code}).url.path.startswith("/scrutins/")
         with Device(f"{site.url}/vote/{name}", cookies=http.cookies) as device:
             receipt = device.cast(device.encrypt(CONTEST, voter.choice))
     voter.reference, voter.code = str(receipt.reference), receipt.code

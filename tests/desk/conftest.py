@@ -10,6 +10,7 @@ import pytest
 from django.utils import translation
 
 from desk import general_meeting, works_council
+from support.accessibility import axe  # noqa: F401 - a fixture
 from support.desk_client import Laptop, laptop
 from support.django_in_process import start_django
 from support.folders import copy_folder

@@ -364,7 +364,7 @@ def test_resealing_keeps_address_and_voter_ids_and_invites_again_only_for_new_ho
     voter = Tab(desk.application).visit(f"{address}sign-in/")
     voter.fill({"Voter ID": f"{identifier}.", "number": "5"}).press("Send me")
     voter.fill({"Sign-in code": re.search(r"\d{8}", mail.outbox[-1].body)[0]}).press("Sign in")
-    assert "Hello M5" in voter.text
+    assert "Voter: M5" in voter.text
 
 
 @pytest.mark.e2e

@@ -91,7 +91,7 @@ def test_local_test_site_prints_working_sign_in_code_to_stdout(stage, tmp_path, 
         recipient, text = json.loads(capsys.readouterr().out)
         assert recipient == "e1001@example.org"
         voter.fill({"Sign-in code": re.search(r"\d{8}", text)[0]}).press("Sign in")
-        assert "Élise" in voter.page.h1.text
+        assert "Élise" in voter.page.header.text
 
 
 def test_rehearsal_copies_contests_and_bureau_and_lasts_a_week(at: Laptop) -> None:

@@ -57,7 +57,7 @@ def test_organiser_signs_in_as_a_made_up_voter_counts_reads_the_minutes_and_leav
     desk.follow("Vote").fill(identifier=identifier, number=number).press("Send me a sign-in code")
     assert "nothing is sent" in desk.text
     code = re.search(r"@example.org\D*(\d{8})", desk.http.get(f"{desk.home}/{REHEARSAL}messages").text)[1]
-    assert "Not voted yet" in desk.fill(code=code).press("Sign in").text
+    assert "Confirm my vote" in desk.fill(code=code).press("Sign in").text
     assert (mail.outbox, texts) == ([], [])
 
     assert "used to sign in" in desk.go("elections/board/").follow("Return to the rehearsal").text

@@ -72,7 +72,7 @@ def test_upgraded_site_on_postgresql_holds_a_vote_and_forgets_only_its_voters(
         voter.fill({"Voter ID": identifier, "number": "5"}).press("Send me")
         messages_sent()
         voter.fill({"Sign-in code": re.search(r"\d{8}", mail.outbox[-1].body)[0]}).press("Sign in")
-        assert "Hello M5" in voter.text
+        assert "Voter: M5" in voter.text
         site.cast({"5": "comptes=yes comite=ada-roy"})
         desk.visit("/e/club/bureau/messages/reminder/").press("Send to the voters")
         site.tick()

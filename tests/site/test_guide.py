@@ -94,7 +94,9 @@ def test_three_voters_complete_voter_guide_and_record_verifies(
             person.sign_in_by_identity()
         else:
             person.sign_in(recovered_identifier(person) if person is lina else "")
-        states = ["not voted"] * len(contests.split())
+        states = (
+            ["in progress"] if person is lina else ["not voted"] * len(contests.split())
+        )  # hers opened at once
         assert person.states() == states
         person.click("Vote")
         for place, contest in enumerate(contests.split()):

@@ -67,6 +67,7 @@ def test_each_page_has_one_voters_secrets_outside_the_window() -> None:
     for part in (BO.identifier, BO.password, "password"):
         assert part in bo
         assert part not in ada
+    assert "Staff number" not in bo
 
 
 @pytest.mark.e2e
@@ -86,7 +87,7 @@ def test_long_values_are_printed_whole_in_their_place(text: str) -> None:
 
 
 def test_markup_stays_text() -> None:
-    letter = Letter(f"Ada\n{MARKUP}\0", MARKUP, ADA.link, MARKUP, MARKUP, number_label=MARKUP)
+    letter = Letter(f"Ada\n{MARKUP}\0", MARKUP, ADA.link, MARKUP, MARKUP, last_step=MARKUP)
     with printed(letter, event=MARKUP, text=f"= Title\r\n- {MARKUP}") as document:
         (text,) = map(words, document)
     assert text.replace(" ", "").count(MARKUP.replace(" ", "")) == 7
@@ -95,8 +96,8 @@ def test_markup_stays_text() -> None:
 
 @pytest.mark.e2e
 def test_letter_is_in_the_active_language() -> None:
-    with translation.override("fr"), printed(BO) as document:
-        assert "Dans le champ « Matricule »" in words(document[0])
+    with translation.override("fr"), printed(ADA) as document:
+        assert "champ « Matricule »" in words(document[0])
 
 
 def test_no_letters_are_refused() -> None:

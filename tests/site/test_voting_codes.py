@@ -100,7 +100,7 @@ def test_voting_code_is_typed_once_for_all_ballots_and_proxies(
     for typed in (code, code.replace("-", "").lower(), sign_in_code):  # the browser refuses the first two
         anna.write("Sign-in code", typed)
         anna.click("Sign in")
-    anna.heading("Hello")
+    anna.list_ballots()
     assert sum(one.method == "POST" and one.url.endswith("/code/") for one in anna.sent) == 1
 
     anna.click("Vote")

@@ -62,12 +62,14 @@ class Stranger(Tab):
 
     def is_signed_in(self) -> bool:
         """Tell whether the site knows who it is."""
-        return self.http.get("/scrutins/", follow_redirects=False).status_code == 200
+        answer = self.http.get("/scrutins/", follow_redirects=False)
+        return answer.status_code == 200 or answer.headers.get("Location", "").startswith("/scrutins/")
 
 
 def signed_in(site: LocalSite | VotingSite, voter: dict[str, str]) -> Stranger:
     stranger = Stranger(site)
     assert stranger.enters(stranger.code_of(voter))
+    assert stranger.is_signed_in()  # only this first visit skips the list
     return stranger
 
 

@@ -61,7 +61,7 @@ def signing_in(person: Person) -> Iterator[str]:
     yield "wrong-code"
     person.write("Sign-in code", code)
     person.click("Sign in")
-    person.heading("Hello")
+    person.list_ballots()
     yield "ballots"
 
 

@@ -137,6 +137,7 @@ class Tabs:
     def sign_in(self, tab: str, voter: dict[str, str]) -> None:
         self._unload(tab)
         assert self._browser.enters(self._browser.code_of(voter))
+        assert self._browser.is_signed_in()  # only this first visit skips the list
         self._signed_in = voter
         self._load(tab, "/scrutins/")
 

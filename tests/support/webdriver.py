@@ -192,6 +192,11 @@ class Driven(Person):
     def follow(self, selector: str, text: str = "") -> None:
         patiently(lambda: self.tell("click", self.see(selector, text)))
 
+    def list_ballots(self) -> None:
+        self.see("main .named, main .ballot")
+        self.visit("/scrutins/")
+        self.heading("Hello")
+
     def open_menu(self) -> None:
         if not self.run("return document.querySelector('#menu').checkVisibility()"):
             self.follow(".menu-button")

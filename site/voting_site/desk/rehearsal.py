@@ -108,7 +108,11 @@ def _rehearsal_draft(draft: Draft, parameters: str = "") -> Draft:
         ],
         policy=draft.policy,
     )
-    return copy.replace(contests=[_shortened(copy, contest) for contest in copy.contests])
+    return copy.replace(
+        sign_in=draft.sign_in if draft.permits("sign_in") else None,
+        ballot_audit=draft.ballot_audit,
+        contests=[_shortened(copy, contest) for contest in copy.contests],
+    )
 
 
 def _shortened(draft: Draft, contest: AnyContest) -> AnyContest:

@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from voting_site.desk.prepare import voter_options
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError
@@ -32,7 +33,7 @@ def bound_form(status: ElectionStatus, typed: Mapping[str, Any]) -> MailingForm:
     return form
 
 
-def preview(status: ElectionStatus, form: MailingForm, support_email: str) -> Route:
+def preview(status: ElectionStatus, form: MailingForm, support_email: str, typed: Mapping[str, Any]) -> Route:
     """Return the email as a voter will get it."""
     vote = Vote(
         (status.vote or status.desk_election).name,
@@ -42,7 +43,9 @@ def preview(status: ElectionStatus, form: MailingForm, support_email: str) -> Ro
         support_email=support_email,
     )
     with using_vote(vote):
-        return wording.invitation_preview(form.mailing, status.election)
+        return wording.invitation_preview(
+            form.mailing, voter_options.chosen(status.desk_election.office.draft, typed)
+        )
 
 
 def save(status: ElectionStatus, form: MailingForm) -> None:

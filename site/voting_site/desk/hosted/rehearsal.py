@@ -19,6 +19,7 @@ from evote.verify import no_progress
 from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.rehearsal import build_rehearsal, close_and_count, rehearsal_id, server_rehearsal_of
 from voting_site.desk.roll import voter_import
+from voting_site.mailings import control
 from voting_site.office.account_import import sync_accounts
 from voting_site.result_publishing import is_published, publish
 from voting_site.vote_removal import take_offline
@@ -52,6 +53,8 @@ def start_server_rehearsal(real: DeskElection) -> Vote:
             )
             with using_vote(vote):
                 sync_accounts(voter_import.accounts_of(copy), partial=False, complete=True)
+                table = voter_import.imported_table(real)
+                control.change_invitation(gives_number=bool(table and table.numbered))
         except BaseException:
             _remove(vote, copy.folder)
             raise

@@ -8,6 +8,7 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
+from voting_site.accounts.models import active_accounts
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.hosted import rehearsal
 from voting_site.desk.rehearsal import MANUAL_VOTERS, server_rehearsal_of
@@ -17,7 +18,10 @@ from voting_site.desk.status import ElectionStatus
 from voting_site.elections.registry import served_elections
 from voting_site.form_validation import FormError
 from voting_site.outbox.rehearsal_messages import kept_messages
+from voting_site.sign_in.links import issue_link
+from voting_site.sign_in.requirements import signs_in_by_link
 from voting_site.time_formatting import in_language, language
+from voting_site.votes import using_vote
 
 
 @get_or_post
@@ -31,10 +35,16 @@ def rehearsal_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse
     if vote is None or request.method == "POST":
         return redirect(real.page("rehearsal") if vote else real.url)
     (served,) = served_elections(vote)
+    voters = list(voter_import.accounts_of(DeskElection(served.folder)).values())[:MANUAL_VOTERS]
+    with using_vote(vote):
+        for voter in voters if signs_in_by_link() else ():
+            account = active_accounts().filter(identifier=voter["identifier"]).first()
+            voter["link"] = issue_link(account) if account else vote.url
     context = {
+        "has_links": bool(served.manifest.sign_in),
         "rehearsal": vote,
         "minutes": served.is_published and f"{served.downloads}/minutes-{language()}.html",
-        "voters": list(voter_import.accounts_of(DeskElection(served.folder)).values())[:MANUAL_VOTERS],
+        "voters": voters,
         "number_name": in_language(vote.number_name),
         "site": {"messages": kept_messages(vote)},
     }

@@ -99,7 +99,7 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     address = contact_form.shown_address(request, status)
     context |= {"wording": wording, "support_email": address}
     if set(status.to_do) <= {"review"}:
-        context["email"] = invitation_form.preview(status, wording, address)
+        context["email"] = invitation_form.preview(status, wording, address, request.POST)
     is_confirmed = review(request, status, context)
     if request.POST:
         invitation_form.save(status, wording)

@@ -37,7 +37,7 @@ from evote.frontend.text import missing_fonts
 from evote.manifest import AnswerRule, Draft, Question
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.prepare import issuer_files
+from voting_site.desk.prepare import issuer_files, voter_options
 from voting_site.desk.prepare.ballot_form import question_kind
 from voting_site.desk.prepare.key_policy_form import quorum_in_words, role_label
 from voting_site.desk.prepare.optimistic_locking import verify_current
@@ -69,6 +69,8 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     weighted = weighted_contests(voters)
     context |= {
         "left": left,
+        "voter_options": voter_options.chosen(draft, request.POST),
+        "permits_link": draft.permits("sign_in"),
         "texts": {contest.id: question_texts(contest, contest.id in weighted) for contest in draft.contests},
         "voters": len(voters),
         "people": [
@@ -99,6 +101,9 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
             "balance": WorksCouncil(desk_election.folder).balance(draft),
             "both": _double_candidates(draft),
         }
+    voter_options.verify_permitted(draft, request.POST)
+    if "preview" in request.POST:
+        voter_options.save_for_preview(request, desk_election)
     if not request.POST or "preview" in request.POST:
         return False
     if left:
@@ -112,7 +117,8 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     verify_current(request, desk_election, "review")
     if must_choose and context["small"] not in ("publish", "withhold"):
         raise FormError(_("Choose what happens if very few people vote."), "small")
-    _save_small_count_choice(desk_election, draft, context["small"], weights)
+    if (changed := _with_small_count_choice(context["voter_options"], context["small"], weights)) != draft:
+        desk_election.office.revise(changed)
     voter_upload.discard(desk_election)
     return True
 
@@ -130,10 +136,8 @@ def _weighted_ranking(draft: Draft, weights: dict[str, Counter[int]]) -> str:
     return ""
 
 
-def _save_small_count_choice(
-    desk_election: DeskElection, draft: Draft, answer: str, weights: dict[str, Counter[int]]
-) -> None:
-    """Save the organiser's choice to publish or withhold results that have too few ballots to keep votes secret.
+def _with_small_count_choice(draft: Draft, answer: str, weights: dict[str, Counter[int]]) -> Draft:
+    """Apply the organiser's choice to publish or withhold results that have too few ballots to keep votes secret.
 
     Withholding is refused if a contest has too few electors, or too few who share a voting weight.
     """
@@ -157,8 +161,7 @@ def _save_small_count_choice(
         else:
             continue
         raise FormError(words % {"ballot": titles[contest.id], "minimum": minimum}, "small")
-    if (changed := draft.replace(contests=contests)) != draft:
-        desk_election.office.revise(changed)
+    return draft.replace(contests=contests)
 
 
 def _by_title(draft: Draft) -> dict[str, Question]:
