@@ -59,3 +59,13 @@ def test_review_and_check_list_warn_of_a_box_too_large_to_fetch(site: Site, monk
     assert any(
         "split the election" in str(doubt) for item in desk.office.check_list() for doubt in item.doubts
     )
+
+
+@pytest.mark.e2e
+def test_stale_review_does_not_overwrite_the_invitation(site: Site) -> None:
+    desk = prepare_meeting(site.desk)
+    stale = desk.response
+    desk.fill(subject="Newer").press("Update the preview")
+    for button in ("Update the preview", SUBMIT):
+        assert "changed in another tab" in desk._show(stale).press(button).alert
+    assert desk.step("review/").field("subject")["value"] == "Newer"

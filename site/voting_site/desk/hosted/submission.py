@@ -21,6 +21,7 @@ from voting_site.desk.hosted import (
     voter_invitations,
 )
 from voting_site.desk.hosted.election import HostedElection
+from voting_site.desk.hosted.opening_warning import opening_warning
 from voting_site.desk.prepare import key_policy_form
 from voting_site.desk.prepare.optimistic_locking import verify_current
 from voting_site.desk.prepare.review_page import review
@@ -101,6 +102,8 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     if set(status.to_do) <= {"review"}:
         context["email"] = invitation_form.preview(status, wording, address, request.POST)
     is_confirmed = review(request, status, context)
+    if "preview" in request.POST:
+        verify_current(request, status.desk_election, "review")
     if request.POST:
         invitation_form.save(status, wording)
         contact_form.save(status, request.POST)
@@ -114,6 +117,7 @@ def _review_context(status: ElectionStatus, form: Mapping[str, Any]) -> dict[str
     table = voter_import.imported_table(desk_election)
     return {
         "typed": form,
+        "opening_warning": opening_warning(status),
         "server_held": notes.key_holder == SERVER,
         "draws": [] if "ballots" in status.to_do else lots_form.order_to_draw(desk_election),
         "first": list(table.rows.values())[:_MAX_VOTERS_SHOWN] if table else [],

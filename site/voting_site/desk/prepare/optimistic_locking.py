@@ -6,6 +6,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable
 from dataclasses import replace
+from operator import attrgetter
 from typing import Final
 
 from django.http import HttpRequest
@@ -45,7 +46,9 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
     "review": lambda desk_election: (
         desk_election.election.to_bytes(),
         voter_import.stored_digest(desk_election),
-        desk_election.notes.trustee_emails,
+        attrgetter("trustee_emails", "invitation_subject", "invitation_text", "support_email")(
+            desk_election.notes
+        ),
     ),
 }
 """For each editing page, a function that returns the stored state that the page shows."""

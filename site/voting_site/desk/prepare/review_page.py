@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import time
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any, Final
@@ -21,6 +22,7 @@ from evote.frontend.drafts import (
     describe_overlong_list,
     ineligibility_warnings,
     is_second_round,
+    large_box_warnings,
     motion_answers,
     namesake_warnings,
     none_of_the_above_warnings,
@@ -69,6 +71,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     weighted = weighted_contests(voters)
     context |= {
         "left": left,
+        "is_over": "hours" not in left and draft.timetable.closes <= time.time(),
         "voter_options": voter_options.chosen(draft, request.POST),
         "permits_link": draft.permits("sign_in"),
         "texts": {contest.id: question_texts(contest, contest.id in weighted) for contest in draft.contests},
@@ -96,6 +99,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
                 *_warnings(desk_election, draft, long_lists_stay=long_lists_stay),
                 *map(as_sentence, ineligibility_warnings(draft, lambda: voters)),
                 *map(as_sentence, small_ranking_warnings(draft, lambda: voters)),
+                *map(as_sentence, large_box_warnings(draft, lambda: voters)),
                 *map(as_sentence, small_publication_warnings(draft, lambda: voters)),
             ],
             "balance": WorksCouncil(desk_election.folder).balance(draft),
@@ -108,6 +112,8 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
         return False
     if left:
         raise FormError(_("Some steps are not finished yet."))
+    if context["is_over"]:  # the library allows it for a test
+        raise FormError(_("Change the hours first."))
     if context["faults"]:
         raise FormError(_("Correct the candidates first."))
     if context["weights_refused"]:
