@@ -3,6 +3,8 @@
 
     python scripts/make/minutes_example.py  write docs/examples/proces-verbal.html and docs/images/proces-verbal.png
 
+It also writes a club's short minutes, docs/examples/proces-verbal-association.html.
+
 Needs the extra `dev`. A test compares the HTML with what the sources give; fingerprints differ from run to run, as
 keys do.
 """
@@ -22,20 +24,23 @@ COLOURS = 128
 
 
 def main() -> None:
-    """Write both."""
+    """Write the three files."""
     sys.path[:0] = [str(ROOT / "tests")]
     from evote.documents.formatting import LocaleFormatter
     from evote.documents.minutes import minutes_printout
     from evote.documents.pdf import render_png
-    from evote.documents.render import render_html
+    from evote.documents.render import read_verified, render_html, render_printout
     from evote.documents.template_context import compose
     from evote.languages import DEFAULT_ZONE, zone_by_name
-    from support import sample_results
+    from support import club, sample_results
 
     document = compose(
         minutes_printout(sample_results.reading()), LocaleFormatter("fr", zone_by_name(DEFAULT_ZONE))
     )
     (ROOT / "docs" / "examples" / "proces-verbal.html").write_bytes(render_html(document))
+    meeting = read_verified(club.meeting("ended", [club.ACCOUNTS, club.RUN_OFF]).folder, 1)
+    short = render_printout(minutes_printout(meeting), "fr", pdf=False)
+    (ROOT / "docs" / "examples" / "proces-verbal-association.html").write_bytes(short)
     pages = render_png(document, PIXELS_PER_INCH)
     chosen = [Image.open(io.BytesIO(pages[place])).convert("RGB") for place in PAGES]
     gap = 12

@@ -26,7 +26,7 @@ from evote.documents.building_blocks import (
     ZoneName,
 )
 from evote.languages import MONTHS, Language, translate, zone_in_words
-from evote.phrases import Phrase
+from evote.phrases import Joined, Phrase
 
 _DECIMALS: Final = 2
 
@@ -66,6 +66,8 @@ class LocaleFormatter:
         Spec: DOC-2
         """
         match value:
+            case Joined():
+                return translate(self.language, value.map_parts(self.write))
             case Phrase():
                 return translate(self.language, self._filled(value))
             case Strong():

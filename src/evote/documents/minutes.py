@@ -74,7 +74,7 @@ def minutes_printout(
     """
     is_short = contests is None and operations and has_short_minutes(reading.election.manifest)
     if is_short:
-        chapters = [annex(reading, proof_chapter(reading).sections)]
+        chapters = [annex(reading, proof_chapter(reading, lists_checks=not reading.report.verified).sections)]
     else:
         chosen = reading.contests if contests is None else [reading.contest(contest) for contest in contests]
         chapters = [contest_chapter(reading, counted) for counted in chosen]
@@ -290,12 +290,13 @@ def _union_row(union: UnionAudience) -> tuple[Cell, ...]:
     return (union.union, exact_votes(union.votes), share, said(union.reaches_10), *weighed)
 
 
-def proof_chapter(reading: RecordContents) -> Chapter:
+def proof_chapter(reading: RecordContents, *, lists_checks: bool = True) -> Chapter:
     """Return the annex of the minutes that explains how to verify the count.
 
     Spec: DOC-6
     """
     manifest = reading.election.manifest
+    checks = [_checks_table(reading)] if lists_checks else []
     return Chapter(
         Phrase("Annex"),
         Phrase("Proof of the count"),
@@ -304,7 +305,7 @@ def proof_chapter(reading: RecordContents) -> Chapter:
         (
             Section(Phrase("What proves the count"), tuple(_explanation_blocks(reading))),
             Section(Phrase("How to verify it"), (Items(tuple(_verification_steps(reading))),)),
-            Section(Phrase("Verification of this copy"), tuple(_report_blocks(reading))),
+            Section(Phrase("Verification of this copy"), (*checks, *_report_blocks(reading))),
         ),
     )
 
@@ -360,8 +361,7 @@ def _step_title(reading: RecordContents, title: LiteralString | Phrase) -> Phras
     return Phrase("{text}", text=title) if isinstance(title, Phrase) else Phrase(title)
 
 
-def _report_blocks(reading: RecordContents) -> Iterator[Block]:
-    report = reading.report
+def _checks_table(reading: RecordContents) -> Table:
     rows = tuple(
         (
             str(step.number),
@@ -370,9 +370,9 @@ def _report_blocks(reading: RecordContents) -> Iterator[Block]:
             step.count,
             Phrase("errors: {number}", number=len(step.failures)) if step.failures else Phrase("no error"),
         )
-        for step in report.steps
+        for step in reading.report.steps
     )
-    yield Table(
+    return Table(
         Phrase("What was verified before this document was produced"),
         (
             Column(Phrase("No.")),
@@ -383,6 +383,10 @@ def _report_blocks(reading: RecordContents) -> Iterator[Block]:
         ),
         rows,
     )
+
+
+def _report_blocks(reading: RecordContents) -> Iterator[Block]:
+    report = reading.report
     if report.verified and reading.ended:
         yield prose("Everything is correct: the record is fully verified.")
     elif report.verified:

@@ -8,16 +8,20 @@ from unittest.mock import patch
 
 import pytest
 
+from evote import KeyPolicy
 from evote.documents.minutes import minutes_printout
 from evote.documents.render import read_verified
 from evote.errors import StateError
 from evote.frontend.text import read_provisional_results
 from evote.manifest import Question, verify_election
+from evote.office.remote.shared_files import list_files
 from evote.office.setup.second_round import second_draft
 from evote.storage.files import write_durably
 from support.club import ACCOUNTS, RUN_OFF, SEATS, meeting
 from support.document_text import words
 from support.hosted_stages import HostedAt
+
+SERVER_HELD = KeyPolicy.server_held("vote.example.org")
 
 
 def test_draft_follows_remarks_and_claims_no_signature_until_final(hosted_at: HostedAt, monkeypatch) -> None:
@@ -60,21 +64,21 @@ def test_organisers_remarks_are_labelled_and_cannot_change_proposed_minutes(host
 
 
 def test_tie_shows_figures_rule_and_other_results_but_no_winner() -> None:
-    hosted = meeting("tie", [ACCOUNTS, SEATS])
+    hosted = meeting("tie", [ACCOUNTS, SEATS], policy=SERVER_HELD)
     accounts, seats = read_provisional_results(hosted.folder)
     assert (accounts.awaits_lots, seats.awaits_lots) == (False, True)
     assert str(accounts.sentences[-1]) == "Adopted: 2 for, 1 against, 2 needed."
     assert list(map(str, seats.scores[:3])) == ["Ada Roy: 3 votes", "Bo Duc: 1 vote", "Cléo Fay: 1 vote"]
     assert str(seats.sentences[-1]) == "Rule in case of a tie: drawing of lots."
     assert "Elected" not in " ".join(map(str, seats.sentences))
-    assert not [name for name in hosted.seat("alice").files() if "result" in name]
+    assert not [name for name in list_files(hosted.folder) if "result" in name]
 
 
 def test_run_off_publishes_the_rest_and_keeps_only_the_tied() -> None:
     port = Question.of_ranking("Port", ["Brest", "Sète", "Nice", "None of the above"])
     port = port.replace(result=port.result.replace(tie_rule=["run-off"]))
     votes = ["comite=ada-roy,bo-duc port=brest,sete,nice", "comite=ada-roy,cleo-fay port=sete,brest,nice"]
-    reading = read_verified(meeting("minutes", [RUN_OFF, port], votes).folder, 1)
+    reading = read_verified(meeting("ended", [RUN_OFF, port], votes, policy=SERVER_HELD).folder, 1)
     assert (reading.report.verified, reading.election.manifest.version) == (True, 4)
     text = words(minutes_printout(reading))
     assert "Elected: Ada Roy.\nTied: Bo Duc; Cléo Fay. A run-off must decide between them." in text
