@@ -72,6 +72,8 @@ const UNDESCRIBED = [
 export function describeDifferences(former, proposed) {
   const [before, after] = [partsOf(former.manifest), partsOf(proposed.manifest)];
   const described = [...new Map([...before, ...after])].flatMap(([id, { title }]) => describePart(title, before.get(id)?.statements ?? [], after.get(id)?.statements ?? []));
+  const orders = [before, after].map((parts) => [...parts.keys()].filter((id) => before.has(id) && after.has(id)));
+  if (!isSame(orders[0], orders[1])) described.push(p(t("The questions come in another order.", "L'ordre des scrutins ou des questions a changé.")));
   const others = UNDESCRIBED.filter(([of]) => !isSame(of(former), of(proposed))).map(([, phrase]) => phrase);
   return element(
     "div",

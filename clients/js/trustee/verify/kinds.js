@@ -29,18 +29,18 @@ export { CLOSING };
 /** @type {Kind<Opening>} */
 export const OPENING = new Kind("evote/open", { ...BY_REGISTER, ballots: integer(0, 0), marks: integer(0, 0) });
 
-const LOGGED = { number: integer(1, 100_000), previous: digest, time: timeInStepsOf(60), actor: words, detail: either(words, empty) };
+const LOGGED = { number: integer(1, 100_000), previous: digest, time: timeInStepsOf(60), actor: words, reason: either(words, empty), detail: either(words, empty) };
 
 /** @type {Kind<{ number: number, previous: string, time: number, operation: string, reason: string, detail: string }>} */
 export const EVENT = new Kind("evote/event", {
-  ...LOGGED, reason: either(words, empty),
+  ...LOGGED,
   operation: oneOf(
     "roll-imported", "key-dealt", "drill-passed", "sealed", "opened", "closed", "published", "amended", "tally-started",
     "tally-finished", "share-destroyed", "act-withdrawn", "settled", "attendance-exported", "integrity-checked", "alert",
     "proxies-changed",
     "notes-received",
   ),
-}, 16 << 10, { 4: { ...LOGGED, reason: words, operation: oneOf("abandoned") } }); // prettier-ignore
+}, 16 << 10, { 4: { ...LOGGED, operation: oneOf("abandoned") } }); // prettier-ignore
 
 const OPENED = { election: digest, contest: identifier, value: bytes(), nonce: bytes() };
 /** @type {Shape} */

@@ -34,6 +34,7 @@ import { sumNames } from "./sums.js";
  * @property {import("./kinds.js").Closing} [closing] Its marks are still to be checked by `verifyMarks`.
  * @property {Incident[]} incidents
  * @property {Map<string, number>} indices The index of each act's entry, by the detail that would withdraw it.
+ * @property {number[]} closesAtEvent The closing time in force at each event.
  */
 
 /**
@@ -76,7 +77,7 @@ export async function readRecord(files, context) {
 
   const acts = await verifyActs(files, setup, log);
   if (election.inForce.cancelled) verifyCancelled(files, log);
-  const { withdrawn, abandoned } = await verifyEvents(files, log, acts.indices);
+  const { withdrawn, abandoned } = await verifyEvents(files, log, acts);
   await verifyFiles(files, setup, log, context);
   const closed = acts.closing && (await readClosingCheckpoint(files, setup, log));
   const { manifest, keys, inForce } = election;
@@ -97,7 +98,7 @@ async function verifyActs(files, setup, log) {
   const everyContest = manifest.contests.map((contest) => contest.id);
   const resealing = { incident: { what: "resealed", number: 0, time: 0, reason: seal.reason }, contests: everyContest };
   /** @type {ActsInForce} */
-  const acts = { incidents: seal.supersedes.length ? [resealing] : [], indices: new Map() };
+  const acts = { incidents: seal.supersedes.length ? [resealing] : [], indices: new Map(), closesAtEvent: [] };
   /**
    * @template {{ signatures: import("../../src/kinds.js").ActSignature[] }} T
    * @param {number} index @param {string} proposal @param {string} name @param {import("../../src/documents.js").Kind<T>} kind
@@ -113,7 +114,9 @@ async function verifyActs(files, setup, log) {
   const kindsSoFar = new Set();
   for (const [index, { kind, digest }] of log.entries.entries()) {
     kindsSoFar.add(kind);
-    if (kind === "open") {
+    if (kind === "event") {
+      acts.closesAtEvent.push(election.inForce.closes);
+    } else if (kind === "open") {
       acts.opening = await readAct(index, "open", "record/open.json", OPENING);
       await verifyOpening(setup, acts.opening, "record/open.json");
     } else if (kind === "close" && acts.opening) {
@@ -165,23 +168,26 @@ export async function verifyAmendment(setup, inForce, act, name) {
  * Check the chain of operations, and that no act in force had been withdrawn. Return the details of all withdrawals, and
  * the reason for which the organiser declared the vote abandoned, or "".
  *
- * Spec: EVT-1, ACT-11
+ * Spec: EVT-1, ACT-11, CAN-5
  *
  * @param {ServerFiles} files
  * @param {Log} log
- * @param {ActsInForce["indices"]} indices
+ * @param {ActsInForce} acts
  */
-async function verifyEvents(files, log, indices) {
+async function verifyEvents(files, log, { indices, closesAtEvent }) {
   const entries = log.ofKind("event");
   const nameOf = (/** @type {number} */ i) => `record/events/${i + 1}.json`;
   const events = await mapBounded(entries, AT_ONCE, (_, i) => files.read(nameOf(i), EVENT, "EVT-1"));
   /** @type {Set<string>} */
   const withdrawn = new Set();
+  const counted = log.entries.findIndex(({ kind }) => kind === "share" || kind === "result");
   let last = { digest: base64url(new Uint8Array(32)), time: 0 };
   for (const [i, { document: event, digest }] of events.entries()) {
     const follows = event.number === i + 1 && event.previous === last.digest && event.time >= last.time;
     ensure(follows && digest === entries[i].digest, "EVT-1", nameOf(i));
     last = { digest, time: event.time };
+    // An event's time is rounded down to the minute.
+    if (event.operation === "abandoned") ensure(event.reason && event.time + 60 > closesAtEvent[i] && (counted < 0 || counted > entries[i].index), "CAN-5", nameOf(i));
     if (event.operation !== "act-withdrawn") continue;
     ensure((indices.get(event.detail) ?? -1) < entries[i].index, "ACT-11", nameOf(i));
     withdrawn.add(event.detail);
