@@ -4,15 +4,14 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from io import BytesIO
 from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, Page, expect
-from pypdf import PdfReader
 
 from evote import BallotBox, Choice, Office, encrypt_ballot
 from support.accessibility import axe, axe_faults
+from support.desk_data import pages_of_pdf
 from support.hosted_browser import BrowserSite, browser_site
 from support.hosted_desk import HOUR
 from support.hosted_preparation import VOTERS, download_minutes, wait_for_stage
@@ -76,9 +75,9 @@ def test_tie_ends_in_a_result_that_voters_can_read(browser: Browser, axe: Path, 
         look(page, "missing-voter")
 
         return_at(site, closed, "ended")
-        first, *annex = PdfReader(BytesIO(download_minutes(page, KEY_SECONDS))).pages
-        assert "1 personne a contesté" in first.extract_text()
-        assert "signature manuscrite" in first.extract_text()
+        first, *annex = pages_of_pdf(download_minutes(page, KEY_SECONDS))
+        assert "1 personne a contesté" in first
+        assert "signature manuscrite" in first
         assert len(annex) <= 3
         look(page, "run-off")
         voters_read("À égalité : Ada Roy ; Bo Duc. Un second tour doit les départager.")

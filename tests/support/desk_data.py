@@ -56,9 +56,12 @@ LAST_NAMES = (
 PDF = b"%PDF-1.4\n1 0 obj<</Type/Catalog>>endobj\ntrailer<</Root 1 0 R>>\n%%EOF\n"
 
 
+def pages_of_pdf(data: bytes) -> list[str]:
+    return [" ".join(page.get_textpage().get_text_range().split()) for page in pypdfium2.PdfDocument(data)]
+
+
 def text_of_pdf(data: bytes) -> str:
-    pages = (page.get_textpage().get_text_range() for page in pypdfium2.PdfDocument(data))
-    return " ".join(" ".join(pages).split())
+    return " ".join(pages_of_pdf(data))
 
 
 def workbook(rows: list[list[object]]) -> bytes:

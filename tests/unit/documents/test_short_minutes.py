@@ -4,10 +4,8 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from io import BytesIO
 
 import pytest
-from pypdf import PdfReader
 
 from evote import Choice
 from evote.documents.minutes import minutes_printout
@@ -18,12 +16,13 @@ from evote.manifest import Question
 from evote.manifest.templates import QUESTION_TEMPLATES
 from support import sample_results
 from support.club import ACCOUNTS, RUN_OFF, TIED_VOTES, meeting
+from support.desk_data import pages_of_pdf
 from support.document_text import minutes, words
 
 
 def pages(reading: RecordContents, language: str) -> list[str]:
     pdf = render_printout(minutes_printout(reading), language, pdf=True)
-    return [" ".join(page.extract_text().split()) for page in PdfReader(BytesIO(pdf)).pages]
+    return pages_of_pdf(pdf)
 
 
 @pytest.fixture(scope="module")
