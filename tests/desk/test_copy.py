@@ -77,7 +77,7 @@ def test_copy_of_a_test_can_be_real_and_leads_through_what_has_changed(site: Sit
     assert desk.field("b0-0-title")["value"] == "Comptes ?"
     assert list(desk.office.attachments().values()) == [b"%PDF-1.4"]
     assert (desk.office.draft.parameters, accounts(desk)) == ("evote-3072", {})
-    assert desk.save().read(MEMBERS.encode()).path.endswith("/review/")
+    assert desk.save({"b0-1-lines": "Cy Lys"}).read(MEMBERS.encode()).path.endswith("/review/")
 
 
 @pytest.mark.e2e

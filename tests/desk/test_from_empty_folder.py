@@ -72,8 +72,8 @@ class Organiser:
 
     @property
     def election(self) -> Path:
-        (manifest,) = (self.server.folder / "elections").glob("*/manifest.json")
-        return manifest.parent
+        """The folder of the election whose name sorts last."""
+        return max((self.server.folder / "elections").glob("*/manifest.json")).parent
 
     def leave_until(self, moment: int, file: str) -> None:
         """Close the tab and let time pass, until the server by itself has written a file of the election."""

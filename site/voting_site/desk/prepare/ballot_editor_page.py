@@ -82,7 +82,12 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
             )
             if changed != draft:
                 verify_current(request, desk_election, "ballots")
-            removed = [] if _has_template_ballots(status) else _removed_candidates(draft, changed)
+            is_new_copy = (
+                status.notes.copied_from and "ballots" in status.to_do
+            )  # its candidates are to change
+            removed = (
+                [] if is_new_copy or _has_template_ballots(status) else _removed_candidates(draft, changed)
+            )
             if removed and form.get("agreed") != digest_of(removed):
                 context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
                 return False
