@@ -52,8 +52,6 @@ class Ending:
 
 def ending_of(folder: Path, public: PublicElection) -> Ending | None:
     """Return how a sealed election ended, if without a result. While people vote, this reads no file."""
-    if not hasattr(Office, "abandonment"):
-        return None
     is_server_held = public.manifest.policy.is_server_held
     if cancellation := public.cancellation:
         return Ending("cancelled", cancellation.reason, is_server_held)

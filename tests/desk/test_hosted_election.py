@@ -225,6 +225,7 @@ def test_laptop_brings_key_then_trustees_sign_amendments_and_tie_is_recorded(
     order = {"lot-0-0": "Avenir", "lot-0-1": "Ensemble"}
     assert "who drew" in site.look().fill(order).press("Record the draw").alert
     desk.fill(witnesses="Anne, Paul").press("Record the draw")
+    site.tick()
     assert "The result is ready" in mails_to("anne@home.example")[-1]
     site.look().fill({"lot-0-0": "Ensemble", "lot-0-1": "Avenir", "correct-lots-reason": "Inversé"})
     desk.press("Correct the draw")

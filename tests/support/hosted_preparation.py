@@ -42,8 +42,11 @@ class Preparation:
     zone: str = "UTC"
     seen: Callable[[str], object] = lambda _name: None
 
-    def general_meeting(self, proxies: dict[str, str] | None = None) -> None:
-        """A motion (`comptes`: `yes` or `no`) and one seat (`comite`: `ada-roy` or `bo-duc`); the server holds the key."""
+    def general_meeting(self, proxies: dict[str, str] | None = None, *, with_trustees: bool = False) -> None:
+        """A motion (`comptes`: `yes` or `no`) and one seat (`comite`: `ada-roy` or `bo-duc`).
+
+        By default the server holds the key.
+        """
         self._name("association", MEETING_TITLE)
         self._fill(
             {
@@ -55,7 +58,10 @@ class Preparation:
         )
         self._save("ballots")
         self._hours_and_electors()
-        self.page.locator("[name=key_holder][value=server]").check()
+        if with_trustees:
+            self._name_trustees()
+        else:
+            self.page.locator("[name=key_holder][value=server]").check()
         self._save("bureau")
         if proxies:
             self.page.locator("a[href$='/proxies/']").click()
@@ -77,15 +83,18 @@ class Preparation:
         self._fill({"b0-0-seats": "3", "b1-0-seats": "3"})
         self._save("ballots")
         self._hours_and_electors()
-        self.page.locator("[name=key_holder][value=trustees]").check()
-        for row, (name, address) in enumerate(TRUSTEES.items()):
-            self._fill({f"name-{row}": name, f"email-{row}": address})
+        self._name_trustees()
         self._save("bureau")
         if self.real:
             self.page.locator("#lot-0-0").select_option("Ensemble")
             self.page.locator("#lot-0-1").select_option("Avenir")
             self._fill({"witnesses": ", ".join(TRUSTEES)})
         self._submit()
+
+    def _name_trustees(self) -> None:
+        self.page.locator("[name=key_holder][value=trustees]").check()
+        for row, (name, address) in enumerate(TRUSTEES.items()):
+            self._fill({f"name-{row}": name, f"email-{row}": address})
 
     def _name(self, kind: str, title: str) -> None:
         self._fill({"title": title})

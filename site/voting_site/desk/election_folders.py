@@ -80,6 +80,7 @@ class DeskNotes:
         support_email: Where voters write for help; empty for the site's address.
         language: The language of the messages that the site sends by itself.
         seal_notice: Identifies a submission whose seal the trustees are asked by email to sign.
+        announced_ending: "cancelled" or "abandoned", once the messages that say so are queued.
         may_keep_key: Whether the open key meeting may be called off, because the present key is held as chosen.
     """
 
@@ -104,6 +105,7 @@ class DeskNotes:
     invitation_subject: str = ""
     invitation_text: str = ""
     support_email: str = ""
+    announced_ending: str = ""
 
 
 def read_json(path: Path) -> Any:

@@ -87,6 +87,12 @@ def recall(mailing: Mailing, stage: str = Mailing.Stage.STOPPED) -> None:
     mailing.messages.filter(state=State.QUEUED).delete()
 
 
+def announce_no_result() -> None:
+    """Schedule the mailing that tells voters of a cancellation or an abandonment, unless there is one."""
+    if not vote_mailings(Mailing.Kind.NO_RESULT).exists():
+        schedule(draft(Mailing.Kind.NO_RESULT))
+
+
 def invite_newcomers() -> None:
     """If invitations were sent, send one to every voter who has none now."""
     invitations = vote_mailings(Mailing.Kind.INVITATION).exclude(stage=Mailing.Stage.STOPPED)

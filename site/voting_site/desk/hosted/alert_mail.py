@@ -55,6 +55,8 @@ def _problems(desk_election: DeskElection, failed_jobs: Iterable[str]) -> tuple[
         progress = desk_election.exchange.status()
     except (EvoteError, OSError):  # the other jobs fail on it too, and that is what is reported
         return desk_election.name, problems
+    if progress.abandoned:  # the organiser has given up on what was wrong
+        return progress.event, problems
     problems |= {f"{alert.kind} {alert.check}": alert_text(alert, progress) for alert in progress.alerts}
     if progress.stage == "tie":
         problems["tie"] = tie_notice(progress)

@@ -49,7 +49,7 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
     if is_missed:
         text = _("The closing time has passed, and the vote was never opened.")
         yield DeskAlert(text, Remedy(_("Choose later hours."), _("Change the hours"), "hours"))
-    for alert in progress.alerts:
+    for alert in () if progress.abandoned else progress.alerts:
         detail = alert.detail(language())
         text = f"{failing} {detail}" if detail else alert_text(alert, progress)
         if not (is_missed and alert.kind == "late"):
@@ -61,7 +61,7 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
     if "contact" in offered and progress.stage != "ended" and not support_for(status.vote):
         text = _("Voters have no way to contact you. Give them an email address.")
         yield DeskAlert(text, Remedy("", _("Enter an address"), link="#support_email"), is_grave=False)
-    is_preparing = not (status.to_do or desk_election.was_opened or status.notes.away)
+    is_preparing = not (status.to_do or desk_election.was_opened or status.notes.away or status.ending)
     if is_preparing and (text := voter_import.sign_in_warning(desk_election)):
         yield DeskAlert(text, _edit(status, "", "electors"), is_grave=False)
 

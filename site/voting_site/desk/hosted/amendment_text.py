@@ -6,7 +6,7 @@ from __future__ import annotations
 from django.utils.translation import gettext as _
 
 from evote.frontend.files import is_file, read_bounded
-from evote.record import Amendment, HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote.record import Amendment, CancelChange, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.status import ElectionStatus
 from voting_site.time_formatting import day_and_time, from_timestamp
@@ -27,6 +27,13 @@ def describe_pending_amendment(status: ElectionStatus) -> str:
         return ""
     titles = titles_of(status.election)
     match change := amendment.change:
+        case HoursChange() if (
+            not status.progress.server_held
+            and change.closes < status.desk_election.office.election.timetable.closes
+        ):
+            what = _(
+                "Close the vote early, on %(closes)s. Unless this is signed by then, voting goes on."
+            ) % {"closes": day_and_time(from_timestamp(change.closes))}
         case HoursChange():
             what = _("Close the vote on %(closes)s.") % {
                 "closes": day_and_time(from_timestamp(change.closes))
@@ -38,6 +45,8 @@ def describe_pending_amendment(status: ElectionStatus) -> str:
                 else _("Resume voting in “%(ballots)s”.")
             )
             what = words % {"ballots": ", ".join(titles[contest] for contest in change.contests or titles)}
+        case CancelChange():
+            what = _("Cancel the vote, with no result.")
         case SoftwareChange():
             what = _("Accept the software that is now installed.")
         case _other:

@@ -25,10 +25,11 @@ from evote.office import Exchange
 from voting_site.desk.election_folders import LAPTOP, SERVER, DeskElection, read_json, write_json
 from voting_site.desk.hosted import minutes_notes, trustee_mail, voter_invitations
 from voting_site.desk.hosted.amendment_text import pending_amendment
-from voting_site.desk.hosted.status import HostedStatus
+from voting_site.desk.hosted.status import HostedStatus, is_checking
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError
+from voting_site.mailings.control import announce_no_result
 from voting_site.office.account_import import ImportRefused, sync_accounts
 from voting_site.result_publishing import is_published, publish
 from voting_site.votes import put_online, using_vote, vote_of
@@ -122,7 +123,18 @@ class HostedElection:
                     self._go_online(status)
                 if progress.stage == "ended":
                     self._publish(status)
-                return progress.stage == "ended"
+                if status.ending:
+                    self._announce_ending(status)
+                return progress.stage == "ended" or (progress.stage == "cancelled" and not progress.alerts)
+
+    def _announce_ending(self, status: ElectionStatus) -> None:
+        """Tell voters, trustees and the organiser, once, that there is no result."""
+        if status.ending and status.notes.announced_ending != status.ending.kind:
+            if status.vote:
+                with using_vote(status.vote):
+                    announce_no_result()
+            trustee_mail.announce_end(status)
+            self.desk_election.update_notes(announced_ending=status.ending.kind)
 
     def _publish(self, status: ElectionStatus) -> None:
         """Publish the results, and say so by email; but not of those that an earlier release published."""
@@ -175,6 +187,7 @@ class HostedElection:
             progress = status.progress
             if (
                 progress.stage != "ended"
+                and not status.ending
                 and (progress.frozen or progress.meeting)
                 and "bureau" not in status.to_do
             ):
@@ -190,7 +203,13 @@ class HostedElection:
     def _notify_trustees(self, status: ElectionStatus) -> None:
         """Tell the trustees of what arises while they are apart: a seal, an amendment, the share check, the count."""
         progress = status.progress
-        if progress.act in ("seal", "open") and progress.stage != "scheduled" and status.notes.seal_notice:
+        amendment = pending_amendment(status)
+        if (
+            not amendment
+            and progress.act in ("seal", "open")
+            and progress.stage != "scheduled"
+            and status.notes.seal_notice
+        ):
             trustee_mail.notify(
                 status, progress.awaited, progress.act, f"{progress.act} {status.notes.seal_notice}"
             )
@@ -201,10 +220,13 @@ class HostedElection:
             for trustee, duties in progress.duties.items()
             if any(duty.step == "check" for duty in duties)
         ]
-        if amendment := pending_amendment(status):
+        if amendment:
             kind, trustees = "amend", [trustee for trustee in everybody if trustee not in progress.signers]
         elif progress.stage == "closing":
-            kind, trustees = "count", everybody
+            kind, trustees = "close" if status.election.checking_minutes else "count", everybody
+        elif progress.checking_until:
+            kind = "list" if is_checking(progress) else "decrypt"
+            trustees = [trustee for trustee in everybody if trustee not in progress.decrypted]
         elif progress.stage == "minutes":
             kind, trustees = "minutes", [trustee for trustee in everybody if trustee not in progress.signers]
         elif checking and time.time() < status.election.timetable.opens:

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import time
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -33,9 +34,9 @@ from voting_site.desk.hosted.alerts import alerts_of
 from voting_site.desk.hosted.amendment_text import describe_pending_amendment
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.scheduler import failures_of, last_change
-from voting_site.desk.hosted.status import HostedStatus
+from voting_site.desk.hosted.status import SIGNING_MINUTES, HostedStatus
 from voting_site.desk.prepare import timetable_form
-from voting_site.desk.prepare.key_policy_form import role_label
+from voting_site.desk.prepare.key_policy_form import quorum_in_words, role_label
 from voting_site.desk.prepare.optimistic_locking import digest_of
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.roll import voter_import
@@ -105,6 +106,7 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
     context |= views.results_context(desk_election) | {
         "offered": offered,
         "typed": request.POST,
+        "signing_minutes": SIGNING_MINUTES,
         "server_held": status.election.policy.is_server_held,
         "alerts": list(alerts_of(status, offered)),
         "problems": list(outbox.problems()),
@@ -113,9 +115,10 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
     }
     if notes.away:
         context["password"] = encrypted_election_transfer.password_of(desk_election)
-    elif desk_election.was_opened and "results" not in context:
-        context["turnout"] = views.turnout(desk_election)
-    if "end" in offered:
+    elif desk_election.was_opened and not status.ending and "results" not in context:
+        with suppress(*DISPLAYED_ERRORS):  # a vote whose database is lost must still be cancellable
+            context["turnout"] = views.turnout(desk_election)
+    if offered & {"end", "provisional"}:
         context["results"] = views.contest_results(desk_election)
         context["unsigned"] = [
             member.name
@@ -130,6 +133,7 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         station = trustee_mail.contacts(desk_election).get(Exchange.STATION)
         context |= {
             "trustees": _trustee_rows(status),
+            "quorum": quorum_in_words(status.election.policy),
             "station": notes.key_holder != TRUSTEES and Exchange.STATION,
             "station_has_link": station and station.link,
         }
@@ -152,7 +156,7 @@ def _trustee_rows(status: ElectionStatus) -> list[TrusteeRow]:
     progress, contacts = status.progress, trustee_mail.contacts(status.desk_election)
     states = (
         dict.fromkeys(progress.decrypted if progress.stage == "decryption" else (), "decrypted")
-        | dict.fromkeys(progress.awaited, "awaited")
+        | dict.fromkeys(awaited_trustees(status), "awaited")
         | dict.fromkeys(progress.signers, "signed")
     )
     return [

@@ -23,6 +23,7 @@ from voting_site.desk.election_folders import DeskElection, read_json, write_jso
 from voting_site.desk.hosted.alert_mail import send_due_alerts
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
 from voting_site.desk.hosted.late_roll_change import finish_interrupted
+from voting_site.desk.hosted.status import is_checking
 from voting_site.desk.rendering import DISPLAYED_ERRORS
 from voting_site.form_validation import as_form_error
 from voting_site.time_formatting import language
@@ -74,7 +75,7 @@ def last_change(desk_election: DeskElection) -> str:
         with suppress(FileNotFoundError):
             found = file.stat()
             stamps.append((file.name, found.st_mtime_ns, found.st_size))
-    return repr((progress, stamps))
+    return repr((progress, is_checking(progress), stamps))
 
 
 class Scheduler:

@@ -3,17 +3,23 @@
 
 from __future__ import annotations
 
+import time
 from functools import cached_property
+from typing import Final
 
 from django.conf import settings
 from django.utils.translation import gettext as _
 
 from evote.office import Alert, ElectionStage, ExchangeStatus
+from voting_site.counting_notices import period_in_words
 from voting_site.desk.election_folders import LAPTOP, STEPS
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus, NextStep, add_missing_keys
 from voting_site.form_validation import translated
-from voting_site.result_publishing import is_published
+from voting_site.result_publishing import is_published, shows_provisional_result
+
+SIGNING_MINUTES: Final = (5, 15, 60)
+"""How long the trustees may be given to sign an early closing."""
 
 
 class HostedStatus(ElectionStatus):
@@ -45,8 +51,9 @@ class HostedStatus(ElectionStatus):
 
     @property
     def may_be_deleted(self) -> bool:
-        """Whether the election is a draft without a key, or a test election."""
-        return self.is_deletable_test or super().may_be_deleted
+        """Whether the election is a draft that was never sealed, or a test election."""
+        is_draft = self.may_change and not self.desk_election.is_sealed
+        return self.is_deletable_test or (is_draft and self.desk_election.folder != settings.DESK)
 
     @property
     def is_deletable_test(self) -> bool:
@@ -71,6 +78,10 @@ class HostedStatus(ElectionStatus):
     @property
     def state(self) -> str:
         """A short label for the election's current stage."""
+        if self.ending or self.desk_election.is_copy:
+            return super().state
+        if is_checking(self.progress):
+            return _("Checking period")
         return _("Submitted") if self.stage is DeskStage.SEALING else super().state
 
     @cached_property
@@ -89,6 +100,8 @@ class HostedStatus(ElectionStatus):
             )
         if self.vote and not self.vote.desk_id:
             return NextStep(_("The site’s administrator runs this election with commands."))
+        if self.ending:
+            return NextStep(self.ending.explanation, _("Hold it again"), page="copy")
         if self.may_change:
             return _next_in_preparation(self)
         if not self.notes.key_holder and not self.vote:
@@ -133,6 +146,11 @@ def _waiting_for(status: ElectionStatus) -> str:
             return _("The server is sealing the election.")
         return _("The server is making the key and sealing the election. This takes a few minutes.")
     return _waiting_for_trustees(status)
+
+
+def is_checking(progress: ExchangeStatus) -> bool:
+    """Tell whether the checking period is still running, at least by the server's clock."""
+    return time.time() < progress.checking_until
 
 
 def alert_text(alert: Alert, progress: ExchangeStatus) -> str:
@@ -189,6 +207,13 @@ def _waiting_for_trustees(status: ElectionStatus) -> str:
             )
         case "closing":
             return _("Voting is over. The trustees meet to check the ballots and sign the closing.")
+        case "decryption" if status.progress.checking_until:
+            return _(
+                "The box is closed. A trustee saves the list of tracking codes and gives it to all voters, without "
+                "going through this site. Voters have %(period)s to check it; then the trustees decrypt."
+            ) % {"period": period_in_words(status.election.checking_minutes or 0)}
+        case "minutes" if shows_provisional_result(status.desk_election.folder):
+            return _("Voters can read the provisional result. The trustees can still sign the minutes.")
         case "decryption":
             return _("The trustees are decrypting the result.")
         case "minutes":

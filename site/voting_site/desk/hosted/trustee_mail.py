@@ -36,6 +36,17 @@ _NOTICES: Final = {
     "amend": gettext_lazy("The organiser proposes an amendment. Please read it, and sign it if you agree."),
     "check": gettext_lazy("The vote opens soon. Please check that your activation code opens your share."),
     "count": gettext_lazy("Voting is over. Please join the other trustees on a call, to count the votes."),
+    "close": gettext_lazy(
+        "Voting is over. Please join the other trustees on a call, to sign the closing. The checking period follows."
+    ),
+    "list": gettext_lazy(
+        "The box is closed. One of you must press “Save the list” and give that file to all voters and trustees, "
+        "without going through this site. The checking period runs from then."
+    ),
+    "decrypt": gettext_lazy(
+        "Once the deadline on the list has passed, and if no complaint is left open, please decrypt. "
+        "You need the list as the voters received it."
+    ),
     "minutes": gettext_lazy("The result is ready. Please read the minutes, and sign them."),
     "reminder": gettext_lazy("The election is waiting for you."),
 }
@@ -180,17 +191,20 @@ def _people_and_dates(status: ElectionStatus) -> Iterator[str]:
 
 
 def announce_end(status: ElectionStatus) -> None:
-    """Tell the trustees and the site's alert addresses that the results are published."""
+    """Tell the trustees and the site's alert addresses that the results are published, or that there are none."""
     desk_election, event = status.desk_election, status.election.event
     subject = _("Results: %(event)s") % {"event": event}
     lines = [event, _("The results and the minutes are published.")]
+    if ending := status.ending:
+        subject, lines = f"{ending.label} – {event}", [event, ending.explanation]
     lines += [f"{status.vote.url}results/"] if status.vote else []
     keep = _("Keep your link and your activation code until the organiser asks you to destroy your share.")
     for trustee, address in status.notes.trustee_emails.items():
         with _changing(desk_election, trustee) as contact:
             if contact.topic != subject:
                 contact.topic, contact.notice = subject, _send(status, subject, [*lines, keep], address)
-    lines.append(_("You can announce them to the voters from the election’s page:"))
+    if not ending:
+        lines.append(_("You can announce them to the voters from the election’s page:"))
     for address in site_settings.current().alerts_to:
         _send(status, subject, [*lines, f"{settings.SITE_ADDRESS}{desk_election.url}"], address)
 

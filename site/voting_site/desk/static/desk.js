@@ -35,6 +35,12 @@ if (focused) {
   focused.scrollIntoView({ block: "center" });
 }
 
+// A link to a folded form unfolds it.
+addEventListener("click", ({ target }) => {
+  const linked = document.getElementById(target.closest("a[href^='#']")?.hash.slice(1));
+  linked?.closest(".changes > *")?.querySelector("details")?.toggleAttribute("open", true);
+});
+
 // Choosing a usual fraction clears the one that was typed instead.
 for (const pair of all(".fraction")) pair.querySelector("select").addEventListener("change", () => (pair.querySelector("input").value = ""));
 
