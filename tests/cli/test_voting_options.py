@@ -7,7 +7,7 @@ import pytest
 
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import KeyPolicy
-from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy
+from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, small_policy
 from evote.office.setup.pre_sealing_checklist import check_set_up
 from evote.protocol.manifest_and_seal_building import make_manifest
 from evote.software import software
@@ -19,6 +19,7 @@ from .test_ranking_setup import election
 
 def test_options_are_set_kept_and_unset(tmp_path):
     office = election(tmp_path, contest(named("Yes", "No")))
+    office.revise(office.draft.replace(policy=small_policy()))
     before = office.draft
     assert "24 hours" in said("options", office.folder, "--checking-minutes", 1440, "--early-closing")
     shown = said("options", office.folder, "--sign-in", "link", "--no-ballot-audit")
