@@ -21,7 +21,7 @@ from django.utils.translation.trans_real import parse_accept_lang_header
 from evote.frontend.text import Phrase, plain_words, translate
 from voting_site.votes import Vote, current_vote
 
-_HEADINGS: Final = ("language", "langue", "sprache", "idioma", "lingua", "taal")
+LANGUAGE_HEADINGS: Final = ("language", "langue", "sprache", "idioma", "lingua", "taal")
 
 
 def further_languages() -> dict[str, str]:
@@ -87,7 +87,7 @@ def translated(text: Phrase | str) -> str:
 
 def language_column(headings: Sequence[str]) -> int | None:
     """Return the place of a table's column of languages, if it has one."""
-    return next((place for place, text in enumerate(headings) if _plain(text) in _HEADINGS), None)
+    return next((place for place, text in enumerate(headings) if _plain(text) in LANGUAGE_HEADINGS), None)
 
 
 def read_language(cell: str) -> str:

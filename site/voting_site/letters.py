@@ -115,6 +115,8 @@ def letters_pdf(
 
 def joined_pdf(documents: Sequence[tuple[bytes, int]], title: str) -> bytes:
     """Join PDFs of letters, each given with its number of pages."""
+    if not documents:
+        raise ValueError("There is no letter to print.")
     if len(documents) == 1:
         return documents[0][0]
     with TemporaryDirectory() as folder:

@@ -43,6 +43,7 @@ class Account(models.Model):
     openid_subject = models.CharField(max_length=200, blank=True, db_index=True)
     is_landline = models.BooleanField(default=False)
     postal_address = models.TextField(blank=True, default="")
+    language = models.CharField(max_length=2, blank=True, default="")  # from the roll
     letter_made = models.DateTimeField(null=True, blank=True)
     imported = models.JSONField(default=dict, blank=True)
     link_digest = models.CharField(max_length=64, blank=True, default="", db_index=True)

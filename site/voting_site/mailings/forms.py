@@ -7,10 +7,10 @@ import re
 from typing import Any, Final
 
 from django import forms
-from django.conf import settings
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
+from voting_site.languages import all_languages, offered_languages
 from voting_site.outbox.models import Mailing
 from voting_site.time_formatting import language, zone_words
 
@@ -36,9 +36,7 @@ class MailingForm(forms.Form):
         required=False,
         widget=forms.Textarea({"rows": 7}),
     )
-    language = forms.ChoiceField(
-        label=_("Language of what the site adds"), choices=lambda: settings.LANGUAGES
-    )
+    language = forms.ChoiceField(label=_("Language of what the site adds"))
     to_everybody = forms.BooleanField(
         label=_("Recipients"),
         help_text=_(
@@ -63,6 +61,8 @@ class MailingForm(forms.Form):
         is_ahead = mailing.stage == Mailing.Stage.SCHEDULED and mailing.start > timezone.now()
         super().__init__(data, initial=initial | {"start": mailing.start if is_ahead else None})
         self.mailing = mailing
+        offered = {*offered_languages(), mailing.language}
+        self.fields["language"].choices = [pair for pair in all_languages().items() if pair[0] in offered]  # type: ignore[attr-defined]
         self.fields["start"].help_text = (
             _("Leave it empty to send it as soon as the results are public (%(zone)s).")
             if mailing.kind == Mailing.Kind.RESULTS

@@ -65,7 +65,7 @@ def _notify(
         return
     is_giver = voter_id(proxy.account.user) == proxy.giver
     other = proxy.holder if is_giver else proxy.giver
-    with wording.in_its_language(control.invitation()):
+    with wording.in_its_language(control.invitation(), proxy.account):
         if is_revoked:
             topic, sentences = (
                 _("Proxy revoked"),

@@ -18,13 +18,14 @@ from voting_site.accounts.models import Account
 from voting_site.accounts.number_labels import number_label_of
 from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
 from voting_site.elections.registry import served_elections
-from voting_site.letters import Letter, letters_pdf
+from voting_site.languages import if_offered
+from voting_site.letters import Letter, joined_pdf, letters_pdf
 from voting_site.mailings.voting_hours import current_hours, planned_hours
 from voting_site.outbox.content import Route
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import Mailing
 from voting_site.page_context import has_voting_codes, overall_phase, topics_of
-from voting_site.setting_dependent_phrases import link_warning
+from voting_site.setting_dependent_phrases import link_warning, support_contact
 from voting_site.sign_in.codes import letter_password
 from voting_site.sign_in.links import example_link, issue_link, issued_link
 from voting_site.sign_in.requirements import signs_in_by_link
@@ -34,9 +35,9 @@ from voting_site.votes import current_vote
 _MAX_TOPICS: Final = 12
 
 
-def in_its_language(mailing: Mailing) -> AbstractContextManager[None]:
-    """Write in the language that was chosen for a mailing, whatever the officer reads."""
-    return override(mailing.language or settings.LANGUAGE_CODE)
+def in_its_language(mailing: Mailing, account: Account) -> AbstractContextManager[None]:
+    """Write in a voter's language from the roll, or else in the mailing's, whatever the officer reads."""
+    return override(if_offered(account.language) or mailing.language or settings.LANGUAGE_CODE)
 
 
 def example_account(email: str = "voter@example.org", phone: str = "+33600000000") -> Account:
@@ -54,7 +55,7 @@ def routes_for(mailing: Mailing, account: Account, *, is_personal: bool = True) 
     Without `is_personal` a reminder leaves the identifier out, as it must if that came by letter.
     """
     letterhead, elections = Letterhead.current(), [served.manifest for served in served_elections()]
-    with in_its_language(mailing):
+    with in_its_language(mailing, account):
         if mailing.kind == Mailing.Kind.INVITATION:
             hours = _lines(current_hours(), _proxies_given(account))
             wording = _invitation(
@@ -74,12 +75,27 @@ def routes_for(mailing: Mailing, account: Account, *, is_personal: bool = True) 
 def invitation_preview(invitation: Mailing, draft: Election) -> Route:
     """Return the email that will invite the voters of a draft, as the current vote would sign it."""
     account, timetable = example_account(), draft.timetable
-    with in_its_language(invitation):
+    with in_its_language(invitation, account):
         hours = planned_hours(from_timestamp(timetable.opens), from_timestamp(timetable.closes))
         by_link = draft.sign_in == "link"
         link = example_link(account, signs_in=by_link)
         wording = _invitation(invitation, account, [draft], hours, link, by_link=by_link)
         return _routes(invitation, account, Letterhead.of(draft), wording)[0]
+
+
+def correction_notice(account: Account) -> list[Route]:
+    """Return the messages that tell a voter that the help desk is changing their account."""
+    text = _(
+        "Your contact details or your voter ID for the vote have been replaced. If you did not expect this, "
+        "contact %(assistance)s now."
+    )
+    if signs_in_by_link():
+        text = _(
+            "Your personal link for the vote has been replaced. If you did not expect this, "
+            "contact %(assistance)s now."
+        )
+    text %= {"assistance": support_contact()}
+    return Letterhead.current().routes(account, _("Your voting account has changed"), text)
 
 
 class _Wording(NamedTuple):
@@ -146,9 +162,17 @@ def _invitation(
 
 
 def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
-    """Return an invitation as a PDF with one page for each voter."""
+    """Return an invitation as a PDF with one page for each voter, grouped by language."""
+    groups: dict[str, list[Account]] = {}
+    for account in accounts:
+        groups.setdefault(if_offered(account.language), []).append(account)
+    documents = [(_letters_in_one_language(invitation, group), len(group)) for group in groups.values()]
+    return joined_pdf(documents, Letterhead.current().event)
+
+
+def _letters_in_one_language(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
     letterhead = Letterhead.current()
-    with in_its_language(invitation):
+    with in_its_language(invitation, accounts[0]):
         over = "" if overall_phase() in ("before", "open") else _("Voting is over.")
         letters = [
             Letter(

@@ -24,7 +24,15 @@ from voting_site.outbox.models import Message
 from voting_site.votes import current_vote
 
 USER_FIELDS = ("first_name", "last_name", "email")
-ACCOUNT_FIELDS = ("identifier", "professional_number", "rpps", "phone", "openid_subject", "postal_address")
+ACCOUNT_FIELDS = (
+    "identifier",
+    "professional_number",
+    "rpps",
+    "phone",
+    "openid_subject",
+    "postal_address",
+    "language",
+)
 CLEARED_FIELDS = {"identifier": None, **dict.fromkeys(ACCOUNT_FIELDS[1:], "")}
 """The field values of an account that can no longer sign in."""
 Fields = Mapping[str, str | None]

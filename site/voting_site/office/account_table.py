@@ -32,6 +32,7 @@ from voting_site.accounts.contact_validation import (
 from voting_site.accounts.identifier_normalisation import ORDRE_HEADING, normal_identifier, number_field
 from voting_site.accounts.models import read_number
 from voting_site.accounts.voter_usernames import voter_id, voter_users
+from voting_site.languages import LANGUAGE_HEADINGS, read_language
 from voting_site.office.account_import import CLEARED_FIELDS, Fields, account_of, stored_fields
 from voting_site.office.corrections import new_identifier
 from voting_site.votes import current_vote
@@ -47,6 +48,7 @@ COLUMNS = (
     PHONE,
     EMAIL,
     Column("openid", optional=True),
+    Column("language", LANGUAGE_HEADINGS[1:], optional=True),
 )
 MAX_BYTES = 256 << 20
 
@@ -175,5 +177,6 @@ def parse_account_row(row: dict[str, str]) -> Fields:
         **numbers,
         "identifier": identifier,
         "phone": read_cell(row, "phone", phone_number),
+        "language": read_language(row.get("language", "")),
         "openid_subject": row["openid"] and read_id(row["openid"], "openid", 200),
     }

@@ -23,10 +23,8 @@ from voting_site.office.voter_correction_form import CorrectionForm
 from voting_site.officer_permissions import ORGANISER, has_permission
 from voting_site.outbox import messaging, queue
 from voting_site.outbox import status as outbox
-from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import Mailing, Message, Priority, State
 from voting_site.page_context import overall_phase
-from voting_site.setting_dependent_phrases import support_contact
 from voting_site.sign_in.requirements import signs_in_by_link
 from voting_site.votes import current_vote
 
@@ -103,7 +101,7 @@ def act(request: HttpRequest, account: Account) -> HttpResponse:
 
 def _resend(request: HttpRequest, account: Account) -> str:
     """Invite a voter again, unless that was done since the page was shown; return the message's state."""
-    with transaction.atomic(), wording.in_its_language(control.invitation()):
+    with transaction.atomic(), wording.in_its_language(control.invitation(), account):
         control.lock_mailings()
         latest = Message.objects.filter(account=account, mailing=None).first()
         if latest and request.POST.get("invitation", str(latest.pk)) != str(latest.pk):
@@ -135,19 +133,9 @@ def apply_correction(request: HttpRequest, account: Account, form: CorrectionFor
     """Make and log a correction. Return the reference of the new invitation, unless none is due yet."""
     before, invitation = corrections.contacts_of(account), control.invitation()
     earlier = Message.objects.filter(account=account).first()
-    with wording.in_its_language(invitation):
+    with wording.in_its_language(invitation, account):
         # If an impostor asked for this, the real voter learns of it here.
-        text = _(
-            "Your contact details or your voter ID for the vote have been replaced. If you did not expect this, "
-            "contact %(assistance)s now."
-        )
-        if signs_in_by_link():
-            text = _(
-                "Your personal link for the vote has been replaced. If you did not expect this, "
-                "contact %(assistance)s now."
-            )
-        text %= {"assistance": support_contact()}
-        for route in Letterhead.current().routes(account, _("Your voting account has changed"), text):
+        for route in wording.correction_notice(account):
             if not (earlier and earlier.state == State.BOUNCED and earlier.channel == route.channel):
                 queue.enqueue([route], Priority.REQUESTED)
     is_due = (

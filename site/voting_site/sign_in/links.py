@@ -18,6 +18,7 @@ from django.utils.crypto import constant_time_compare, salted_hmac
 
 from voting_site.accounts.models import Account, active_accounts
 from voting_site.elections.registry import served_elections
+from voting_site.languages import if_offered
 from voting_site.sign_in.requirements import signs_in_by_link
 from voting_site.votes import current_vote
 
@@ -40,12 +41,12 @@ def issued_link(account: Account) -> str:
     if not signs_in_by_link():
         return _identifier_link(account)
     secret = _secret(account)
-    return _secret_link(secret) if _digest(secret) == account.link_digest else current_vote().url
+    return _secret_link(account, secret) if _digest(secret) == account.link_digest else current_vote().url
 
 
 def example_link(account: Account, *, signs_in: bool) -> str:
     """Return a link of either kind for a preview's made-up account."""
-    return _secret_link("X" * _HEX_DIGITS) if signs_in else _identifier_link(account)
+    return _secret_link(account, "X" * _HEX_DIGITS) if signs_in else _identifier_link(account)
 
 
 def account_with_secret(secret: str) -> Account | None:
@@ -58,11 +59,15 @@ def account_with_secret(secret: str) -> Account | None:
 
 
 def _identifier_link(account: Account) -> str:
-    return f"{current_vote().url}sign-in/#id={quote(account.identifier or '', safe='')}"
+    return f"{current_vote().url}sign-in/{_language_query(account)}#id={quote(account.identifier or '', safe='')}"
 
 
-def _secret_link(secret: str) -> str:
-    return f"{current_vote().url}sign-in/link/#key={secret}"
+def _secret_link(account: Account, secret: str) -> str:
+    return f"{current_vote().url}sign-in/link/{_language_query(account)}#key={secret}"
+
+
+def _language_query(account: Account) -> str:
+    return f"?lang={account.language}" if if_offered(account.language) else ""
 
 
 def _secret(account: Account) -> str:

@@ -27,6 +27,7 @@ from fido2.webauthn import (
 
 from voting_site.accounts.models import Account, Passkey
 from voting_site.accounts.voter_usernames import voter_id
+from voting_site.languages import preferring
 from voting_site.outbox.messaging import send_notice
 from voting_site.setting_dependent_phrases import organiser_name, support_contact
 from voting_site.sign_in.views import accept_identity, sign_out_previous_user
@@ -110,13 +111,14 @@ def add(request: HttpRequest) -> HttpResponse:
             )
     except IntegrityError:
         return _to_profile("failed")
-    send_notice(
-        account,
-        _("A passkey was added to your account"),
-        _("A passkey was added to your voting account. If this was not you, contact %(assistance)s now.")
-        % {"assistance": support_contact()},
-        phone_first=True,  # an intruder may have come in through the mailbox
-    )
+    with preferring(account.language):  # rather than the language that an intruder chose
+        send_notice(
+            account,
+            _("A passkey was added to your account"),
+            _("A passkey was added to your voting account. If this was not you, contact %(assistance)s now.")
+            % {"assistance": support_contact()},
+            phone_first=True,  # an intruder may have come in through the mailbox
+        )
     return _to_profile("added")
 
 

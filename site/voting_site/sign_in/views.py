@@ -38,6 +38,7 @@ from voting_site.accounts.rate_limits import (
     refund_attempt,
     within_limit,
 )
+from voting_site.languages import preferring
 from voting_site.outbox.messaging import send_code, send_identifier, send_notice
 from voting_site.outbox.status import code_wait_minutes, duration
 from voting_site.page_context import has_voting_codes, messages_go_to_desk
@@ -173,13 +174,14 @@ def complete_sign_in(request: HttpRequest, account: Account, *, mailed: bool = F
     request.session[JUST_SIGNED_IN_KEY] = True
     if logout_url:
         request.session[LOGOUT_URL_KEY] = logout_url
-    send_notice(
-        account,
-        _("You signed in to vote"),
-        _("Your voting account was used to sign in. If this was not you, contact %(assistance)s now.")
-        % {"assistance": support_contact()},
-        phone_first=mailed,
-    )
+    with preferring(account.language):  # rather than the language that an intruder chose
+        send_notice(
+            account,
+            _("You signed in to vote"),
+            _("Your voting account was used to sign in. If this was not you, contact %(assistance)s now.")
+            % {"assistance": support_contact()},
+            phone_first=mailed,
+        )
     return redirect("dashboard")
 
 

@@ -35,6 +35,7 @@ from voting_site.desk.roll.voter_spreadsheet_parsing import (
     roll_cells,
     sign_in_number,
 )
+from voting_site.languages import read_language
 
 _LETTERS: Final = str.maketrans("IO", "89")  # these look like digits
 _PENDING_FILE, IMPORTED_FILE = "electors-to-mend.json", "electors.json"
@@ -194,6 +195,7 @@ def _derive_accounts(desk_election: DeskElection, key: bytes, *_digests: bytes) 
             "email": row["email"] and mail_address(row["email"]),
             "phone": row["phone"] and phone_number(row["phone"]),
             "postal_address": postal_address(row),
+            "language": read_language(row["voter_language"]),
             "identifier": base64.b32encode(derived).decode()[:10].translate(_LETTERS),
             **dict.fromkeys(("professional_number", "rpps", "openid_subject"), ""),
             **{number_field(one): one for one in (ordre_number, number) if one},

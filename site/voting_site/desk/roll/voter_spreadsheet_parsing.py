@@ -44,11 +44,13 @@ from voting_site.accounts.identifier_normalisation import ORDRE_HEADING, normal_
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS, FaultsWithHeadings, with_headings
 from voting_site.form_validation import FormError, as_sentence
+from voting_site.languages import language_column, read_language
 
 MAX_TABLE_BYTES: Final = 64 << 20
 _NUMBER_NAMES: Final = {"licence": LICENCES, "matricule": STAFF, "staff": STAFF, "adherent": MEMBERS}
 _RPPS: Final = re.compile("[0-9]{11}")
 _CONTACTS: Final = {"email": mail_address, "phone": phone_number}
+_FOR_MESSAGES: Final = frozenset({*POSTAL_NAMES, "voter_language"})
 Row = dict[str, str]
 
 
@@ -165,6 +167,7 @@ def _read_rows(
         for place, words in enumerate(map(plain_words, header.headings))
         if re.fullmatch(ORDRE_HEADING, " ".join(words)) and place not in header.positions.values()
     ]
+    language = language_column(header.headings)
     for number, (line, cells) in enumerate(strays.watch(lines), FIRST_VOTER_NUMBER):
         row = {
             column: _tidied(cells[index]) if index < len(cells) else ""
@@ -173,6 +176,8 @@ def _read_rows(
         row |= {name: tidy_postal_cell(cells[index]) for name, index in postal.items() if index < len(cells)}
         if ordre and ordre[0] < len(cells):
             row["ordre_number"] = without_decimals(_tidied(cells[ordre[0]]))
+        if language is not None and language < len(cells):
+            row["voter_language"] = _tidied(cells[language])[:40]
         if header.is_too_long(cells):
             row["doubt"] = " ; ".join(cells)[:300]
         table.rows[str(line)] = {"voter_id": str(number)} | row
@@ -185,8 +190,8 @@ def _read_rows(
 
 
 def roll_cells(row: Row) -> Row:
-    """Return a row without its postal address, which has no bearing on whether it is valid."""
-    return {column: cell for column, cell in row.items() if column not in POSTAL_NAMES}
+    """Return a row without its postal address and language, which have no bearing on whether it is valid."""
+    return {column: cell for column, cell in row.items() if column not in _FOR_MESSAGES}
 
 
 def _tidied(cell: str) -> str:
@@ -315,10 +320,14 @@ def sign_in_number(cell: str, *, doctors: bool) -> str:
 
 
 def table_warnings(table: VoterTable) -> Iterator[str]:
-    """Yield warnings about voters who have no email address, who share one, or whose phone number is repaired."""
+    """Yield warnings about missing or shared email addresses, repaired phone numbers and unknown languages."""
     phones = ((full_name(row), row["phone"]) for row in table.rows.values() if row.get("phone"))
     if repairs := describe_phone_repairs(phones):
         yield repairs
+    languages = {row.get("voter_language", "") for row in table.rows.values()}
+    if unknown := sorted(cell for cell in languages if cell and not read_language(cell)):
+        words = _("These languages are not available, so the invitation’s language is used instead: %s.")
+        yield words % abbreviated(unknown)
     by_address: dict[str, list[str]] = defaultdict(list)
     by_letter: list[str] = []
     for row in table.rows.values():
