@@ -69,7 +69,7 @@ def _of_site(files: list[Path]) -> Found:
         yield from ((message, path) for message in messages_of(path))
     for path in sorted(SITE.glob("texts/*.en.md")):
         lines = path.read_text(encoding="utf-8").splitlines()
-        yield from ((line.lstrip("# "), path) for line in lines if line)
+        yield from ((line.lstrip("# "), path) for line in lines if not re.fullmatch(r"(\[\w+\])?", line))
 
 
 def _of_library(site_files: list[Path]) -> Found:

@@ -15,6 +15,7 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.safestring import SafeString, mark_safe
+from django.utils.translation import gettext, override
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET
 from markdown_it import MarkdownIt
@@ -24,11 +25,11 @@ from evote.frontend.files import read_bounded
 from evote.frontend.text import decode_text
 from voting_site import site_settings, theme_colour_contrast
 from voting_site.asset_digests import PACKAGE, static_file
+from voting_site.languages import active_language, staff_languages
 from voting_site.pages.eligibility_rules import published_rules
 from voting_site.pages.legal_facts import has_unfillable_placeholder, missing_facts, with_facts
 from voting_site.pages.released_texts import is_released_model
 from voting_site.security_headers import CSP_HEADER, content_policy
-from voting_site.time_formatting import language
 from voting_site.votes import current_vote
 
 TITLES = {
@@ -38,6 +39,7 @@ TITLES = {
     "accessibility": _("Accessibility"),
 }
 MAX_BYTES = 1 << 20
+_LINE = re.compile(r"(?m)^([# ]*)(.+)")
 log = logging.getLogger("voting_site")
 markdown = MarkdownIt("commonmark", {"html": False, "breaks": True}).disable("image")
 
@@ -76,11 +78,11 @@ class PageText:
 def page_text(page: str, wanted: str) -> PageText:
     """Return the organiser's text for a page such as the legal notice, in the wanted language if it exists.
 
-    Otherwise return their text in the other language, or failing that the built-in default text. A vote's own texts,
+    Otherwise return their text in English or French, or failing that the built-in default text. A vote's own texts,
     in a subfolder of its name, come before the site's.
     """
     folders = dict.fromkeys((settings.PAGES / current_vote().name, settings.PAGES)) if settings.PAGES else ()
-    for folder, code in product(folders, (wanted, *dict(settings.LANGUAGES))):
+    for folder, code in product(folders, dict.fromkeys((wanted, "en", *staff_languages()))):
         file = folder / f"{page}.{code}.md"
         try:
             source = decode_text(read_bounded(file, MAX_BYTES)) if file.exists() else ""
@@ -95,6 +97,12 @@ def page_text(page: str, wanted: str) -> PageText:
 
 
 def _default_text(page: str, code: str) -> PageText:
+    if code not in staff_languages():  # its catalogue has each line of the English
+        english = _default_text(page, "en")
+        with override(code):
+            return PageText(
+                _LINE.sub(lambda line: line[1] + gettext(line[2]), english.source), english.file, code
+            )
     file = PACKAGE / "texts" / f"{page}.{code}.md"
     return PageText(file.read_text(encoding="utf-8"), file, code)
 
@@ -106,7 +114,7 @@ def text_page(request: HttpRequest, page: str = "legal-notice") -> HttpResponse:
     return render(
         request,
         "custom-page.html",
-        {"title": TITLES[page], "text": page_text(page, language()), "rules": rules},
+        {"title": TITLES[page], "text": page_text(page, active_language()), "rules": rules},
     )
 
 

@@ -18,6 +18,7 @@ from evote.errors import REFUSALS, NotEligible
 from evote.manifest import AnyContest
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.elections.registry import ServedElection, election_or_404, served_elections
+from voting_site.languages import active_language
 from voting_site.page_context import voter_contests
 from voting_site.pages.ballot_counting_unit_lookup import has_whole_log
 from voting_site.pages.custom_pages import page_text
@@ -28,7 +29,6 @@ from voting_site.question_text import subject_of
 from voting_site.sign_in.ballot_status_after_sign_out import delete_summary_cookie
 from voting_site.sign_in.views import JUST_SIGNED_IN_KEY, SIGN_OUT_REASONS, signed_out_url
 from voting_site.support import support_for
-from voting_site.time_formatting import language
 
 log = logging.getLogger("voting_site")
 
@@ -39,7 +39,7 @@ def home(request: HttpRequest) -> HttpResponse:
     reason = request.GET.get("state", "").rpartition(".")[2].rstrip("_")
     if reason in SIGN_OUT_REASONS:  # back from the identity provider, which knows this address alone
         return redirect(signed_out_url(reason))
-    return render(request, "home.html", {"eligibility": page_text("eligibility", language())})
+    return render(request, "home.html", {"eligibility": page_text("eligibility", active_language())})
 
 
 @require_GET
