@@ -17,6 +17,7 @@ from evote.manifest import Election
 from voting_site.accounts.models import Account
 from voting_site.accounts.number_labels import number_label_of
 from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
+from voting_site.counting_notices import counting_notices
 from voting_site.elections.registry import served_elections
 from voting_site.languages import if_offered
 from voting_site.letters import Letter, joined_pdf, letters_pdf
@@ -24,7 +25,7 @@ from voting_site.mailings.voting_hours import current_hours, planned_hours
 from voting_site.outbox.content import Route
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import Mailing
-from voting_site.page_context import has_voting_codes, overall_phase, topics_of
+from voting_site.page_context import has_voting_codes, overall_phase, overall_status, topics_of
 from voting_site.setting_dependent_phrases import link_warning, support_contact
 from voting_site.sign_in.codes import letter_password
 from voting_site.sign_in.links import example_link, issue_link, issued_link
@@ -61,6 +62,10 @@ def routes_for(mailing: Mailing, account: Account, *, is_personal: bool = True) 
             wording = _invitation(
                 mailing, account, elections, hours, issue_link(account), by_link=signs_in_by_link()
             )
+        elif mailing.kind == Mailing.Kind.NO_RESULT and (ending := overall_status().ending):
+            again = _("If the vote is held again, you will need to vote again.")
+            subject = f"{ending.label} – {letterhead.event}"
+            wording = _Wording(subject, [ending.explanation, again], _lines(ending.text, current_vote().url))
         elif mailing.kind == Mailing.Kind.RESULTS:
             text = _("The results of the vote are published: %(link)s") % {
                 "link": f"{current_vote().url}results/"
@@ -77,6 +82,7 @@ def invitation_preview(invitation: Mailing, draft: Election) -> Route:
     account, timetable = example_account(), draft.timetable
     with in_its_language(invitation, account):
         hours = planned_hours(from_timestamp(timetable.opens), from_timestamp(timetable.closes))
+        hours = _lines(hours, *counting_notices([draft]))
         by_link = draft.sign_in == "link"
         link = example_link(account, signs_in=by_link)
         wording = _invitation(invitation, account, [draft], hours, link, by_link=by_link)

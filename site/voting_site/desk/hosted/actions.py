@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable, Mapping
 from functools import partial
@@ -16,15 +17,18 @@ from voting_site.desk.election_folders import LAPTOP, SERVER
 from voting_site.desk.hosted import contact_form, lots_form, trustee_mail, voter_invitations
 from voting_site.desk.hosted.election import INVITING_STAGES, HostedElection
 from voting_site.desk.hosted.scheduler import retry_now
+from voting_site.desk.hosted.status import SIGNING_MINUTES, is_checking
 from voting_site.desk.prepare import timetable_form
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, collect_errors, parse_text
 from voting_site.mailings.control import repeat_invitations
 from voting_site.outbox import status as outbox
+from voting_site.result_publishing import show_provisional_result, shows_provisional_result
 from voting_site.time_formatting import language
 from voting_site.votes import using_vote
 
 Form = Mapping[str, Any]
+_AFTER_ENDING: Final = {"link", "contact", "withdraw"}
 
 
 def offered_actions(status: ElectionStatus) -> set[str]:
@@ -66,13 +70,23 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         "correct-lots": (status.may_change or (stage == "minutes" and has_trustees))
         and lots_form.correctable(desk_election),
         "end": progress.can_end and not progress.remarks_closed,
+        "close-early": terms and progress.can_close_early,
+        "cancel": progress.can_cancel and not progress.act.startswith("amend-"),
+        # A server-held key signs a cancellation at once, unless the server has lost it.
+        "abandon": progress.can_abandon and (has_trustees or progress.alerts),
+        "provisional": stage == "minutes"
+        and has_trustees
+        and not (progress.can_end or shows_provisional_result(desk_election.folder)),
     }
-    return {action for action, holds in conditions.items() if holds}
+    offered = {action for action, holds in conditions.items() if holds}
+    return offered & _AFTER_ENDING if status.ending else offered
 
 
 def awaited_trustees(status: ElectionStatus) -> list[str]:
     """Return the ids of those who are awaited, but for a chair who has signed the minutes and may only end the log."""
     progress = status.progress
+    if status.ending or (is_checking(progress) and not progress.act):
+        return []
     return [trustee for trustee in progress.awaited if not (progress.can_end and trustee in progress.signers)]
 
 
@@ -141,6 +155,26 @@ def _extend(status: ElectionStatus, form: Form) -> None:
     office.extend_vote(closes, reason=reason)
 
 
+def _close_early(status: ElectionStatus, form: Form) -> None:
+    reason, closes = parse_reason(form, "close-early"), None
+    if not status.progress.server_held:
+        minutes = form.get("close-in", "")
+        if minutes not in map(str, SIGNING_MINUTES):
+            raise out_of_date()
+        closes = (math.ceil(time.time() / 60) + int(minutes)) * 60
+        if closes >= status.desk_election.office.election.timetable.closes:
+            raise FormError(_("The vote closes by itself before then."), "close-in")
+    status.desk_election.exchange.close_early(closes, reason=reason)
+
+
+def _cancel(status: ElectionStatus, form: Form) -> None:
+    status.desk_election.exchange.cancel_vote(reason=parse_reason(form, "cancel"))
+
+
+def _abandon(status: ElectionStatus, form: Form) -> None:
+    status.desk_election.exchange.abandon_vote(reason=parse_reason(form, "abandon"))
+
+
 def _suspend_or_resume(action: str, status: ElectionStatus, form: Form) -> None:
     """Take the action on the contest that was chosen, or on all to which it applies."""
     office, resumes = status.desk_election.office, action == "resume"
@@ -191,6 +225,10 @@ ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
     "contact": contact_form.save,
     "invite": _invite,
     "extend": _extend,
+    "close-early": _close_early,
+    "cancel": _cancel,
+    "abandon": _abandon,
+    "provisional": lambda status, _form: show_provisional_result(status.desk_election.folder),
     "suspend": partial(_suspend_or_resume, "suspend"),
     "resume": partial(_suspend_or_resume, "resume"),
     "software": _accept_software,
