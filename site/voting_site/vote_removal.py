@@ -5,8 +5,9 @@ from __future__ import annotations
 
 from django.contrib.auth import SESSION_KEY
 from django.contrib.sessions.models import Session
-from django.db import transaction
+from django.db import connection, transaction
 
+from voting_site.accounts.models import Account, RateLimitCounter, SignInCode
 from voting_site.accounts.voter_usernames import voter_users
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
 from voting_site.outbox.models import CodeReports, Mailing, Message, Priority
@@ -17,6 +18,26 @@ def take_offline(vote: Vote) -> None:
     """Stop serving a vote that the desk put online, and delete its accounts and logs. Its election folder stays."""
     stop_serving(vote)
     delete_vote_data(vote)
+
+
+def forget_voters(vote: Vote, *, keep_officers: bool = False) -> bool:
+    """Delete a vote's data, then vacuum the database so that nothing remains in its free pages.
+
+    Return whether the site has no voter left. `keep_officers` spares the sessions of officers even then.
+    """
+    with transaction.atomic():
+        delete_vote_data(vote)
+        if is_last := not Account.objects.exists():  # these rows do not say which vote they belong to
+            SignInCode.objects.all().delete()
+            RateLimitCounter.objects.all().delete()
+            for session in Session.objects.all():
+                if not (keep_officers and SESSION_KEY in session.get_decoded()):
+                    session.delete()
+    with connection.cursor() as cursor:
+        cursor.execute("VACUUM FULL" if connection.vendor == "postgresql" else "VACUUM")
+        if connection.vendor == "sqlite":
+            cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+    return is_last
 
 
 def delete_vote_data(vote: Vote) -> None:

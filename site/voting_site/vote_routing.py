@@ -17,6 +17,7 @@ from django.urls import get_script_prefix, set_script_prefix
 from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
+from evote.frontend.files import is_voter_data_purged
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.elections.registry import ELECTION_FAILURES, log_failure, served_elections
 from voting_site.overload.outages import report_outage
@@ -37,6 +38,7 @@ SITE_PATHS: Final = (
 """The beginnings of the paths that are served even if there is no vote, or if it cannot be read."""
 _OFFICER_PATHS: Final = ("/bureau/", "/help-desk/")
 """A vote's pages that use the officers' session, which is the site's."""
+_VOTER_DATA_PATHS: Final = (*_OFFICER_PATHS, "/sign-in/", "/recover/")
 _PROVIDER_RETURN_PATHS: Final = ("/", "/sign-in/openid/back/")
 """Where the OpenID provider sends browsers back. Only the root's addresses are registered with it."""
 
@@ -117,6 +119,8 @@ def require_vote(get_response: Handler) -> Handler:
         is_site_page = request.path_info.startswith(SITE_PATHS)
         if not vote.folders:
             return get_response(request) if is_site_page else vote_list(request)
+        if request.path_info.startswith(_VOTER_DATA_PATHS) and all(map(is_voter_data_purged, vote.folders)):
+            return render(request, "file-closed.html", status=410)
         if _can_be_served(vote, request):
             return get_response(request)
         with using_vote(replace(vote, folders=())):

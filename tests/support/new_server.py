@@ -113,11 +113,11 @@ class NewServer:
         )
         return self._code()
 
-    def sign_in_again(self, page: Page, address: str) -> None:
+    def sign_in_again(self, page: Page, address: str, password: str = PASSWORD) -> None:
         """Come back to a page of the desk on another day."""
         page.context.clear_cookies()
         page.goto(address)
-        _submit(page, {"username": EMAIL, "password": PASSWORD, "code": self._code()})
+        _submit(page, {"username": EMAIL, "password": password, "code": self._code()})
 
     def _code(self) -> str:
         generator = TOTP(self._authenticator)

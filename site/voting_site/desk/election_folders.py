@@ -24,6 +24,7 @@ from evote.frontend.files import (
     ElectionFolder,
     is_file,
     is_folder,
+    is_voter_data_purged,
     make_folder,
     paths_in,
     read_bounded,
@@ -174,6 +175,11 @@ class DeskElection:
     def was_opened(self) -> bool:
         """Whether voting has begun, after which the editable election draft is no longer used."""
         return ElectionFolder(self.folder).record.has(paths.OPEN)
+
+    @property
+    def is_purged(self) -> bool:
+        """Whether the voters' data was erased when the file was closed."""
+        return is_voter_data_purged(self.folder)
 
     @property
     def is_second_round(self) -> bool:

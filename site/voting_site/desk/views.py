@@ -79,7 +79,10 @@ def results_context(desk_election: DeskElection) -> dict[str, Any]:
     if not is_published(desk_election.folder):
         return {}
     files, record = results_folder(desk_election.folder), ElectionFolder(desk_election.folder).record
-    public, vacant = record.election(), second_round.vacant_seats(desk_election)
+    public, vacant = (
+        record.election(),
+        0 if desk_election.is_purged else second_round.vacant_seats(desk_election),
+    )
     return {
         "documents": {name: words for name, words in _DOCUMENTS.items() if is_file(files / name)},
         "results": contest_results(desk_election),
@@ -101,6 +104,8 @@ def contest_results(desk_election: DeskElection) -> list[Any]:
 
 def turnout(desk_election: DeskElection) -> list[tuple[str, int, int]]:
     """Return each contest's title, how many have voted in it, and how many may."""
+    if desk_election.is_purged:
+        return []
     with BallotBox.open(desk_election.folder) as box:
         voted, manifest = box.turnout(), box.public.manifest
     titles = titles_of(manifest)

@@ -18,6 +18,7 @@ from fastapi import FastAPI
 from evote import BallotBox, PublicElection, RecordFolder
 from evote.box import Alert, Phase, ProofProcesses, log_alert, log_for_operator
 from evote.errors import CouldNotCheck, EvoteError
+from evote.frontend.files import is_voter_data_purged
 from evote.manifest import AnyContest, Manifest
 from evote.office import Exchange
 from evote.record import Seal, paths
@@ -44,6 +45,7 @@ class ServedElection:
         folder: The election folder.
         record: The folder of its public record, from which anybody can verify the election.
         name: The first 12 hexadecimal digits of the election id, which identify it in URLs.
+        is_purged: Whether its voters' data was erased, so that its box answers only from the record.
     """
 
     def __init__(self, vote: Vote, folder: Path) -> None:
@@ -51,6 +53,7 @@ class ServedElection:
         self._seal = self.record.bytes_of(paths.SEAL)
         Seal.from_bytes(self._seal)  # a damaged seal must not pass for another election's
         self.name = hashlib.sha256(self._seal).hexdigest()[:12]
+        self.is_purged = is_voter_data_purged(folder)
         self._is_seal_final = False
         self._final_public: PublicElection | None = None
         self._opened: tuple[BallotBox, FastAPI] | None = None
@@ -203,7 +206,8 @@ def served_elections(vote: Vote | None = None) -> tuple[ServedElection, ...]:
 
 def _served(vote: Vote, folder: Path) -> ServedElection:
     known = _loaded.get((vote.key, folder))
-    if known and not known.was_resealed():
+    # After a purge, an open box would go on reading its deleted databases.
+    if known and not known.was_resealed() and known.is_purged == is_voter_data_purged(folder):
         known.vote = vote
         return known
     fresh = ServedElection(vote, folder)
@@ -228,7 +232,9 @@ def unfinished_elections() -> list[ServedElection]:
     found = []
     for vote in all_votes():
         try:
-            found += [served for served in served_elections(vote) if not served.is_finished]
+            found += [
+                served for served in served_elections(vote) if not (served.is_finished or served.is_purged)
+            ]
         except ELECTION_FAILURES as error:
             log_failure(vote, error)
     return found

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Self
 
 from evote._internal.clock import Clock, system_clock
 from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict, find_code_in
+from evote.board.file_closure_markers import is_voter_data_purged
 from evote.board.verified_log_cache import LogCache
 from evote.board.witness.client import CosignResult
 from evote.box import (
@@ -100,6 +101,8 @@ class BallotBox:
         context = BoxContext.open(
             as_location(folder), StoreLocations(register, box, str(spare)), clock, proofs, on_alert
         )
+        if is_voter_data_purged(context.directory):  # only the record is left to read (ARC-6)
+            return cls(context)
         try:
             context.verify_no_rollback()
             verify_at_start(context)

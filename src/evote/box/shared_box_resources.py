@@ -18,6 +18,7 @@ from typing import Self, cast
 from evote._internal.clock import Clock, system_clock
 from evote.board import ElectionFolder, LogWriter
 from evote.board.acts_awaiting_signatures import ActsFolder
+from evote.board.file_closure_markers import is_voter_data_purged
 from evote.board.file_repair import repair_acts
 from evote.board.log_writer_state import LOG_KEY
 from evote.board.operations_journal import SERVICE, Journal, publish_events
@@ -33,7 +34,8 @@ from evote.box.service_keys import REFERENCE_KEY, load_service_key
 from evote.box.stores.ballot_sealing_key import SlotKeyFiles, mark_spare
 from evote.box.stores.database_locations import StoreLocations, private_folder
 from evote.box.stores.encrypted_ballot_store import SealedBallots
-from evote.box.stores.interfaces import Entitlement, InFlight, RegisterStore
+from evote.box.stores.interfaces import BoxStore, Entitlement, InFlight, RegisterStore
+from evote.box.stores.purged_store import PurgedStore
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import (
     REFUSALS,
@@ -123,7 +125,10 @@ class BoxContext:
         create = log_phase(private) == LogPhase.EMPTY
         if known.spare and create:
             mark_spare(Path(known.spare))
-        register, box = open_stores(private, known, create=create)
+        if is_voter_data_purged(directory):
+            register, box = cast("tuple[RegisterStore, BoxStore]", (PurgedStore(), PurgedStore()))
+        else:
+            register, box = open_stores(private, known, create=create)
         keys = SlotKeyFiles(private, Path(known.spare) if known.spare else None)
         ballots = SealedBallots(box, keys, partial(locks.yield_to_casts, private))
         return cls(directory, register, ballots, clock, with_restarts(proofs), alert)

@@ -12,6 +12,8 @@ if TYPE_CHECKING:
         STANDARD_COST, TOY_COST, PasswordBox, PasswordCost, decrypt_with_key, decrypt_with_password,
         encrypt_with_key, encrypt_with_password,
     )  # fmt: skip
+    from evote.board.file_closure_markers import is_destruction_requested, is_voter_data_purged
+    from evote.office.remote.file_closure import FileClosure
     from evote.software import client_folder
     from evote.storage import (
         exists, file_names, hold_lock, is_file, is_folder, make_folder, move, open_plain, paths_in, read_bounded,
@@ -20,9 +22,36 @@ if TYPE_CHECKING:
     from evote.verify import state_folder
 
 __all__ = [
-    "DRAFT_FILE", "STANDARD_COST", "STORES_FILE", "TOY_COST", "ElectionFolder", "PasswordBox", "PasswordCost",
-    "client_folder", "decrypt_with_key", "decrypt_with_password", "encrypt_with_key", "encrypt_with_password",
-    "exists", "file_names", "hold_lock", "is_file", "is_folder", "make_folder", "move", "open_plain", "paths_in",
-    "read_bounded", "remove_file", "remove_tree", "require_posix", "state_folder", "try_lock", "write_durably",
+    "DRAFT_FILE",
+    "STANDARD_COST",
+    "STORES_FILE",
+    "TOY_COST",
+    "ElectionFolder",
+    "FileClosure",
+    "PasswordBox",
+    "PasswordCost",
+    "client_folder",
+    "decrypt_with_key",
+    "decrypt_with_password",
+    "encrypt_with_key",
+    "encrypt_with_password",
+    "exists",
+    "file_names",
+    "hold_lock",
+    "is_destruction_requested",
+    "is_file",
+    "is_folder",
+    "is_voter_data_purged",
+    "make_folder",
+    "move",
+    "open_plain",
+    "paths_in",
+    "read_bounded",
+    "remove_file",
+    "remove_tree",
+    "require_posix",
+    "state_folder",
+    "try_lock",
+    "write_durably",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

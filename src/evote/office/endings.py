@@ -27,7 +27,7 @@ from evote.record.sealed_election_data import PublicElection, verify_not_cancell
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document, remove_tree, write_durably
 
-_ABANDONED: Final = "abandoned.json"  # a copy of the event, so that no page has to search the journal
+ABANDONED_FILE: Final = "abandoned.json"  # a copy of the event, so that no page has to search the journal
 
 
 def _decrypting_trustees(directory: Location, election: PublicElection) -> list[str]:
@@ -97,16 +97,16 @@ def abandon_vote(directory: Location, *, reason: str, actor: str, now: float) ->
             detail = election_detail(election.id)
             event = journal.record("abandoned", actor=actor, now=now, reason=reason, detail=detail, once=True)
             publish_events(record, journal, log)
-        write_durably(private / _ABANDONED, event.to_bytes(), mode=0o600)
+        write_durably(private / ABANDONED_FILE, event.to_bytes(), mode=0o600)
     return event
 
 
 def read_abandonment(directory: Location) -> Event | None:
     """Return the organiser's declaration, unless the vote has since been sealed again, cancelled or decrypted."""
     folder = ElectionFolder(directory)
-    if not is_file(folder.private / _ABANDONED) or not folder.is_sealed:
+    if not is_file(folder.private / ABANDONED_FILE) or not folder.is_sealed:
         return None
-    event, election = read_document(folder.private / _ABANDONED, Event), folder.election()
+    event, election = read_document(folder.private / ABANDONED_FILE, Event), folder.election()
     is_overtaken = election.cancellation or _can_know_result(directory, election)
     return None if is_overtaken or event.detail != election_detail(election.id) else event
 

@@ -14,6 +14,7 @@ from enum import Enum
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
 from evote.board.acts_awaiting_signatures import MINUTES, SEAL
+from evote.board.file_closure_markers import is_destruction_requested
 from evote.box.election_phase import Phase
 from evote.office.ceremony.quorum_decryption_drill import position_of
 
@@ -173,6 +174,9 @@ def trustee_duties(facts: ElectionFacts, trustee: str) -> Iterator[tuple[DutySte
     """Yield each step for which a trustee's share is needed now, with the name of the act if it is to `sign`."""
     if facts.is_hosted and facts.has_destroyed(trustee):
         return
+    if is_destruction_requested(facts.directory):  # even if the vote was only abandoned (ARC-6)
+        yield "destroy", ""
+        return
     if _has_signed_cancellation(facts, trustee):
         return
     stage = stage_of(facts)
@@ -200,7 +204,7 @@ def takes_decryptions(facts: ElectionFacts) -> bool:
     """
     stage = stage_of(facts)
     if facts.is_hosted:
-        return stage is ElectionStage.DECRYPTION
+        return stage is ElectionStage.DECRYPTION and not is_destruction_requested(facts.directory)
     is_counted = facts.has_published_shares or stage.has_reached(ElectionStage.MINUTES)
     return stage.has_reached(ElectionStage.WITNESSES) and not is_counted
 

@@ -32,6 +32,7 @@ from voting_site.desk.hosted.actions import (
 )
 from voting_site.desk.hosted.alerts import alerts_of
 from voting_site.desk.hosted.amendment_text import describe_pending_amendment
+from voting_site.desk.hosted.close_file import closure_of
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.scheduler import failures_of, last_change
 from voting_site.desk.hosted.status import SIGNING_MINUTES, HostedStatus
@@ -105,6 +106,7 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
     progress, offered = status.progress, offered_actions(status)
     context |= views.results_context(desk_election) | {
         "offered": offered,
+        "closure": closure_of(status),
         "typed": request.POST,
         "signing_minutes": SIGNING_MINUTES,
         "server_held": status.election.policy.is_server_held,

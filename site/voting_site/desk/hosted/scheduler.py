@@ -18,7 +18,15 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.errors import EvoteError
-from evote.frontend.files import hold_lock, is_file, make_folder, paths_in, remove_file, try_lock
+from evote.frontend.files import (
+    hold_lock,
+    is_destruction_requested,
+    is_file,
+    make_folder,
+    paths_in,
+    remove_file,
+    try_lock,
+)
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.hosted.alert_mail import send_due_alerts
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
@@ -120,6 +128,8 @@ class Scheduler:
 
     def _run_locked(self, desk_election: DeskElection, job: str) -> None:
         """Run a job, and store or clear its failure. All workers wait out the same delay after one."""
+        if is_destruction_requested(desk_election.folder):  # no account is loaded again, and nobody reminded
+            return
         file = _failure_file(desk_election, job)
         failure = read_json(file)
         if failure and abs(time.time() - failure["time"]) < RETRY_SECONDS:

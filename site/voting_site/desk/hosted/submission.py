@@ -29,6 +29,7 @@ from voting_site.desk.prepare.setup_step_decorator import setup_step
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, clean_line, parse_text
+from voting_site.office import legal_facts_form
 from voting_site.time_formatting import language
 
 _MAX_VOTERS_SHOWN = 300
@@ -101,6 +102,8 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     context |= {"wording": wording, "support_email": address}
     if set(status.to_do) <= {"review"}:
         context["email"] = invitation_form.preview(status, wording, address, request.POST)
+    if not status.is_test:
+        context |= legal_facts_form.review_context(request.POST)
     is_confirmed = review(request, status, context)
     if "preview" in request.POST:
         verify_current(request, status.desk_election, "review")
@@ -108,6 +111,8 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
         invitation_form.save(status, wording)
         contact_form.save(status, request.POST)
     if is_confirmed:
+        if not status.is_test:
+            legal_facts_form.require_facts(request.POST)
         _submit(status, request.POST)
     return is_confirmed
 

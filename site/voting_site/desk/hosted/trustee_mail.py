@@ -48,6 +48,13 @@ _NOTICES: Final = {
         "You need the list as the voters received it."
     ),
     "minutes": gettext_lazy("The result is ready. Please read the minutes, and sign them."),
+    "destroy": gettext_lazy(
+        "The organiser states that the vote can no longer be challenged, and is closing the file. Please destroy your "
+        "key share. You need your activation code one last time."
+    ),
+    "keep": gettext_lazy(
+        "The vote is challenged. If you still have your key share, keep it, with your activation code."
+    ),
     "reminder": gettext_lazy("The election is waiting for you."),
 }
 

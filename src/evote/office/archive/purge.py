@@ -1,27 +1,32 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tracking and destroying election data, due two years after the closing unless the election is contested.
 
-Only candidate lists, minutes and seats are kept.
+Only candidate lists, minutes and seats are kept. The voters' data may go earlier, which leaves the whole record.
 
-Spec: ARC-5
+Spec: ARC-5, ARC-6
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Final
 
+from evote.board.file_closure_markers import DESTRUCTION_REQUESTED, VOTER_DATA_PURGED
+from evote.board.log_writer_state import STATE_FILE
 from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import ElectionFolder
+from evote.box.service_keys import KEY_FILES
+from evote.box.stores.database_locations import STORES_FILE
 from evote.errors import ParameterError, StateError
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
-from evote.office.endings import end_of_voting, read_abandonment
+from evote.office.endings import ABANDONED_FILE, end_of_voting, read_abandonment
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.phrases import Phrase, printable
-from evote.record import Seal, paths
+from evote.record import MinutesAct, Seal, paths
 from evote.record.archive import ARCHIVE_README, CONTENTS, Purge, PurgeEntry
 from evote.storage.file_location_type import Location, name_below
 from evote.storage.files import (
@@ -39,6 +44,14 @@ from evote.storage.files import (
 from evote.verify.parallel.cache import certificates_folder
 
 YEARS: Final = 2
+APPEAL_DAYS: Final = 15
+"""The time in which a works council's election can be challenged, and the least that any real election gets."""
+VOTER_DATA: Final = "voter-data"
+# Listing what stays, and not what goes, also purges files that a front end adds.
+_WITHOUT_VOTER_DATA: Final = (
+    "*.lock", STATE_FILE, *KEY_FILES, STORES_FILE, "frozen", "events/*", "copies/*", "exchange/*",
+    "works-council.json", "electorate.json", "distrusted-witnesses", ABANDONED_FILE,
+)  # fmt: skip
 _CERTIFICATES: Final = "certificates"
 _KEPT: Final = (
     f"record/{paths.SEAL}",
@@ -227,11 +240,7 @@ def verify_due(folder: Location, now: float) -> Purge:
     Spec: ARC-5
     """
     purge = _read_for_update(folder)
-    if purge.hold:
-        raise StateError("Nothing can be destroyed during a hold: {reason}", reason=purge.hold, check="ARC-5")
-    if now < purge.due:
-        day = datetime.fromtimestamp(purge.due, UTC).date()
-        raise StateError("Nothing is due before {day}.", day=day, check="ARC-5")
+    _verify_released(purge, purge.due, now)
     return purge
 
 
@@ -250,6 +259,67 @@ def delete_due(folder: Location, *, by: str, now: float) -> Purge:
         entry = PurgeEntry.make(item=item.id, time=int(now), by=by, how="deleted", remark="")
         purge = _save(folder, purge.replace(done=(*purge.done, entry)))
     return purge
+
+
+def closure_times(folder: Location) -> tuple[int, int] | None:
+    """Return from when an election's shares may be destroyed, and from when its voters' data; None until it has ended.
+
+    Spec: ARC-6
+    """
+    record = ElectionFolder(folder).record
+    if not record.has(paths.SEAL):
+        return None
+    election = record.election()
+    minutes = record.read(paths.MINUTES, MinutesAct) if record.has(paths.END) else None
+    if not (ending := minutes or election.cancellation or read_abandonment(folder)):
+        return None
+    if election.manifest.mode == "TEST":
+        return 0, 0
+    appeals_end = ending.time + APPEAL_DAYS * 86_400
+    is_civil_service = "delegates-two-thirds" in election.manifest.policy.shape_rules
+    return appeals_end, max(appeals_end, read_purge(folder).due if is_civil_service else 0)
+
+
+def verify_closure_due(folder: Location, now: float, *, voter_data: bool) -> Purge:
+    """Raise `StateError` unless the shares may now be destroyed or, with `voter_data`, that data.
+
+    Spec: ARC-6
+    """
+    if (times := closure_times(folder)) is None:
+        raise StateError("A file is closed only once its vote has ended.", check="ARC-6")
+    purge = _read_for_update(folder)
+    _verify_released(purge, times[voter_data], now)
+    return purge
+
+
+def delete_voter_data(folder: Location, *, by: str, now: float, keep: Collection[str] = ()) -> Purge:
+    """Delete all of `private/` but what the record and the trustees still need, and the files `keep` in it.
+
+    `verify_closure_due` must allow it. Safe to repeat after a crash.
+
+    Spec: ARC-6
+    """
+    purge, private = verify_closure_due(folder, now, voter_data=True), ElectionFolder(folder).private
+    entry = PurgeEntry.make(item=VOTER_DATA, time=int(now), by=by, how="deleted", remark="")
+    markers = (folder / VOTER_DATA_PURGED, folder / DESTRUCTION_REQUESTED)
+    write_durably(markers[0], b"", mode=0o600)  # first, or a missing database would pass for a fault
+    with storing(folder):
+        for path in [
+            found.path for found in walk_files(private, leftovers=True) if found.path not in markers
+        ]:
+            if not any(
+                fnmatchcase(name_below(private, path), kept) for kept in (*_WITHOUT_VOTER_DATA, *keep)
+            ):
+                remove_file(path)
+    return _save(folder, purge.replace(done=(*purge.done, entry)))
+
+
+def _verify_released(purge: Purge, due: int, now: float) -> None:
+    if purge.hold:
+        raise StateError("Nothing can be destroyed during a hold: {reason}", reason=purge.hold, check="ARC-5")
+    if now < due:
+        day = datetime.fromtimestamp(due, UTC).date()
+        raise StateError("Nothing is due before {day}.", day=day, check="ARC-5")
 
 
 def _read_for_update(folder: Location) -> Purge:

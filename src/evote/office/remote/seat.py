@@ -15,6 +15,7 @@ from hashlib import sha256
 from typing import Any, BinaryIO, Final
 
 from evote.board.acts_awaiting_signatures import act_of_signature
+from evote.board.file_closure_markers import is_destruction_requested
 from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
 from evote.box.election_phase import Phase, voting_phase
 from evote.languages import Language, translate
@@ -134,6 +135,7 @@ class Seat:
             "share_stored": you.role == "trustee" and self._stored_share(snapshot, "") is not None,
             "remarks": [{"trustee": author, "text": text} for author, text in shown_remarks.items() if text],
             "remarks_closed": status.remarks_closed,
+            "destruction_requested": is_destruction_requested(self._directory),
             "abandoned": status.abandoned,
             "vote": _vote_state(snapshot) if status.stage in ("scheduled", "voting") else None,
         }
@@ -190,7 +192,7 @@ class Seat:
         if kind is DecryptionShare and not (snapshot.state.sums_published or snapshot.record.has(paths.END)):
             # Without the sums its proof could not be verified, and a bad share would be counted towards the quorum.
             raise ExchangeRefusal("The count has not started yet.", kind="conflict", check="SUM-3")
-        if name == DESTROYED and not snapshot.is_opened:
+        if name == DESTROYED and not (snapshot.is_opened or is_destruction_requested(self._directory)):
             # Until then the key can be replaced, and the statement would erase or shut out the new share.
             raise ExchangeRefusal("The count has not started yet.", kind="conflict", check="KEY-12")
         if act:  # read first, so that damage on the server is not blamed on the signature

@@ -15,6 +15,7 @@ from functools import partial, reduce
 from typing import Final
 
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, amendment_name
+from evote.board.file_closure_markers import is_destruction_requested
 from evote.board.manifest_draft_file import is_frozen, set_frozen
 from evote.box import BallotBox, Phase
 from evote.box.election_phase import voters_finishing
@@ -56,7 +57,7 @@ class Steps:
                 yield "end", self._count
         elif snapshot.stage is ElectionStage.CANCELLED:
             yield from self._after_cancelling()
-        else:
+        elif not is_destruction_requested(snapshot.directory):
             yield from self._freezing()
             yield from self._after_sealing() if snapshot.is_sealed else self._before_sealing()
             if snapshot.is_server_held and snapshot.keys:

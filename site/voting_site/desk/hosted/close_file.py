@@ -1,0 +1,112 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The page "Close the file": the trustees destroy their shares, and the voters' data leaves the server (ARC-6)."""
+
+from __future__ import annotations
+
+import time
+from functools import partial
+from typing import Final
+
+from django.conf import settings
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.utils.translation import gettext as _
+
+from evote.frontend.files import STORES_FILE, ElectionFolder, FileClosure, is_file, remove_file
+from voting_site.desk.election_folders import desk_file
+from voting_site.desk.hosted import trustee_mail
+from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
+from voting_site.desk.hosted.rehearsal import remove_server_rehearsal
+from voting_site.desk.hosted.scheduler import jobs_paused
+from voting_site.desk.rehearsal import discard_rehearsal
+from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
+from voting_site.desk.status import ElectionStatus
+from voting_site.form_validation import FormError, as_form_error, parse_text
+from voting_site.result_publishing import is_published
+from voting_site.time_formatting import from_timestamp
+from voting_site.vote_removal import forget_voters
+
+_KEPT: Final = tuple(f"desk/{name}" for name in ("notes.json", "trustee-mail.json", ACCOUNTS_FILE))
+
+
+def closure_of(status: ElectionStatus) -> FileClosure | None:
+    """Return how far an election's file is closed; None if the desk cannot close it, or not yet."""
+    desk_election, vote = status.desk_election, status.vote
+    # The root's accounts are also those of the setting ELECTIONS.
+    is_shared = vote and not vote.name and set(settings.ELECTIONS) - {desk_election.folder}
+    if not vote or is_shared or not HostedElection(desk_election).is_managed:
+        return None
+    if status.progress.stage == "ended" and not is_published(desk_election.folder):
+        return None
+    return FileClosure.read(desk_election.exchange)
+
+
+@election_view
+def close_file_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Show what closing the file does and who has destroyed their share, and handle the page's buttons."""
+    desk_election, error = status.desk_election, None
+    if not (closure := closure_of(status)):
+        return redirect(desk_election.url)
+    if request.method == "POST":
+        try:
+            _act(request, status, closure)
+            return redirect(desk_election.page("close"))
+        except DISPLAYED_ERRORS as refused:
+            error = as_form_error(refused)
+    contacts, now = trustee_mail.contacts(desk_election), time.time()
+    members = () if status.election.policy.is_server_held else status.election.policy.members
+    return render_page(
+        request,
+        "close-file",
+        status=status,
+        closure=closure,
+        form_error=error,
+        typed=request.POST,
+        not_before=now < closure.closable_at and from_timestamp(closure.closable_at),
+        kept_until=max(now, closure.closable_at) < closure.purgeable_at
+        and from_timestamp(closure.purgeable_at),
+        purged=closure.purged_at and from_timestamp(closure.purged_at),
+        trustees=[
+            (member, contacts.get(member.id, trustee_mail.Contact()).notice_state)
+            for _group, member in members
+        ],
+        has_database_server=is_file(ElectionFolder(desk_election.folder).private / STORES_FILE),
+    )
+
+
+def _act(request: HttpRequest, status: ElectionStatus, closure: FileClosure) -> None:
+    form = request.POST
+    match form.get("action"):
+        case "close":
+            if "confirm" not in form:
+                raise FormError(_("Tick the box to confirm."), "confirm")
+            with jobs_paused(status.desk_election):
+                closure.close(
+                    by=request.user.get_username(), keep=_KEPT, purge_elsewhere=partial(_purge_site, status)
+                )
+            trustee_mail.notify(status, closure.awaited, "destroy", "destroy")
+        case "hold" if not closure.purged_at:
+            closure.set_hold(
+                parse_text(form.get("reason", ""), "reason", missing=_("Say who challenges the vote."))
+            )
+            trustee_mail.notify(status, closure.awaited if closure.is_requested else (), "keep", "keep")
+        case "release":
+            closure.set_hold("")
+        case "remind" if closure.is_requested and not closure.hold:
+            trustee_mail.notify(status, closure.awaited, "destroy")
+        case "erase-shares" if closure.is_requested:
+            closure.erase_stored_shares()
+        case _:
+            raise FormError(_("This is no longer possible."))
+
+
+def _purge_site(status: ElectionStatus) -> None:
+    """Delete what the site holds about the voters outside the election's folder."""
+    desk_election = status.desk_election
+    discard_rehearsal(desk_election)
+    remove_server_rehearsal(desk_election)
+    remove_file(
+        desk_file(f"invited-{desk_election.office.election.id.hex()[:12]}.json")
+    )  # an earlier release's
+    if status.vote:
+        forget_voters(status.vote, keep_officers=True)

@@ -1,0 +1,153 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The desk's last step: the shares are destroyed, and no byte of a voter's data stays on the server."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+
+from desk.test_hosted_election import SUBMIT, TWO_LISTS, deal_key, site  # noqa: F401 - a fixture
+from evote import verify_record
+from evote.errors import StateError
+from evote.frontend.files import FileClosure
+from evote.manifest.templates import referendum, sample_key_policy
+from evote.params import DEFAULT_PARAMETERS
+from support.folders import copy_folder
+from support.form_client import Tab
+from support.hosted import HostedElection, hosted_draft
+from support.hosted_desk import BUREAU, CLOSES, DAY, HOUR, HOURS, OPENS, Bureau, Site, hosting, mails_to
+from support.hosted_stages import HostedAt, hosted_at  # noqa: F401 - a fixture
+from support.outbox import send_due
+from support.second_verifier import second_report
+
+# ruff: noqa: F811
+CLOSE, ERASED = "Close the file for good", "was erased from this site"
+VOTERS = [
+    (f"77410093{n}", f"Zwingelstein{n}", f"Philomene{n}", f"voter{n}@private.example") for n in range(5)
+]
+ROLL = "Licence;Nom;Prénom;Mail\n" + "".join(";".join(voter) + "\n" for voter in VOTERS)
+
+
+def holding(folder: Path, texts: list[str]) -> set[str]:
+    files = {str(file.relative_to(folder)): file.read_bytes() for file in folder.rglob("*") if file.is_file()}
+    return {name for name, data in files.items() if any(text.encode() in data for text in texts)}
+
+
+def test_trustees_are_asked_and_shown_and_a_hold_keeps_everything(
+    hosted_at: HostedAt, tmp_path: Path
+) -> None:
+    hosted = hosted_at("voting")
+    hosted.exchange.cancel_vote(reason="Wrong lists")
+    hosted.play(*hosted.exchange.status().awaited)
+    hosted.exchange.advance()
+    folder = copy_folder(hosted.folder, tmp_path / "elections" / "club")
+    with hosting(tmp_path, hosted.clock.now) as running:
+        from voting_site.desk.election_folders import DeskElection
+        from voting_site.votes import put_online
+
+        first, second = (person.id for person in hosted.exchange.status().participants[:2])
+        emails = {first: "a@home.example", second: "b@home.example"}
+        (election := DeskElection(folder)).update_notes(key_holder="trustees", trustee_emails=emails)
+        put_online("club", folder)
+        desk = running.desk.go("elections/club/close/")
+        assert "Tick the box" in desk.press(CLOSE).alert
+        desk.fill(reason="Case 12").press("Keep everything for now")
+        assert "during a hold: Case 12" in desk.post("close/", action="close", confirm="on").alert
+        assert ERASED in desk.press("The challenge is over").fill(confirm=True).press(CLOSE).text
+        send_due()
+        seat = election.exchange.seat(first)
+        assert seat.state()["destruction_requested"]
+        seat.post_file("destroyed.json", hosted.destruction_statement(first))
+        assert desk.press("Remind them by email").text.count("Has declared their share destroyed") == 1
+        send_due()
+        assert ["".join(mails_to(to)).count("destroy your key share") for to in emails.values()] == [1, 2]
+        assert "no copy of any share" in desk.press("Erase the server’s copies").text
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("ending", ["counted", "cancelled", "abandoned"])
+def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
+    site: Site, tmp_path: Path, ending: str
+) -> None:
+    from voting_site.accounts.models import Account
+    from voting_site.desk.election_folders import DeskElection, write_json
+
+    desk = site.desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS).read(ROLL.encode())
+    desk.save(BUREAU | {"key_holder": "laptop"} if ending == "abandoned" else {"key_holder": "server"})
+    election = DeskElection(desk.fill(sign_in="link").press(SUBMIT).office.folder)
+    if ending == "abandoned":
+        deal_key(bureau := Bureau(election.folder, tmp_path))
+        bureau.sign_all()
+    site.tick()
+    site.return_at(OPENS)
+    site.cast({voter[0]: "avenir" for voter in VOTERS[:3]})
+    desk.post("missing-voter/", person="Anatole Oublie")
+    assert desk.step("close/").path == election.url
+    if ending == "cancelled":
+        election.exchange.cancel_vote(reason="Wrong lists")
+    site.return_at(CLOSES + HOUR)
+    if ending == "abandoned":
+        election.exchange.abandon_vote(reason="Lost codes")
+    write_json(election.desk_path("birth-dates.json"), {"Ada Roy": "1971-02-03"})
+    personal = [*(cell for voter in VOTERS for cell in voter), "Anatole Oublie", "1971-02-03"]
+    personal += [secret for row in Account.objects.values_list("identifier", "link_digest") for secret in row]
+    assert [text for text in personal if not holding(tmp_path, [text])] == []
+    record = election.folder / "record"
+    before = {file: file.read_bytes() for file in record.rglob("*") if file.is_file()}
+
+    assert ERASED in site.look().follow("Close the file").fill(confirm=True).press(CLOSE).text
+
+    site.scheduler = type(site.scheduler)()  # as after a restart
+    assert site.look().alert == ""
+    assert holding(tmp_path, personal) == set()
+    assert not list(election.folder.glob("private/exchange/server-key/*"))
+    assert before == {file: file.read_bytes() for file in record.rglob("*") if file.is_file()}
+    if ending != "abandoned":
+        verify_record(record)
+        assert second_report(record).findings == []
+    for link in {link["href"] for link in desk.page.main.select("a[href^='/']")}:
+        assert desk.http.get(link).status_code == 200, link
+    visitor, api = Tab(desk.application), f"vote/{election.office.election.id.hex()[:12]}/v1"
+    for page in (
+        "",
+        "results/",
+        "lists/",
+        "proof/",
+        "proof/offline.html",
+        f"{api}/election",
+        f"{api}/seal.json",
+    ):
+        assert visitor.http.get(f"/e/conseil/{page}").status_code == 200, page
+    if ending != "abandoned":  # that box was never closed, so its log was never public
+        assert (
+            visitor.http.get(f"/e/conseil/{api}/record/checkpoint").content == before[record / "checkpoint"]
+        )
+    assert "have been erased" in visitor.visit("/e/conseil/sign-in/").text
+
+
+@pytest.mark.e2e
+def test_civil_service_waits_for_appeals_then_keeps_voters_data_two_years(tmp_path: Path) -> None:
+    hosted = HostedElection.create(
+        tmp_path,
+        hosted_draft(
+            sample_key_policy(), mode="REAL", contests=referendum(0).contests, parameters=DEFAULT_PARAMETERS
+        ),
+    ).run_until("voting")
+    hosted.exchange.cancel_vote(reason="Wrong lists")
+    hosted.play(*hosted.exchange.status().awaited)
+    hosted.exchange.advance()
+    ended, register = hosted.clock.now, hosted.folder / "private" / "register.db"
+
+    def close_after(days: int) -> tuple[bool, bool]:
+        hosted.clock.now = ended + days * DAY
+        with suppress(StateError):
+            FileClosure.read(hosted.exchange).close(by="Anne")
+        return FileClosure.read(hosted.exchange).is_requested, register.exists()
+
+    assert [close_after(days) for days in (14, 15, 729)] == [(False, True), (True, True), (True, True)]
+    FileClosure.read(hosted.exchange).set_hold("Case 12")
+    assert close_after(732) == (False, True)
+    FileClosure.read(hosted.exchange).set_hold("")
+    assert close_after(732) == (True, False)

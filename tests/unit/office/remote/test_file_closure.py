@@ -1,0 +1,42 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Closing the file of a hosted election (ARC-6)."""
+
+from __future__ import annotations
+
+from unittest.mock import Mock
+
+import pytest
+
+from evote import BallotBox, verify_record
+from evote.errors import StateError
+from evote.frontend.files import FileClosure
+from support.hosted_stages import HostedAt
+
+
+def test_interrupted_closure_is_not_recorded_and_completes_when_repeated(hosted_at: HostedAt) -> None:
+    assert FileClosure.read(hosted_at("minutes").exchange) is None
+    hosted = hosted_at("ended")
+    with pytest.raises(OSError, match="away"):
+        FileClosure.read(hosted.exchange).close(by="Anne", purge_elsewhere=Mock(side_effect=OSError("away")))
+    closure = FileClosure.read(hosted.exchange)
+    assert not closure.purged_at
+    closure.close(by="Anne")
+    with BallotBox.open(hosted.folder) as box, pytest.raises(StateError) as refusal:
+        box.turnout()
+    assert refusal.value.check == "ARC-6"
+    assert (list(hosted.folder.rglob("*.db")), hosted.exchange.advance()) == ([], [])
+    verify_record(hosted.folder / "record")
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("stage", ["opening", "closing"])
+def test_abandoned_vote_asks_only_for_destruction_once_closed(hosted_at: HostedAt, stage: str) -> None:
+    hosted = hosted_at(stage)
+    hosted.at(hosted.office.election.timetable.grace_ends + 86_400)
+    hosted.exchange.abandon_vote(reason="Lost codes")
+    (closure := FileClosure.read(hosted.exchange)).close(by="Anne")
+    seat = hosted.seat(trustee := closure.awaited[0])
+    assert seat.state()["duties"] == [{"step": "destroy", "act": ""}]
+    seat.post_file("destroyed.json", hosted.destruction_statement(trustee))
+    assert FileClosure.read(hosted.exchange).stored == closure.awaited[1:]
+    assert hosted.exchange.advance() == []
