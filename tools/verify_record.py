@@ -335,6 +335,8 @@ sharing  positive weight voters
 turnout  id contest; cell*1-400 cells; count represented
 cell  hour start end; count voters
 evote/amend  digest election; 1-100 number; time time; text reason; change change; signature*0-200 signatures
+evote/amend:4  change change
+change:cancel  =cancel what
 change:reference-key  =reference-key what; text key; =lost|stolen cause
 change:hours  =hours what; time closes grace_ends
 change:software  =software what; software software
@@ -342,6 +344,7 @@ change:suspend  =suspend what; id*0-1000 contests
 change:resume  =resume what; id*0-1000 contests
 evote/event  1-100000 number; digest previous; minute time; text actor; operation operation; text? reason
     detail
+evote/event:4  =abandoned operation
 evote/sum  digest election closing_root; count closing_size ballots weight; id contest unit; id*1-1000 units;
     modn2 ciphertext
 evote/share  digest election closing_root; count closing_size; id unit trustee; =own|common machine; proven
@@ -536,6 +539,8 @@ def parse(data: bytes, kind: str, bits: int, at: str) -> Object:
     except (ValueError, RecursionError):
         raise Refused(f"ENC-5 {at}") from None
     found = typed(f"evote/{kind}", plain, bits, at)
+    if kind == "amend" and found.change.what != "hours":
+        check((found.version == 4) == (found.change.what == "cancel"), f"ENC-5 {at} (version)")
     check(is_canonical, f"ENC-1 {at}")
     found.sha, found.data = sha(data), data
     return found
@@ -1144,6 +1149,7 @@ class Verifier:
     ) -> None:
         """`run` is map, or that of a pool of processes: it computes powers, and nothing else. `tell` takes a line."""
         self.record, self.until, self.wanted, self.run, self.tell = record, until, election, run, tell
+        self.cancelled = self.abandoned = ""  # the reason that was published
         self.unchecked = ""  # why, if something kept this program from judging
         self.findings, self.notes, self.announced, self.counted, self.election = [], [], {}, False, b""
 
@@ -1637,7 +1643,6 @@ class Verifier:
         self.entries, self.leaves = entries, leaves
         self.place = {kind: place for place, (kind, _) in enumerate(entries)}  # the last one of each kind
         self.counted = self.until == "end" and "end" in self.place
-        check(STAGES[self.until] in self.place, f"END-1 log (has not reached the stage «{self.until}»)")
 
     def checkpoint(self, path: str, rule: str) -> tuple[int, bytes, int]:
         """BRD-4, BRD-6, BRD-7, WIT-3: size and root that the log's key signed, and how many witnesses did."""
@@ -1732,10 +1737,13 @@ class Verifier:
         now, number, latest, seen = Object(self.manifest.timetable), 0, 0, set()
         now.software, now.suspended, keys = self.manifest.software, set(), list(self.seal_keys)
         self.by_bureau(self.seal, "seal")
+        self.closing_times = []  # in force at each entry
         resealed = {"what": "resealed", "number": 0, "time": 0, "reason": self.seal.reason}
         self.taken, self.incidents = {}, [(resealed, [*self.contests]) for _ in self.seal.supersedes]
         for place, (kind, digest) in enumerate(self.entries):
             seen.add(kind)
+            self.closing_times.append(now.closes)
+            check(not self.cancelled or kind == "event", f"CAN-{1 if kind == 'amend' else 2} entry {place}")
             if kind in ("open", "close"):
                 act, about = self.read(f"{kind}.json", kind), f"ACT-{2 if kind == 'open' else 3} {kind}.json"
                 self.taken[self.by_bureau(act, kind)] = place
@@ -1754,29 +1762,7 @@ class Verifier:
                 values = {"sha": digest, "election": self.election, "number": number}
                 act = same(self.read(at, "amend", "ACT-7"), values, f"ACT-7 {at}")
                 self.taken[self.by_bureau(act, f"amend-{number}")] = place
-                change, what, concerned = act.change, act.change.what, [*self.contests]
-                late = {"result"} if what in ("reference-key", "software") else {"close"}
-                check(not late & seen, f"AMD-4 {at}")
-                if what == "reference-key":
-                    new = note_key(change.key, 1, f"ACT-7 {at}")
-                    fresh = not any(new.id == key.id or new.public == key.public for key in keys)
-                    check(fresh and new.name == keys[1].name, f"ACT-7 {at}")
-                    keys.append(new)
-                elif what == "hours":
-                    check(
-                        act.time < now.closes < change.closes <= change.grace_ends <= change.closes + 1800
-                        and now.grace_ends <= change.grace_ends,
-                        f"AMD-1 {at}",
-                    )
-                    now.closes, now.grace_ends = change.closes, change.grace_ends
-                elif what == "software":
-                    check(now.software != change.software, f"AMD-2 {at}")
-                    now.software = change.software
-                else:
-                    able = [c for c in self.contests if (c in now.suspended) == (what == "resume")]
-                    concerned = change.contests or able
-                    check(concerned and concerned == [c for c in able if c in concerned], f"AMD-3 {at}")
-                    now.suspended ^= {*concerned}
+                what, concerned = act.change.what, self.amend(act, now, keys, seen, at)
                 self.notes.append(
                     f"amendment {number}: {json.dumps(json.loads(act.data)['change'])}: {act.reason}"
                 )
@@ -1785,6 +1771,44 @@ class Verifier:
             if kind in ("amend", "close"):  # ACT-12
                 self.notes += [f"{kind} states an earlier time than what was before"] * (act.time < latest)
                 latest = act.time
+
+    def amend(self, act: Object, now: Object, keys: list, seen: set[str], at: str) -> list[str]:
+        """AMD, CAN-2: apply an amendment to the terms and keys in force; return the contests that it concerns."""
+        change, what, concerned = act.change, act.change.what, [*self.contests]
+        check(what != "cancel" or "share" not in seen, f"CAN-2 {at}")
+        late = {"result"} if what in ("reference-key", "software", "cancel") else {"close"}
+        check(not late & seen, f"AMD-4 {at}")
+        if what == "reference-key":
+            new = note_key(change.key, 1, f"ACT-7 {at}")
+            fresh = not any(new.id == key.id or new.public == key.public for key in keys)
+            check(fresh and new.name == keys[1].name, f"ACT-7 {at}")
+            keys.append(new)
+        elif what == "cancel":
+            self.cancelled, self.counted = act.reason, False
+        elif what == "hours" and act.version == 4:
+            check(
+                "early_closing" in self.manifest
+                and max(act.time, now.opens) < change.closes < now.closes
+                and change.grace_ends - change.closes == now.grace_ends - now.closes,
+                f"AMD-1 {at}",
+            )
+            now.closes, now.grace_ends = change.closes, change.grace_ends
+        elif what == "hours":
+            check(
+                act.time < now.closes < change.closes <= change.grace_ends <= change.closes + 1800
+                and now.grace_ends <= change.grace_ends,
+                f"AMD-1 {at}",
+            )
+            now.closes, now.grace_ends = change.closes, change.grace_ends
+        elif what == "software":
+            check(now.software != change.software, f"AMD-2 {at}")
+            now.software = change.software
+        else:
+            able = [c for c in self.contests if (c in now.suspended) == (what == "resume")]
+            concerned = change.contests or able
+            check(concerned and concerned == [c for c in able if c in concerned], f"AMD-3 {at}")
+            now.suspended ^= {*concerned}
+        return concerned
 
     def by_bureau(self, act: Object, name: str) -> str:
         """ACT-8: a lawful quorum signed; in a test, or nobody. ACT-11: how an event takes this act back."""
@@ -1848,7 +1872,8 @@ class Verifier:
         self.closed = {"closing_size": size, "closing_root": merkle(self.leaves[:size])}
         *state, cosigned = self.checkpoint(at, "ACT-5")
         check(state == [*self.closed.values()], f"ACT-5 {at}")
-        check(cosigned >= self.manifest.witness_quorum or self.until in ("sealed", "open"), f"ACT-6 {at}")
+        needless = self.until in ("sealed", "open") or self.until == "end" and self.cancelled
+        check(cosigned >= self.manifest.witness_quorum or needless, f"ACT-6 {at}")
 
     def known_files(self) -> None:
         """8. Every file is known and committed."""
@@ -1867,7 +1892,12 @@ class Verifier:
         for path in self.files:
             check(path in known, f"REC-1 {path}")
         for kind, path in FILES.items():
-            if self.counted or kind not in ("sum", "share", "result", "end"):
+            if (
+                self.counted
+                or self.cancelled
+                and self.until == "end"
+                or kind not in ("sum", "share", "result", "end")
+            ):
                 named = [digest for entry, digest in self.entries if entry == kind]
                 files = [sha(self.data(name)) for name in self.below(path)]
                 check(sorted(named) == sorted(files) and distinct(files), f"REC-3 {path}")
@@ -1888,6 +1918,34 @@ class Verifier:
             if event.operation == "act-withdrawn":
                 self.withdrawn.add(event.detail)
                 check(self.taken.get(event.detail, -1) < place, f"ACT-11 {event.detail}")
+            if (event.operation, event.detail) == ("abandoned", f"Election {self.election.hex()[:16]}."):
+                counted = {"share", "result"} & {kind for kind, _ in self.entries[:place]}
+                check(
+                    event.reason and event.time + 60 > self.closing_times[place] and not counted,
+                    f"CAN-5 {at}",
+                )
+                self.notes.append(f"declared abandoned, on the organiser's word alone: {event.reason}")
+                self.abandoned = (
+                    "" if self.cancelled or {"share", "result", "end"} & {*self.place} else event.reason
+                )
+
+    def stage(self) -> None:
+        """9. The record has reached its stage; a cancelled one holds nothing of a count but its sums."""
+        if "checking_minutes" in self.manifest:
+            self.notes.append("the record cannot prove that the trustees waited for the checking period")
+        if self.cancelled:
+            found = self.below("shares/", "results/", "seats/", "lots/", "minutes", "destroyed/", "end.json")
+            check(not found, f"CAN-2 {' '.join(found)}")
+            if "sum" in self.place:
+                self.sums()
+        why = (
+            "unfinished: declared abandoned"
+            if self.abandoned
+            else f"has not reached the stage «{self.until}»"
+        )
+        check(
+            STAGES[self.until] in self.place or self.cancelled and self.until == "end", f"END-1 log ({why})"
+        )
 
     def sums(self) -> None:
         """10. The sums are the products of the ballots."""
@@ -2198,6 +2256,8 @@ def main() -> int:
     for line in (*(f"Note: {note}" for note in verifier.notes), f"Election {found}, up to: {options.until}"):
         tell(line)
     unchecked = f"COULD NOT BE CHECKED, which says nothing of the record: {verifier.unchecked}"
+    if verified and verifier.cancelled:
+        tell("Cancelled by the bureau: no result.")
     tell("VERIFIED" if verified else unchecked if verifier.unchecked else "NOT VERIFIED")
     if options.json:
         failures = [dict(zip(("check", "subject", "sentence"), finding)) for finding in verifier.findings]
@@ -2206,6 +2266,7 @@ def main() -> int:
                 {
                     "verified": None if verifier.unchecked else verified,
                     "election": found,
+                    "cancelled": verifier.cancelled if verified else "",
                     "notes": verifier.notes,
                     "failures": failures,
                     "unchecked": verifier.unchecked,

@@ -26,6 +26,7 @@ from evote.storage import FolderStorage, MemoryStorage, require_posix
 from support.dkg import bureau_of
 from support.honest_server import tree
 from support.hosted import CODE
+from support.hosted_stages import with_endings_at
 from support.ports import reserved_port
 from support.trustees_on_a_call import past_election
 from support.waiting import DEADLINE
@@ -33,6 +34,7 @@ from voting_site.command import main as site_commands
 
 from .conftest import TRUSTEES, VOTES, code_of, present_draft, run, share_options, succeed
 
+__all__ = ["with_endings_at"]
 EXAMPLES = Path(__file__).parents[2] / "examples"
 SENTENCE = "This needs Linux or macOS; on Windows, evote only checks records and does a trustee's part."
 READING = {
@@ -54,7 +56,7 @@ READING = {
 }
 """Command that needs no more than a finished election -> its arguments, and words that it prints."""
 TESTED_APART = {
-    *("trustee", "sync"),
+    *("trustee", "sync", "tally list"),
     *("check", "sign", "share check", "share recode", "share destroy", "tally decrypt", "tally guided"),
     *(f"ceremony {step}" for step in ("check", "guided", "expect", "join", "fetch", "open")),
     *(f"draw {step}" for step in ("commit", "accept", "reveal")),
@@ -102,6 +104,13 @@ def share_of(trustee: str) -> str:
 
 
 # In this process
+
+
+@pytest.mark.e2e
+def test_trustee_on_windows_writes_the_list_for_electors(with_endings_at, request, tmp_path: Path) -> None:
+    with_endings_at("decryption").office.export(tmp_path / "stick")
+    request.getfixturevalue("without_flock")
+    assert "tracking-codes-" in succeed("tally", "list", "stick", "--workers", 1)
 
 
 @pytest.mark.e2e

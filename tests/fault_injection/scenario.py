@@ -32,6 +32,7 @@ from evote.storage.files import file_names
 from evote.wizard.dkg_steps import read_absent_keys
 from support.dkg import Attempt
 from support.folders import copy_folder
+from support.hosted import hosted_draft
 from support.remote_in_process import LINK, FileServer, answering
 from support.seeding import seed_secrets
 from support.simulator import PROFESSION, contest, draft
@@ -212,6 +213,17 @@ def _write_draft_with_proxies(_: StepResult) -> None:
     Path("passphrase").write_text("walnut harbour fiddle crayon\n")
 
 
+def _open_vote_with_endings(_: StepResult) -> None:
+    plan = hosted_draft(POLICY, opens=NOW - 60, early_closing=True, checking_minutes=15)
+    office = evote.Office.create("short", plan, clock=lambda: NOW)
+    office.import_roll({"voter_id": number, "name": f"Voter {number}"} for number in range(5))
+    codes = {one: f"hidden words number {n}" for n, one in enumerate(TRUSTEES)}
+    files = office.deal_keys(codes, "short-shares")
+    office.drill(evote.Trustee.open("short", files[one], codes[one]) for one in TRUSTEES)
+    office.seal()
+    office.open_vote()
+
+
 _ISSUER = "--out issuer --passphrase-file passphrase"
 STEPS = [
     Step("new e --template small", then=_write_draft_and_inputs),
@@ -344,7 +356,15 @@ STEPS = [
     Step("roll import coded roll.csv --keys issuer/keys.csv"),
     Step(f"letters replace --voter cyd {_ISSUER}"),
     Step(f"letters proxy proxies.csv --limit 1 {_ISSUER}"),
-    Step("letters accept coded issuer/notes.csv"),
+    Step("letters accept coded issuer/notes.csv", then=_open_vote_with_endings),
+    Step(
+        "amend close-early short --reason why",
+        then=lambda _: [Step(f"{line} short").run() for line in ("amend apply", "close")],
+    ),
+    Step("tally list short --workers 1"),
+    Step("abandon short --reason why", at=NOW + 300),
+    Step("cancel short --reason why"),
+    Step("amend apply short"),
     Step("purge e --delete --yes", at=NOW + 10**8),
 ]
 

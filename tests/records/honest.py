@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 from evote.ballot import Choice
-from evote.board.operations_journal import Journal
+from evote.board.operations_journal import Journal, election_detail
 from evote.crypto.cosignatures import WitnessSigner
 from evote.crypto.signed_notes import NoteSigner
 from evote.manifest import (
@@ -30,11 +30,20 @@ from evote.manifest import (
 )
 from evote.manifest import Witness as WitnessEntry
 from evote.office.ceremony.share_check_and_destruction import sign_destruction_statement
+from evote.office.count.pipeline import start_tally
 from evote.protocol.outcome_derivation import tie_subject
 from evote.record import paths
-from evote.record.amendments import HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote.record.amendments import (
+    CancelChange,
+    Change,
+    HoursChange,
+    ResumeChange,
+    SoftwareChange,
+    SuspendChange,
+)
 from evote.record.keys import CircleRecord
 from evote.record.signed_acts import Closing, Opening
+from evote.verify.report import no_progress
 from records.dkg_keys import made_in_a_circle
 from records.unchecked_tally import Count, Twist, as_it_is
 from support import preference_forgery
@@ -53,6 +62,7 @@ from support.simulator import (
     draw_lots,
     drawn,
     sealed_manifest,
+    signed_by,
 )
 from support.witnesses import cosign_blindly
 
@@ -94,6 +104,30 @@ class Election(World):
         """Close, and let the witnesses cosign."""
         super().close(*args, **options)
         cosign_blindly(self.record.path, self.cosigners)
+
+    def enact(self, change: Change, trustees: Sequence[str] = LAWFUL, **fields: object) -> None:
+        """Publish an amendment of version 4 that these trustees have signed without looking."""
+        act = self.act(change, (), **{"version": 4, **fields})
+        self.amend(signed_by(act, self.election.keys, self.shares, trustees))
+
+    def shorten(self, *, grace: int = 1200, time: int = OPENS) -> None:
+        """Bring the closing forward by two hours, and close then."""
+        hours = self.election.manifest.timetable.replace(
+            closes=CLOSES - 7200, grace_ends=CLOSES - 7200 + grace
+        )
+        self.enact(HoursChange.make(closes=hours.closes, grace_ends=hours.grace_ends), time=time)
+        self.close(time=hours.closes, hours=hours)
+
+    def cancel(self, trustees: Sequence[str] = LAWFUL) -> None:
+        """Cancel the vote, which finishes the record."""
+        self.enact(CancelChange.make(), trustees)
+        self.finished = True
+
+    def abandon(self, now: int = CLOSES) -> None:
+        """Declare the vote abandoned."""
+        self.note(
+            "abandoned", now, reason="Too many codes are lost.", detail=election_detail(self.election.id)
+        )
 
     def finish(self, twist: Twist = as_it_is) -> None:
         """Do whatever is not done yet: close, draw lots, count."""
@@ -539,6 +573,54 @@ def nobody(folder: Path) -> Election:
     return world
 
 
+def may_close_early(folder: Path) -> Election:
+    """An open vote whose rules allow closing early, and set a checking period."""
+    world = sealed(
+        folder,
+        {"one-all": Counter({1: 5})},
+        (contest("one", seats=1),),
+        early_closing=True,
+        checking_minutes=15,
+    )
+    world.open()
+    world.vote({"one-all": "aab"})
+    return world
+
+
+def shortened(folder: Path) -> Election:
+    """The bureau closed early."""
+    world = may_close_early(folder)
+    world.shorten()
+    return world
+
+
+def cancelled(folder: Path) -> Election:
+    """The bureau cancelled an open vote right after its last ballot; an event follows."""
+    world = plain(folder)
+    world.cancel()
+    world.note("attendance-exported", CLOSES)
+    return world
+
+
+def cancelled_closed(folder: Path) -> Election:
+    """The bureau cancelled a vote whose sums are published, and whose closing lacks its cosignatures."""
+    world = witnessed(folder)
+    World.close(world)
+    bare = world.record.bytes_of(paths.CLOSING_CHECKPOINT)
+    cosign_blindly(world.record.path, world.cosigners)
+    start_tally(world.folder, no_progress, clock=lambda: CLOSES)
+    world.write(paths.CLOSING_CHECKPOINT, bare)
+    world.cancel()
+    return world
+
+
+def abandoned_and_counted(folder: Path) -> Election:
+    """The organiser gave up, and the trustees did not."""
+    world = may_close_early(folder)
+    world.abandon()
+    return world
+
+
 RIGHT: Mapping[str, Callable[[Path], Election]] = {
     "plain": plain,
     "merged": merged,
@@ -566,6 +648,10 @@ RIGHT: Mapping[str, Callable[[Path], Election]] = {
     "circle": circle,
     "circle-unbound": circle_unbound,
     "letters": letters,
+    "shortened": shortened,
+    "cancelled": cancelled,
+    "cancelled-closed": cancelled_closed,
+    "abandoned-and-counted": abandoned_and_counted,
     "nobody": nobody,
     "under-way": plain,
 }

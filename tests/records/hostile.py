@@ -34,7 +34,7 @@ from evote.protocol.drill_verification import drill_seed
 from evote.protocol.outcome_derivation import tie_subject
 from evote.protocol.sum_verification import sum_context
 from evote.record import paths
-from evote.record.amendments import HoursChange
+from evote.record.amendments import HoursChange, SuspendChange
 from evote.record.ballot import Ballot
 from evote.record.key_share import KeyShare, prove_share
 from evote.record.keys import Drill, KeyRecord
@@ -55,9 +55,11 @@ from records.honest import (
     abstention,
     attachment,
     borda,
+    cancelled,
     circle,
     circle_unbound,
     letters,
+    may_close_early,
     merged,
     none_of_the_above,
     only_sealed,
@@ -855,6 +857,28 @@ def with_the_service_as_issuer(folder: Path) -> Election:
         return letters(folder)
 
 
+def cancel_after_the_shares(world: Election) -> None:
+    """The server sees the result, and publishes the cancellation in its place."""
+    world.finish()
+    world.carry_upwards([item for item in world.items() if item[0] not in (Kind.RESULT, Kind.END)])
+    for name in world.record.files():
+        if name.startswith(("results/", "seats/", "minutes", paths.END)):
+            (world.record.path / name).unlink()
+    world.cancel()
+
+
+def count_after_cancelling(world: Election) -> None:
+    world.close()
+    count = Count(world, as_it_is)
+    world.cancel()
+    count.run()
+
+
+def leave_abandoned(world: Election) -> None:
+    world.abandon()
+    world.finished = True
+
+
 @dataclass(frozen=True)
 class Lie:
     """A record with one lie.
@@ -878,6 +902,7 @@ class Lie:
     expected: bool = False
 
 
+ENDINGS = "A vote is shortened or cancelled"
 STUFFED = "The box is stuffed"
 MOVED = "A ballot is moved to another contest"
 SWAPPED = "The board moves ballots between units or swaps weights"
@@ -1005,6 +1030,17 @@ LIES: tuple[Lie, ...] = (
     Lie("circle-of-a-dealer", CIRCLE, "ACT-1", start=with_a_circle_for_a_dealer),
     Lie("no-issuer", FORGED_KEY, "ELG-4", start=without_an_issuer),
     Lie("service-as-issuer", FORGED_KEY, "ELG-4", start=with_the_service_as_issuer),
+    Lie("shortened-without-a-rule", ENDINGS, "AMD-1", Election.shorten, until="closed"),
+    Lie("shortened-too-late", ENDINGS, "AMD-1", lambda world: world.shorten(time=CLOSES - 7200), may_close_early, "closed"),
+    Lie("shortened-grace", ENDINGS, "AMD-1", lambda world: world.shorten(grace=0), may_close_early, "closed"),
+    Lie("cancelled-alone", ENDINGS, "ACT-8", lambda world: world.cancel(()), real),
+    Lie("cancelled-after-a-share", ENDINGS, "CAN-2", cancel_after_the_shares, may_close_early),
+    Lie("counted-after-cancelling", ENDINGS, "CAN-2", count_after_cancelling, may_close_early),
+    Lie("ballot-after-cancelling", ENDINGS, "CAN-2", lambda world: world.vote({"one-x": "a"}), cancelled),
+    Lie("amended-after-cancelling", ENDINGS, "CAN-1", lambda world: world.enact(SuspendChange.make(contests=()), version=1), cancelled),
+    Lie("seats-of-a-cancelled-vote", ENDINGS, "CAN-2", lambda world: world.write("seats/one.json", b"{}"), cancelled),
+    Lie("abandoned", ENDINGS, "END-1", leave_abandoned, may_close_early),
+    Lie("abandoned-too-soon", ENDINGS, "CAN-5", lambda world: world.abandon(CLOSES - 60), may_close_early),
     Lie("unfinished", VALUE, "END-1", cut_the_end),
     Lie("another-election", "Names of lists are swapped after the vote", "ACT-1", start=weighted, expected=True),
 )  # fmt: skip

@@ -73,6 +73,7 @@ def test_elections_used_to_build_forged_records_verify_before_forgery(tmp_path) 
     """So a lie is the only thing that is wrong. Elections of RIGHT are verified above; here are the others."""
     crooked = {lie.start for lie in LIES} - set(RIGHT.values())
     assert {one.__name__ for one in crooked} == {
+        "may_close_early",  # `shortened` before its amendment
         "only_sealed",
         "three_weights",
         "with_a_lone_voter",  # these two break WGT alone: `test_company` has them with `accept_small`

@@ -38,12 +38,14 @@ def main(*arguments: str) -> int:
         seeded_random,
         tally,
         trustee_duties,
+        trustee_endings,
     )
 
     seeded_random.take_over()
     files = {}
     modules = (keys, encoding, acts, ballots, log, tally, seats, questions, circle, format_version_3)
-    for module in (*modules, remote_trustees, audit, credentials, trustee_duties, confirmations):
+    trustees = (trustee_endings, trustee_duties)
+    for module in (*modules, remote_trustees, audit, credentials, *trustees, confirmations):
         for one in module.files():
             files[one.name] = one
     rankings.extend(files)

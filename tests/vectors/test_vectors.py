@@ -23,8 +23,8 @@ ROOT = FOLDER.parents[1]
 READING = ({"ENC-1", "ENC-5"}, {"PAR-3", "KEY-8"})
 """Of these two, the order in which a document is read decides which is named."""
 FILES = {path.stem: json.loads(path.read_bytes()) for path in sorted(FOLDER.glob("*.json"))}
-DUTIES = "trustee-duties"
-"""Its cases need a trustee's folder and memory, so tests/unit/office/trustee runs them."""
+DUTIES = ("trustee-duties", "trustee-endings")
+"""Their cases need a trustee's folder and memory, so tests/unit/office/trustee runs them."""
 
 
 def cases(kind: str) -> list[Any]:
@@ -38,7 +38,7 @@ def cases(kind: str) -> list[Any]:
             * (len(case.get("given", {}).get("participants", ())) > 5),  # seconds each
         )
         for name, file in FILES.items()
-        if name != DUTIES
+        if name not in DUTIES
         for case in file[kind]
     ]
 
@@ -119,14 +119,14 @@ def test_every_vector_file_has_documented_layout() -> None:
     pages = "\n".join(page.read_text(encoding="utf-8") for page in (ROOT / "docs" / "spec").glob("*.md"))
     specified = set(re.findall(r"[A-Z]{2,3}-\d+", pages))
     listed = set(re.findall(r"^\| `([a-z0-9-]+)\.json`", readme, re.MULTILINE))
-    assert FILES.keys() == {*ANSWERS, DUTIES} == listed
+    assert FILES.keys() == {*ANSWERS, *DUTIES} == listed
     for name, file in FILES.items():
         assert list(file) == [
             "about",
             "rules",
             "accepted",
             "rejected",
-            *["records", "files"] * (name == DUTIES),
+            *["records", "files"] * (name in DUTIES),
         ]
         names = [case["name"] for case in file["accepted"]]
         assert len(names) == len(set(names)) > 0, name

@@ -54,6 +54,7 @@ _SECTIONS: Final = {
         "amend": ("amend", Phrase("Change the closing time, the software or a service key.")),
         "suspend": ("amend", Phrase("Suspend voting.")),
         "resume": ("amend", Phrase("Resume voting.")),
+        "cancel": ("amend", Phrase("Cancel the vote, without a result.")),
     },
     Phrase("After the vote"): {
         "close": ("lifecycle", Phrase("Close the vote.")),
@@ -62,6 +63,7 @@ _SECTIONS: Final = {
         "results": ("documents", Phrase("Print the results as CSV or JSON.")),
         "council": ("council", Phrase("Check a works council's lists; fill in its forms.")),
         "attendance": ("attendance", Phrase("Prove, export or check who has voted.")),
+        "abandon": ("amend", Phrase("Declare a vote abandoned that no quorum can count.")),
         "archive": ("archive", Phrase("Make or verify the archive.")),
         "purge": ("archive", Phrase("Destroy what may no longer be kept.")),
     },
@@ -83,7 +85,8 @@ _PORTABLE: Final = {
     *("minutes", "results", "lists print"),
     *("attendance check", "attendance check-list", "archive verify", "archive open-roll"),
     *("trustee", "sync"),
-    *("share", "sign", "tally guided", "tally decrypt", "draw commit", "draw reveal", "draw accept"),
+    *("share", "sign", "tally guided", "tally list", "tally decrypt"),
+    *("draw commit", "draw reveal", "draw accept"),
     *(f"ceremony {step}" for step in ("guided", "codes", "check", "join", "expect", "fetch", "open")),
 }
 """The commands and groups that also run on Windows: those that read a record, and those of a trustee (ANS-8)."""

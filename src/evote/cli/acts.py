@@ -8,9 +8,9 @@ from pathlib import Path
 
 import click
 
-from evote.board.acts_awaiting_signatures import OPEN, SEAL, ActsFolder
+from evote.board.acts_awaiting_signatures import OPEN, SEAL, ActsFolder, amendment_number
 from evote.board.record_folder import ElectionFolder
-from evote.cli.duty_options import CredentialOptions, credential_options
+from evote.cli.duty_options import CredentialOptions, SigningOptions, credential_options, signing_options
 from evote.cli.key_share import unlock_share
 from evote.cli.terminal import options
 from evote.cli.terminal.console import say, verify_not_a_record
@@ -19,15 +19,15 @@ from evote.office.act_withdrawal import office_command
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.organiser_api import Office
-from evote.office.remote_client.local_copy import is_copy_from_server, is_trustees_own_copy
+from evote.office.remote_client.local_copy import is_trustees_own_copy
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import DECRYPT
-from evote.office.trustee.task import Task, meet_need, verify_settled
+from evote.office.trustee.task import Task, verify_settled
 from evote.phrases import Phrase
+from evote.record import Amendment
 from evote.record.quorum_text import describe_need, role_name
 from evote.storage.file_location_type import local_path
 from evote.storage.files import make_folder
-from evote.wizard.duty_dialogue import show_box_fingerprint
 from evote.wizard.prompts import show_lines
 from evote.wizard.remote_stage_text import describe_task
 from evote.wizard.share_operations import verify_duty
@@ -45,6 +45,7 @@ from evote.wizard.share_operations import verify_duty
 @click.option(
     "--out", type=options.FOLDER_PATH, help="Write the signature to this folder if DIR is read-only."
 )
+@signing_options
 @credential_options
 @options.workers_option
 def sign(
@@ -54,6 +55,7 @@ def sign(
     only: str,
     out: Path | None,
     workers: int | None,
+    signing: SigningOptions,
     credentials: CredentialOptions,
 ) -> None:
     """Verify and show the acts awaiting signatures, and sign them.
@@ -64,7 +66,7 @@ def sign(
     """
     verify_not_a_record(directory)
     folder, file = ActsFolder(directory), read_share_file(share_file)
-    names = (only,) if only else folder.proposed()
+    names = (only,) if only else _pending(folder)
     if not names:
         raise StateError("No act is waiting for signatures here.", check="ACT-8")
     target = ActsFolder(out or directory)
@@ -77,13 +79,17 @@ def sign(
         task = _show(directory, name, share_file, workers)
         if name == OPEN:
             task = credentials.settle(task, directory)
-        if "fingerprints" in task.needs:  # this command runs unattended; decrypting asks for them
-            if is_copy_from_server(directory):
-                show_box_fingerprint(task)
-            task = meet_need(task, "fingerprints")
+        task = signing.settle(task)
         verify_settled(task)
         unlocked = unlocked or unlock_share(directory, share_file, code_file, task.election.keys, out)
         _sign(unlocked, task, name)
+
+
+def _pending(folder: ActsFolder[Path]) -> tuple[str, ...]:
+    """Return the acts to sign: a cancellation alone, if there is one."""
+    names = folder.proposed()
+    amendments = filter(amendment_number, names)
+    return tuple(name for name in amendments if folder.read(name, Amendment).change.what == "cancel") or names
 
 
 def _show(directory: Path, name: str, share_file: Path, workers: int | None) -> Task:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands for amending, suspending and resuming an election. Trustees sign with `evote sign`."""
+"""Commands for amending, suspending, cancelling and abandoning an election. Trustees sign with `evote sign`."""
 
 from __future__ import annotations
 
@@ -19,7 +19,9 @@ from evote.languages import display_zone, utc_offset_warning
 from evote.notices import notice
 from evote.office.organiser_api import Office
 from evote.record.amendments import (
+    CANCELLED,
     Amendment,
+    CancelChange,
     Cause,
     Change,
     HoursChange,
@@ -28,6 +30,7 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
 )
+from evote.record.operations_audit_log import ABANDONED
 from evote.record.sealed_election_data import PublicElection
 from evote.wizard.prompts import show_lines
 
@@ -113,13 +116,27 @@ def reference_key(directory: Path, cause: Cause, reason: str) -> None:
 )
 @reason_option
 def hours(directory: Path, closes: int, grace_ends: int | None, reason: str) -> None:
-    """Propose an act that postpones the closing. It cannot be brought forward, or moved once it has passed.
+    """Propose an act that postpones the closing. It cannot be moved once it has passed.
 
     Times without an offset are Paris time, unless EVOTE_ZONE sets another zone.
 
     Example: evote amend hours election --closes "2024-06-18 18:00" --reason "No network from 10 to 11"
     """
     _say_proposed(directory, Office(directory).extend_vote(closes, reason=reason, grace_ends=grace_ends))
+
+
+@amend.command(name="close-early", short_help="Bring the closing forward.")
+@folder_argument
+@click.option("--closes", type=TimeParameter(), help="New closing time; by default in five minutes.")
+@reason_option
+def close_early(directory: Path, closes: int | None, reason: str) -> None:
+    """Propose an act that brings the closing forward, if the sealed rules allow it.
+
+    It lapses unless it is signed and applied before the new time. The usual closing follows.
+
+    Example: evote amend close-early election --reason "Everybody present has voted"
+    """
+    _say_proposed(directory, Office(directory).close_early(closes, reason=reason))
 
 
 @amend.command(short_help="Accept the software that is installed here.")
@@ -159,6 +176,33 @@ def resume(directory: Path, contests: tuple[str, ...], reason: str) -> None:
     _say_proposed(directory, Office(directory).resume(*contests, reason=reason))
 
 
+@click.command()
+@folder_argument
+@reason_option
+def cancel(directory: Path, reason: str) -> None:
+    """Propose an act that cancels the vote for good, until a trustee has decrypted.
+
+    It needs neither the databases nor the slot key. Trustees sign it, and evote amend apply puts it into force.
+
+    Example: evote cancel election --reason "A list was left off the ballot"
+    """
+    _say_proposed(directory, Office(directory).cancel_vote(reason=reason))
+
+
+@click.command()
+@folder_argument
+@reason_option
+@actor_option
+def abandon(directory: Path, reason: str, actor: str) -> None:
+    """Declare a vote abandoned that no quorum can count or cancel, after its closing time.
+
+    This is published as your word alone. It erases nothing, and trustees who find their codes can still count.
+
+    Example: evote abandon election --reason "Two of the three trustees have lost their codes"
+    """
+    show_lines([ABANDONED.filled(reason=Office(directory, actor).abandon_vote(reason=reason).reason)])
+
+
 @amend.command(name="apply", short_help="Put a signed amendment into force.")
 @folder_argument
 @signed_option
@@ -175,6 +219,8 @@ def apply_(directory: Path, actor: str, *, signed: bool) -> None:
 
 def _say_change(election: PublicElection, change: Change) -> None:
     match change:
+        case CancelChange():
+            show_lines([CANCELLED])
         case ReferenceKeyChange():
             say("References are signed by the new key from now on:")
             say("  {key}", key=change.key)

@@ -23,6 +23,7 @@ from evote.errors import ParameterError
 from evote.notices import notice
 from evote.phrases import Phrase
 from evote.record import paths
+from evote.record.amendments import CANCELLED
 from evote.record.ballot import Ballot
 from evote.record.ballot_reference import Dispute, Reference, count_references, parse_code
 from evote.record.log_tiles import CHECKPOINT
@@ -128,13 +129,16 @@ def _look_up_code(folder: RecordFolder, election: PublicElection, text: str) -> 
         lines.append(
             describe_found(first.closing_signer, confirmed=first.confirmed, unread=first.closing_unread)
         )
-    else:
+    elif not election.cancellation:
         lines.append(Phrase("It is not published yet, or was mistyped; the full reference tells which."))
+    if election.cancellation:
+        lines.insert(0, CANCELLED)
     answer: dict[str, object] = {
         "code": code,
         "found": len(matches),
         "entries": [match.index for match in matches],
         "ballots": [asdict(match) for match in matches],
+        **({"cancelled": True} if election.cancellation else {}),
     }
     if any(match.closing_unread for match in matches):
         return {**answer, "unchecked": str(lines[-1]), "verified": None}, lines, Unchecked.exit_code

@@ -22,18 +22,23 @@ from evote.cli.terminal.i18n import Refusal, language_in_use
 from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.errors import VerificationError
 from evote.office.remote_client.local_copy import is_copy_from_server
+from evote.office.trustee.checking_list import MAX_LIST_BYTES
 from evote.office.trustee.credentials import export_list
+from evote.office.trustee.duties import NOBODY_DECRYPTED, no_complaints_statement
 from evote.office.trustee.receipts import MAX_RECEIPTS_BYTES
-from evote.office.trustee.task import Task, facts_of, may_decide_on_codes, verify_settled
+from evote.office.trustee.task import Task, facts_of, may_decide_on_codes, meet_need, verify_settled
 from evote.phrases import printable
 from evote.protocol.ballot_box_fingerprint import parse_fingerprint
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import read_bounded
 from evote.wizard.duty_dialogue import (
     NONE_RECEIVED,
+    agrees_to_cancel,
     check_issuer_files,
     check_receipts,
     compare_fingerprints,
+    confirm_no_complaints,
+    confirm_nobody_decrypted,
     explain_difference,
     show_box_fingerprint,
     show_news,
@@ -109,18 +114,35 @@ def credential_options(command: Callable[..., None]) -> Callable[..., None]:
 
 @dataclass(frozen=True, slots=True)
 class BoxOptions:
-    """What `--receipts`, `--accept-missing` and `--fingerprint` give, read before the slow verification.
+    """What the options of `evote tally decrypt` give about the box, read before the slow verification.
 
     Attributes:
         fingerprints: Those that have come; None if the option was not used.
+        checking_list: The contents of the file that electors received, if it was given.
     """
 
     receipts: tuple[str, ...]
     accept_missing: str
     fingerprints: tuple[str, ...] | None
+    checking_list: bytes | None
+    no_complaints: bool
+
+    def confirm(self, task: Task) -> Task:
+        """Take the statement that ends a checking period."""
+        if "no-complaints" not in task.needs or self.no_complaints:
+            return task.with_no_complaints()
+        if not is_interactive():
+            raise Refusal(
+                "{statement} To confirm this, add: {option}",
+                statement=no_complaints_statement(task.election),
+                option="--no-complaints",
+            )
+        return confirm_no_complaints(task)
 
     def settle(self, task: Task) -> Task:
-        """Check the receipts and compare the fingerprints; raise if either stops the count."""
+        """Check the list and the receipts, and compare the fingerprints; raise if one of them stops the count."""
+        if self.checking_list is not None:
+            task = show_news(task, task.with_checking_list(self.checking_list))
         asks = self.fingerprints is None and is_interactive() and facts_of(task).place == "server"
         if self.receipts:
             task = show_news(task, task.with_receipts(self.receipts))
@@ -138,19 +160,42 @@ class BoxOptions:
                 verify_settled(task)
             decided = task.with_decision(self.accept_missing, "missing-ballots", language=language_in_use())
             task = show_news(task, decided)
-        if "difference" in task.needs:
-            if not is_interactive():
-                verify_settled(task)
-            task = explain_difference(task)
-        if self.fingerprints is not None:
-            show_box_fingerprint(task)
-            return task.with_fingerprints(self.fingerprints)
-        if facts_of(task).place == "server" and not asks:
-            show_box_fingerprint(task)
+        if "checking-list" in task.needs:  # only now, so that a receipt can be checked during the period
             raise Refusal(
-                "Give each fingerprint that you have received with --fingerprint, or --fingerprint none."
+                "This vote has a checking period. One trustee sends electors the file that evote tally list writes. "
+                "After its deadline, give that file with --list."
             )
-        return compare_fingerprints(task) if "fingerprints" in task.needs else task
+        return _settle_fingerprints(task, self.fingerprints)
+
+
+def _settle_fingerprints(task: Task, received: tuple[str, ...] | None) -> Task:
+    if "difference" in task.needs:
+        if not is_interactive():
+            verify_settled(task)
+        task = explain_difference(task)
+    if received is not None:
+        show_box_fingerprint(task)
+        return task.with_fingerprints(received)
+    if facts_of(task).place == "server" and not is_interactive():
+        show_box_fingerprint(task)
+        raise Refusal(
+            "Give each fingerprint that you have received with --fingerprint, or --fingerprint none."
+        )
+    return compare_fingerprints(task) if "fingerprints" in task.needs else task
+
+
+def _parse_fingerprints(given: tuple[str, ...]) -> tuple[str, ...] | None:
+    received = tuple(parse_fingerprint(text) for text in given if text.lower() not in NONE_RECEIVED)
+    return received if given else None
+
+
+_fingerprint_option = click.option(
+    "--fingerprint",
+    "fingerprints",
+    multiple=True,
+    metavar="HEX",
+    help="The ballot box's fingerprint that another trustee sent, or none. Repeatable.",
+)
 
 
 def _read_receipts(path: Path) -> str:
@@ -160,24 +205,84 @@ def _read_receipts(path: Path) -> str:
 
 
 def box_options(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the three options to a command, which gets them as its parameter `box`."""
+    """Add the options to a command, which gets them as its parameter `box`."""
 
-    @click.option("--fingerprint", "fingerprints", multiple=True, metavar="HEX",
-                  help="The ballot box's fingerprint that another trustee sent, or none. Repeatable.")  # fmt: skip
+    @_fingerprint_option
     @click.option("--receipts", "receipt_files", multiple=True, type=options.FILE_PATH,
                   help="A text file of voters' receipts; stop if a ballot is not in the box. Repeatable.")  # fmt: skip
     @click.option("--accept-missing", default="", metavar="TEXT",
                   help="The bureau's decision to decrypt though ballots are missing; published.")  # fmt: skip
+    @click.option("--list", "list_file", type=options.FILE_PATH,
+                  help="With a checking period: the list of tracking codes, as electors received it.")  # fmt: skip
+    @click.option("--no-complaints", is_flag=True,
+                  help="State that electors have had that list for the period, and no complaint is open.")  # fmt: skip
     @wraps(command)
     def with_options(
-        fingerprints: tuple[str, ...], receipt_files: tuple[Path, ...], accept_missing: str, **others: object
+        fingerprints: tuple[str, ...],
+        receipt_files: tuple[Path, ...],
+        accept_missing: str,
+        list_file: Path | None,
+        *,
+        no_complaints: bool,
+        **others: object,
     ) -> None:
-        received = tuple(
-            parse_fingerprint(text) for text in fingerprints if text.lower() not in NONE_RECEIVED
-        )
-        receipts = tuple(map(_read_receipts, receipt_files))
-        command(
-            box=BoxOptions(receipts, accept_missing.strip(), received if fingerprints else None), **others
-        )
+        received, receipts = _parse_fingerprints(fingerprints), tuple(map(_read_receipts, receipt_files))
+        sent = read_bounded(list_file, MAX_LIST_BYTES) if list_file else None
+        command(box=BoxOptions(receipts, accept_missing.strip(), received, sent, no_complaints), **others)
+
+    return with_options
+
+
+@dataclass(frozen=True, slots=True)
+class SigningOptions:
+    """What the options of `evote sign` give for a closing or a cancellation."""
+
+    fingerprints: tuple[str, ...] | None
+    cancel: bool
+    nobody_decrypted: bool
+
+    def settle(self, task: Task) -> Task:
+        """Meet the needs of a closing or a cancellation, or raise."""
+        if facts_of(task).cancels:
+            return self._settle_cancellation(task)
+        if task.fingerprint and (self.fingerprints is not None or task.election.manifest.checking_minutes):
+            return _settle_fingerprints(task, self.fingerprints)
+        if "fingerprints" not in task.needs:
+            return task
+        if facts_of(task).place == "server":
+            show_box_fingerprint(task)
+        return meet_need(task, "fingerprints")  # this command runs unattended; decrypting asks for them
+
+    def _settle_cancellation(self, task: Task) -> Task:
+        # A script that signs whatever is pending must not give up its share's use.
+        if not self.cancel and not (is_interactive() and agrees_to_cancel()):
+            raise Refusal(
+                "The cancellation was not signed. To sign it, add --cancel; to sign another act, use --act."
+            )
+        if not task.needs or self.nobody_decrypted:
+            return task.with_nobody_decrypted()
+        if not is_interactive():
+            raise Refusal(
+                "{statement} To confirm this, add: {option}",
+                statement=NOBODY_DECRYPTED,
+                option="--nobody-decrypted",
+            )
+        return confirm_nobody_decrypted(task)
+
+
+def signing_options(command: Callable[..., None]) -> Callable[..., None]:
+    """Add the options to a command, which gets them as its parameter `signing`."""
+
+    @_fingerprint_option
+    @click.option(
+        "--cancel", is_flag=True, help="Agree to sign a cancellation: this share then never decrypts."
+    )
+    @click.option("--nobody-decrypted", is_flag=True,
+                  help="To cancel a closed vote: state that the other trustees have not decrypted.")  # fmt: skip
+    @wraps(command)
+    def with_options(
+        fingerprints: tuple[str, ...], *, cancel: bool, nobody_decrypted: bool, **others: object
+    ) -> None:
+        command(signing=SigningOptions(_parse_fingerprints(fingerprints), cancel, nobody_decrypted), **others)
 
     return with_options

@@ -14,6 +14,7 @@ from evote.cli.terminal.console import say, say_json
 from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.options import actor_option, folder_argument, json_option, verify_is_election
 from evote.errors import StateError, StorageError
+from evote.record.sealed_election_data import verify_not_cancelled
 
 _POLL_SECONDS = 5
 
@@ -34,6 +35,7 @@ def publish(directory: Path, *, watch: bool, forced: bool) -> None:
     with _open_box(directory, patient=watch) as box:
         if box.phase in (Phase.DRAFT, Phase.SEALED):
             raise StateError("The vote is not open yet; there is nothing to publish.", check="BOX-9")
+        verify_not_cancelled(box.public)
         if box.phase in (Phase.CLOSED, Phase.TALLIED):
             raise StateError("The vote is closed; every ballot is published.", check="BOX-9")
         say("Ballots published: {ballots}.", ballots=box.publish(forced=forced))

@@ -59,6 +59,8 @@ _LABELS = {
     "next publication": Phrase("next publication"),
     "witnesses": Phrase("witnesses"),
     "shares": Phrase("key shares"),
+    "reason": Phrase("reason"),
+    "abandoned": Phrase("abandoned by the organiser"),
     "suspended": Phrase("suspended"),
     "no candidates": Phrase("no candidates"),
 }
@@ -107,13 +109,15 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
         state["shares"] = Phrase("a new key was dealt after sealing; the sealed one cannot be used to count")
     elif phase != Phase.TALLIED:
         state["shares"] = _shares_in_words(read_share_availability(directory)[1])
+    if abandonment := Office(directory).abandonment():
+        state["abandoned"] = abandonment.reason
     if suspended := [contest.id for contest in manifest.contests if public.is_suspended(contest.id)]:
         state["suspended"] = ", ".join(suspended)
     if public.timetable.closes != manifest.timetable.closes:
         state["sealed closing"] = manifest.timetable.closes
     coming = [due for due in public.publication_times if due > time.time()]
     if phase == Phase.OPEN and coming:
-        state["next publication"] = min(coming)
+        state["next publication"] = min(*coming, public.timetable.grace_ends)
     closed = phase == Phase.CLOSED and record.has(paths.CLOSING_CHECKPOINT)
     if closed and manifest.witness_quorum:
         state["witnesses"] = count_cosignatures(record, manifest, paths.CLOSING_CHECKPOINT).phrase
@@ -166,6 +170,8 @@ def _state(folder: ElectionFolder[Path], agenda: Agenda) -> dict[str, Any]:
     """Return the fields that `evote status` shows in the election's phase, first publishing any due ballots."""
     if agenda.phase == Phase.DRAFT:
         return _set_up_state(folder.path, agenda)
+    if agenda.phase == Phase.CANCELLED and (act := folder.election().cancellation):  # the stores may be lost
+        return _public_state(folder.record, agenda.phase) | {"reason": act.reason}
     if lacks_log_state(folder):
         return _public_state(folder.record, agenda.phase)
     with BallotBox.open(folder.path) as box:
@@ -184,7 +190,7 @@ def _say_state(state: dict[str, Any]) -> None:
     say_mode(state["mode"])
     tell(_PHASE_TEXTS[Phase(state["phase"])])
     for name, value in state.items():
-        if name == "closes" and "closed" in state:
+        if name == "closes" and ("closed" in state or "reason" in state):
             continue
         if name == "turnout":
             _say_turnout(value, state.get("no candidates", "").split(", "))

@@ -38,6 +38,7 @@ from evote.protocol.sum_verification import needs_opening
 from evote.record import paths
 from evote.record.quorum_text import describe_need, role_name
 from evote.verify import VerifiedClosing
+from evote.wizard.checking_period import save_list
 from evote.wizard.prompts import show_lines
 from evote.wizard.results_summary import show_results
 from evote.wizard.share_operations import verify_duty
@@ -96,6 +97,11 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
         say("The tally is finished. Next: evote verify {record}", record=record.path)
     elif any(map(needs_opening, closing.sums.values())):
         say("Next: trustees run: evote tally decrypt {directory} --share FILE", directory=directory)
+        if closing.election.manifest.checking_minutes:
+            say(
+                "Before that, one of them sends electors the list: evote tally list {directory}",
+                directory=directory,
+            )
         if closing.election.manifest.issuer:
             say("They add --letters FOLDER, the issuer's folder, to check the voting codes.")
     elif any(marks.voters for marks in closing.closing.marks):
@@ -106,6 +112,21 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
         )
     else:
         say("Nobody voted. Next: evote tally finish {directory}", directory=directory)
+
+
+@tally.command(name="list")
+@options.folder_argument
+@click.option("--out", type=options.FOLDER_PATH, default=".", help="Write the list into this folder.")
+@options.workers_option
+def list_(directory: Path, out: Path, workers: int | None) -> None:
+    """With a checking period: verify the record, and write the list of tracking codes for electors.
+
+    One trustee runs it on their own copy once the vote is closed, and sends the file. It needs no share.
+
+    Example: evote tally list election
+    """
+    verify_not_a_record(directory)
+    save_list(verify_duty(directory, DECRYPT, None, workers), out)
 
 
 @tally.command()
@@ -153,7 +174,7 @@ def decrypt(
     if not is_remote:
         _say_closing(closing)
     show_lines(task.lines)
-    task = credentials.settle(box.settle(task), directory)  # before the code is asked for
+    task = box.confirm(credentials.settle(box.settle(task), directory))  # before the code is asked for
     unlocked = unlock_share(directory, share_file, code_file, keys, out)
     with spinner("Decrypting"):
         made = len(unlocked.perform(task, common_machine=common))

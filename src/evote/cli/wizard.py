@@ -19,6 +19,7 @@ from evote.errors import StateError
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
 from evote.record.log_entry import LogPhase
+from evote.record.sealed_election_data import verify_not_cancelled
 from evote.wizard.election_setup_session import run_ceremony
 from evote.wizard.runner import PROGRESS_SAVED, QuitSession, quit_session
 from evote.wizard.sealing import show_election_id
@@ -63,7 +64,7 @@ def run_tally_wizard(directory: Path, actor: str) -> None:
     if not ElectionFolder(directory).is_office:
         _run_trustee_wizard(directory, Phrase("evote tally {directory}", directory=directory))
         return
-    ElectionFolder(directory).election()  # refuses an election that is not sealed
+    verify_not_cancelled(ElectionFolder(directory).election())  # also refuses an election that is not sealed
     if log_phase(ElectionFolder(directory).private) in (LogPhase.EMPTY, LogPhase.SEALED):
         raise StateError(
             "The vote has not been opened; first run: evote ceremony {directory}",

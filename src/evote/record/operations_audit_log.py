@@ -21,6 +21,9 @@ from evote.record import paths
 from evote.record.signatures import SignedAct
 
 MINUTE: Final = 60
+ABANDONED: Final = Phrase(
+    "The organiser declared the vote abandoned. That is their word alone, and binds no trustee. Reason: {reason}"
+)
 Operation = Literal[
     "roll-imported",
     "proxies-changed",

@@ -15,7 +15,7 @@ from evote.errors import BoardInconsistency, VerificationError
 from evote.phrases import printable
 from evote.record import Amendment, SignedAct, paths
 from evote.record.log_entry import Kind
-from evote.record.operations_audit_log import withdrawal
+from evote.record.operations_audit_log import ABANDONED, withdrawal
 from evote.verify.endings import COUNTED, verify_abandonment
 from evote.verify.options_and_state import AuditState
 from evote.verify.report import Report
@@ -45,14 +45,10 @@ def audit_events(report: Report, state: AuditState) -> None:
             file = paths.amendment_path(act.number) if isinstance(act, Amendment) else f"{name}.json"
             with step.finding(file):
                 verify_not_withdrawn(name, act, state.withdrawn[:events])
-        for event in abandonments[:1]:
+        for event in abandonments:
             with step.finding(paths.event_path(event.number)):
                 verify_abandonment(state, event)
-                report.note(
-                    "The organiser declared the vote abandoned. That is their word alone, and binds no trustee. "
-                    "Reason: {reason}",
-                    reason=printable(event.reason),
-                )
+                report.note(ABANDONED.filled(reason=printable(event.reason)))
                 if not state.election.cancellation and not COUNTED & state.kinds():
                     report.abandoned = event.reason
         step.count = len(found)

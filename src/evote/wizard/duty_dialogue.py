@@ -18,7 +18,7 @@ from evote.errors import CouldNotCheck, ParameterError, VerificationError
 from evote.languages import describe_error
 from evote.office.organiser_api import Office
 from evote.office.trustee.credentials import ListSource, export_list
-from evote.office.trustee.duties import MISSING_BALLOT
+from evote.office.trustee.duties import MISSING_BALLOT, NOBODY_DECRYPTED, no_complaints_statement
 from evote.office.trustee.task import (
     Task,
     facts_of,
@@ -29,6 +29,7 @@ from evote.office.trustee.task import (
 )
 from evote.phrases import Phrase
 from evote.storage.files import is_folder
+from evote.wizard.checking_period import settle_list
 from evote.wizard.prompts import (
     ask,
     choose,
@@ -80,13 +81,17 @@ class DutyDialogue:
         """
         is_new_box = task.fingerprint and (self._last is None or self._last.fingerprint != task.fingerprint)
         task = following(task, self._last) if self._last else task
-        if is_new_box and facts_of(task).trustee:
+        if "checking-list" in task.needs:  # first: whoever only saves the list needs nothing else
+            task = check_receipts(show_news(task, settle_list(task)))
+        elif is_new_box and facts_of(task).trustee:
             task = check_receipts(task)
         steps: dict[str, Callable[[Task], Task]] = {
             "missing-ballots": _decide_on_missing_ballots,
             "difference": explain_difference,
             "fingerprints": compare_fingerprints,
             "voting-codes": self._check_voting_codes,
+            "nobody-decrypted": confirm_nobody_decrypted,
+            "no-complaints": confirm_no_complaints,
         }
         while needs := task.needs:
             task = steps[needs[0]](task)
@@ -121,6 +126,33 @@ class DutyDialogue:
         if needs_review and not confirm("Has the bureau reviewed these findings, and does it accept them?"):
             return task
         return checked
+
+
+def agrees_to_cancel() -> bool:
+    """Ask whether to sign a cancellation that has been shown; whoever declines can still close and count."""
+    return confirm("Sign the cancellation? Whoever signs can never decrypt this vote.")
+
+
+def confirm_nobody_decrypted(task: Task) -> Task:
+    """Ask for the statement of CAN-3; raise `StateError` if it is not made."""
+    _require_statement(task, NOBODY_DECRYPTED)
+    return task.with_nobody_decrypted()
+
+
+def confirm_no_complaints(task: Task) -> Task:
+    """Ask for the statement of CKP-5; raise `StateError` if it is not made."""
+    _require_statement(task, no_complaints_statement(task.election))
+    return task.with_no_complaints()
+
+
+def _require_statement(task: Task, statement: Phrase) -> None:
+    question = (
+        Phrase("{statement} Do you confirm this?")
+        if facts_of(task).trustee
+        else Phrase("{statement} Does every trustee at this machine confirm this?")
+    )
+    if not confirm(question.filled(statement=statement)):
+        verify_settled(task)
 
 
 def show_news(before: Task, after: Task) -> Task:

@@ -12,6 +12,7 @@ from functools import partial
 
 from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
 from evote.board.manifest_draft_file import DRAFT_FILE, odd_hours
+from evote.board.record_folder import RecordFolder
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.documents.bureau_members_text import describe_member, describe_quorum
 from evote.documents.question_text import seats_in_words
@@ -36,6 +37,7 @@ from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum_text import names_at
 from evote.record.roll import RegisteredVoter, weighted_contests
+from evote.record.sealed_election_data import verify_not_cancelled
 from evote.wizard.dealer_key_generation_steps import (
     HANDOVER_DESCRIPTION,
     current_keys,
@@ -81,6 +83,8 @@ def run_ceremony(office: Office, ui: WizardUI) -> None:
     Raises:
         QuitSession: The bureau stopped early; call again to continue.
     """
+    if RecordFolder(office.record).is_cancelled():
+        verify_not_cancelled(office.election)
     with using_ui(ui):
         CeremonySession(office, SharePrompt(office.folder, dialogue=DutyDialogue.at(office))).run()
 

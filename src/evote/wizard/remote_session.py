@@ -25,7 +25,7 @@ from evote.phrases import Phrase
 from evote.storage.files import is_file
 from evote.wizard.dealer_key_generation_steps import remind_of_handover
 from evote.wizard.prompts import progress_bar, show_failure, show_lines, tell, waiting
-from evote.wizard.remote_stage_text import describe_awaited, describe_refused
+from evote.wizard.remote_stage_text import describe_awaited, describe_cancellation, describe_refused
 from evote.wizard.remote_station_steps import ASK_AGAIN, StationStep, StationSteps
 from evote.wizard.remote_trustee_files import TrusteeFiles
 from evote.wizard.remote_trustee_session import RemoteTrusteeSession
@@ -151,6 +151,8 @@ class _StationSession:
                 )
             case "tie":
                 tell("There is a tie. Come back once the organiser has entered the drawing of lots.")
+            case "cancelled":
+                show_lines(describe_cancellation(self.directory))
             case "ended":
                 tell("The count is finished. The results and the minutes are on the voting site.")
             case _:

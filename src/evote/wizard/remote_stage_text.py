@@ -14,6 +14,8 @@ from evote.office.remote_client.remote_election import Synced
 from evote.office.remote_client.server_state import RemoteState
 from evote.office.trustee.task import Task
 from evote.phrases import Phrase
+from evote.record.amendments import CANCELLED
+from evote.record.operations_audit_log import ABANDONED
 
 _STAGES: Final = {
     "preparation": Phrase("The organiser has not opened the key meeting yet."),
@@ -34,6 +36,8 @@ def describe_stage(state: RemoteState, copy: Path) -> Iterator[Phrase]:
     """Yield what the server says about the election; times come from the sealed election in an up-to-date copy."""
     if state.stage in _STAGES:
         yield _STAGES[state.stage]
+    elif state.stage == "cancelled":
+        yield from describe_cancellation(copy)
     elif ElectionFolder(copy).is_sealed:
         election = ElectionFolder(copy).election()
         hours = election.timetable
@@ -49,10 +53,21 @@ def describe_stage(state: RemoteState, copy: Path) -> Iterator[Phrase]:
                 "The vote is over; only voters who were connected before the closing time may finish."
             )
         yield Phrase("Come back for the count, which can begin by {time}.", time=ends)
+    if state.abandoned:
+        yield ABANDONED.filled(reason=state.abandoned)
     if state.hold:
         yield Phrase("The organiser is holding back the opening.")
     for alert in state.alerts:
         yield Phrase("The server warns: {alert}", alert=alert)
+
+
+def describe_cancellation(copy: Path) -> Iterator[Phrase]:
+    """Yield the bureau's signed cancellation from a copy, and do not take the server's word for one."""
+    folder = ElectionFolder(copy)
+    if folder.is_sealed and (act := folder.election().cancellation):
+        yield from (CANCELLED, Phrase("Reason: {reason}", reason=act.reason))
+    else:
+        yield Phrase("The server says that the vote is cancelled, but this copy has no signed cancellation.")
 
 
 def describe_awaited(state: RemoteState) -> Phrase:

@@ -31,10 +31,11 @@ from evote.manifest import Mode
 from evote.office import RemoteElection, RemoteState
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.share_handover import unclaimed_share_files
+from evote.office.election_facts import ElectionFacts
 from evote.office.organiser_api import Office
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import DECRYPT
-from evote.office.trustee.task import Task
+from evote.office.trustee.task import Task, facts_of
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.wizard.dealer_key_generation_steps import (
@@ -44,7 +45,7 @@ from evote.wizard.dealer_key_generation_steps import (
     hand_over_guided,
 )
 from evote.wizard.dkg_steps import HELP_WRITING, show_dkg_participants, show_key_fingerprint
-from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, check_receipts
+from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, agrees_to_cancel, check_receipts
 from evote.wizard.election_setup_session import show_draft
 from evote.wizard.prompts import MenuEntry, confirm, offer, show_lines, tell, waiting
 from evote.wizard.remote_minutes import READ_DRAFT, save_minutes
@@ -107,8 +108,9 @@ class StationSteps:
         if state.stage == "drill":
             return self._drill_step(state)
         if state.stage == "decryption":
-            return self._decryption_step(state)
-        if state.stage == "ended":
+            may_cancel = ElectionFacts(self.directory, state.time).is_cancellation_proposed
+            return (self._signing_step(state) if may_cancel else None) or self._decryption_step(state)
+        if state.stage in ("ended", "cancelled"):
             return self._last_step()
         return self._signing_step(state) or self._share_check_step(state)
 
@@ -177,7 +179,9 @@ class StationSteps:
 
     def _signing_step(self, state: RemoteState) -> StationStep | None:
         """Return the step for a proposed act that can be signed at this machine, or for the end of the minutes."""
-        names = ActsFolder(self.directory).proposed()
+        names = [
+            name for name in ActsFolder(self.directory).proposed() if f"declined {name}" not in self._done
+        ]
         name = next(filter(amendment_number, names), _ACT_BY_STAGE.get(state.stage, ""))
         may_end = name == MINUTES and any(step == "end" for step, _ in state.duties)
         if name not in names or not (set(state.awaited) - set(state.signers) or may_end):
@@ -206,7 +210,10 @@ class StationSteps:
         return step(partial(self._sign, state, task, name, may_end=may_end))
 
     def _read_out(self, name: str) -> None:
-        self._task = read_out_act(self.directory, name, None)
+        task = read_out_act(self.directory, name, None)
+        if facts_of(task).cancels and not agrees_to_cancel():
+            self._done.add(f"declined {name}")
+        self._task = task
 
     def _settle(self, task: Task) -> None:
         """Ask for what a task needs. Its step offers no retry, since a different fingerprint must end the session."""
@@ -324,7 +331,7 @@ class StationSteps:
                 destroy_share(unlocked, by_hand=current_ui().is_temporary_copy(unlocked.file))
 
         if self._first_time("retention"):
-            warn_before_destroying(ElectionFolder(self.directory).election().manifest)
+            warn_before_destroying(ElectionFolder(self.directory).election())
         keep = Phrase("Destroy no more shares now; later ones are entered in the archive")
         more = [(keep, partial(self._done.add, "shares-kept"))]
         self._offer_turns(keys, Phrase("{who} destroys their share"), left, destroy, more)

@@ -28,13 +28,16 @@ from evote.office.remote_client.server_state import RemoteState
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import DECRYPT
 from evote.office.trustee.preparation import prepare_duty
+from evote.office.trustee.proposal import is_cancellation
 from evote.office.trustee.task import Task
 from evote.phrases import Phrase, printable
+from evote.record.amendments import CANCELLED
 from evote.record.key_verification import verify_key_record
 from evote.record.keys import KeyRecord
+from evote.record.sealed_election_data import PublicElection
 from evote.wizard import dkg_steps
 from evote.wizard.dkg_key_meeting import POLL_SECONDS, KeyMeetingDialogue
-from evote.wizard.duty_dialogue import DutyDialogue
+from evote.wizard.duty_dialogue import DutyDialogue, agrees_to_cancel
 from evote.wizard.prompts import (
     BACK,
     confirm,
@@ -61,6 +64,7 @@ from evote.wizard.ui import GoBack, current_ui
 
 _WAITING_STAGES: Final = ("key", "drill", "seal", "opening", "closing", "decryption", "minutes")
 """The stages that end within a meeting. After any other, the trustee comes back later."""
+_FINAL_STAGES: Final = ("ended", "cancelled")
 _KEEP_TEXT: Final = Phrase(
     "If the remarks are closed, write yours on the printed minutes, and sign them by hand."
 )
@@ -92,7 +96,7 @@ class RemoteTrusteeSession:
 
     def run(self, *, again: bool = False) -> None:
         """Do every duty as it becomes due, until a stage that takes longer than a meeting."""
-        if self.state.stage != "ended":  # destroying the share is for another day than signing the minutes
+        if self.state.stage not in _FINAL_STAGES:  # destroying the share is for another day than signing
             self._done.add("destroy")
         if self.state.you.role == "trustee":
             self._finish_destruction()
@@ -237,7 +241,7 @@ class RemoteTrusteeSession:
 
     def _finish_destruction(self) -> None:
         """Complete the destruction of a share that an earlier session began, so that its statement is sent."""
-        keys = self.files.keys() if self.state.stage == "ended" else None
+        keys = self.files.keys() if self.state.stage in _FINAL_STAGES else None
         names = (f"{self._you}.share", f"{self._you}-{keys.digest().hex()[:8]}.share") if keys else ()
         for path in [self.share_file] if self.share_file else [self.files.shares / name for name in names]:
             if keys and is_half_destroyed(path):
@@ -289,6 +293,9 @@ class RemoteTrusteeSession:
         if name == OPEN:  # the id will be announced, and only the code shows that this key is the trustees'
             self._opened(election.keys)
         show_lines(describe_task(task))
+        if is_cancellation(proposal) and not agrees_to_cancel():
+            self._done.add(proposal.act.signed_bytes())
+            return False
         task = self._dialogue.settle(task)
         if name == OPEN:
             tell("Compare the election id with the other trustees in writing, and announce it to the voters.")
@@ -297,7 +304,7 @@ class RemoteTrusteeSession:
         if name == MINUTES:
             if not self._accepts_minutes():
                 return True
-        elif not confirm("Sign the closing, and then decrypt?" if name == CLOSE else "Do you sign it?"):
+        elif not is_cancellation(proposal) and not confirm(_question_before_signing(name, election)):
             raise QuitSession
         self._opened(election.keys).perform(task)
         self._done.add(proposal.act.signed_bytes())
@@ -330,8 +337,11 @@ class RemoteTrusteeSession:
     def _decrypt(self) -> bool:
         if (task := self._prepare(DECRYPT)) is None:
             return True
-        election, is_agreed = task.election, CLOSE in self._signed
-        if not is_agreed:  # the others' signatures were enough for the closing
+        election, is_agreed = (
+            task.election,
+            CLOSE in self._signed and not task.election.manifest.checking_minutes,
+        )
+        if not is_agreed:  # the others' signatures were enough, or electors check first
             description = Phrase("Every ballot was verified on this machine, and added up here.")
             self._begin(Phrase("Decrypting"), description, election.manifest.mode)
             show_lines([*describe_election_id(election), *task.lines])
@@ -373,9 +383,10 @@ class RemoteTrusteeSession:
         election = ElectionFolder(self.files.copy).election()
         if current_ui().is_terminal and not self._find_share(election.keys):
             return False
-        self._begin(Phrase("Destroying your share"), Phrase("The count is over."), election.keys.mode)
+        state = CANCELLED if election.cancellation else Phrase("The count is over.")
+        self._begin(Phrase("Destroying your share"), state, election.keys.mode)
         show_lines(describe_election_id(election))
-        warn_before_destroying(election.manifest)
+        warn_before_destroying(election)
         if not confirm("Destroy your share for good?"):
             return False
         trustee = self._opened(election.keys)
@@ -389,6 +400,12 @@ class RemoteTrusteeSession:
                 path=printable(trustee.file),
             )
         return self._send(Phrase("Your statement has been sent."))
+
+
+def _question_before_signing(name: str, election: PublicElection) -> Phrase:
+    if name == CLOSE and not election.manifest.checking_minutes:
+        return Phrase("Sign the closing, and then decrypt?")
+    return Phrase("Do you sign it?")
 
 
 def _foreign_key_error() -> StateError:

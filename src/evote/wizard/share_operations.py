@@ -19,6 +19,7 @@ from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.task import Task
 from evote.phrases import Phrase, printable
 from evote.record.keys import KeyRecord, TrusteeRecord
+from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import is_folder
 from evote.wizard.duty_dialogue import DutyDialogue
 from evote.wizard.prompts import (
@@ -95,9 +96,11 @@ def keeps_shares(election: Election) -> bool:
     return any(question.strike for question in election.questions.values())
 
 
-def warn_before_destroying(election: Election) -> None:
-    """Warn against destroying the trustees' key shares if this is a works council election, where they must be kept."""
-    if keeps_shares(election):
+def warn_before_destroying(election: PublicElection) -> None:
+    """Warn against destroying key shares that must be kept: for a works council, or during appeals."""
+    if election.cancellation:
+        tell("This vote is cancelled. Keep the share until no appeal against that is possible.")
+    if keeps_shares(election.manifest):
         tell(RETENTION_ADVICE)
 
 

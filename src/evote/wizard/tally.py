@@ -27,7 +27,7 @@ from evote.protocol.sum_verification import needs_opening
 from evote.record import paths
 from evote.record.keys import TrusteeRecord
 from evote.record.quorum_text import advances_quorum, describe_need, describe_replacements
-from evote.record.sealed_election_data import PublicElection
+from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.verify import VerifiedClosing
 from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, check_receipts
 from evote.wizard.prompts import (
@@ -61,8 +61,9 @@ def run_tally(office: Office, ui: WizardUI) -> None:
 
     Raises:
         QuitSession: The bureau stopped early; call again to continue.
-        StateError: The election is not sealed (ACT-1).
+        StateError: The election is not sealed (ACT-1), or is cancelled (CAN-4).
     """
+    verify_not_cancelled(office.election)
     with using_ui(ui):
         TallySession(
             office, office.election, SharePrompt(office.folder, dialogue=DutyDialogue.at(office))

@@ -19,6 +19,7 @@ from evote.errors import StateError
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.count.decryption_shares import posted_trustees
+from evote.office.election_facts import ElectionFacts
 from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.api import Trustee, key_record_for_share
 from evote.office.trustee.pending import Duty, pending_duties
@@ -29,7 +30,7 @@ from evote.record.keys import KeyRecord
 from evote.storage.files import is_file, is_folder
 from evote.wizard.dkg_menus import fetch_share_guided, trustee_dkg_menu
 from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
-from evote.wizard.duty_dialogue import DutyDialogue
+from evote.wizard.duty_dialogue import DutyDialogue, agrees_to_cancel
 from evote.wizard.prompts import (
     MenuEntry,
     confirm,
@@ -120,6 +121,14 @@ def _perform_duties(directory: Path, path: Path, file: KeyShareFile) -> None:
     keys = key_record_for_share(directory, file)
     _, trustee = keys.trustee(file.header.trustee)
     duties = list(pending_duties(directory, keys, trustee.id))
+    facts = ElectionFacts(directory, 0, keys=keys)
+    if facts.is_cancellation_proposed and any(duty.act == facts.next_amendment for duty in duties):
+        task = verify_duty(directory, facts.next_amendment, path)  # alone, since it excludes the other duties
+        show_lines(task.lines)
+        if agrees_to_cancel():
+            sign_act(DutyDialogue().settle(task), open_with_code(directory, path, keys, trustee))
+            return
+        duties = [duty for duty in duties if duty.act != facts.next_amendment]
     if not duties:
         tell("Nothing for {who} to do now.", who=describe_member(trustee))
         return
@@ -189,6 +198,6 @@ def _decrypt(task: Task, unlocked: Trustee) -> None:
 
 
 def _destroy(unlocked: Trustee) -> None:
-    warn_before_destroying(ElectionFolder(unlocked.folder).election().manifest)
+    warn_before_destroying(ElectionFolder(unlocked.folder).election())
     if confirm("Destroy your share for good?"):
         destroy_share(unlocked, by_hand=current_ui().is_temporary_copy(unlocked.file))

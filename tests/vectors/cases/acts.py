@@ -10,6 +10,7 @@ from typing import Any
 from evote.crypto.signed_notes import NoteSigner
 from evote.record.amendments import (
     Amendment,
+    CancelChange,
     HoursChange,
     ReferenceKeyChange,
     ResumeChange,
@@ -118,7 +119,7 @@ def amendments() -> VectorFile:
     file = VectorFile(
         "amendments",
         "An election with its amendments in order, and what holds after them. An act that is replaced is signed.",
-        ("ACT-7", "ACT-8", "AMD-1", "AMD-2", "AMD-3", "AMD-4"),
+        ("ACT-7", "ACT-8", "AMD-1", "AMD-2", "AMD-3", "AMD-4", "CAN-1"),
     )
     SOURCE.begin("amendments")
     key, other = (
@@ -148,12 +149,19 @@ def amendments() -> VectorFile:
     refuse("AMD-2", "the software that is in force", 2, SoftwareChange.make(software=software))
     refuse("AMD-3", "a contest that there is not", 3, SuspendChange.make(contests=("senate",)))
     refuse("AMD-3", "going on with what was not suspended", 3, ResumeChange.make(contests=("committee",)))
+    earlier = _amendment(2, HoursChange.make(closes=CLOSES - 60, grace_ends=CLOSES + 1140), 4)
+    file.reject("AMD-1", "an early closing that the manifest does not allow", ["amendments", 1], earlier)
+    file.reject("AMD-1", "a postponement of version 4", ["amendments", 1], _amendment(2, changes[1], 4))
+    file.reject("ENC-5", "a suspension of version 4", ["amendments", 3, "version"], 4)
+    file.accept("a cancellation", election="toy-512", amendments=[_amendment(1, CancelChange.make(), 4)])
+    file.reject("ENC-5", "a cancellation of version 1", ["amendments", 0, "version"], 1)
+    refuse("CAN-1", "an amendment after the cancellation", 1, changes[1])
     return file
 
 
-def _amendment(number: int, change: Any) -> Any:
+def _amendment(number: int, change: Any, version: int = 1) -> Any:
     fields = {"election": TOY.election.id, "number": number, "time": OPENS + number, "reason": "Why."}
-    return plain(TOY.signed(Amendment.make(**fields, change=change, signatures=())))
+    return plain(TOY.signed(Amendment.make(**fields, version=version, change=change, signatures=())))
 
 
 def events() -> VectorFile:
@@ -177,6 +185,10 @@ def events() -> VectorFile:
     file.reject("EVT-1", "one is missing", ["events", 1])
     file.reject("EVT-1", "another reason in the one before", ["events", 1, "reason"], "Another.")
     file.reject("EVT-1", "an earlier time", ["events", 2, "time"], OPENS)
+    file.reject("ENC-5", "an abandonment of version 1", ["events", 2, "operation"], "abandoned")
+    abandoned = chain[0].replace(version=4, operation="abandoned", reason="Too many codes are lost.")
+    file.accept("an abandonment", events=[plain(abandoned)])
+    file.reject("ENC-5", "another operation of version 4", ["events", 0, "operation"], "closed")
     return file
 
 

@@ -20,10 +20,10 @@ from evote.keys.dealer import deal_keys
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.manifest import Draft, Manifest, RollCommitment
 from evote.record import paths
-from evote.record.amendments import Amendment, ReferenceKeyChange
+from evote.record.amendments import Amendment, Change, ReferenceKeyChange
 from evote.record.attendance import AttendanceLine, unit_trees
 from evote.record.ballot import Slot
-from evote.record.ballot_reference import sign_reference
+from evote.record.ballot_reference import short_code, sign_reference
 from evote.record.key_share import KeyShare
 from evote.record.keys import Drill, KeyRecord
 from evote.record.sealed_election_data import PublicElection
@@ -96,7 +96,7 @@ def _key(mode: str) -> _Key:
 
 
 class Copies:
-    """One election, in which the first `ballots` voters vote.
+    """One election, in which the first `ballots` voters vote. With `endings` it may close early, and has 15 minutes to check.
 
     Attributes:
         stages: The files by path, for `seal`, `open` and `close` (that act is proposed) and for `closed`.
@@ -113,7 +113,9 @@ class Copies:
         codes: bool = False,
         closes: int = CLOSES,
         stolen: bool = False,
+        endings: bool = False,
     ) -> None:
+        self._has_endings = endings
         self._key, self._has_codes, self._voted = _key(mode), codes, VOTERS[:ballots]
         SOURCE.begin(f"duties/{name}")
         names = {"log_key": "", "reference_key": "/reference", "register_key": "/register"}
@@ -149,6 +151,24 @@ class Copies:
     def receipt(self, ballot: int) -> str:
         """Return the reference of a ballot in the box, under the sealed key."""
         return self._reference(_leaf_of(self._ballots[ballot]))
+
+    def tracking_codes(self) -> list[str]:
+        """Return the sorted codes of the ballots in the box."""
+        return sorted(short_code(self.election.id, _leaf_of(ballot)) for ballot in self._ballots)
+
+    def propose(self, name: str, stage: str, change: Change) -> None:
+        """Add the stage `name`: the record of another, with a first amendment of version 4 proposed."""
+        fields = {
+            "election": self.election.id,
+            "number": 1,
+            "time": OPENS,
+            "reason": "Why.",
+            "signatures": (),
+        }
+        record = {path: data for path, data in self.stages[stage].items() if path.startswith("record/")}
+        self.stages[name] = record | {
+            "acts/amend-1.json": Amendment.make(**fields, version=4, change=change).to_bytes()
+        }
 
     def dropped(self, label: str) -> str:
         """Return a reference under the sealed key for a ballot that is not in the box."""
@@ -201,6 +221,8 @@ class Copies:
             fields |= {"version": 2}
             trees = self._trees()
             roll = RollCommitment.of(_CONTEST, trees.weights, trees.roll_root, sealed=True)
+        if self._has_endings:
+            fields |= {"version": 4, "checking_minutes": 15, "early_closing": True}
         return Manifest.make(**fields, roll=(roll,), software=TOY.manifest.software)
 
     def _trees(self) -> Any:

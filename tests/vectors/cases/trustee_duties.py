@@ -24,21 +24,15 @@ BOTH: Final = {"close": "sign the closing", "closed": "decrypt"}
 class Cases:
     """Adds cases to the file, with the records that they name."""
 
-    def __init__(self) -> None:
+    def __init__(self, name: str, rules: tuple[str, ...], elections: dict[str, Copies]) -> None:
         self.file = VectorFile(
-            "trustee-duties",
+            name,
             "A trustee's copy from a server, a duty, the clock, the tool's memory and the trustee's inputs give the "
             "open needs, the verdicts on receipts, the warning, and the memory afterwards. README.md has the fields.",
-            ("CKP-2", "CKP-3", "ELG-5", "ELG-11", "RMT-10", "RMT-11", "RMT-22", "SHR-5"),
+            rules,
             shared={"records": {}, "files": {}},
         )
-        self.elections = {
-            "test": Copies("test"),
-            "early": Copies("early", ballots=1, closes=CLOSES - 7200),
-            "real": Copies("real", mode="REAL", ballots=2),
-            "codes": Copies("codes", codes=True),
-            "stolen": Copies("stolen", ballots=4, stolen=True),
-        }
+        self.elections = elections
 
     def record(self, election: str, stage: str) -> str:
         """Add a copy, and return its name."""
@@ -69,7 +63,7 @@ class Cases:
         given = {
             "record": self.record(election, stage),
             "duty": "decrypt" if stage == "closed" else "sign",
-            "act": "" if stage == "closed" else stage,
+            "act": "" if stage == "closed" else stage.partition("/")[0],
             "trustee": trustee,
             "now": now or (CLOSES + 60 if stage in BOTH else OPENS - 3600),
             "remembered": remembered,
@@ -78,6 +72,9 @@ class Cases:
         rules = {
             "missing-ballots": "CKP-3",
             "difference": "RMT-11",
+            "nobody-decrypted": "CAN-3",
+            "checking-list": "CKP-5",
+            "no-complaints": "CKP-5",
             "fingerprints": "RMT-11",
             "voting-codes": "ELG-5" if stage == "open" else "ELG-11",
         }
@@ -93,7 +90,15 @@ class Cases:
 
 def files() -> Iterator[VectorFile]:
     """Yield the file."""
-    cases = Cases()
+    elections = {
+        "test": Copies("test"),
+        "early": Copies("early", ballots=1, closes=CLOSES - 7200),
+        "real": Copies("real", mode="REAL", ballots=2),
+        "codes": Copies("codes", codes=True),
+        "stolen": Copies("stolen", ballots=4, stolen=True),
+    }
+    rules = ("CKP-2", "CKP-3", "ELG-5", "ELG-11", "RMT-10", "RMT-11", "RMT-22", "SHR-5")
+    cases = Cases("trustee-duties", rules, elections)
     _unused_key(cases)
     _closing_time(cases)
     _one_decryption(cases)

@@ -77,7 +77,7 @@ def trustee(
             say("Anybody can verify the record, and print the minutes from it:")
             show_command(_command_line("verify", files.copy / "record"))
             show_command(_command_line("minutes", files.copy / "record", "--out", "minutes"))
-        elif state.you.role == "trustee":
+        elif state.you.role == "trustee" and session.state.stage != "cancelled":
             say("Nothing else is due now. When you are called on again, type:")
             show_command(_command_line("trustee", *kept))
 

@@ -9,6 +9,7 @@ from evote.cli.terminal.console import console
 from evote.cli.terminal.i18n import escape_controls, translated
 from evote.cli.terminal.prompts import tell
 from evote.phrases import Phrase
+from evote.record.amendments import CANCELLED
 from evote.verify import Finding, Report, Stage
 
 _STATES: dict[Stage, Phrase] = {
@@ -23,6 +24,8 @@ _STATES: dict[Stage, Phrase] = {
 def print_report(report: Report) -> None:
     """Print a verification report: its steps with counts and times, its findings, and the verdict."""
     print_steps(report)
+    if report.cancelled and report.verified:
+        tell(CANCELLED)
     tell("VERIFIED" if report.verified else "NOT VERIFIED")
 
 
@@ -68,6 +71,8 @@ def report_data(report: Report) -> dict[str, object]:
         "stage": report.stage,
         "until": report.until,
         "election": report.election,
+        "cancelled": report.cancelled,
+        "abandoned": report.abandoned,
         "left_alone": report.left_alone,
         "notes": report.notes,
         "steps": [

@@ -296,6 +296,12 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
         "A circle made the key, and the seal is of version 1, which does not bind its file."
     ),
     "letters": Phrase("Voters signed their attendance with voting codes."),
+    "shortened": Phrase("The bureau brought the closing forward, as the sealed rules allow."),
+    "cancelled": Phrase("The bureau cancelled the vote while it was open."),
+    "cancelled-closed": Phrase("The bureau cancelled a closed vote, which too few witnesses had cosigned."),
+    "abandoned-and-counted": Phrase(
+        "The organiser declared the vote abandoned, and the trustees counted it."
+    ),
     "nobody": Phrase("Nobody voted."),
     "under-way": Phrase("The vote is still open."),
     "stuffed": Phrase("The server put a ballot into the box that no voter cast."),
@@ -436,6 +442,19 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "circle-of-a-dealer": Phrase("The seal names a circle, though a dealer made the key."),
     "no-issuer": Phrase("The manifest announces voting codes, but names no issuer."),
     "service-as-issuer": Phrase("The issuer of the voting codes has one of the server's keys."),
+    "shortened-without-a-rule": Phrase(
+        "The closing was brought forward, though the sealed rules do not allow it."
+    ),
+    "shortened-too-late": Phrase("The closing was brought forward to a time that had passed."),
+    "shortened-grace": Phrase("The closing was brought forward, and the grace period was cut."),
+    "cancelled-alone": Phrase("The server cancelled a real election without the bureau."),
+    "cancelled-after-a-share": Phrase("The vote was cancelled after decryption shares were published."),
+    "counted-after-cancelling": Phrase("A cancelled vote was decrypted and counted in its record."),
+    "ballot-after-cancelling": Phrase("A ballot was published after the cancellation."),
+    "amended-after-cancelling": Phrase("A cancelled vote was amended again."),
+    "seats-of-a-cancelled-vote": Phrase("The record of a cancelled vote has a file that allocates seats."),
+    "abandoned": Phrase("The organiser declared the vote abandoned, so it is unfinished."),
+    "abandoned-too-soon": Phrase("The organiser declared the vote abandoned while it was open."),
     "unfinished": Phrase("The record has no end, so that something could still be added."),
     "another-election": Phrase("A valid record, but not of the election that the bureau announced."),
 }

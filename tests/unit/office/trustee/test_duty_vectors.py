@@ -24,7 +24,13 @@ from evote.office.trustee.task import verify_settled
 from evote.storage import MemoryStorage, StoragePath
 from evote.verify.report import no_progress
 
-VECTORS = json.loads((Path(__file__).parents[3] / "vectors" / "trustee-duties.json").read_bytes())
+DUTIES, ENDINGS = (
+    json.loads((Path(__file__).parents[3] / "vectors" / f"trustee-{name}.json").read_bytes())
+    for name in ("duties", "endings")
+)
+VECTORS = {key: DUTIES[key] + ENDINGS[key] for key in ("accepted", "rejected")} | {
+    key: DUTIES[key] | ENDINGS[key] for key in ("records", "files")
+}
 ACCEPTED = {case["name"]: case for case in VECTORS["accepted"]}
 
 
@@ -54,8 +60,15 @@ def verified(record: str, act: str, now: int):
 def supply(task, given: dict):
     if "decision" in given:
         return task.with_decision(given["decision"], given["need"])
-    if "pasted_by_mistake" in given:
-        return task.with_mistake_declared()
+    if "checking_list" in given:
+        return task.with_checking_list(given["checking_list"])
+    statements = {
+        "pasted_by_mistake": task.with_mistake_declared,
+        "no_complaints": task.with_no_complaints,
+        "nobody_decrypted": task.with_nobody_decrypted,
+    }
+    if state := statements.get(next(iter(given))):
+        return state()
     if "fingerprints" in given:
         with suppress(StateError):
             return task.with_fingerprints(given["fingerprints"])
@@ -67,7 +80,10 @@ def supply(task, given: dict):
 
 
 def outcome(given: dict) -> dict | str:
-    folder, subject = verified(given["record"], given.get("act") or "", given["now"])
+    try:
+        folder, subject = verified(given["record"], given.get("act") or "", given["now"])
+    except StateError as error:
+        return error.check
     home, election, remembered = StoragePath(MemoryStorage()), subject.election, given["remembered"]
     memory = TrusteeMemory(election, share := home / "share")
     if used := remembered["decrypted"]:

@@ -212,7 +212,7 @@ def test_released_methods_give_notice_of_each_skipped_check_until_version_4(
         subject, method = decryption(trustee).closing, trustee.decrypt
     if stage == "seal":
         keys = subject.election.keys.digest()
-        FileShareUsageLog.of_share_file(trustee.file, "alice", keys).bind(keys, bytes(32), bytes(32))
+        FileShareUsageLog.of_share_file(trustee.file, "alice", keys).bind(keys, bytes(32), b"r" * 32)
     with monkeypatch.context() as patch:
         patch.setattr(Manifest, "allows_skipped_checks", False)
         assert refusal(method, subject) == rules[0]
