@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 
 from desk.test_hosted_election import SUBMIT, prepare_meeting
@@ -14,7 +13,7 @@ RECORD = "Record the complaint"
 
 
 def test_complaints_and_blocked_accounts_reach_the_minutes_without_names(tmp_path: Path, monkeypatch) -> None:
-    monkeypatch.setitem(sys.modules, "typst", None)
+    monkeypatch.setattr("evote.documents.render.render_pdf", lambda _: b"%PDF")  # only the HTML is read
     with hosting(tmp_path) as site:
         from voting_site.accounts.models import Account
         from voting_site.models import HelpDeskAction
