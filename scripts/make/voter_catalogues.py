@@ -41,7 +41,7 @@ def _empty_copy(language: str, old: Catalog) -> Catalog:
 
 def new_catalogue(language: str, texts: Texts, old: Catalog | None = None) -> Catalog:
     """Return a catalogue of the voters' texts, with the translations that `old` has."""
-    old = old or Catalog(locale=language)
+    old = Catalog(locale=language) if old is None else old
     new = _empty_copy(language, old)
     for message, places in sorted(texts.places.items(), key=lambda item: (min(item[1]), str(item[0]))):
         known = old.get(message)

@@ -14,7 +14,7 @@ from django.utils.dates import MONTHS, WEEKDAYS
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.timezone import get_current_timezone_name, localtime
-from django.utils.translation import get_language
+from django.utils.translation import get_language, ngettext
 from django.utils.translation import gettext as _
 
 from evote.frontend.text import Language, zone_by_name, zone_in_words
@@ -60,6 +60,15 @@ def _usual_number_name(english: str) -> str:
 def from_timestamp(seconds: float) -> datetime:
     """Convert POSIX seconds to an aware datetime in UTC."""
     return datetime.fromtimestamp(seconds, UTC)
+
+
+def duration(minutes: int) -> str:
+    """Return a rounded duration in words."""
+    if minutes < 120:
+        return ngettext("about %(count)s minute", "about %(count)s minutes", minutes) % {"count": minutes}
+    if minutes < 48 * 60:
+        return _("about %(count)s hours") % {"count": round(minutes / 60)}
+    return _("about %(count)s days") % {"count": round(minutes / 1440)}
 
 
 def zone_words() -> str:

@@ -50,7 +50,6 @@ from support.waiting import DEADLINE, wait_until
 from voting_site.asset_digests import PACKAGE
 from voting_site.demo import VOTERS, make_election
 
-CATALOGUE = PACKAGE / "locale" / "fr" / "LC_MESSAGES" / "django.mo"
 FLAGS = ("--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync")
 PEOPLE = {row["openid"]: row for row in csv.DictReader(io.StringIO(VOTERS))}
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True, "locale": "fr-FR"}
@@ -252,8 +251,8 @@ def _program() -> str:
 
 
 @cache
-def _french() -> dict[str, str]:
-    with CATALOGUE.open("rb") as file:
+def _catalogue(language: str) -> dict[str, str]:
+    with (PACKAGE / "locale" / language / "LC_MESSAGES" / "django.mo").open("rb") as file:
         texts = [message for message in read_mo(file) if message.id]
     return {one.id: one.string for one in texts if isinstance(one.id, str)}
 
@@ -284,10 +283,11 @@ class Person:
 
     def word(self, english: str) -> str:
         """Return a text of the site in this person's language, up to its first value; its beginning is enough to name it."""
-        if not any(one.startswith(english) for one in _french()):
+        texts = _catalogue("fr" if self.language == "en" else self.language)
+        if not any(one.startswith(english) for one in texts):
             raise AssertionError(f"The site never says «{english}»")
-        found = english if english in _french() else next(one for one in _french() if one.startswith(english))
-        start, value, _ = (found if self.language == "en" else _french()[found]).partition("%(")
+        found = english if english in texts else next(one for one in texts if one.startswith(english))
+        start, value, _ = (found if self.language == "en" else texts[found]).partition("%(")
         return start.removesuffix("de ") if value else start  # elided before some names
 
     def visit(self, path: str = "/") -> None:

@@ -34,6 +34,7 @@ from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.texts import TextConnection
 from voting_site.sign_in.openid_check import openid_problems
 from voting_site.support import support_for
+from voting_site.time_formatting import duration
 from voting_site.votes import Vote, all_votes, current_vote, using_vote
 
 MAX_EMBLEM_BYTES = 15_000  # bytes; with more, a first visit weighs over 80 kB
@@ -147,7 +148,7 @@ def _volume(vote: Vote) -> Iterator[str]:
         if counts.single:
             yield f"{where}Voters who get their voter ID and their sign-in code by one channel: {counts.single}."
         if emails and (seconds := interval(limits_of(EMAIL))):
-            inviting = outbox.duration(outbox.minutes_for(counts.both + counts.email_only))
+            inviting = duration(outbox.minutes_for(counts.both + counts.email_only))
             yield f"{where}Emailing the invitations takes {inviting}, and {3600 / seconds:.0f} codes take an hour."
 
 

@@ -48,6 +48,8 @@ CARRIED_NOTES: Final = (
     "zone",
     "organiser",
     "support_email",
+    "voter_languages",
+    "invitation_language",
     "number_name",
     "key_holder",
     "trustee_emails",
@@ -80,6 +82,8 @@ class DeskNotes:
         invitation_subject: The organiser's own, as is `invitation_text`, until then.
         support_email: Where voters write for help; empty for the site's address.
         language: The language of the messages that the site sends by itself.
+        voter_languages: Those offered besides French and English.
+        invitation_language: That of the mailings to voters, empty until both are chosen on the review.
         seal_notice: Identifies a submission whose seal the trustees are asked by email to sign.
         announced_ending: "cancelled" or "abandoned", once the messages that say so are queued.
         may_keep_key: Whether the open key meeting may be called off, because the present key is held as chosen.
@@ -106,7 +110,14 @@ class DeskNotes:
     invitation_subject: str = ""
     invitation_text: str = ""
     support_email: str = ""
+    voter_languages: list[str] = field(default_factory=list)
+    invitation_language: str = ""
     announced_ending: str = ""
+
+    @property
+    def chosen_languages(self) -> list[str] | None:
+        """The `voter_languages` once they are chosen; until then None, for the site's VOTER_LANGUAGES."""
+        return self.voter_languages if self.invitation_language else None
 
 
 def read_json(path: Path) -> Any:

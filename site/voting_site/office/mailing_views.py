@@ -26,6 +26,7 @@ from voting_site.outbox.letterhead import as_test
 from voting_site.outbox.messaging import send_and_wait
 from voting_site.outbox.models import NOT_WRITTEN, PENDING, TEXT, Mailing, State
 from voting_site.providers.texts import can_receive_texts, text_parts
+from voting_site.time_formatting import duration
 from voting_site.votes import current_vote
 
 TITLES: Final = {
@@ -117,7 +118,7 @@ def compose(request: HttpRequest, kind: str) -> HttpResponse:
         "sends_texts": sends_texts(),
         "counts": counts,
         "totals": reach.totals(),
-        "duration": minutes > 1 and outbox.duration(minutes),
+        "duration": minutes > 1 and duration(minutes),
     }
     return render(request, "office/compose.html", context)
 

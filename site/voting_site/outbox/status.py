@@ -10,13 +10,13 @@ from datetime import timedelta
 from django.conf import settings
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import ngettext
 
 from voting_site.outbox import channels
 from voting_site.outbox.bounces import reads_bounces
 from voting_site.outbox.models import EMAIL, NOT_WRITTEN, TEXT, Channel, Mailing, Message, Priority, State
 from voting_site.outbox.reports import BOUNCE_MAILBOX
 from voting_site.providers.outcomes import NOT_UNDERSTOOD
+from voting_site.time_formatting import duration
 from voting_site.votes import current_vote
 
 
@@ -111,12 +111,3 @@ def minutes_for(count: int, name: str = EMAIL) -> int:
     days, rest = divmod(count, daily) if limits.per_day else (0, count)
     each = channels.interval(limits) / 60
     return math.ceil(max(count * each, days * 25 * 60 + rest * each))
-
-
-def duration(minutes: int) -> str:
-    """Return a rounded duration in words."""
-    if minutes < 120:
-        return ngettext("about %(count)s minute", "about %(count)s minutes", minutes) % {"count": minutes}
-    if minutes < 48 * 60:
-        return _("about %(count)s hours") % {"count": round(minutes / 60)}
-    return _("about %(count)s days") % {"count": round(minutes / 1440)}

@@ -40,7 +40,7 @@ from voting_site.accounts.rate_limits import (
 )
 from voting_site.languages import preferring
 from voting_site.outbox.messaging import send_code, send_identifier, send_notice
-from voting_site.outbox.status import code_wait_minutes, duration
+from voting_site.outbox.status import code_wait_minutes
 from voting_site.page_context import has_voting_codes, messages_go_to_desk
 from voting_site.setting_dependent_phrases import support_contact
 from voting_site.sign_in.ballot_status_after_sign_out import voter_leaving, with_ballot_summary
@@ -48,6 +48,7 @@ from voting_site.sign_in.codes import is_code_queued, new_code, use_code, valid_
 from voting_site.sign_in.forms import AddressForm, CodeForm, NumberForm, SignInForm
 from voting_site.sign_in.links import account_with_secret, issue_link
 from voting_site.sign_in.requirements import asks_number, signs_in_by_link
+from voting_site.time_formatting import duration
 from voting_site.votes import current_vote
 
 LOGOUT_URL_KEY = "leave"

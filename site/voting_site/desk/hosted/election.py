@@ -167,6 +167,7 @@ class HostedElection:
             zone=notes.zone,
             organiser=notes.organiser,
             support_email=notes.support_email,
+            languages=notes.chosen_languages,
             alerts_to=list(notes.trustee_emails.values()),
         )
         # An earlier release loaded the accounts of what it put online, and the help desk may have changed them since.

@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from voting_site.desk.hosted import language_form
 from voting_site.desk.prepare import voter_options
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
@@ -14,7 +15,6 @@ from voting_site.mailings import control, wording
 from voting_site.mailings.forms import MailingForm
 from voting_site.outbox.content import Route
 from voting_site.outbox.models import Mailing
-from voting_site.time_formatting import language
 from voting_site.votes import Vote, using_vote
 
 
@@ -28,7 +28,8 @@ def bound_form(status: ElectionStatus, typed: Mapping[str, Any]) -> MailingForm:
     table = voter_import.imported_table(status.desk_election)
     invitation.gives_number = bool(table and table.numbered)
     data = {name: typed.get(name, getattr(invitation, name)) for name in ("subject", "text")}
-    form = MailingForm(data | {"language": invitation.language or language()}, invitation)
+    invitation.language = language_form.invitation_language(status, typed)
+    form = MailingForm(data | {"language": invitation.language}, invitation)
     form.full_clean()
     return form
 

@@ -22,7 +22,7 @@ from voting_site.asset_digests import grouped_hex
 from voting_site.desk import encrypted_election_transfer, second_round, views
 from voting_site.desk.election_folders import TRUSTEES
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.hosted import contact_form, lots_form, trustee_mail, voter_invitations
+from voting_site.desk.hosted import contact_form, language_form, lots_form, trustee_mail, voter_invitations
 from voting_site.desk.hosted.actions import (
     ACTIONS,
     NEXT_PAGES,
@@ -141,6 +141,8 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         }
     if "invite" in offered and status.vote:
         context |= voter_invitations.summary(status.vote)
+    if "languages" in offered:
+        context |= language_form.page_context(status, request.POST)
     if "contact" in offered:
         context["support_email"] = contact_form.shown_address(request, status)
         context["lacks_contact"] = progress.stage != "ended" and not support_for(status.vote)

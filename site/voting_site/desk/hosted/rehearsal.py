@@ -50,6 +50,7 @@ def start_server_rehearsal(real: DeskElection) -> Vote:
                 organiser=copy.notes.organiser,
                 rehearsal=True,
                 support_email=real.notes.support_email,
+                languages=real.notes.chosen_languages,
             )
             with using_vote(vote):
                 sync_accounts(voter_import.accounts_of(copy), partial=False, complete=True)

@@ -16,6 +16,7 @@ from voting_site.desk.hosted import (
     contact_form,
     invitation_form,
     key_holder_form,
+    language_form,
     lots_form,
     trustee_mail,
     voter_invitations,
@@ -99,7 +100,9 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     context |= _review_context(status, request.POST)
     wording = invitation_form.bound_form(status, request.POST)
     address = contact_form.shown_address(request, status)
-    context |= {"wording": wording, "support_email": address}
+    context |= {"wording": wording, "support_email": address} | language_form.page_context(
+        status, request.POST
+    )
     if set(status.to_do) <= {"review"}:
         context["email"] = invitation_form.preview(status, wording, address, request.POST)
     if not status.is_test:
@@ -109,6 +112,7 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
         verify_current(request, status.desk_election, "review")
     if request.POST:
         invitation_form.save(status, wording)
+        language_form.save(status, request.POST)
         contact_form.save(status, request.POST)
     if is_confirmed:
         if not status.is_test:

@@ -30,7 +30,7 @@ def prepare(desk_election: DeskElection) -> None:
         control.change_invitation(gives_number=bool(table and table.numbered))
         if not control.invitation().language:  # the first time
             control.change_invitation(
-                language=notes.language or settings.LANGUAGE_CODE,
+                language=notes.invitation_language or notes.language or settings.LANGUAGE_CODE,
                 subject=notes.invitation_subject,
                 text=notes.invitation_text,
             )
