@@ -11,7 +11,13 @@ import { Answers, MAX_RECEIPT_CHARACTERS, NotDue, Wrong, prepareDecryption, prep
 import { WorkerPool } from "../../trustee/workers.js";
 import { Storage, contextOf, sha256, shareOf, vectors } from "./support.js";
 
-const FILE = vectors("trustee-duties");
+const [DUTIES, ENDINGS] = ["trustee-duties", "trustee-endings"].map(vectors);
+const FILE = {
+  accepted: [...DUTIES.accepted, ...ENDINGS.accepted],
+  rejected: [...DUTIES.rejected, ...ENDINGS.rejected],
+  records: { ...DUTIES.records, ...ENDINGS.records },
+  files: { ...DUTIES.files, ...ENDINGS.files },
+};
 const accepted = (name) => FILE.accepted.find((one) => one.name === name);
 
 function changed({ from, at, value }) {
@@ -25,7 +31,7 @@ const CASES = [
   ...FILE.rejected.map((one) => ({ name: `${one.change} (${one.from})`, given: changed(one), gives: { refused: one.check } })),
 ];
 // Only the last modulus is remembered as verified, so the few cases with another key run together.
-const isReal = ({ given }) => given.record.startsWith("real/");
+const isReal = ({ given }) => given.record.startsWith("real");
 CASES.sort((one, other) => isReal(other) - isReal(one));
 
 /** Leaves out the proofs about a key, which take seconds at 2048 bits and have their own vectors. */
@@ -62,11 +68,14 @@ const prepare = ({ duty, act }, { share, context }) =>
 const use = (duty) => (duty.kind === "decrypt" ? duty.decrypt({}) : duty.sign());
 
 /** Give a duty one input, and return the verdicts on any receipts. */
-async function supply(duty, { receipts, fingerprints, pasted_by_mistake: isMistake, issuer_files: files, need }) {
+async function supply(duty, { receipts, fingerprints, pasted_by_mistake: isMistake, issuer_files: files, need, ...other }) {
   if (receipts) return (await duty.checkReceipts(receipts)).map((some) => some.map(({ verdict }) => verdict));
   if (fingerprints) await duty.compareFingerprints(fingerprints.map((text) => ({ name: "Anne", text })), true);
   else if (isMistake) await duty.retractDifference();
   else if (files) await (await duty.checkCodes({ issuerFiles: [files.keys, files.notes].map(utf8), readList: async () => utf8(files.attendance) }).catch(({ code }) => assert.equal(code, "other-issuer")))?.accept();
+  else if ("checking_list" in other) await duty.checkList(other.checking_list);
+  else if (other.no_complaints) await duty.stateNoComplaints();
+  else if (other.nobody_decrypted) await duty.stateNobodyDecrypted();
   else await duty.decide(need, async () => {});
   return [];
 }
@@ -100,7 +109,7 @@ for (const [index, check] of CHECKS.entries()) {
       const { before } = check;
       check.before = before.filter((other) => other !== kind);
       context.after(() => (check.before = before));
-      for (const { given, gives } of CASES.filter(({ name, given }) => name.startsWith(`${index + 1}:`) && (given.act || "decrypt") === kind))
+      for (const { given, gives } of CASES.filter(({ name, given }) => name.startsWith(`${index + 1}:`) && (given.act || "decrypt") === (kind === "cancel" ? "amend-1" : kind)))
         if (!isDeepStrictEqual(await run(given), gives)) return;
       assert.fail("Every vector passes.");
     });
@@ -177,4 +186,25 @@ test("a found receipt is not stored, a cut-off one hides no other, and too long 
   }
   assert.ok(!JSON.stringify([...browser.context.memory.values]).includes(FOUND.slice(20, 60)));
   await assert.rejects(duty.checkReceipts([LOST, " ".repeat(MAX_RECEIPT_CHARACTERS)]), { name: "Unchecked", code: "receipts-size" });
+});
+
+test("of two tabs that are ready to cancel and to decrypt, only the first uses the share", async () => {
+  const both = ["9: cancel with the statement", "10: a test does not wait"].map((name) => accepted(name).given);
+  for (const givens of [both, both.toReversed()]) {
+    const [browser, duties] = [await browserOf(both[0]), []];
+    for (const given of givens) {
+      duties.push(await prepare(given, browser));
+      for (const input of given.inputs) await supply(duties.at(-1), input);
+    }
+    await use(duties[0]);
+    await assert.rejects(use(duties[1]), { check: "CAN-3" });
+    assert.equal(browser.share.uses, 1);
+  }
+});
+
+test("an early closing that lapses while it is being read is not signed", async () => {
+  const { given } = accepted("sign an early closing in its last second");
+  const duty = await prepare(given, await browserOf(given));
+  duty.context.now = () => given.now + 1;
+  await assert.rejects(use(duty), { check: "AMD-1" });
 });

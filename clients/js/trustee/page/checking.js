@@ -13,7 +13,7 @@ import { moment, period, say, t } from "./words.js";
 /** @typedef {import("../verify/index.js").Duty<any>} Duty */
 
 /** Word the list, in the election's first language. It holds no text of the organiser's, which could pass for a code. @param {Duty} duty */
-export async function writeList(duty) {
+async function writeList(duty) {
   const { id, deadline, timestamp, codes } = await duty.newList();
   const heading = [
     t("Tracking codes of the ballots in the closed box", "Codes de vérification des bulletins de l'urne close"),

@@ -50,6 +50,7 @@ function describeStage({ stage, hold, vote }) {
 /** Say where the election stands, inside the screen that is shown. @param {State} state */
 export function reportWaiting(state) {
   const { stage, awaited, trustees, you, signers = [] } = state;
+  if (state.abandoned && state.destruction_requested) return report(notice("plain", t("The organiser has declared this vote abandoned, and is closing its file.", "L'organisateur a déclaré ce vote abandonné et en clôt le dossier.")));
   // A chair who has signed is still listed as awaited, since they may end the count.
   const hasSigned = (/** @type {string} */ id) => stage === "minutes" && signers.includes(id);
   const names = trustees.filter(({ id }) => id !== you.id && awaited.includes(id) && !hasSigned(id)).map(({ name }) => name);

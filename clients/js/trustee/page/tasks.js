@@ -43,7 +43,8 @@ function dueTask(visit) {
   if (act && act !== "close") return { id: `${act} ${visit.proposals[act]}`, run: (_, signal) => signAct(visit, signal, act) };
   if (visit.owes("destroy") && !visit.owes("decrypt") && !act) return { id: `destroy ${visit.state.destruction_requested}`, run: offerToDestroy, optional: true };
   // Between signing the closing and decrypting there is no duty, but the count goes on.
-  if (visit.owes("decrypt") || (stage === "closing" && you.role === "trustee" && (act || shown() !== "cancel"))) return { id: `count ${visit.proposals.close}`, run: count, attended: true };
+  const awaitsClosing = stage === "closing" && you.role === "trustee" && !visit.state.destruction_requested && shown() !== "cancel";
+  if (act || awaitsClosing || visit.owes("decrypt")) return { id: `count ${visit.proposals.close}`, run: count, attended: true };
   if (visit.owes("check")) return { id: "check", run: checkShare };
   if (visit.owes("end")) return { id: "end", run: offerToEnd, optional: true };
   return { id: "wait", run: wait, optional: true };
@@ -132,7 +133,7 @@ function lockDuringCheckingPeriod(signal) {
   const timer = setInterval(() => {
     if (shown() !== "checking" || !document.querySelector("form")) used = performance.now();
     else if (performance.now() - used > UNATTENDED) location.reload();
-  }, 60_000);
+  }, 1000);
   signal.addEventListener("abort", () => clearInterval(timer));
 }
 

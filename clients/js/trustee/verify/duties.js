@@ -7,7 +7,7 @@ import { contentOfList, verifyList } from "./checking-list.js";
 import { verifyCredentials } from "./credentials.js";
 import { entries, finalUseOf, isCancellation, read, recordDecryption, recordSigning, verifyKeyUnused, verifyOnlyBox, write } from "./memory.js";
 import { NotDue, Unchecked, Wrong, ensure } from "./outcomes.js";
-import { clockOf, previewBox, verifyClosing, verifyProposal } from "./procedures.js";
+import { clockOf, previewBox, verifyClosing, verifyNotLapsed, verifyProposal } from "./procedures.js";
 import { MAX_RECEIPT_CHARACTERS } from "./receipts.js";
 
 /** @typedef {import("./index.js").Context} Context */
@@ -328,6 +328,7 @@ export class Duty {
   async sign() {
     const { subject } = this;
     if (!("digest" in subject)) throw new TypeError("Only a verified act is signed.");
+    if (subject.kind === "amend") verifyNotLapsed(subject, this.context); // the screen may have been left open
     await this.#commit(() => recordSigning(subject, this.context.memory));
     return this.#share.signAct(subject);
   }

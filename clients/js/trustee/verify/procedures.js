@@ -107,8 +107,7 @@ async function proposedAmendment(files, context, name) {
   const deadline = deadlineOf(act);
   if (record.log.has(deadline.kind) || record.log.has("result")) throw new NotDue(deadline.rule, "in-force");
   verifyNotAhead(act, 0, context);
-  const lapses = act.change.what === "hours" ? Math.min(inForce.closes, act.change.closes) : Infinity;
-  if (clockOf(context) >= lapses) throw new NotDue("AMD-1", "too-late", lapses);
+  verifyNotLapsed(proposal, context);
   return { kind: "amend", ...proposal, isClosed: record.closing !== undefined };
 }
 
@@ -296,4 +295,10 @@ function verifyCosigned({ closed, manifest }) {
 /** Spec: ACT-12. @param {{ time: number }} act @param {number} known A time of the record that it may state. @param {Context} context */
 function verifyNotAhead({ time }, known, context) {
   if (time > Math.max(known, clockOf(context)) + MAX_CLOCK_SKEW) throw new NotDue("ACT-12", "dated-ahead", time);
+}
+
+/** Spec: AMD-1. @param {{ act: import("../../src/kinds.js").Amendment, election: import("./index.js").ElectionFacts }} proposal @param {Context} context */
+export function verifyNotLapsed({ act: { change }, election }, context) {
+  const lapses = change.what === "hours" ? Math.min(election.inForce.closes, change.closes) : Infinity;
+  if (clockOf(context) >= lapses) throw new NotDue("AMD-1", "too-late", lapses);
 }
