@@ -41,7 +41,6 @@ def test_trustees_are_asked_and_shown_and_a_hold_keeps_everything(
     hosted = hosted_at("voting")
     hosted.exchange.cancel_vote(reason="Wrong lists")
     hosted.play(*hosted.exchange.status().awaited)
-    hosted.exchange.advance()
     folder = copy_folder(hosted.folder, tmp_path / "elections" / "club")
     with hosting(tmp_path, hosted.clock.now) as running:
         from voting_site.desk.election_folders import DeskElection
@@ -137,7 +136,6 @@ def test_civil_service_waits_for_appeals_then_keeps_voters_data_two_years(tmp_pa
     ).run_until("voting")
     hosted.exchange.cancel_vote(reason="Wrong lists")
     hosted.play(*hosted.exchange.status().awaited)
-    hosted.exchange.advance()
     ended, register = hosted.clock.now, hosted.folder / "private" / "register.db"
 
     def close_after(days: int) -> tuple[bool, bool]:

@@ -38,6 +38,8 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         return set()
     if not HostedElection(desk_election).is_managed:
         return set() if status.may_change or status.vote else {"put-online"}
+    if desk_election.is_purged:  # a trustee may still need a link, to destroy their share
+        return {"contact"} if notes.key_holder == SERVER else {"contact", "link"}
     progress = status.progress
     stage, has_trustees = progress.stage, notes.key_holder != SERVER
     is_before = not desk_election.was_opened
