@@ -9,11 +9,10 @@ from pathlib import Path
 import pytest
 
 from desk.test_hosted_election import SUBMIT, TWO_LISTS, deal_key, site  # noqa: F401 - a fixture
-from evote import verify_record
+from evote import BallotBox, Choice, encrypt_ballot, verify_record
 from evote.errors import StateError
 from evote.frontend.files import FileClosure
 from evote.manifest.templates import referendum, sample_key_policy
-from evote.params import DEFAULT_PARAMETERS
 from support.folders import copy_folder
 from support.form_client import Tab
 from support.hosted import HostedElection, hosted_draft
@@ -82,6 +81,10 @@ def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
     site.tick()
     site.return_at(OPENS)
     site.cast({voter[0]: "avenir" for voter in VOTERS[:3]})
+    with BallotBox.open(election.folder) as box:
+        (contest,), voter = box.public.manifest.contests, VOTERS[3][0]
+        ballot = encrypt_ballot(box.public, box.slot(voter, contest.id), Choice.from_text("avenir", contest))
+        receipt = box.cast(voter, ballot.to_bytes())
     desk.post("missing-voter/", person="Anatole Oublie")
     assert desk.step("close/").path == election.url
     if ending == "cancelled":
@@ -123,6 +126,9 @@ def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
         assert (
             visitor.http.get(f"/e/conseil/{api}/record/checkpoint").content == before[record / "checkpoint"]
         )
+    if ending == "counted":
+        verdict = visitor.http.post(f"/e/conseil/{api}/reference", json={"reference": receipt.reference})
+        assert verdict.json()["presence"] == "found"
     assert "have been erased" in visitor.visit("/e/conseil/sign-in/").text
 
 
@@ -131,7 +137,7 @@ def test_civil_service_waits_for_appeals_then_keeps_voters_data_two_years(tmp_pa
     hosted = HostedElection.create(
         tmp_path,
         hosted_draft(
-            sample_key_policy(), mode="REAL", contests=referendum(0).contests, parameters=DEFAULT_PARAMETERS
+            sample_key_policy(), mode="REAL", contests=referendum(0).contests, parameters="evote-2048"
         ),
     ).run_until("voting")
     hosted.exchange.cancel_vote(reason="Wrong lists")

@@ -16,6 +16,7 @@ from evote import RecordFolder, verify_record
 from support.accessibility import axe, axe_faults  # noqa: F401 - a fixture
 from support.hosted_preparation import VOTERS, Preparation, wait_for_stage
 from support.new_server import EMAIL, LEGAL_FACTS, new_server
+from support.waiting import DEADLINE
 
 REASON, NEW_PASSWORD = "Un candidat manque sur le bulletin.", "a new password, for the test"
 
@@ -59,6 +60,7 @@ def test_organiser_without_password_or_authenticator_ends_a_real_vote(
         browser.new_context(**BROWSER | {"locale": "fr-FR"}) as context,
     ):
         page = context.new_page()
+        page.set_default_timeout(DEADLINE * 1000)
         server.set_up(page, "Ateliers de démonstration", legal_facts={})
         with page.expect_download() as download:
             page.locator(".recovery-codes a[download]").click()

@@ -89,9 +89,8 @@ def page_text(page: str, wanted: str) -> PageText:
         except (EvoteError, OSError, UnicodeError):
             log.error("%s cannot be read as text.", file.name)  # noqa: TRY400 - no traceback
             continue
-        if source.strip() not in ("", _default_text(page, code).source.strip()) and not is_released_model(
-            source
-        ):
+        is_model = source.strip() in ("", _default_text(page, code).source.strip())
+        if not (is_model or is_released_model(source)):
             return PageText(source, file, code)
     return _default_text(page, wanted)
 

@@ -105,8 +105,7 @@ def _purge_site(status: ElectionStatus) -> None:
     desk_election = status.desk_election
     discard_rehearsal(desk_election)
     remove_server_rehearsal(desk_election)
-    remove_file(
-        desk_file(f"invited-{desk_election.office.election.id.hex()[:12]}.json")
-    )  # an earlier release's
+    sealed = desk_election.office.election.id.hex()[:12]
+    remove_file(desk_file(f"invited-{sealed}.json"))  # an earlier release wrote it
     if status.vote:
         forget_voters(status.vote, keep_officers=True)
