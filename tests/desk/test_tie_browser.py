@@ -44,7 +44,9 @@ def vote(site: BrowserSite, *choices: str) -> int:
     return manifest.timetable.closes + HOUR
 
 
-def test_tie_ends_in_a_result_that_voters_can_read(browser: Browser, axe: Path, tmp_path: Path) -> None:
+def test_tie_ends_in_a_result_that_voters_can_read(
+    browser: Browser, axe: Path, tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
     def look(page: Page, name: str) -> None:
         for width in (390, 1440):
             page.set_viewport_size({"width": width, "height": 900})
@@ -99,3 +101,6 @@ def test_tie_ends_in_a_result_that_voters_can_read(browser: Browser, axe: Path, 
         download_minutes(page, KEY_SECONDS)
         voters_read(": Bo Duc.")
         assert site.organiser.broken == []
+    errors = [record.getMessage() for record in caplog.records if record.levelname == "ERROR"]
+    assert [error for error in errors if "clock has leapt" not in error] == []  # the test moves the clock
+    caplog.clear()

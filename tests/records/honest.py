@@ -424,6 +424,16 @@ def quorum_of_people(folder: Path) -> Election:
     return world
 
 
+def run_off(folder: Path) -> Election:
+    """Two seats: o1 wins one, and o2 and o3 are tied for the other."""
+    asked = ranking(3, seats=2)
+    asked = asked.replace(result=asked.result.replace(tie_rule=["run-off"]))
+    world = sealed(folder, {"one-all": Counter({1: 7})}, (asking(asked),))
+    world.open()
+    world.answer({"one-all": ["o1>o2>o3", "o1>o3>o2"]})
+    return world
+
+
 def none_of_the_above(folder: Path) -> Election:
     """Two seats, and only o1 is ranked ahead of o3, which means "None of the above"."""
     asked = ranking(3, seats=2).with_none_of_the_above("o3")
@@ -640,6 +650,7 @@ RIGHT: Mapping[str, Callable[[Path], Election]] = {
     "reserved": reserved,
     "reserved-by-age": reserved_by_age,
     "quorum-of-people": quorum_of_people,
+    "run-off": run_off,
     "none-of-the-above": none_of_the_above,
     "borda": borda,
     "attachment": attachment,

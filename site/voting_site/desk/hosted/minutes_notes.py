@@ -42,7 +42,7 @@ def set_complaint(desk_election: DeskElection, name: str, *, withdrawn: bool = F
 
 def update_remarks(desk_election: DeskElection) -> None:
     """Bring the organiser's remarks up to date; call it before any step that may propose the minutes."""
-    if not desk_election.was_opened or is_published(desk_election.folder):
+    if not desk_election.was_opened or desk_election.is_purged or is_published(desk_election.folder):
         return
     with _lock(desk_election):
         try:
