@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from evote.frontend.text import display_zone
 from evote.software import software
 from voting_site.desk.election_folders import LAPTOP, SERVER
-from voting_site.desk.hosted import contact_form, lots_form, trustee_mail, voter_invitations
+from voting_site.desk.hosted import contact_form, language_form, lots_form, trustee_mail, voter_invitations
 from voting_site.desk.hosted.election import INVITING_STAGES, HostedElection
 from voting_site.desk.hosted.scheduler import retry_now
 from voting_site.desk.hosted.status import SIGNING_MINUTES, is_checking
@@ -58,6 +58,7 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         "replace": has_bureau and has_begun and is_before,
         "hold": is_before and progress.frozen and not progress.hold,
         "lift-hold": is_before and progress.hold,
+        "languages": status.vote,
         "contact": status.vote,
         "invite": stage in INVITING_STAGES,
         "sealed-roll": has_trustees and is_before and stage in INVITING_STAGES,
@@ -225,6 +226,7 @@ ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
     "hold": lambda status, _form: status.desk_election.exchange.hold(True),
     "lift-hold": lambda status, _form: status.desk_election.exchange.hold(False),
     "contact": contact_form.save,
+    "languages": language_form.save,
     "invite": _invite,
     "extend": _extend,
     "close-early": _close_early,
