@@ -14,11 +14,10 @@ import zxingcpp
 from django.core import mail
 from django.db import connection
 
-from desk.test_hosted_election import SUBMIT, prepare_meeting
-from evote.frontend.drafts import QUESTION_TEMPLATES
-from support.desk_client import NOW, Desk
+from desk.test_hosted_election import MEMBERS, SUBMIT, TWO_LISTS, prepare_meeting
+from support.desk_client import Desk
 from support.form_client import Tab
-from support.hosted_desk import OPENS, Site, hosting, mails_to
+from support.hosted_desk import BUREAU, HOURS, OPENS, Site, hosting, mails_to
 
 REFUSED = "This link does not work"
 WITHOUT_NUMBERS = b"Nom;Mail\nM7;\n" + b"".join(b"M%d;m%d@example.org\n" % (row, row) for row in range(1, 7))
@@ -126,8 +125,11 @@ def test_assigned_number_is_never_asked_for_and_a_password_can_be_replaced(site:
 
 
 def test_works_council_is_not_offered_the_link_and_is_refused_it(site: Site) -> None:
-    site.desk.open("council", QUESTION_TEMPLATES["works-council"](NOW))
-    assert not site.desk.step("review/").page.select("[name=sign_in]")
+    substitutes = {name.replace("b0", "b1"): value for name, value in TWO_LISTS.items()}
+    site.desk.begin("works-council").save(TWO_LISTS | substitutes).save(HOURS).read(MEMBERS.encode())
+    site.desk.step("bureau/").save(BUREAU)
+    assert "Can voters test their device?" in site.desk.step("review/").text
+    assert not site.desk.page.select("[name=sign_in]")
     assert "a link alone cannot" in site.desk.post("review/", sign_in="link").alert
     assert site.desk.office.draft.sign_in is None
 

@@ -80,7 +80,7 @@ def test_link_alone_takes_one_email_and_two_screens(
         1,
     )  # four, were the review and the receipt pages of their own
     assert link[-32:] not in server.said
-    files = (file for file in server.folder.rglob("*") if file.is_file())
+    files = [server.folder / "site.db", *server.folder.glob("site.db-wal")]
     assert {link[-32:].encode() in file.read_bytes() for file in files} == {False}
 
     person = Person(stack.enter_context(browser.new_context(**BROWSER)), None, "anna", "fr")

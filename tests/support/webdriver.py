@@ -193,7 +193,7 @@ class Driven(Person):
         patiently(lambda: self.tell("click", self.see(selector, text)))
 
     def list_ballots(self) -> None:
-        self.see("main .named, main .ballot")
+        patiently(lambda: self.see("main .named, main .ballot"))
         self.visit("/scrutins/")
         self.heading("Hello")
 
