@@ -75,10 +75,10 @@ def answer_until(room: Room, text: str) -> None:
         assert room.answer(), room.heard[-1]
 
 
-def hold_first_meeting(root: Path) -> None:
+def hold_first_meeting(root: Path, **options: object) -> None:
     """Deal with the network off, then hold the drill and sign the seal and the opening."""
     policy = KeyPolicy.of({f"trustee-{number}": name for number, name in enumerate(BUREAU)}, threshold=2)
-    hosted = HostedElection.create(root / "server", hosted_draft(policy))
+    hosted = HostedElection.create(root / "server", hosted_draft(policy).replace(**options))
     hosted.exchange.open_key_meeting(on_laptop=True)
     hosted.exchange.submit()
     with connected(hosted, root / "laptop") as (at, network):
@@ -330,3 +330,30 @@ def test_trustees_own_link_joins_key_meeting_and_stores_share_under_random_code(
     assert (hosted.stage, read_keys(hosted.folder).is_distributed) == ("ready", True)
     (share,) = (at.machine / "state").rglob("*.share")
     assert share.read_bytes() == hosted.seat("bruno").read_share()
+
+
+@pytest.mark.e2e
+def test_bureau_signs_a_cancellation_on_the_laptop(scheduled, tmp_path: Path) -> None:
+    scheduled.at(OPENS)
+    scheduled.exchange.cancel_vote(reason="A wrong roll.")
+    with connected(scheduled, tmp_path / "laptop") as (at, _):
+        room = Room(at.go(PAGE), at.machine / "Downloads")
+        room.sit(DUE)
+        assert "Council election" in at.go().text
+    assert scheduled.stage == "cancelled"
+    assert "A wrong roll." in "\n".join(room.heard)
+
+
+@pytest.mark.e2e
+def test_bureau_saves_the_list_and_opens_it_before_decrypting_on_the_laptop(tmp_path: Path) -> None:
+    hold_first_meeting(tmp_path, checking_minutes=15)
+    hosted = closed(HostedElection(tmp_path / "server", START))
+    with connected(hosted, tmp_path / "laptop") as (at, _):
+        room = Room(at.go(PAGE).press(DUE), at.machine / "Downloads", counting=True)
+        answer_until(room, "Save the list of tracking codes")
+        at.press("Save the list").wait().fill(path="Downloads").press("Use this folder").wait()
+        assert list(room.downloads.glob("tracking-codes-*.txt"))
+        assert not hosted.exchange.status().decrypted
+        at.press("The deadline has passed").wait().fill(path="Downloads")
+        room.sit("Use this folder")
+    assert hosted.stage == "ended"

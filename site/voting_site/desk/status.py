@@ -213,7 +213,12 @@ class ElectionStatus(ABC):
         """Whether the closing time has passed, and voters are still finishing their ballots (ACT-3)."""
         if self.election_stage is not ElectionStage.GRACE:
             return False
-        return voters_finishing(self._timetable, time.time(), self.desk_election.office.connected_voters) > 0
+        try:
+            return (
+                voters_finishing(self._timetable, time.time(), self.desk_election.office.connected_voters) > 0
+            )
+        except (EvoteError, OSError):  # a vote whose register is lost must still be shown, to be cancelled
+            return False
 
     @cached_property
     def hours(self) -> dict[str, str]:

@@ -76,7 +76,7 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         "close-early": terms and progress.can_close_early,
         "cancel": progress.can_cancel and not progress.act.startswith("amend-"),
         # A server-held key signs a cancellation at once, unless the server has lost it.
-        "abandon": progress.can_abandon and (has_trustees or progress.alerts),
+        "abandon": progress.can_abandon and (has_trustees or progress.alerts or not progress.can_cancel),
         "provisional": stage == "minutes"
         and has_trustees
         and not (progress.can_end or shows_provisional_result(desk_election.folder)),

@@ -49,6 +49,10 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
     if is_missed:
         text = _("The closing time has passed, and the vote was never opened.")
         yield DeskAlert(text, Remedy(_("Choose later hours."), _("Change the hours"), "hours"))
+    elif "hours" in offered and _was_submitted_late(status):
+        yield DeskAlert(
+            _("The opening time has passed, but the vote is not open."), _later_hours(status), is_grave=False
+        )
     for alert in () if progress.abandoned else progress.alerts:
         detail = alert.detail(language())
         text = f"{failing} {detail}" if detail else alert_text(alert, progress)
@@ -69,11 +73,7 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
 def _remedy_for(alert: Alert, status: ElectionStatus, offered: set[str]) -> Remedy:
     match alert.kind:
         case "late" if "hours" in offered or status.may_change:
-            text = _(
-                "It opens as soon as it is ready. If that leaves voters too little time, choose later hours."
-            )
-            link = status.desk_election.page("hours")
-            return Remedy(text, _("Change the hours"), "" if status.may_change else "hours", link)
+            return _later_hours(status)
         case "software" if "software" in offered:
             text = _("Ask the site’s administrator whether it was upgraded.")
             return Remedy(text, _("Accept the new software"), link="#software-reason")
@@ -88,6 +88,19 @@ def _remedy_for(alert: Alert, status: ElectionStatus, offered: set[str]) -> Reme
     if (alert.kind == "meeting" or alert.check == "RMT-22") and "new-key" in offered:
         return Remedy(_("Every trustee then gets a new link."), _("Open a new key meeting"), "new-key")
     return _retry()
+
+
+def _was_submitted_late(status: ElectionStatus) -> bool:
+    """Tell whether trustees are awaited past the opening time with no alert, as after replacing one of them."""
+    progress = status.progress
+    is_explained = progress.hold or any(alert.kind == "late" for alert in progress.alerts)
+    return bool(progress.awaited) and not is_explained and time.time() >= status.election.timetable.opens
+
+
+def _later_hours(status: ElectionStatus) -> Remedy:
+    text = _("It opens as soon as it is ready. If that leaves voters too little time, choose later hours.")
+    action = "" if status.may_change else "hours"
+    return Remedy(text, _("Change the hours"), action, status.desk_election.page("hours"))
 
 
 def _edit(status: ElectionStatus, text: str, page: str) -> Remedy:

@@ -124,7 +124,9 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
     stage = PROJECTIONS[snapshot.stage].exchange
     is_over = snapshot.stage.has_reached(ElectionStage.ENDED)
     may_end = snapshot.is_sealed and not snapshot.stage.has_reached(ElectionStage.TIE)
-    abandonment = endings.read_abandonment(snapshot.directory) if may_end else None
+    # Voters know of a vote that was sealed once, even while it awaits another key or seal.
+    may_abandon = may_end or (not snapshot.is_sealed and snapshot.record.has(paths.SEAL))
+    abandonment = endings.read_abandonment(snapshot.directory) if may_abandon else None
     people = tuple(person for person in everybody if person.role != "station")
     duties = {person.id: tuple(snapshot.duties_of(person)) for person in everybody}
     if snapshot.meeting == "online":
@@ -156,7 +158,7 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
         can_close_early=snapshot.stage is ElectionStage.VOTING and _can_close_early(snapshot),
         can_cancel=may_end
         and _passes(lambda: endings.verify_cancellable(snapshot.directory, snapshot.election)),
-        can_abandon=may_end
+        can_abandon=may_abandon
         and not abandonment
         and _passes(lambda: endings.verify_abandonable(snapshot.directory, snapshot.election, snapshot.now)),
         abandoned=abandonment.reason if abandonment else "",

@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Closing early, the checking period, cancelling and abandoning, as the organiser and the voters see them."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from desk.test_hosted_election import SUBMIT, deal_key, next_step, prepare_meeting, sealed  # noqa: F401 - a fixture
+from support.form_client import Tab
+from support.hosted_desk import BUREAU, CLOSES, HOUR, OPENS, Bureau, Site, hosting, mails_to
+from support.shared import built_once
+
+# ruff: noqa: F811
+
+
+@pytest.fixture
+def scheduled(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Iterator[tuple[Site, Bureau]]:
+    """A meeting whose trustees have signed the opening. It may close early, and has a checking period."""
+
+    def build(folder: Path) -> None:
+        with hosting(folder / "site") as site:
+            desk = prepare_meeting(site.desk, BUREAU | {"key_holder": "laptop"})
+            desk.step("hours/").save({"checking": "15", "early_closing": True})
+            assert "You then have 15 minutes" in desk.text  # the invitation's preview
+            desk.press(SUBMIT)
+            deal_key(bureau := Bureau(desk.office.folder, folder / "bureau"))
+            bureau.sign_all()
+            site.tick()
+            assert all(
+                words in mails_to("m1@example.org")[0] for words in ("closed early", "tell two trustees")
+            )
+
+    shutil.copytree(built_once(tmp_path_factory, "hosted-endings", build), tmp_path / "copy")
+    with hosting(tmp_path / "copy" / "site") as site:
+        yield site, Bureau(site.desk.follow("Club").office.folder, tmp_path / "copy" / "bureau")
+
+
+def voters_read(site: Site, page: str = "club/") -> str:
+    return Tab(site.desk.application, "https://vote.example.org").visit(f"/e/{page}").text
+
+
+def mails_with(words: str, address: str) -> int:
+    return sum(words in body for body in mails_to(address))
+
+
+def test_cancelled_vote_is_announced_once_and_can_be_held_again(sealed: Site) -> None:
+    desk, reason = sealed.return_at(OPENS), "A <b>name</b> is 100% wrong"
+    assert "Close now" not in desk.text
+    assert "Give a reason" in desk.press("Cancel this vote").alert
+    desk.fill({"cancel-reason": reason}).press("Cancel this vote")
+    assert reason in next_step(sealed.look())
+    for page in ("club/", "club/results/", "club/proof/"):
+        assert f"by the organiser: there is no result. Reason: {reason}" in voters_read(sealed, page)
+    assert "Vote cancelled" in voters_read(sealed, "")
+    sealed.scheduler = type(sealed.scheduler)()  # a restart
+    assert reason in sealed.look().follow("Checks of the ballot box").text
+    assert mails_with(reason, "m1@example.org") == 1
+    assert desk.go("elections/club/").follow("Hold it again").path.endswith("/copy/")
+
+
+def test_early_closing_checking_period_abandonment_and_a_late_count(scheduled: tuple[Site, Bureau]) -> None:
+    site, bureau = scheduled
+    desk = site.return_at(OPENS)
+    site.cast(dict.fromkeys("12345", "comptes=yes comite=ada-roy"))
+    assert "no longer possible" in desk.post("do/abandon/", **{"abandon-reason": "Too soon"}).alert
+    assert "Unless this is signed" in next_step(desk.press("Propose the closing"))
+    bureau.sign_all("anne", "paul")
+    assert "brought forward" in voters_read(site)
+    site.move_to(OPENS + 300)
+    bureau.play("anne", "paul", steps=("sign",))
+    assert "Checking period" in site.look().text
+    assert "Remind them" not in desk.text
+    assert "Save the list" in mails_to("claire@home.example")[-1]
+    site.return_at(OPENS + HOUR)
+    assert "please decrypt" in mails_to("claire@home.example")[-1]
+
+    desk.fill({"abandon-reason": "Codes lost"}).press("Declare abandoned")
+    assert "Hold it again" in next_step(site.look())
+    assert "have not signed this declaration. Reason: Codes lost" in voters_read(site)
+    assert mails_with("Codes lost", "m1@example.org") == mails_with("Codes lost", "anne@home.example") == 1
+
+    bureau.play("anne", "paul", steps=("decrypt",))
+    site.look().press("Publish the provisional result")
+    assert "The result is ready" in mails_to("claire@home.example")[-1]
+    assert "This result is provisional" in voters_read(site, "club/results/")
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("moment", [OPENS - HOUR, OPENS, CLOSES + HOUR])
+def test_trustees_cancel_at_every_stage(scheduled: tuple[Site, Bureau], moment: int) -> None:
+    site, bureau = scheduled
+    if moment > OPENS:
+        site.move_to(OPENS)
+    site.return_at(moment).fill({"cancel-reason": "Wrong roll"}).press("Propose the cancellation")
+    assert "not yet in force: Cancel the vote" in site.look().text
+    assert "Wrong roll" in mails_to("anne@home.example")[-1]
+    assert "Wrong roll" not in voters_read(site)
+    for trustee in ("anne", "paul"):
+        bureau.do(trustee, bureau.exchange.status().duties[trustee][0])
+    assert "Vote cancelled" in site.look().text
+    assert not site.desk.alert
+    assert "by the election committee" in voters_read(site)
+    assert mails_with("Wrong roll", "m1@example.org") == 1
+
+
+@pytest.mark.e2e
+def test_vote_that_never_opened_can_be_abandoned_after_a_replacement(scheduled: tuple[Site, Bureau]) -> None:
+    site, _bureau = scheduled
+    desk = site.desk.follow("Replace this trustee – Paul").fill(name="Zoé", email="zoe@home.example")
+    assert "Give a reason" in desk.press("Replace").alert
+    desk.fill({"replace-reason": "Paul has left"}).press("Replace")
+    site.return_at(CLOSES + HOUR).fill({"abandon-reason": "Nobody came"}).press("Declare abandoned")
+    assert not site.look().alert
+    assert "Nobody came" in voters_read(site)
+
+
+@pytest.mark.e2e
+def test_vote_whose_databases_are_lost_can_be_cancelled(
+    sealed: Site, caplog: pytest.LogCaptureFixture
+) -> None:
+    desk = sealed.return_at(OPENS)
+    databases = list(desk.office.folder.rglob("*.db*"))
+    assert databases
+    for file in databases:
+        file.unlink()
+    sealed.return_at(CLOSES + 1).fill({"cancel-reason": "Disk lost"}).press("Cancel this vote")
+    assert "Vote cancelled" in sealed.look().text
+    assert "Disk lost" in voters_read(sealed)
+    assert mails_with("Disk lost", "m1@example.org") == 1
+    caplog.clear()

@@ -1,0 +1,193 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Real elections that go wrong, each brought in Chromium to an end that voters can read.
+
+Keys have 3072 bits. The trustees' key is dealt, and its seal signed, in Python; other tests hold that meeting in browsers.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, Page, expect
+
+from evote import BallotBox, Choice, Office, encrypt_ballot
+from support.accessibility import axe, axe_faults  # noqa: F401 - a fixture
+from support.browser_trustee import BrowserTrustee, ChromiumTab
+from support.hosted import CODE
+from support.hosted_browser import CLOSES, OPENS, BrowserSite, browser_site
+from support.hosted_desk import HOUR, Bureau, mails_to
+from support.hosted_preparation import TRUSTEES, VOTERS, download_minutes, wait_for_stage
+from support.waiting import DEADLINE, wait_until
+
+# ruff: noqa: F811
+
+pytestmark = pytest.mark.e2e
+
+
+def examine(page: Page, axe: Path, name: str) -> None:
+    """Run axe-core at two widths; keep pictures if EVOTE_PICTURES names a folder."""
+    for width in (390, 1440):
+        page.set_viewport_size({"width": width, "height": 900})
+        if folder := os.environ.get("EVOTE_PICTURES"):
+            page.screenshot(path=f"{folder}/desk-{name}-{width}.png", full_page=True)
+        assert axe_faults(page, axe) == []
+        assert page.evaluate("document.documentElement.scrollWidth") <= width
+
+
+@pytest.fixture
+def site(browser: Browser, tmp_path: Path, caplog: pytest.LogCaptureFixture) -> Iterator[BrowserSite]:
+    def allow_early_closing(organiser: object, page: str) -> None:
+        if page == "hours":
+            organiser.page.locator("[name=early_closing]").check()
+
+    with browser_site(browser, tmp_path, "fr", allow_early_closing) as running:
+        yield running
+        assert running.organiser.broken == []
+    records = caplog.get_records("call")
+    records[:] = [record for record in records if "clock has leapt" not in record.getMessage()]
+
+
+@pytest.fixture
+def voter(browser: Browser) -> Iterator[Page]:
+    with browser.new_context(locale="fr") as context:
+        yield context.new_page()
+
+
+def return_at(site: BrowserSite, moment: int, stage: str) -> str:
+    """Let time pass and sign in again; return the vote's address."""
+    site.clock.move_to(moment)
+    site.sign_in()
+    wait_for_stage(site.organiser.page, stage)
+    assert Office(site.election).election.manifest.mode == "REAL"
+    return site.address + site.organiser.page.locator("#address").get_attribute("href")
+
+
+def cast_ballot(site: BrowserSite) -> str:
+    """Cast one ballot, and return its reference."""
+    with BallotBox.open(site.election) as box:
+        [contest] = box.public.manifest.contests
+        choice = Choice.from_text("comptes=yes comite=ada-roy", contest)
+        return box.cast(
+            "1001", encrypt_ballot(box.public, box.slot("1001", contest.id), choice).to_bytes()
+        ).reference
+
+
+def wait_for_mail(address: str, words: str) -> None:
+    wait_until(lambda: any(words in body for body in mails_to(address)))
+
+
+def test_silent_trustees_and_lost_codes_end_in_abandonment_or_a_result(
+    site: BrowserSite, voter: Page, axe: Path
+) -> None:
+    organiser, page = site.organiser, site.organiser.page
+    site.prepare(real=True).general_meeting(with_trustees=True)
+
+    # Claire never answers, and the opening time passes.
+    site.clock.move_to(OPENS + 60)
+    site.sign_in()
+    examine(page, axe, "late")
+    organiser.press(page.locator("a[href*='/replace/']").last)
+    examine(page, axe, "replace")
+    page.fill("#name", "Zoé Martin")
+    page.fill("#email", "zoe@home.example")
+    organiser.press(page.locator("main button"))
+    organiser.press(page.locator("#alerts [action$='/hours/'] button"))
+    examine(page, axe, "hours")
+    page.fill("#opens_hour", "10:00")
+    for _page in ("hours", "review"):
+        organiser.press(page.locator("main form button.button:not(.second):visible").last)
+    bureau = Bureau(site.election, site.folder / "bureau")
+    bureau.deal_on_laptop()
+    trustees = [person.id for person in bureau.exchange.status().participants]
+    bureau.sign_all(*trustees)
+    address = return_at(site, OPENS + 2 * HOUR, "voting")
+    cast_ballot(site)
+
+    # Too many codes are lost.
+    return_at(site, CLOSES + HOUR, "closing")
+    page.click("#lost-codes summary")
+    page.click("#lost-codes a")
+    page.fill("#abandon-reason", "Deux codes sont perdus.")
+    examine(page, axe, "abandon")
+    organiser.press(page.locator("#change-abandon button"))
+    voter.goto(address)
+    expect(voter.locator("main")).to_contain_text("Deux codes sont perdus.")
+    examine(voter, axe, "voter-abandoned")
+    wait_for_mail(VOTERS["1001"], "Deux codes sont perdus.")
+
+    # One is found after all, but Zoé never answers again.
+    anne, paul = (
+        BrowserTrustee(
+            ChromiumTab(voter.context.new_page()),
+            f"{site.address}/trustee/{site.election.name}/#{bureau.exchange.issue_token(trustee)}",
+            code=CODE,
+            now=time.time(),
+        )
+        for trustee in trustees[:2]
+    )
+    anne.unlock()
+    paul.unlock()
+    of_anne, of_paul = anne.fingerprint(), paul.fingerprint()
+    anne.compare([of_paul, None])
+    paul.compare([of_anne, None])
+    for step in (BrowserTrustee.decrypt, BrowserTrustee.sign_minutes):
+        step(anne)
+        step(paul)
+    wait_for_mail("zoe@home.example", "procès-verbal")
+    expect(page.locator("#publish summary")).to_have_text(
+        "Publier sans attendre Zoé Martin", timeout=DEADLINE * 1000
+    )
+    page.reload()
+    page.click("#publish summary")
+    examine(page, axe, "publish")
+    organiser.press(page.locator("#publish button"))
+    assert download_minutes(page)
+    wait_for_mail(TRUSTEES["Anne Lefèvre"], "sont publiés")
+    voter.goto(f"{address}results/")
+    expect(voter.locator("main")).to_contain_text("Ada Roy")
+
+
+def test_cancelled_vote_is_held_again_and_closed_early_with_no_ballot(
+    site: BrowserSite, voter: Page, axe: Path
+) -> None:
+    organiser, page = site.organiser, site.organiser.page
+    site.prepare(real=True).general_meeting()
+    wait_for_stage(page, "scheduled")
+    address = return_at(site, OPENS + HOUR, "voting")
+    reference = cast_ballot(site)
+    page.click("#change-close summary")
+    page.click("#change-cancel summary")
+    page.fill("#cancel-reason", "Un candidat a été oublié.")
+    examine(page, axe, "cancel")
+    organiser.press(page.locator("#change-cancel button"))
+    examine(page, axe, "cancelled")
+    voter.goto(f"{address}proof/#{reference}")
+    expect(voter.locator("#verdict")).to_contain_text("Vote annulé", timeout=DEADLINE * 1000)
+    examine(voter, axe, "voter-cancelled")
+
+    organiser.press(page.locator("#next a.button"))
+    today = time.strftime("%Y-%m-%d", time.gmtime())
+    for field, value in {
+        "opens_day": today,
+        "opens_hour": "12:00",
+        "closes_day": today,
+        "closes_hour": "20:00",
+    }.items():
+        page.fill(f"#{field}", value)
+    for _page in ("copy", "review"):
+        organiser.press(page.locator("main form button.button:not(.second):visible").last)
+    wait_for_stage(page, "scheduled")
+    address = return_at(site, OPENS + 4 * HOUR, "voting")
+    loads = []
+    page.on("load", lambda loaded: loads.append(loaded.url))
+    page.click("#change-close summary")
+    page.click("#change-close button")
+    assert download_minutes(page)
+    assert loads == []
+    voter.goto(f"{address}results/")
+    expect(voter.locator("a[href$='minutes-fr.pdf']")).to_be_visible()
+    examine(voter, axe, "voter-nobody")
