@@ -135,7 +135,12 @@ def test_honest_records_give_pythons_sums_and_counts(selftest) -> None:
     records = [
         folder / one.name for one in specimens if one.right and one.until == "end" and one.name != "real"
     ]
-    assert_records_are_accepted([*records, ROOT / "examples" / "record-circle"])
+    cancelled = [one for one in records if one.name.startswith("cancelled")]
+    endings = outcomes_of(*(visit(one, "ending") for one in (*cancelled, folder / "abandoned")))
+    assert [one["result"]["ending"] for one in endings] == ["cancelled", "cancelled", "abandoned"]
+    assert_records_are_accepted(
+        [*(one for one in records if one not in cancelled), ROOT / "examples" / "record-circle"]
+    )
 
 
 @pytest.mark.exhaustive

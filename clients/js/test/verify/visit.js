@@ -16,6 +16,11 @@ const share = shareOf("");
 async function perform(duty) {
   if (duty.needs.includes("fingerprints")) await duty.compareFingerprints([], true);
   if (duty.needs.includes("voting-codes")) await duty.decide("voting-codes", async () => {});
+  if (duty.needs.includes("checking-list")) {
+    const { id, timestamp, codes } = await duty.newList();
+    await duty.checkList([id, timestamp, ...codes].join("\n"));
+    await duty.stateNoComplaints();
+  }
   await (duty.kind === "decrypt" ? duty.decrypt({}) : duty.sign());
   return duty.subject;
 }
@@ -23,6 +28,7 @@ async function perform(duty) {
 const CALLS = {
   closing: async (context) => perform(await verifier.prepareDecryption(share, context, new verifier.Answers())),
   adoption: verifier.verifyAdoption,
+  ending: verifier.verifyEnding,
   election: verifier.verifyElection,
   preview: async (context) => (await verifier.previewCount(share, context, new verifier.Answers())).subject,
 };
