@@ -10,7 +10,7 @@ from desk import works_council
 from desk.test_hosted_election import MEMBERS, SUBMIT, prepare_lists, prepare_meeting, sealed, site  # noqa: F401
 from evote.frontend.drafts import WorksCouncil, is_second_round
 from support.desk_client import Desk, laptop
-from support.hosted_desk import BUREAU, Site
+from support.hosted_desk import BUREAU, CLOSES, OPENS, Site
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll import voter_import
 
@@ -106,3 +106,17 @@ def test_works_council_is_copied_on_the_laptop_and_a_second_round_stays_one(stag
         copy(at.go(works_council.PAGE).press("Prepare the second round").save().save())
         assert is_second_round(at.office.draft)
         assert (DeskElection(at.office.folder).is_second_round, list(accounts(at))) == (True, ["2", "3"])
+
+
+@pytest.mark.e2e
+def test_cancelled_vote_is_held_again_also_after_its_file_is_closed(sealed: Site) -> None:
+    desk = sealed.return_at(OPENS)
+    old = DeskElection(desk.office.folder)
+    old.exchange.cancel_vote(reason="Wrong candidates")
+    assert "all 7 electors" in sealed.look().follow("Hold it again").text
+    sealed.return_at(CLOSES).follow("Close the file").fill(confirm=True).press("Close the file for good")
+    assert desk.step("electors/print/").path == old.url
+    assert "You will be asked for their spreadsheet" in desk.go().follow("Copy this election").text
+    assert desk.fill(NEXT_YEAR).press("Make the copy").path.endswith("/club-2099/electors/")
+    desk.read(MEMBERS.encode()).press(SUBMIT)
+    assert "The vote opens by itself" in sealed.look().text

@@ -219,7 +219,7 @@ def test_saving_a_form_redirects_to_first_unfinished_step(at: Laptop) -> None:
         "09:00",
         "17:00",
     ]
-    assert "20 minutes" in at.text
+    assert at.field("grace")["value"] == "20"
     at.save({"opens_day": "2099-01-04", "closes_day": "2099-01-04", "zone": "Asia/Tokyo"})
     assert at.read(b"Nom;Mail\nA;a@example.org\n").press("Continue").path.endswith("/review/")
     assert "What if very few people vote?" in at.text

@@ -96,6 +96,18 @@ class Preparation:
         for row, (name, address) in enumerate(TRUSTEES.items()):
             self._fill({f"name-{row}": name, f"email-{row}": address})
 
+    def copy_of_meeting(self, title: str) -> None:
+        """From the page that copies a general meeting: allow early closing, replace `bo-duc` by `cy-lys`, and the roll."""
+        self._fill({"title": title})
+        self._fill_hours()
+        for name in ("early_closing", "new_ballots", "new_electors"):
+            self.page.locator(f"[name={name}]").check()
+        self._save("copy")
+        self._fill({"b0-1-lines": "Ada Roy\nCy Lys"})
+        self._save("ballots")
+        self._electors()
+        self._submit()
+
     def _name(self, kind: str, title: str) -> None:
         self._fill({"title": title})
         self.page.locator(f"[name=example][value={kind}]").check()
@@ -104,12 +116,18 @@ class Preparation:
             self.page.locator("#trial").check()
         self._save("kind")
 
-    def _hours_and_electors(self) -> None:
+    def _fill_hours(self) -> None:
         self.page.locator("#zone").select_option(self.zone)
         for name, seconds in (("opens", self.opens), ("closes", self.closes)):
             moment = datetime.fromtimestamp(seconds, ZoneInfo(self.zone))
             self._fill({f"{name}_day": f"{moment:%Y-%m-%d}", f"{name}_hour": f"{moment:%H:%M}"})
+
+    def _hours_and_electors(self) -> None:
+        self._fill_hours()
         self._save("hours")
+        self._electors()
+
+    def _electors(self) -> None:
         people = zip(VOTERS.items(), FIRST_NAMES, reversed(LAST_NAMES), strict=True)
         rows = (f"{number};{last};{first};{address}\n" for (number, address), first, last in people)
         self.seen("electors")

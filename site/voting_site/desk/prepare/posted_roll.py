@@ -20,7 +20,7 @@ from voting_site.time_formatting import day
 def posted_roll(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Show each college's electors in alphabetical order."""
     desk_election = status.desk_election
-    if desk_election.is_copy or status.notes.away or "electors" in status.to_do:
+    if desk_election.is_copy or desk_election.is_purged or status.notes.away or "electors" in status.to_do:
         return redirect(desk_election.url)
     table = voter_import.imported_table(desk_election)
     rows = table.rows.values() if table else ()
