@@ -18,6 +18,7 @@ from types import ModuleType, SimpleNamespace
 
 import pytest
 
+from evote.cli.verify.selftest import SENTENCES
 from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.encoding import canonical_json
@@ -90,6 +91,17 @@ def test_second_verifier_gives_expected_verdicts_on_selftest_records(second, ste
     for one in specimens[::step]:
         found = verdict(second, folder / one.name, one.until, one.election)
         assert found == one.right, one.sentence
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize(
+    "name", [name for name in SENTENCES if any(word in name for word in ("shortened", "cancel", "abandoned"))]
+)
+def test_second_verifier_judges_each_ending_by_its_rule(second, name: str) -> None:
+    folder, told = unpacked()
+    verifier = second.Verifier(second.Record(str(folder / name)), told[name].until, b"")
+    assert verifier.verify() == told[name].right
+    assert [rule for rule, *_ in verifier.findings[:1]] == list(told[name].checks)
 
 
 def first_seats(one: Outcome) -> tuple[bytes, str]:

@@ -12,6 +12,7 @@ from urllib.parse import quote
 import httpx
 import pytest
 
+from evote import Office
 from evote.ballot.receipt_qr_code import reference_url
 from evote.box import BallotBox, Phase
 from evote.crypto.signed_notes import NoteKey, open_note
@@ -53,6 +54,17 @@ def test_voter_can_cast_ballot_and_find_it_through_web_api(site) -> None:
     found = site.device().get(f"/code/{receipt.code.lower()}").json()
     assert found["code"] == receipt.code
     assert [(one["contest"], one["index"]) for one in found["ballots"]] == [("one", -1)]
+
+
+def test_cancelled_vote_takes_no_ballot_and_says_so_for_a_receipt(site) -> None:
+    ada, office = site.device("ada"), Office(site.folder, clock=site.clock)
+    receipt, late = ada.cast(ada.encrypt("one", "a")), ada.encrypt("two", "a")
+    office.cancel_vote(reason="A list was left out.")
+    office.amend()
+    assert refusal(ada.post("/ballot", late.to_bytes())) == (403, "NotOpen", "CAN-4")
+    assert ada.get("/election").json()["phase"] == "cancelled"
+    verdict = ada.post("/reference", {"reference": str(receipt.reference)}).json()
+    assert (verdict["cancelled"], verdict["presence"]) == (True, "unknown")
 
 
 def test_request_from_page_of_another_voter_returns_412(site_of) -> None:

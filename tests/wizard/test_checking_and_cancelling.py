@@ -125,6 +125,7 @@ def test_receipt_of_a_dropped_ballot_stops_the_count_and_no_share_is_made(
     assert f"{CANCELLED} The ballot is NOT" in evote(
         "check", receipt.reference, "--record", hosted.office.record, status=1
     )
+    assert CANCELLED in evote("results", hosted.folder, "--csv", "--workers", 1, status=1)
     assert "A ballot is missing." in evote("status", hosted.folder)
 
 
@@ -183,6 +184,7 @@ def test_signing_the_closing_does_not_run_on_into_decrypting(with_endings_at: Ho
     assert (hosted.stage, hosted.exchange.status().decrypted) == ("decryption", ())
 
 
+@pytest.mark.e2e
 @sessions("own-machine", "station")
 def test_session_signs_a_cancellation_only_with_the_statement(hosted_at: HostedAt, session: str) -> None:
     hosted = hosted_at("decryption")

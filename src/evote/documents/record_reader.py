@@ -16,6 +16,7 @@ from evote.errors import StateError
 from evote.manifest import AnyContest, Drawing, Option, Question, SeatsRule
 from evote.manifest.ballot_encoding_plan import QuestionCount
 from evote.record import AnyOutcome, Closing, ListOutcome, MinutesAct, Opening, QuestionOutcome, paths
+from evote.record.amendments import CANCELLED
 from evote.record.checkpoint import Checkpoint
 from evote.record.key_share import ShareDestruction
 from evote.record.minutes import AnyMinutes, minutes_kind
@@ -259,6 +260,8 @@ def read_record(path: Location, report: Report) -> RecordContents:
     election = folder.election()
     contests, counted = election.manifest.contests, _folder_with_count(folder, election)
     if missing := [contest.id for contest in contests if not counted.has(paths.minutes_path(contest.id))]:
+        if folder.is_cancelled():
+            raise StateError(CANCELLED, check="DOC-4")
         raise StateError(
             "There are no minutes for {contest} yet; they are produced when the count is finished: evote tally finish",
             contest=missing[0],

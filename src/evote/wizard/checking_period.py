@@ -49,7 +49,7 @@ def settle_list(task: Task) -> Task:
                     save_list(task, ask_folder("Folder for the list:", "exchange"))
                 else:
                     task = task.with_checking_list(_ask_list(task))
-        except (EvoteError, OSError) as error:
+        except (EvoteError, OSError) as error:  # shown as it is, and the menu comes again
             show_failure(error)
     return task
 

@@ -36,7 +36,7 @@ def assert_cancelled(hosted: HostedElection) -> None:
     assert str(report).startswith("VERIFIED\nCancelled by the bureau: no result.")
     assert report.cancelled == "A list was left out."
     assert hosted.at(CLOSES + 7200) == []
-    assert hosted.office.agenda().step == "verify"
+    assert (hosted.office.stage().value, hosted.office.agenda().step) == ("cancelled", "verify")
 
 
 def test_early_closing_lapses_unsigned_and_closes_with_every_ballot_once_signed(
@@ -169,6 +169,8 @@ def test_signer_never_decrypts_even_after_a_withdrawal(hosted_at: HostedAt) -> N
     with hosted.acting("alice") as alice:
         task = prepare_duty(alice.folder, "amend-1", alice.file, clock=hosted.clock)
         assert "Signing is final" in task.summary()
+        with refused(ParameterError, "CKP-4"):
+            task.checking_list()
         with refused(StateError, "CAN-3"):
             alice.sign(Proposal.read(alice.folder, "amend-1", clock=hosted.clock))
         alice.perform(task.with_nobody_decrypted())
