@@ -127,7 +127,7 @@ def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
             visitor.http.get(f"/e/conseil/{api}/record/checkpoint").content == before[record / "checkpoint"]
         )
     if ending == "counted":
-        verdict = visitor.http.post(f"/e/conseil/{api}/reference", json={"reference": receipt.reference})
+        verdict = visitor.http.post(f"/e/conseil/{api}/reference", json={"reference": str(receipt.reference)})
         assert verdict.json()["presence"] == "found"
     assert "have been erased" in visitor.visit("/e/conseil/sign-in/").text
 
