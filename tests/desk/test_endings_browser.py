@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Real elections that go wrong, each brought in Chromium to an end that voters can read.
 
-Keys have 3072 bits. The trustees' key is dealt, and its seal signed, in Python; other tests hold that meeting in browsers.
+Keys have 2048 bits. The trustees' key is dealt, and its seal signed, in Python; other tests hold that meeting in browsers.
 """
 
 from __future__ import annotations
@@ -39,11 +39,14 @@ def examine(page: Page, axe: Path, name: str) -> None:
 
 
 @pytest.fixture
-def site(browser: Browser, tmp_path: Path, caplog: pytest.LogCaptureFixture) -> Iterator[BrowserSite]:
+def site(
+    browser: Browser, tmp_path: Path, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
+) -> Iterator[BrowserSite]:
     def allow_early_closing(organiser: object, page: str) -> None:
         if page == "hours":
             organiser.page.locator("[name=early_closing]").check()
 
+    monkeypatch.setattr("voting_site.desk.election_templates.DEFAULT_PARAMETERS", "evote-2048")
     with browser_site(browser, tmp_path, "fr", allow_early_closing) as running:
         yield running
         assert running.organiser.broken == []
@@ -70,10 +73,12 @@ def cast_ballot(site: BrowserSite) -> str:
     """Cast one ballot, and return its reference."""
     with BallotBox.open(site.election) as box:
         [contest] = box.public.manifest.contests
-        choice = Choice.from_text("comptes=yes comite=ada-roy", contest)
-        return box.cast(
-            "1001", encrypt_ballot(box.public, box.slot("1001", contest.id), choice).to_bytes()
-        ).reference
+        choice = Choice.from_text("comptes=oui comite=ada-roy", contest)
+        return str(
+            box.cast(
+                "1001", encrypt_ballot(box.public, box.slot("1001", contest.id), choice).to_bytes()
+            ).reference
+        )
 
 
 def wait_for_mail(address: str, words: str) -> None:

@@ -299,7 +299,8 @@ class HostedElection:
             task = task.with_fingerprints([])
         if "checking-list" in task.needs:
             sent, manifest = task.checking_list(), task.election.manifest
-            self.clock.now += 60 * (manifest.checking_minutes or 0) * (manifest.mode == "REAL")
+            if manifest.mode == "REAL":
+                self.clock.now += 60 * (manifest.checking_minutes or 0)
             task = task.with_checking_list(sent).with_no_complaints()
         holder.perform(task)
 
