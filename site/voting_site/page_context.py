@@ -32,7 +32,6 @@ from voting_site.counting_notices import checking_notice, counting_notices
 from voting_site.elections.registry import ServedElection, served_elections
 from voting_site.endings import Ending, early_closing_reason, ending_of
 from voting_site.middleware import TEXT_SIZES
-from voting_site.pages.legal_facts import accessibility_status
 from voting_site.question_text import Subject, subject_of
 from voting_site.result_publishing import shows_provisional_result
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
@@ -369,7 +368,7 @@ def base_context(request: HttpRequest) -> dict[str, Any]:
         "asks_number": asks_number,
         "number_name": in_language(vote.number_name),
         "site_name": in_language(settings.SITE_NAME),
-        "accessibility": accessibility_status(),
+        "accessibility": site_settings.accessibility_status(),
         "logo": site_settings.current().logo,
         "address": f"{request.scheme}://{request.get_host()}{vote.path.rstrip('/')}",
         "text_size": size if (size := request.COOKIES.get("text")) in TEXT_SIZES else "1",

@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from voting_site import site_settings
 from voting_site.form_validation import FormError
 from voting_site.pages.custom_pages import TITLES, page_text
-from voting_site.pages.legal_facts import REQUIRED_FACTS, accessibility_status, missing_facts
+from voting_site.pages.legal_facts import REQUIRED_FACTS, missing_facts
 
 
 def _fact(label: Any, help_text: Any) -> forms.CharField:
@@ -50,7 +50,7 @@ class LegalFactsForm(forms.Form):
 
     def __init__(self, data: Any) -> None:
         self._saved = site_settings.current().legal
-        super().__init__(data, initial=self._saved | {"compliance": accessibility_status()})
+        super().__init__(data, initial=self._saved | {"compliance": site_settings.accessibility_status()})
 
     def clean(self) -> None:
         """Refuse a new claim of compliance without its audit, and the removal of a fact that the law requires."""

@@ -6,7 +6,6 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from django.conf import settings
 from django.utils.translation import gettext as _
 
 from voting_site import site_settings
@@ -19,11 +18,6 @@ _FACT_OF: Final = {" ".join(text.split()): fact for text, fact in RELEASED_PLACE
 }
 _BRACKETS: Final = re.compile(r"\[([^\[\]]+)\](?!\()(\.?)")  # but no link
 _EMPTY_SECTION: Final = re.compile(r"(?m)^## [^\n]*\n\s*(?=^## |\Z)")
-
-
-def accessibility_status() -> str:
-    """Return the compliance that the site declares: "none", "partial", "full" or "unstated"."""
-    return site_settings.current().legal.get("compliance") or str(settings.ACCESSIBILITY)
 
 
 def missing_facts(source: str) -> set[str]:
@@ -46,7 +40,7 @@ def with_facts(source: str) -> str:
         "full": _("An audit has found this site fully compliant."),
     }
     facts = {"publisher": saved.organiser} | saved.legal
-    facts["compliance"] = statements.get(accessibility_status(), "")
+    facts["compliance"] = statements.get(site_settings.accessibility_status(), "")
 
     def fill(found: re.Match[str]) -> str:
         if (fact := _fact_in(found)) is None:

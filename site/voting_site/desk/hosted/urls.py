@@ -17,11 +17,11 @@ from voting_site.desk.hosted import (
     trustee_replacement,
 )
 from voting_site.desk.hosted.close_file import close_file_page
+from voting_site.desk.hosted.organisers_page import organisers_page
 from voting_site.desk.hosted.upload_handlers import organiser_upload_handlers
 from voting_site.desk.rendering import View, get_or_post
 from voting_site.desk.urls import COMMON_ROUTES
 from voting_site.office.officer_sign_in import officer_required
-from voting_site.office.organisers.desk_page import organisers_page
 from voting_site.office.site_settings_views import change_settings
 
 
