@@ -125,8 +125,9 @@ def test_assigned_number_is_never_asked_for_and_a_password_can_be_replaced(site:
 
 
 def test_works_council_is_not_offered_the_link_and_is_refused_it(site: Site) -> None:
-    substitutes = {name.replace("b0", "b1"): value for name, value in TWO_LISTS.items()}
-    site.desk.begin("works-council").save(TWO_LISTS | substitutes).save(HOURS).read(MEMBERS.encode())
+    full = TWO_LISTS | {"b0-0-0-people": "Ada Roy ; 31/05/1964", "b0-0-1-people": "Bo Duc ; 30/04/1970"}
+    substitutes = {name.replace("b0", "b1"): value for name, value in full.items()}
+    site.desk.begin("works-council").save(full | substitutes).save(HOURS).read(MEMBERS.encode())
     site.desk.step("bureau/").save(BUREAU)
     assert "Can voters test their device?" in site.desk.step("review/").text
     assert not site.desk.page.select("[name=sign_in]")
