@@ -168,6 +168,7 @@ LEFT_OUT = {
             "quorum-by-votes",
             "none-of-the-above-wins",
             "behind-none-of-the-above",
+            "elected-without-run-off",
         ),
         "seats, winners and lots are not derived",
     ),

@@ -110,7 +110,7 @@ class ResultSteps:
                     raise
                 tell("There is a tie. Lots are drawn first; then the whole result is shown.")
             for result in read_provisional_results(self.office.folder):
-                tell("{text}", text=result.title)
+                show_lines([Phrase("{text}", text=result.title)])
                 show_lines(Phrase("  {line}", line=line) for line in (*result.scores, *result.sentences))
             run_drawings(self.office.folder, ties)
 

@@ -16,7 +16,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from evote.errors import StateError
-from evote.frontend.text import join_sentences, read_provisional_results, translate
+from evote.frontend.text import read_provisional_results, translate
 from evote.manifest import Drawing, DrawingSubject, Election
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
@@ -98,7 +98,7 @@ def provisional_results(desk_election: DeskElection) -> list[dict[str, Any]]:
             "title": result.title,
             "awaits_lots": result.awaits_lots,
             "scores": [translate(language(), score) for score in result.scores],
-            "text": translate(language(), join_sentences(result.sentences)),
+            "sentences": [translate(language(), sentence) for sentence in result.sentences],
         }
         for result in sorted(results, key=lambda result: not result.awaits_lots)
     ]

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from datetime import datetime
 from hashlib import sha256
 from hmac import compare_digest
@@ -15,7 +16,7 @@ from pathlib import Path
 from typing import ClassVar
 
 from evote._internal.clock import Clock, system_clock
-from evote.errors import ParameterError, StateError
+from evote.errors import EvoteError, ParameterError, StateError
 from evote.languages import display_zone, zone_by_name
 from evote.office.organiser_api import Office
 from evote.office.remote import key_meeting, submission
@@ -92,6 +93,9 @@ class Exchange:
 
     def status(self) -> ExchangeStatus:
         """Return where the election stands. It changes nothing, waits for nothing, and takes milliseconds."""
+        for _ in range(2):  # without a lock, `advance` may remove an act between two reads
+            with suppress(EvoteError):  # the last attempt raises
+                return read_status(self._snapshot())
         return read_status(self._snapshot())
 
     def advance(self, *, wait: bool = True) -> list[str]:

@@ -9,6 +9,7 @@ from unittest.mock import patch
 import pytest
 
 from evote import KeyPolicy
+from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.documents.minutes import minutes_printout
 from evote.documents.render import read_verified
 from evote.errors import StateError
@@ -89,3 +90,14 @@ def test_run_off_publishes_the_rest_and_keeps_only_the_tied() -> None:
         (("bo-duc", "cleo-fay"), 1, 1, ("lot",)),
         (("brest", "sete"), 1, 1, ("lot",)),
     ]
+
+
+def test_status_survives_minutes_being_withdrawn_while_it_is_read(hosted_at: HostedAt, monkeypatch) -> None:
+    hosted, read = hosted_at("minutes"), ActsFolder.read_any
+
+    def read_too_late(acts: ActsFolder, name: str) -> object:
+        acts.clear(name)
+        return read(acts, name)
+
+    monkeypatch.setattr(ActsFolder, "read_any", read_too_late)
+    assert hosted.exchange.status().act == ""
