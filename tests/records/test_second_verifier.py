@@ -40,7 +40,14 @@ from vectors.library_outputs import ELECTIONS, merges
 from .test_mutations import all_mutations, changed_copy, entries_of, world  # noqa: F401 - a fixture
 
 ROOT = Path(__file__).parents[2]
-OF_REAL_SIZE = {"real", "opened-alone", "unsigned-minutes", "closed-early", "one-share-twice"}
+OF_REAL_SIZE = {
+    "real",
+    "opened-alone",
+    "unsigned-minutes",
+    "closed-early",
+    "one-share-twice",
+    "cancelled-alone",
+}
 
 
 @pytest.fixture(scope="module")
