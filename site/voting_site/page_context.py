@@ -35,7 +35,6 @@ from voting_site.middleware import TEXT_SIZES
 from voting_site.question_text import Subject, subject_of
 from voting_site.result_publishing import shows_provisional_result
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
-from voting_site.sign_in.requirements import asks_number, signs_in_by_link
 from voting_site.support import support_for
 from voting_site.suspended_contests import is_wholly_suspended, suspension_reasons
 from voting_site.time_formatting import from_timestamp, in_language, zone_words
@@ -323,7 +322,6 @@ def _event_context() -> dict[str, Any]:
         ),
         "vote_status": vote_status,
         "is_test": manifest.mode == "TEST",
-        "by_link": signs_in_by_link,  # called only by the pages that depend on it
         "offers_audit": any(one.ballot_audit is not False for one in manifests),
         "has_voting_codes": has_voting_codes(),
         "server_held_key": any(one.policy.is_server_held for one in manifests),
@@ -365,7 +363,6 @@ def base_context(request: HttpRequest) -> dict[str, Any]:
         and not vote.rehearsal
         and {"name": provider_name(), "cps": settings.PRO_SANTE_CONNECT},
         "organiser": organiser_name(),
-        "asks_number": asks_number,
         "number_name": in_language(vote.number_name),
         "site_name": in_language(settings.SITE_NAME),
         "accessibility": site_settings.accessibility_status(),

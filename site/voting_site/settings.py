@@ -111,6 +111,7 @@ TEMPLATES = [
                 "django.template.context_processors.i18n",
                 "django.contrib.auth.context_processors.auth",
                 "voting_site.page_context.base_context",
+                "voting_site.sign_in.requirements.page_context",
                 "voting_site.sign_in.ballot_status_after_sign_out.page_context",
             ],
         },

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+from django.http import HttpRequest
+
 from voting_site.elections.registry import served_elections
 from voting_site.outbox.models import Mailing
 from voting_site.votes import current_vote
@@ -18,3 +20,8 @@ def asks_number() -> bool:
     vote = current_vote()
     invitation = Mailing.objects.filter(vote=vote.key, kind=Mailing.Kind.INVITATION)
     return not (vote.desk_id and invitation.filter(gives_number=True).exists())
+
+
+def page_context(_request: HttpRequest) -> dict[str, object]:
+    """Django context processor. Each function is called only by a page that depends on it."""
+    return {"by_link": signs_in_by_link, "asks_number": asks_number}

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, Final, Literal
 
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
@@ -14,11 +14,13 @@ from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.prepare.optimistic_locking import verify_current
 from voting_site.form_validation import FormError
 
+_AUDIT_CHOICES: Final[dict[str, Literal[False] | None]] = {"on": None, "off": False}
+
 
 def chosen(draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the draft with the form's choices. It loses a link that its present ballots no longer permit."""
     by_link = form.get("sign_in", draft.sign_in) == "link" and draft.permits("sign_in")
-    audit = {"on": None, "off": False}.get(form.get("ballot_audit", ""), draft.ballot_audit)
+    audit = _AUDIT_CHOICES.get(form.get("ballot_audit", ""), draft.ballot_audit)
     if (by_link, audit) == (bool(draft.sign_in), draft.ballot_audit):
         return draft
     return draft.replace(sign_in="link" if by_link else None, ballot_audit=audit)
