@@ -41,6 +41,7 @@ def test_checker_of_an_open_vote_is_one_file_with_the_amended_election(at, tmp_p
     assert [*map(decode_base64url, settings.pop("files"))] == [
         (folder / "record" / one).read_bytes() for one in names
     ]
+    assert settings.pop("languages") == {}
     assert settings == {"election": pinned, "phone": "01 99 00 12 34", "closed": False, "log": "log/"}
     assert policy == {
         **dict.fromkeys(("default-src", "trusted-types", "base-uri", "form-action"), "'none'"),
@@ -48,6 +49,14 @@ def test_checker_of_an_open_vote_is_one_file_with_the_amended_election(at, tmp_p
         "connect-src": "'self'",
         "img-src": "data:",
     }
+
+
+def test_checker_holds_only_the_offered_languages(stages, tmp_path: Path) -> None:
+    command = ("checker", stages["sealed"], "--out", tmp_path, "--offer")
+    assert "takes one of: de, es" in run(*command, "german").output
+    succeed(*command, "de", "--offer", "en")
+    languages = read_page(tmp_path)[0]["languages"]
+    assert {code: texts["Blank vote"] for code, texts in languages.items()} == {"de": "Leere Stimme"}
 
 
 def test_checker_gains_the_log_after_the_closing(stages, tmp_path: Path) -> None:
