@@ -209,6 +209,7 @@ def test_withdrawn_cancellation_binds_its_signer_and_abandonment_binds_nobody(
     chloe.unlock()
     chloe.press("decline")
     chloe.compare([None, None])
+    chloe.reaches("decrypt")
     hosted.office.withdraw("amend-1", reason="Too few have signed")
     hosted.exchange.abandon_vote(reason=REASON)
     bruno.reads("this page never decrypts it")
