@@ -83,6 +83,8 @@ def after(shape: Shape, order: str, copies: int) -> Shape:
         shape[ballot].append((ADDED[deed], options.get(ADDED[deed], 2)))
     elif deed == "copy":
         shape += copies * [[(rule, options.get(rule, 2)) for rule, _ in shape[ballot]]]
+    elif deed in ("up", "down"):
+        shape[ballot].insert(inner[0] + (1 if deed == "down" else -1), shape[ballot].pop(inner[0]))
     elif deed == "add" or len(inner) == 2:
         rule, lists = shape[ballot][inner[0]]
         shape[ballot][inner[0]] = rule, lists + (1 if deed == "add" else -1)

@@ -27,6 +27,7 @@ from voting_site.desk.hosted import minutes_notes, trustee_mail, voter_invitatio
 from voting_site.desk.hosted.amendment_text import pending_amendment
 from voting_site.desk.hosted.status import HostedStatus, is_checking
 from voting_site.desk.roll import voter_import
+from voting_site.desk.second_round import discard_spent_birth_dates
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError
 from voting_site.mailings.control import announce_no_result
@@ -125,6 +126,7 @@ class HostedElection:
                     self._publish(status)
                 if status.ending:
                     self._announce_ending(status)
+                discard_spent_birth_dates(self.desk_election)
                 return progress.stage == "ended" or (progress.stage == "cancelled" and not progress.alerts)
 
     def _announce_ending(self, status: ElectionStatus) -> None:
