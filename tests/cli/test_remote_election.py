@@ -153,8 +153,8 @@ def test_late_trustee_compares_fingerprints_and_chair_ends_the_log(call: Call) -
     assert (alice.terminal.end(), call.hosted.stage) == (0, "ended")
     assert alice.screens == ["command", "Decrypting", "Signing the minutes"]
     draft, final = (text_of_pdf(path.read_bytes()) for path in sorted(alice.home.rglob("minutes-*.pdf")))
-    assert ("NOT SIGNED" in draft, "Signed electronically" in draft) == (True, False)
-    assert ("NOT SIGNED" in final, "Signed electronically" in final) == (False, True)
+    assert ("NON SIGNÉ" in draft, "Signé électroniquement" in draft) == (True, False)
+    assert ("NON SIGNÉ" in final, "Signé électroniquement" in final) == (False, True)
 
 
 def sync(call: Call, name: str, *options: str) -> list[list[str]]:

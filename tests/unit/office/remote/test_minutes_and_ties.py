@@ -64,6 +64,7 @@ def test_organisers_remarks_are_labelled_and_cannot_change_proposed_minutes(host
     ]
 
 
+@pytest.mark.e2e
 def test_tie_shows_figures_rule_and_other_results_but_no_winner() -> None:
     hosted = meeting("tie", [ACCOUNTS, SEATS], policy=SERVER_HELD)
     accounts, seats = read_provisional_results(hosted.folder)
