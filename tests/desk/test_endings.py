@@ -6,10 +6,11 @@ from __future__ import annotations
 import shutil
 from collections.abc import Iterator
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
-from desk.test_hosted_election import SUBMIT, deal_key, next_step, prepare_meeting, sealed  # noqa: F401 - a fixture
+from desk.test_hosted_election import SUBMIT, deal_key, next_step, prepare_meeting, sealed, site  # noqa: F401
 from support.form_client import Tab
 from support.hosted_desk import BUREAU, CLOSES, HOUR, OPENS, Bureau, Site, hosting, mails_to
 from support.shared import built_once
@@ -132,3 +133,12 @@ def test_vote_whose_databases_are_lost_can_be_cancelled(
     assert "Disk lost" in voters_read(sealed)
     assert mails_with("Disk lost", "m1@example.org") == 1
     caplog.clear()
+
+
+@pytest.mark.e2e
+def test_draft_with_a_key_can_be_given_up(site: Site, tmp_path: Path) -> None:
+    desk = prepare_meeting(site.desk, BUREAU | {"key_holder": "laptop"}).press(SUBMIT)
+    deal_key(Bureau(desk.office.folder, tmp_path / "bureau"))
+    site.look().press("Return to preparation")
+    with patch("voting_site.desk.hosted.status.HostedStatus.is_deletable_test", False):
+        assert desk.step().follow("Delete this draft").press("Delete this draft").elections == []

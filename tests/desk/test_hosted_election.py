@@ -133,7 +133,8 @@ def test_general_meeting_with_server_key_takes_ten_screens_to_published_minutes(
     assert all(words in desk.text for words in ("are published", WARNING, "Ada Roy"))
     assert WARNING in text_of_pdf(desk.download("Download the minutes"))
     assert "record.tar" in desk.follow("The results, as voters see them").response.text
-    assert len(mail.outbox) == 7
+    assert [message.to for message in mail.outbox[7:]] == [["organiser@ateliers.example"]]
+    assert desk.go("elections/club/").follow("Announce the results to voters").path.endswith("/results/")
     assert site.scheduler.tick() == []
 
 

@@ -22,6 +22,7 @@ from voting_site.desk.hosted.amendment_text import describe_pending_amendment
 from voting_site.desk.hosted.late_additions import describe_additions
 from voting_site.desk.prepare.key_policy_form import role_label
 from voting_site.desk.status import ElectionStatus
+from voting_site.office.organisers.accounts import organisers
 from voting_site.outbox import queue
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.messaging import send_to_trustee
@@ -198,7 +199,7 @@ def _people_and_dates(status: ElectionStatus) -> Iterator[str]:
 
 
 def announce_end(status: ElectionStatus) -> None:
-    """Tell the trustees and the site's alert addresses that the results are published, or that there are none."""
+    """Tell the trustees and the organisers that the results are published, or that there are none."""
     desk_election, event = status.desk_election, status.election.event
     subject = _("Results: %(event)s") % {"event": event}
     lines = [event, _("The results and the minutes are published.")]
@@ -212,7 +213,9 @@ def announce_end(status: ElectionStatus) -> None:
                 contact.topic, contact.notice = subject, _send(status, subject, [*lines, keep], address)
     if not ending:
         lines.append(_("You can announce them to the voters from the election’s page:"))
-    for address in site_settings.current().alerts_to:
+    for address in (
+        sorted({organiser.email for organiser in organisers()} - {""}) or site_settings.current().alerts_to
+    ):
         _send(status, subject, [*lines, f"{settings.SITE_ADDRESS}{desk_election.url}"], address)
 
 
