@@ -15,7 +15,7 @@ from typing import Final
 
 from django.conf import settings
 from django.conf.locale import LANG_INFO
-from django.utils.translation import get_language, gettext, override
+from django.utils.translation import get_language, get_language_info, gettext, override
 from django.utils.translation.trans_real import parse_accept_lang_header
 
 from evote.frontend.text import Phrase, plain_words, translate
@@ -99,10 +99,10 @@ def read_language(cell: str) -> str:
 
 @cache
 def _codes_by_name(languages: tuple[tuple[str, str], ...]) -> dict[str, str]:
-    found = {}
+    found: dict[str, str] = {}
     with override("fr"):
         for code, own in languages:
-            english = str(LANG_INFO.get(code, {}).get("name", code))
+            english = get_language_info(code)["name"] if code in LANG_INFO else code
             found |= dict.fromkeys(map(_plain, (code, own, english, gettext(english))), code)
     return found
 

@@ -23,7 +23,7 @@ from evote.frontend.text import (
     join_sentences,
 )
 from evote.manifest import AnyContest, CountsRule, Option, Question, SeatsRule
-from voting_site.languages import translated
+from voting_site.languages import active_language, staff_languages, translated
 
 Kind = Literal["lists", "names", "pairs", "choices", "answers", "grades"]
 Subject = Literal["lists", "candidates", "questions", "both"]
@@ -186,6 +186,16 @@ def candidate_names(option: Option) -> str:
     """Return the names of a ballot option's candidates joined by commas; "" if the option's name already has them."""
     names = [candidate.name for candidate in option.candidates]
     return "" if all(name in option.name for name in names) else ", ".join(names)
+
+
+@register.filter
+def answer_gloss(option: Option) -> str:
+    """Translate a motion's usual answers into a further language, to stand below their sealed names."""
+    if option.candidates or active_language() in staff_languages():
+        return ""
+    usual = {"Oui": _("Yes"), "Yes": _("Yes"), "Non": _("No"), "No": _("No"), "Abstention": _("Abstention")}
+    gloss = usual.get(option.name, "")
+    return "" if gloss == option.name else gloss
 
 
 def subject_of(contests: Iterable[AnyContest]) -> Subject:

@@ -86,7 +86,9 @@ def test_wheel_omits_catalogue_sources_and_has_the_digest_of_the_clone(
     hatchling = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", tmp_path]
     subprocess.run(hatchling, cwd=ROOT / project, check=True)
     with zipfile.ZipFile(next(tmp_path.glob("*.whl"))) as wheel:
-        assert {Path(name).suffix for name in wheel.namelist() if "/locale/" in name} == {".mo"}
+        catalogues = [Path(name) for name in wheel.namelist() if "/locale/" in name]
+        assert {path.suffix for path in catalogues if path.name != "checker.json"} == {".mo"}
+        assert {path.parts[2] for path in catalogues} >= {"de", "es", "fr", "it", "nl", "pt"}
         wheel.extractall(tmp_path / "installed")
     program = f"import {module} as module; print(module.__file__); print(module.{digest}().hex())"
     printed = subprocess.check_output([sys.executable, "-c", program], cwd=tmp_path / "installed", text=True)

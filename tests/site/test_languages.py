@@ -198,6 +198,16 @@ def test_language_follows_switch_then_browser_and_staff_keep_theirs(start_site) 
     assert (page.html["lang"], [link.text for link in page.select("a[hreflang]")]) == ("en", ["Français"])
 
 
+def test_table_of_accounts_gives_voters_their_language(site: LocalSite, tmp_path: Path) -> None:
+    from voting_site.accounts.models import Account
+
+    (table := tmp_path / "accounts.csv").write_text(
+        "voter,number,name,email,Langue\n1005,54321,A B,a@example.org,Italien\n"
+    )
+    site.manage("load_accounts", table, "--add")
+    assert Account.objects.get(user__email="a@example.org").language == "it"
+
+
 def test_unknown_language_in_the_settings_is_refused(start_site) -> None:
     with pytest.raises(SettingError, match="VOTER_LANGUAGES takes any of: de, en, es"):
         start_site(VOTER_LANGUAGES="german")

@@ -128,7 +128,7 @@ def test_link_and_ending_in_german(
             voter.page.goto(link.replace("#", "?lang=de#"))  # as with a language on the roll
             faults += faults_of(voter.page, axe, "link")
             voter.click("Continue to the vote")
-            voter.tick("yes")
+            voter.page.get_by_role("radio", name="Oui Ja").check()
             faults += faults_of(voter.page, axe, "questions")
         else:
             site.clock.move_to(CLOSES + HOUR)
