@@ -142,3 +142,15 @@ def test_draft_with_a_key_can_be_given_up(site: Site, tmp_path: Path) -> None:
     site.look().press("Return to preparation")
     with patch("voting_site.desk.hosted.status.HostedStatus.is_deletable_test", False):
         assert desk.step().follow("Delete this draft").press("Delete this draft").elections == []
+
+
+@pytest.mark.e2e
+def test_receipt_announces_the_checking_period(site: Site, tmp_path: Path) -> None:
+    desk = prepare_meeting(site.desk, BUREAU | {"key_holder": "laptop"})
+    desk.step("hours/").save({"checking": "1440"}).fill(sign_in="link").press(SUBMIT)
+    deal_key(bureau := Bureau(desk.office.folder, tmp_path / "bureau"))
+    bureau.sign_all()
+    site.move_to(OPENS)
+    voter = Tab(desk.application).visit("/e/club/sign-in/link/")
+    voter.page.select_one("[name=key]")["value"] = mails_to("m1@example.org")[0].partition("#key=")[2][:32]
+    assert "You then have 24 hours" in voter.press("Continue to the vote").page.select_one("#receipt dl").text

@@ -294,7 +294,11 @@ def test_failed_link_is_reported_and_each_new_link_revokes_the_former(
     shown = desk.press("Show a new link").page.find(id="link").text
     assert answers(mailed, shown) == [401, 200]
     assert shown.partition("#")[2] not in desk.step().response.text
-    assert not any(shown.partition("#")[2].encode() in file.read_bytes() for file in desk.folder.rglob("*.*"))
+    assert not any(
+        shown.partition("#")[2].encode() in file.read_bytes()
+        for file in desk.folder.rglob("*.*")
+        if file.is_file()
+    )
     desk.press("Open a new key meeting")
     again = link_in(mails_to("anne@home.example")[-1])
     assert answers(shown, again) == [401, 200]
@@ -470,7 +474,8 @@ def test_invitation_includes_generated_number_and_page_counts_postal_voters(seal
     desk_election.desk_path("accounts-loaded.json").unlink()
     sealed.look()
     sealed.desk.press("Send the invitations")
-    assert all(words in sealed.look().text for words in ("1 of 1.", "have not been reached: 1."))
+    shown = text_of(sealed.look().page.find(id="voters"))
+    assert all(words in shown for words in ("1 of 1.", "have not been reached: 1.")), shown
     (sent,) = mail.outbox
     assert (
         re.search(r"voter ID is (\w+)", sent.body)[1]

@@ -85,6 +85,7 @@ def test_silent_trustee_is_replaced_and_the_mail_names_colleagues_and_dates(site
     assert "Zoé" in mails_to("anne@home.example")[-1]
 
 
+@pytest.mark.e2e
 def test_hours_set_grace_checking_and_early_closing_where_they_are_permitted(site: Site) -> None:
     desk = prepare_meeting(site.desk, BUREAU)
     draft = desk.office.draft

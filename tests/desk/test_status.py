@@ -18,6 +18,7 @@ from voting_site.desk.election_folders import DeskNotes
 from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.laptop import status as laptop_status
 from voting_site.desk.laptop import wizard_views
+from voting_site.endings import Ending
 
 DRAFT = small_list_election(NOW)
 STAGES = {
@@ -52,7 +53,7 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
             is_station="station" in words,
             is_sealed=stage.has_reached(ElectionStage.OPENING),
             was_opened=stage.has_reached(ElectionStage.VOTING),
-            exchange=SimpleNamespace(status=lambda: SimpleNamespace(frozen=True)),
+            exchange=SimpleNamespace(status=lambda: SimpleNamespace(frozen=True, checking_until=0)),
             rehearsal=SimpleNamespace(exists="tried" in words),
             office=SimpleNamespace(
                 election=election,
@@ -63,6 +64,8 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
         )
         monkeypatch.setattr(laptop_status, "running_wizard", lambda _: "running" in words)
         monkeypatch.setattr(laptop_status, "is_published", lambda _: "published" in words)
+        ending = Ending("cancelled", "A wrong roll.") if "cancelled" in words else None
+        monkeypatch.setattr(status, "ending_of", lambda *_: ending)
         monkeypatch.setattr(status, "is_wholly_suspended", lambda _: False)
         with (
             override_settings(DESK=Path("desk")),
@@ -196,3 +199,8 @@ def test_desk_status_shows_times_and_date_of_one_day_vote(judged) -> None:
     }.items():
         assert time in hours[name]
     assert hours["day"].split() == ["Thursday", "1", "January", "2099"]
+
+
+def test_laptop_offers_to_hold_a_cancelled_vote_again(judged) -> None:
+    shown = judged("sealed cancelled")
+    assert (shown.state, shown.next, shown.rights) == ("Vote cancelled", "copy", set())
