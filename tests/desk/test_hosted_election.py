@@ -461,7 +461,7 @@ def test_election_left_offline_by_an_earlier_release_waits_for_the_organiser(sea
     assert "no longer possible" in desk.post("do/hand-over/").alert
 
 
-def test_invitation_includes_generated_number_and_page_counts_postal_voters(sealed: Site) -> None:
+def test_invitation_omits_generated_number_and_page_counts_postal_voters(sealed: Site) -> None:
     from voting_site.desk import election_folders
     from voting_site.desk.roll import voter_import
 
@@ -481,7 +481,8 @@ def test_invitation_includes_generated_number_and_page_counts_postal_voters(seal
         re.search(r"voter ID is (\w+)", sent.body)[1]
         in sealed.desk.download("Download the voter IDs").decode()
     )
-    assert all(words in sent.body for words in (": 1\n", "https://vote.example.org/e/club/", "Club"))
+    assert ": 1\n" not in sent.body
+    assert all(words in sent.body for words in ("https://vote.example.org/e/club/", "Club"))
 
 
 @pytest.mark.e2e

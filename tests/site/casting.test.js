@@ -10,7 +10,8 @@ import { initial, isSettled, next, view } from "../../site/voting_site/static/ca
 const refusals = ["NotSignedIn", "AnotherVoter", "NotOpen", "InvalidBallot"].map((kind) => ({ name: "ServiceError", kind }));
 const SUSPENDED = { name: "ServiceError", kind: "NotOpen", check: "BOX-16" };
 const REVOKED = { name: "ServiceError", kind: "NotEligible", check: "PRX-3" };
-refusals.push(SUSPENDED, REVOKED);
+const CANCELLED = { name: "ServiceError", kind: "NotOpen", check: "CAN-4" };
+refusals.push(SUSPENDED, CANCELLED, REVOKED);
 const failures = [
   ...["REF-6", "ACT-7", "BAL-3", "WGT-4", "ELG-6", "ELG-9"].map((check) => ({ name: "Refused", check })),
   { kind: "Unsupported" },
@@ -80,7 +81,7 @@ test("the page is held from the confirmation until its last word, and while a re
     return held === ((state.confirmed && !isSettled(state)) || ((part === "receipt" || offersFile) && !state.taken));
   }));
 
-for (const error of [SUSPENDED, REVOKED])
+for (const error of [SUSPENDED, CANCELLED, REVOKED])
   test(`${error.check} is named as the cause, before and after confirming`, () => {
     assert.deepEqual(said(after({}, "ready", "review", ["failed", { error }])), ["NothingSent", error.check]);
     assert.deepEqual(said(after({}, ...CONFIRMED, ["refused", { error }])), ["NotRecorded", error.check]);
