@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote options`, and the elections that cannot have an option (MAN-19)."""
+"""`evote options`, and the elections that cannot have an option (MAN-20)."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def test_sealing_refuses_an_option_that_is_not_permitted(template, policy, optio
     draft = QUESTION_TEMPLATES[template](0)
     with pytest.raises(ParameterError) as refused:
         make_manifest(draft.replace(policy=policy or draft.policy, **{option: value}), (), software())
-    assert (refused.value.check, refused.value.subject) == ("MAN-19", option)
+    assert (refused.value.check, refused.value.subject) == ("MAN-20", option)
 
 
 @pytest.mark.parametrize(

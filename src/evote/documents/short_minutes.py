@@ -48,7 +48,7 @@ _MAX_REMARK_LINES, _LINE_LENGTH = 6, 110
 def has_short_minutes(election: Election) -> bool:
     """Tell whether one signed page can serve for the whole election.
 
-    Works councils and the civil service (MAN-19) sign minutes for each contest. A manifest does not name its legal
+    Works councils and the civil service (MAN-20) sign minutes for each contest. A manifest does not name its legal
     basis, so every vote for lists is treated as theirs.
     """
     has_lists = any(isinstance(question.result, SeatsRule) for question in election.questions.values())

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The minutes' sentences on the voting options that were sealed, and on how the vote ended.
 
-Spec: DOC-4, MAN-19
+Spec: DOC-4, MAN-20
 """
 
 from __future__ import annotations

@@ -129,7 +129,7 @@ class Election(Document):
 
     `proxy_limit` is the most proxies that one elector may hold; without it, there are none (PRX-1).
     `issuer` is the key of whoever makes the voting codes, if `eligibility` is `letters` (ELG-4).
-    The voting options (MAN-19) are None unless chosen: `checking_minutes` is the wait between closing and count;
+    The voting options (MAN-20) are None unless chosen: `checking_minutes` is the wait between closing and count;
     `early_closing` lets the bureau bring the closing forward; `sign_in` of `link` lets a personal link alone sign a
     voter in; `ballot_audit` of False means that voting pages offer no ballot audit.
     """
@@ -240,7 +240,7 @@ class Election(Document):
     def permits(self, option: Literal["checking_minutes", "early_closing", "sign_in"]) -> bool:
         """Tell whether the election could be sealed with this voting option, so that a front end may offer it.
 
-        Spec: MAN-19
+        Spec: MAN-20
         """
         if option == "checking_minutes":
             return not self.policy.is_server_held

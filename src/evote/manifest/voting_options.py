@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checking and describing an election's voting options.
 
-Spec: MAN-19
+Spec: MAN-20
 """
 
 from __future__ import annotations
@@ -17,15 +17,15 @@ def verify_voting_options(election: Election) -> None:
     """Raise `ParameterError` if the election has a voting option that it cannot be sealed with."""
     if election.checking_minutes and not election.permits("checking_minutes"):
         raise refuse(
-            "MAN-19", "checking_minutes", "A checking period needs trustees, but the server holds the key."
+            "MAN-20", "checking_minutes", "A checking period needs trustees, but the server holds the key."
         )
     if election.early_closing and not election.permits("early_closing"):
         raise refuse(
-            "MAN-19", "early_closing", "A works council or civil service election cannot close early."
+            "MAN-20", "early_closing", "A works council or civil service election cannot close early."
         )
     if election.sign_in and not election.permits("sign_in"):
         raise refuse(
-            "MAN-19",
+            "MAN-20",
             "sign_in",
             "In a works council or civil service election, a link alone cannot sign a voter in.",
         )
