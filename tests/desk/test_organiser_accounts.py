@@ -34,7 +34,7 @@ def tab_at(site: Site, address: str) -> Tab:
 
 def mailed_link(address: str) -> str:
     send_due()
-    return re.findall(r"https://\S+/[0-9a-f]{32}/", " ".join(mails_to(address)))[-1]
+    return re.findall(r"https://[^/\s]+(\S+/[0-9a-f]{32}/)", " ".join(mails_to(address)))[-1]
 
 
 def ask_reset(site: Site, name: str) -> Tab:
@@ -212,3 +212,11 @@ def test_organiser_neither_confirms_nor_removes_themselves(site: Site, verb: str
     tab.field("password-codes")["name"] = f"password-{action}"
     tab.page.select_one("[value=codes]")["value"] = action
     assert "no longer possible" in act(site, "Show new recovery codes").text
+
+
+def test_whoever_also_opened_the_invitation_has_no_second_factor(site: Site) -> None:
+    seen = key_on(tab_at(site, link := invite(site)))
+    assert key_on(invited := tab_at(site, link)) == key_on(invited.visit(link))
+    assert with_new_credentials(invited).press("Create my account").path == HOME
+    reader = reset_page(site, SECOND).fill(old_code=f"{totp(seen):06}", password=OLD, password_again=OLD)
+    assert "This is wrong" in reader.press(SAVE).text

@@ -38,7 +38,7 @@ def set_up(request: HttpRequest, token: str) -> HttpResponse:
     if not first_run.is_valid(token):
         return _expired(request)
     data = request.POST if request.method == "POST" else None
-    account, identity = OrganiserForm(data, token), IdentityForm(data)
+    account, identity = OrganiserForm(request, token), IdentityForm(data)
     del identity.fields["alerts_to"]
     parts = _SettingsForms(request, identity, MailForm(data, None))
     if account.is_valid() & parts.is_valid() and (changed := parts.tested(account.cleaned_data["email"])):

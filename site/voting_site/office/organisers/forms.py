@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import base64
 import re
-from typing import Any, Final
+from typing import Final
 
 import segno
 from django import forms
@@ -13,6 +13,8 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.contrib.auth.password_validation import validate_password
 from django.db import transaction
+from django.http import HttpRequest
+from django.middleware.csrf import get_token
 from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext_lazy as _
 from django_otp.oath import TOTP
@@ -50,11 +52,14 @@ class CredentialsForm(forms.Form):
         widget=forms.TextInput({"autocomplete": "one-time-code", "inputmode": "numeric", "class": "short"}),
     )
 
-    def __init__(self, data: Any, token: str) -> None:
-        super().__init__(data)
-        # Derived from the link's token, so that the same QR code is shown until the form is complete.
+    def __init__(self, request: HttpRequest, token: str) -> None:
+        super().__init__(request.POST or None)
+        # Derived, so that the QR code stays the same until the form is complete. The CSRF cookie keeps it from
+        # whoever else opens the link, for whom the mailbox would otherwise be both proofs of a reset.
+        get_token(request)
+        seed = f"{token} {request.META['CSRF_COOKIE']}"
         self.device = TOTPDevice(
-            name="authenticator", key=salted_hmac("first authenticator", token).hexdigest()
+            name="authenticator", key=salted_hmac("first authenticator", seed).hexdigest()
         )
         if settings.WITHOUT_TLS:
             self.fields["code"].required = False
@@ -116,8 +121,8 @@ class ResetForm(CredentialsForm):
         widget=forms.TextInput({"autocomplete": "off", "inputmode": "numeric", "class": "short"}),
     )
 
-    def __init__(self, data: Any, token: str, organiser: User, *, is_approved: bool) -> None:
-        super().__init__(data, token)
+    def __init__(self, request: HttpRequest, token: str, organiser: User, *, is_approved: bool) -> None:
+        super().__init__(request, token)
         self._organiser, self.is_approved = organiser, is_approved
         self._devices = TOTPDevice.objects.filter(user=organiser)
         # The password that `make_officer` printed must not become the lasting one.

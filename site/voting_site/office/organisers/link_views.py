@@ -56,7 +56,7 @@ def reset(request: HttpRequest, token: str) -> HttpResponse:
     link = links.find(Kind.RESET, token)
     if not (link and (organiser := _owner(link))):
         return _expired(request)
-    form = ResetForm(request.POST or None, token, organiser, is_approved=link.approver is not None)
+    form = ResetForm(request, token, organiser, is_approved=link.approver is not None)
     if not form.is_valid():
         return render(request, "office/reset.html", {"form": form})
     with transaction.atomic():
@@ -72,7 +72,7 @@ def accept_invitation(request: HttpRequest, token: str) -> HttpResponse:
     link = links.find(Kind.INVITATION, token)
     if not link or accounts.is_taken(link.address):
         return _expired(request)
-    form = CredentialsForm(request.POST or None, token)
+    form = CredentialsForm(request, token)
     if not form.is_valid():
         return render(request, "office/invitation.html", {"form": form})
     with transaction.atomic():
