@@ -14,7 +14,7 @@ from typing import Literal
 from django.utils.translation import gettext as _
 
 from evote import Office, PublicElection
-from evote.record import HoursChange
+from evote.record import Amendment, HoursChange
 
 
 @dataclass(frozen=True)
@@ -60,10 +60,15 @@ def ending_of(folder: Path, public: PublicElection) -> Ending | None:
     return None
 
 
-def early_closing_reason(public: PublicElection) -> str:
-    """Return the published reason if the last change of hours brought the closing forward, and otherwise ""."""
-    closes, reason = public.manifest.timetable.closes, ""
+def early_closing(public: PublicElection) -> Amendment | None:
+    """Return the last change of hours, if it brought the closing forward."""
+    closes, found = public.manifest.timetable.closes, None
     for amendment in public.amendments:
         if isinstance(change := amendment.change, HoursChange):
-            closes, reason = change.closes, amendment.reason if change.closes < closes else ""
-    return reason
+            closes, found = change.closes, amendment if change.closes < closes else None
+    return found
+
+
+def early_closing_reason(public: PublicElection) -> str:
+    """Return the published reason of the `early_closing`, or ""."""
+    return amendment.reason if (amendment := early_closing(public)) else ""

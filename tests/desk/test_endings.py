@@ -71,7 +71,13 @@ def test_early_closing_checking_period_abandonment_and_a_late_count(scheduled: t
     assert "Unless this is signed" in next_step(desk.press("Propose the closing"))
     bureau.sign_all("anne", "paul")
     assert "brought forward" in voters_read(site)
+    site.tick()
     site.move_to(OPENS + 300)
+    assert (
+        mails_with("brought forward", "m1@example.org")
+        == mails_with("brought forward", "m6@example.org")
+        == 1
+    )
     bureau.play("anne", "paul", steps=("sign",))
     assert "Checking period" in site.look().text
     assert "Remind them" not in desk.text

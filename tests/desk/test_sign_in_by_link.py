@@ -6,16 +6,21 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Iterator
+from importlib import import_module
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pypdfium2
 import pytest
 import zxingcpp
+from django.apps import apps
 from django.core import mail
 from django.db import connection
 
-from desk.test_hosted_election import MEMBERS, SUBMIT, TWO_LISTS, prepare_meeting
+from desk.test_hosted_election import MEMBERS, SUBMIT, TWO_LISTS, prepare_lists, prepare_meeting
+from desk.test_voting_codes import give_keys, issuer_of
 from support.desk_client import Desk
+from support.django_in_process import texts
 from support.form_client import Tab
 from support.hosted_desk import BUREAU, HOURS, OPENS, Site, hosting, mails_to
 
@@ -39,7 +44,7 @@ def visit(site: Site, path: str) -> Tab:
 
 def redeem(site: Site, link: str) -> Tab:
     address, _, secret = link.partition("#key=")
-    tab = Tab(site.desk.application).visit(address)
+    tab = Tab(site.desk.application).visit(urlsplit(address).path)
     tab.page.find("input", attrs={"name": "key"})["value"] = secret  # as the page's script does
     return tab.press("Continue to the vote")
 
@@ -197,3 +202,54 @@ def test_rehearsal_and_letter_have_links_that_work_only_in_their_vote(site: Site
         link = zxingcpp.read_barcodes(letter[0].render(3).to_pil())[0].text
     assert "Hello M7" in redeem(site, link).text
     assert REFUSED in redeem(site, link[:-32] + made_up[-32:]).text
+
+
+@pytest.mark.e2e
+def test_letter_of_an_earlier_release_still_needs_the_number_given_apart(site: Site) -> None:
+    from evote.frontend.tables import FIRST_VOTER_NUMBER
+
+    desk = without_numbers(site).press(SUBMIT)
+    site.tick()
+    import_module("voting_site.outbox.migrations.0005_early_closing_and_letters").keep_numbers(apps, None)
+    table = site.look().download("Download the voter IDs").decode()
+    identifier, password = table.splitlines()[1].split(";")[-2:]
+    voter = visit(site, "sign-in/").fill(identifier=identifier).press("Send me a sign-in code")
+    assert "One last step" in voter.fill(code=password).press("Sign in").text
+    assert "does not match" in voter.fill(number=FIRST_VOTER_NUMBER + 1).press("Sign in").text
+    assert "Hello M7" in voter.fill(number=FIRST_VOTER_NUMBER).press("Sign in").text
+    assert "give it to the voter another way" in voter_page(site, "M7").text
+    assert "is enough to sign in" not in desk.text
+
+
+@pytest.mark.e2e
+def test_link_by_text_message_signs_in_and_the_voting_code_is_still_asked_for(site: Site) -> None:
+    roll = "Licence;Nom;Portable\n" + "".join(f"{row};M{row};063998000{row}\n" for row in range(1, 8))
+    desk = prepare_lists(site.desk, {"key_holder": "server"}).step("electors/").read(roll.encode())
+    give_keys(desk, issuer_of(desk)).step("review/").fill(sign_in="link").press(SUBMIT)
+    site.tick()
+    (invitation,) = (text for phone, text in texts if phone.endswith("0001"))
+    assert all(words in invitation for words in ("Do not forward it", "need the voting code"))
+    site.return_at(OPENS)
+    voter = redeem(site, re.search(r"https://\S+#\S+", invitation)[0])
+    assert "Voter: M1" in voter.text
+    assert '"needsCode": true' in voter.response.text
+    assert "used to sign in" in texts[-1][1]
+
+
+@pytest.mark.e2e
+def test_whole_lists_say_what_is_not_for_the_civil_service(site: Site) -> None:
+    desk = prepare_lists(site.desk, {"key_holder": "server"})
+    assert "civil service" in desk.page.find(id="sign_in").text
+    assert "civil service" in desk.step("hours/").page.find(id="early-hint").text
+
+
+@pytest.mark.e2e
+def test_server_held_vote_names_no_committee(site: Site) -> None:
+    desk = prepare_meeting(site.desk)
+    assert "committee" not in desk.page.find(id="ballot_audit").text
+    desk.fill(sign_in="link").press(SUBMIT)
+    site.tick()
+    site.return_at(OPENS)
+    pages = [visit(site, path) for path in ("", "advice/", "proof/", "results/")]
+    for tab in (*pages, redeem(site, last_link("m1")), voter_page(site, "M1")):
+        assert (tab.response.status_code, "committee" in tab.text) == (200, False), tab.path

@@ -14,6 +14,7 @@ from django.utils.timezone import override
 from django.utils.translation import gettext as _
 
 from evote.errors import EvoteError
+from evote.frontend.drafts import is_proportional
 from evote.frontend.text import describe_error, display_zone, using_zone, zone_in_words
 from evote.frontend.wizards import voters_finishing
 from evote.manifest import Election, Timetable
@@ -139,6 +140,11 @@ class ElectionStatus(ABC):
     def may_undo_transfer(self) -> bool:
         """Whether handing the election over to another machine may be undone, so that work continues on this one."""
         return self.notes.away
+
+    @property
+    def may_be_civil_service(self) -> bool:
+        """Whether it has whole lists, as the civil service has, and nothing that tells whether it is one."""
+        return self.election.permits("sign_in") and any(map(is_proportional, self.election.contests))
 
     @property
     def may_be_copied(self) -> bool:

@@ -93,6 +93,14 @@ def announce_no_result() -> None:
         schedule(draft(Mailing.Kind.NO_RESULT))
 
 
+def announce_early_closing(proposed: datetime) -> None:
+    """Schedule the mailing that tells voters of the early closing proposed at this time, unless there is one."""
+    if not vote_mailings(Mailing.Kind.CLOSING).filter(start__gte=proposed).exists():
+        mailing = draft(Mailing.Kind.CLOSING)
+        mailing.start = max(mailing.start, proposed)  # a clock that was set back must not repeat it
+        schedule(mailing, since=proposed)
+
+
 def invite_newcomers() -> None:
     """If invitations were sent, send one to every voter who has none now."""
     invitations = vote_mailings(Mailing.Kind.INVITATION).exclude(stage=Mailing.Stage.STOPPED)

@@ -39,6 +39,8 @@ def when_allowed(kind: str) -> Literal["now", "later", "never"]:
         return "never"
     if kind == Mailing.Kind.NO_RESULT or status.ending:
         return "now" if kind == Mailing.Kind.NO_RESULT and status.ending else "never"
+    if kind == Mailing.Kind.CLOSING:  # also once it is over: voters were given another time
+        return "now" if status.closed_early else "never"
     if kind == Mailing.Kind.RESULTS:
         return "now" if status.phase == "counted" else "later"
     if status.phase not in ("before", "open"):

@@ -26,7 +26,9 @@ def current_hours(*, closing_only: bool = False) -> str:
         titles = dict.fromkeys(contest.title for contest, _reason in event_suspensions())
         lines += [_("Suspended for now: %(ballot)s") % {"ballot": title} for title in titles]
     if overall_status().phase in ("before", "open"):
-        lines += counting_notices(served.manifest for served in served_elections())
+        lines += counting_notices(
+            (served.manifest for served in served_elections()), is_closed=bool(overall_status().closed_early)
+        )
     return "\n".join(lines)
 
 

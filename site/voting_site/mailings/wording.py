@@ -29,7 +29,7 @@ from voting_site.page_context import has_voting_codes, overall_phase, overall_st
 from voting_site.setting_dependent_phrases import link_warning, support_contact
 from voting_site.sign_in.codes import letter_password
 from voting_site.sign_in.links import example_link, issue_link, issued_link
-from voting_site.sign_in.requirements import signs_in_by_link
+from voting_site.sign_in.requirements import letters_need_number, signs_in_by_link
 from voting_site.time_formatting import from_timestamp, in_language
 from voting_site.votes import current_vote
 
@@ -66,6 +66,8 @@ def routes_for(mailing: Mailing, account: Account, *, is_personal: bool = True) 
             again = _("If the vote is held again, you will need to vote again.")
             subject = f"{ending.label} – {letterhead.event}"
             wording = _Wording(subject, [ending.explanation, again], _lines(ending.text, current_vote().url))
+        elif mailing.kind == Mailing.Kind.CLOSING:
+            wording = _early_closing(letterhead.event)
         elif mailing.kind == Mailing.Kind.RESULTS:
             text = _("The results of the vote are published: %(link)s") % {
                 "link": f"{current_vote().url}results/"
@@ -116,6 +118,12 @@ def _routes(mailing: Mailing, account: Account, letterhead: Letterhead, wording:
     body = "\n\n".join(filter(None, (heading, mailing.text, *wording.paragraphs)))
     subject = mailing.subject or wording.subject
     return letterhead.by_mail(account, subject, body) + letterhead.by_text(account, wording.text_message)
+
+
+def _early_closing(event: str) -> _Wording:
+    news, hours = _("The closing was brought forward."), current_hours(closing_only=True)
+    reason, link = _("Reason: %(reason)s") % {"reason": overall_status().closed_early}, current_vote().url
+    return _Wording(f"{event} – {news}", [f"{news} {reason}", hours, link], _lines(news, hours, link))
 
 
 def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election], link: str) -> _Wording:
@@ -189,7 +197,8 @@ def _letters_in_one_language(invitation: Mailing, accounts: Sequence[Account]) -
                 account.postal_address,
                 over or _proxies_given(account),
                 number_label_of(account),
-                asks_number=not invitation.gives_number,
+                asks_number=not invitation.gives_number
+                or (account.is_reached_by_letter and letters_need_number()),
                 link_signs_in=signs_in_by_link(),
             )
             for account in accounts

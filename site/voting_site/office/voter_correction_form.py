@@ -43,7 +43,7 @@ class CorrectionForm(forms.Form):
         error_messages={"required": _("Say how you checked. A caller’s word is not enough.")},
     )
     evidence = forms.CharField(
-        label=_("Note for the committee"),
+        label=_("Note for the log"),
         help_text=_("For example, who confirmed the details."),
         required=False,
         max_length=300,

@@ -60,6 +60,7 @@ class Mailing(models.Model):
         hours: The opening and closing that invitations gave. If they change, everybody is invited again.
         is_update: Whether that has happened.
         gives_number: Whether the desk assigned the voters' numbers, which nobody is then asked for.
+        letters_need_number: Whether a letter's password needs that number all the same, as in earlier releases.
         cursor: How far a reminder or an announcement has been put into the outbox.
         addressed: How many voters a reminder or an announcement has concerned so far, reachable or not.
         unconfirmed: For how many of them the provider did not say that it accepted the message.
@@ -73,6 +74,7 @@ class Mailing(models.Model):
         RESULTS = "results"
         RESUMPTION = "resumption"
         NO_RESULT = "no-result"
+        CLOSING = "closing"
 
     class Stage(models.TextChoices):
         """A STARTED mailing has all its messages in the outbox, or had them."""
@@ -93,6 +95,7 @@ class Mailing(models.Model):
     hours = models.CharField(max_length=40, blank=True)
     is_update = models.BooleanField(default=False)
     gives_number = models.BooleanField(default=False)
+    letters_need_number = models.BooleanField(default=False)
     cursor = models.CharField(max_length=64, blank=True)
     addressed = models.PositiveIntegerField(default=0)
     unconfirmed = models.PositiveIntegerField(default=0)

@@ -22,6 +22,16 @@ def asks_number() -> bool:
     return not (vote.desk_id and invitation.filter(gives_number=True).exists())
 
 
+def letters_need_number() -> bool:
+    """Tell whether an assigned number follows a letter's password, as an earlier release promised the organiser."""
+    promised = Mailing.objects.filter(vote=current_vote().key, gives_number=True, letters_need_number=True)
+    return promised.exists() and not signs_in_by_link()
+
+
 def page_context(_request: HttpRequest) -> dict[str, object]:
     """Django context processor. Each function is called only by a page that depends on it."""
-    return {"by_link": signs_in_by_link, "asks_number": asks_number}
+    return {
+        "by_link": signs_in_by_link,
+        "asks_number": asks_number,
+        "letters_need_number": letters_need_number,
+    }

@@ -47,14 +47,14 @@ from voting_site.sign_in.ballot_status_after_sign_out import voter_leaving, with
 from voting_site.sign_in.codes import is_code_queued, new_code, use_code, valid_codes
 from voting_site.sign_in.forms import AddressForm, CodeForm, NumberForm, SignInForm
 from voting_site.sign_in.links import account_with_secret, issue_link
-from voting_site.sign_in.requirements import asks_number, signs_in_by_link
+from voting_site.sign_in.requirements import asks_number, letters_need_number, signs_in_by_link
 from voting_site.time_formatting import duration
 from voting_site.votes import current_vote
 
 LOGOUT_URL_KEY = "leave"
 """Session key of the URL that signs the browser out of the OpenID provider."""
 PROVEN_IDENTITY_KEY = "proven"
-"""Session key of the account field and value that an OpenID provider or a passkey has vouched for."""
+"""Session key of the account field and value that an OpenID provider, a passkey or a letter has vouched for."""
 JUST_SIGNED_IN_KEY = "new"
 """Session key that is set from a sign-in until the page that follows it."""
 SIGN_OUT_REASONS = ("signed-out", "idle", "everywhere", "here")
@@ -103,6 +103,8 @@ def enter_code(request: HttpRequest) -> HttpResponse:
     if request.method == "POST" and form.is_valid():
         used = use_code(request, form.cleaned_data["code"])
         if used and used.account:
+            if used.account.is_reached_by_letter and letters_need_number():
+                return _ask_for_number(request, "identifier", used.account.identifier or "")
             return complete_sign_in(
                 request, used.account, mailed=used.news == SignInCode.DeliveryStatus.MAILED
             )
@@ -137,6 +139,10 @@ def accept_identity(request: HttpRequest, field: str, value: str) -> HttpRespons
             if account
             else redirect(reverse("sign-in") + "?failed=unmatched")
         )
+    return _ask_for_number(request, field, value)
+
+
+def _ask_for_number(request: HttpRequest, field: str, value: str) -> HttpResponse:
     request.session.cycle_key()
     request.session[PROVEN_IDENTITY_KEY] = [field, value]
     return redirect("openid-number")
@@ -144,7 +150,7 @@ def accept_identity(request: HttpRequest, field: str, value: str) -> HttpRespons
 
 @require_http_methods(["GET", "POST"])
 def enter_number(request: HttpRequest) -> HttpResponse:
-    """Ask for the professional number that completes an OpenID or passkey sign-in."""
+    """Ask for the professional number that completes a sign-in by OpenID, passkey or letter."""
     field, value = request.session.get(PROVEN_IDENTITY_KEY, ("", ""))
     if not value:  # an empty value would match every account without an OpenID subject
         return redirect("sign-in")

@@ -29,10 +29,12 @@ from voting_site.desk.hosted.status import HostedStatus, is_checking
 from voting_site.desk.roll import voter_import
 from voting_site.desk.second_round import discard_spent_birth_dates
 from voting_site.desk.status import ElectionStatus
+from voting_site.endings import early_closing
 from voting_site.form_validation import FormError
-from voting_site.mailings.control import announce_no_result
+from voting_site.mailings.control import announce_early_closing, announce_no_result
 from voting_site.office.account_import import ImportRefused, sync_accounts
 from voting_site.result_publishing import is_published, publish
+from voting_site.time_formatting import from_timestamp
 from voting_site.votes import put_online, using_vote, vote_of
 
 ACCOUNTS_FILE: Final = "accounts-loaded.json"
@@ -122,12 +124,22 @@ class HostedElection:
                     self.open_key_meeting()  # the submission was interrupted
                 if progress.stage in _SEALED_STAGES:
                     self._go_online(status)
+                    self._announce_early_closing(status)
                 if progress.stage == "ended":
                     self._publish(status)
                 if status.ending:
                     self._announce_ending(status)
                 discard_spent_birth_dates(self.desk_election)
                 return progress.stage == "ended" or (progress.stage == "cancelled" and not progress.alerts)
+
+    def _announce_early_closing(self, status: ElectionStatus) -> None:
+        if (
+            status.election.early_closing
+            and status.vote
+            and (amendment := early_closing(self.desk_election.office.election))
+        ):
+            with using_vote(status.vote):
+                announce_early_closing(from_timestamp(amendment.time))
 
     def _announce_ending(self, status: ElectionStatus) -> None:
         """Tell voters, trustees and the organiser, once, that there is no result."""
