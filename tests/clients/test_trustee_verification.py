@@ -24,7 +24,7 @@ from evote.record import Closing, Opening, Seal
 from evote.record.amendments import HoursChange
 from evote.record.operations_audit_log import withdrawal
 from evote.verify import verify_closing
-from support.hosted import HostedElection
+from support.hosted import HostedElection, hosted_draft
 from support.node import CLIENT, ROOT, run, with_and_without_shortcuts
 from support.simulator import (
     CLOSES,
@@ -141,6 +141,18 @@ def test_honest_records_give_pythons_sums_and_counts(selftest) -> None:
     assert_records_are_accepted(
         [*(one for one in records if one not in cancelled), ROOT / "examples" / "record-circle"]
     )
+
+
+@pytest.mark.e2e
+def test_abandonment_of_an_earlier_seal_is_ignored(tmp_path) -> None:
+    hosted = HostedElection.create(tmp_path).run_until("opening")
+    hosted.at(late := hosted.office.election.timetable.closes + 3600)
+    hosted.exchange.abandon_vote(reason="Nobody answers.")
+    hosted.exchange.unfreeze()
+    hosted.office.revise(hosted_draft(opens=late + 3600))
+    hosted.exchange.submit(reason="The trustees are back.")
+    assert hosted.run_until("ended").office.verify()
+    assert_records_are_accepted([hosted.office.record])
 
 
 @pytest.mark.exhaustive

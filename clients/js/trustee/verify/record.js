@@ -77,7 +77,7 @@ export async function readRecord(files, context) {
 
   const acts = await verifyActs(files, setup, log);
   if (election.inForce.cancelled) verifyCancelled(files, log);
-  const { withdrawn, abandoned } = await verifyEvents(files, log, acts);
+  const { withdrawn, abandoned } = await verifyEvents(files, log, acts, id);
   await verifyFiles(files, setup, log, context);
   const closed = acts.closing && (await readClosingCheckpoint(files, setup, log));
   const { manifest, keys, inForce } = election;
@@ -173,26 +173,31 @@ export async function verifyAmendment(setup, inForce, act, name) {
  * @param {ServerFiles} files
  * @param {Log} log
  * @param {ActsInForce} acts
+ * @param {string} id Of the election. The events of an earlier seal stay in the chain.
  */
-async function verifyEvents(files, log, { indices, closesAtEvent }) {
+async function verifyEvents(files, log, { indices, closesAtEvent }, id) {
   const entries = log.ofKind("event");
   const nameOf = (/** @type {number} */ i) => `record/events/${i + 1}.json`;
   const events = await mapBounded(entries, AT_ONCE, (_, i) => files.read(nameOf(i), EVENT, "EVT-1"));
   /** @type {Set<string>} */
   const withdrawn = new Set();
   const counted = log.entries.findIndex(({ kind }) => kind === "share" || kind === "result");
+  let abandoned = "";
   let last = { digest: base64url(new Uint8Array(32)), time: 0 };
   for (const [i, { document: event, digest }] of events.entries()) {
     const follows = event.number === i + 1 && event.previous === last.digest && event.time >= last.time;
     ensure(follows && digest === entries[i].digest, "EVT-1", nameOf(i));
     last = { digest, time: event.time };
-    // An event's time is rounded down to the minute.
-    if (event.operation === "abandoned") ensure(event.reason && event.time + 60 > closesAtEvent[i] && (counted < 0 || counted > entries[i].index), "CAN-5", nameOf(i));
+    if (event.operation === "abandoned" && event.detail === `Election ${id.slice(0, 16)}.`) {
+      // An event's time is rounded down to the minute.
+      ensure(event.reason && event.time + 60 > closesAtEvent[i] && (counted < 0 || counted > entries[i].index), "CAN-5", nameOf(i));
+      abandoned = event.reason;
+    }
     if (event.operation !== "act-withdrawn") continue;
     ensure((indices.get(event.detail) ?? -1) < entries[i].index, "ACT-11", nameOf(i));
     withdrawn.add(event.detail);
   }
-  return { withdrawn, abandoned: events.find(({ document }) => document.operation === "abandoned")?.document.reason ?? "" };
+  return { withdrawn, abandoned };
 }
 
 /**
