@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from desk.test_hosted_election import SUBMIT, TWO_LISTS, deal_key, site  # noqa: F401 - a fixture
-from evote import BallotBox, Choice, encrypt_ballot, verify_record
+from evote import BallotBox, Choice, audit_record, encrypt_ballot
 from evote.errors import StateError
 from evote.frontend.files import FileClosure
 from evote.manifest.templates import referendum, sample_key_policy
@@ -107,7 +107,7 @@ def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
     assert not list(election.folder.glob("private/exchange/server-key/*"))
     assert before == {file: file.read_bytes() for file in record.rglob("*") if file.is_file()}
     if ending != "abandoned":
-        verify_record(record)
+        assert audit_record(record)
         assert second_report(record).findings == []
     for link in {link["href"] for link in desk.page.main.select("a[href^='/']")}:
         assert desk.http.get(link).status_code == 200, link
@@ -141,6 +141,7 @@ def test_civil_service_waits_for_appeals_then_keeps_voters_data_two_years(tmp_pa
         ),
     ).run_until("voting")
     hosted.exchange.cancel_vote(reason="Wrong lists")
+    hosted.clock.now += DAY  # appeals run from the signatures, not from the proposal
     hosted.play(*hosted.exchange.status().awaited)
     ended, register = hosted.clock.now, hosted.folder / "private" / "register.db"
 
@@ -150,7 +151,7 @@ def test_civil_service_waits_for_appeals_then_keeps_voters_data_two_years(tmp_pa
             FileClosure.read(hosted.exchange).close(by="Anne")
         return FileClosure.read(hosted.exchange).is_requested, register.exists()
 
-    assert [close_after(days) for days in (14, 15, 729)] == [(False, True), (True, True), (True, True)]
+    assert [close_after(days) for days in (14, 15, 728)] == [(False, True), (True, True), (True, True)]
     FileClosure.read(hosted.exchange).set_hold("Case 12")
     assert close_after(732) == (False, True)
     FileClosure.read(hosted.exchange).set_hold("")

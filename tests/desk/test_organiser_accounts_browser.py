@@ -12,7 +12,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from desk.test_close_file import holding
 from desk.test_from_empty_folder import BROWSER, DAY
-from evote import RecordFolder, verify_record
+from evote import RecordFolder, audit_record
 from support.accessibility import axe, axe_faults  # noqa: F401 - a fixture
 from support.hosted_preparation import VOTERS, Preparation, wait_for_stage
 from support.new_server import EMAIL, LEGAL_FACTS, new_server
@@ -117,4 +117,4 @@ def test_organiser_without_password_or_authenticator_ends_a_real_vote(
         expect(page.locator("body")).to_contain_text(REASON)
     (record,) = server.folder.glob("elections/*/record")
     assert RecordFolder(record).election().manifest.mode == "REAL"
-    verify_record(record)
+    assert audit_record(record).cancelled

@@ -8,14 +8,16 @@ from collections.abc import Iterator
 import pytest
 from sqlalchemy.engine import make_url
 
+from evote import Office
 from evote.box.stores.connect import connect, read_url
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_voter_register import SqlRegister
-from evote.errors import ParameterError, StateError, StorageError
+from evote.errors import NotOpen, ParameterError, StateError, StorageError
 from evote.office.setup import election_folder_creation as setup
 from evote.testing import BoxStoreSuite, RegisterStoreSuite
 from support.concurrent_voting import close, encrypted, entered, name, polling_place, verify_kept
 from support.honest_server import two_contests
+from support.hosted import CODE
 
 
 @pytest.mark.e2e
@@ -44,6 +46,29 @@ def test_election_runs_on_postgresql(postgres, tmp_path) -> None:
     close(folder)
     verify_kept(folder, receipts, until="closed")
     assert not (folder / "private" / "box.db").exists()
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("is_lost", [False, True])
+def test_vote_on_postgresql_is_cancelled_even_without_it(servers, tmp_path, is_lost: bool) -> None:
+    server = servers.new("one")
+    folder = polling_place(tmp_path / "e", 2, server.fresh_urls())
+    office, (first, late) = Office(folder), encrypted(folder, 2)
+    with entered(folder) as box:
+        receipt = box.cast(name(0), first)
+        if is_lost:
+            server.kill()
+        office.cancel_vote(reason="A list was left out.")
+        office.amend()
+        with pytest.raises(NotOpen):
+            box.cast(name(1), late)
+    assert office.verify().cancelled
+    if is_lost:
+        server.start()
+    with entered(folder) as box:
+        assert box.check_reference(receipt.reference).cancelled
+        assert (box.publish(), box.check_integrity().alerts) == (0, ())
+    assert office.archive(tmp_path / "archive", {"Ada": CODE, "Bea": CODE[::-1]})
 
 
 @pytest.mark.e2e

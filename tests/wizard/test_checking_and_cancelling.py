@@ -12,6 +12,7 @@ import pytest
 import time_machine
 
 from evote import BallotBox, Choice, EvoteError, KeyPolicy, Office, encrypt_ballot
+from evote.frontend.files import FileClosure
 from evote.office import RemoteDuty, RemoteElection
 from evote.wizard import QuitSession, WizardUI, run_remote_session, run_tally, run_trustee_session
 from support.hosted import CLOSES, CODE, OPENS, TRUSTEES, HostedElection
@@ -127,17 +128,27 @@ def test_receipt_of_a_dropped_ballot_stops_the_count_and_no_share_is_made(
     )
     assert CANCELLED in evote("results", hosted.folder, "--csv", "--workers", 1, status=1)
     assert "A ballot is missing." in evote("status", hosted.folder)
+    assert "add: --dispute" in decrypt(sync(hosted, "chloe"), "--list", sent)
+    assert "accepted is missing" in decrypt("chloe", "--dispute", "--receipts", "receipt.txt")
 
 
 def test_commands_close_early_and_abandon(with_endings_at: HostedAt, clock) -> None:
-    folder = with_endings_at("voting").folder
+    hosted = with_endings_at("voting")
+    folder, destroy = hosted.folder, ("share", "destroy", hosted.folder, *share(hosted))
     clock.move_to(OPENS + 60)
     assert "The vote closes earlier" in evote(
         "amend", "close-early", folder, "--reason", "Everybody has voted."
     )
     clock.move_to(CLOSES)
+    assert "still needed" in evote(*destroy, "--abandoned", status=1)
     assert "their word alone" in evote("abandon", folder, "--reason", "Nobody answers.")
     assert json.loads(evote("status", folder, "--json"))["abandoned"] == "Nobody answers."
+    assert "still needed" in evote(*destroy, status=1)
+    clock.move_to(CLOSES - 1)  # the server has dated its declaration ahead
+    assert "still needed" in evote(*destroy, "--abandoned", status=1)
+    clock.move_to(CLOSES)
+    evote(*destroy, "--abandoned")
+    assert not hosted.share_file("alice").exists()
 
 
 @pytest.mark.e2e
@@ -207,3 +218,23 @@ def test_trustee_who_declines_a_cancellation_can_decrypt(hosted_at: HostedAt, se
     hosted.exchange.cancel_vote(reason="The organiser fears the result.")
     said = sit(hosted, session, ALICE, declines="Sign the cancellation?")
     assert (hosted.exchange.status().signers, hosted.exchange.status().decrypted) == ((), ("alice",)), said
+
+
+@pytest.mark.e2e
+@sessions("own-machine", "station", "office")
+def test_session_checks_receipts_during_the_period(with_endings_at: HostedAt, session: str) -> None:
+    assert "Paste them" in sit(with_endings_at("decryption"), session, "Check receipts")
+
+
+@pytest.mark.e2e
+@sessions("station")
+@pytest.mark.parametrize("stage", ["opening", "decryption"])
+def test_session_destroys_a_share_once_an_abandoned_file_is_closed(
+    hosted_at: HostedAt, session: str, stage: str
+) -> None:
+    hosted = hosted_at(stage)
+    hosted.at(CLOSES + 3600)
+    hosted.exchange.abandon_vote(reason="Two codes are lost.")
+    FileClosure.read(hosted.exchange).close(by="Anne")
+    assert "can never be counted" in (said := sit(hosted, session, ALICE))
+    assert FileClosure.read(hosted.exchange).awaited == ("bruno", "chloe"), said

@@ -8,11 +8,15 @@ from __future__ import annotations
 
 from typing import Final
 
+from evote.phrases import Phrase
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file
 
 DESTRUCTION_REQUESTED: Final = "private/destruction-requested"
 VOTER_DATA_PURGED: Final = "private/voter-data-purged"
+FILE_CLOSED: Final = Phrase(
+    "The organiser has closed the file of this election; the server takes no further step."
+)
 
 
 def is_destruction_requested(directory: Location) -> bool:

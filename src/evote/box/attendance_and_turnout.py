@@ -11,9 +11,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final, Literal
 
+from evote.board.operations_journal import Journal, election_detail
 from evote.box import locks
 from evote.box.casting import settled_state
-from evote.box.election_phase import Phase
+from evote.box.election_phase import Phase, is_past_grace
 from evote.box.roll_proofs import build_unit_trees, is_closed, prove_mark, prove_roll_entry
 from evote.box.service_keys import REGISTER_KEY
 from evote.box.shared_box_resources import BoxContext
@@ -125,11 +126,19 @@ def export_attendance(context: BoxContext, *, actor: str, reason: str) -> bytes:
         )
     context.verify_sealed()
     with locks.sequencer_lock(context.private):  # stops the vote from opening meanwhile
-        if context.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
+        if context.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING) and not _is_abandoned(context):
             raise StateError("Attendance cannot be exported while the vote is open.", check="ATT-11")
         context.record_operation("attendance-exported", actor=actor, reason=reason)
         trees = build_unit_trees(context)
     return attendance_csv(context.manifest, trees)
+
+
+def _is_abandoned(context: BoxContext) -> bool:
+    """Tell whether nobody can vote any more, and the organiser has declared that no closing will be signed (CAN-5)."""
+    if not is_past_grace(context.election.timetable, context.clock()):
+        return False
+    event = Journal(context.private).last("abandoned")
+    return event is not None and event.detail == election_detail(context.election.id)
 
 
 def attendance_csv(election: Election, trees: Mapping[str, UnitTrees]) -> bytes:

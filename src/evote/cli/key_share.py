@@ -110,6 +110,7 @@ def check(directory: Path, share_file: Path, code_file: Path | None, out: Path |
 @options.share_arguments
 @options.out_option
 @click.option("--by-hand", is_flag=True, help="The medium cannot be overwritten and is destroyed by hand.")
+@click.option("--abandoned", is_flag=True, help="Accept that a vote declared abandoned is never counted.")
 @options.workers_option
 def destroy(
     directory: Path,
@@ -119,6 +120,7 @@ def destroy(
     workers: int | None,
     *,
     by_hand: bool,
+    abandoned: bool,
 ) -> None:
     """Destroy a share after the count, and sign a statement for the minutes.
 
@@ -135,7 +137,7 @@ def destroy(
         say("{file}: the interrupted destruction is now complete.", file=share_file)
         return
     unlocked = unlock_share(directory, share_file, code_file, ElectionFolder(directory).election().keys, out)
-    destroy_share(unlocked, workers, by_hand=by_hand)
+    destroy_share(unlocked, workers, by_hand=by_hand, abandoned=abandoned)
 
 
 @share.command()

@@ -21,7 +21,7 @@ from evote.cli.terminal.console import (
     spinner,
     verify_not_a_record,
 )
-from evote.cli.terminal.i18n import usage_error
+from evote.cli.terminal.i18n import Refusal, usage_error
 from evote.cli.terminal.report_format import print_report
 from evote.cli.terminal.secret_input import read_text
 from evote.errors import StateError
@@ -32,7 +32,7 @@ from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.organiser_api import Office
 from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.decisions import with_decisions
-from evote.office.trustee.duties import DECRYPT
+from evote.office.trustee.duties import DECRYPT, ONLY_TO_DISPUTE
 from evote.phrases import Phrase, printable
 from evote.protocol.sum_verification import needs_opening
 from evote.record import paths
@@ -133,6 +133,7 @@ def list_(directory: Path, out: Path, workers: int | None) -> None:
 @options.share_arguments
 @click.option("--common-machine", "common", is_flag=True,
               help="The bureau lets several trustees decrypt on this machine; the minutes record this.")  # fmt: skip
+@click.option("--dispute", is_flag=True, help="Decrypt although the bureau has cancelled the vote.")
 @box_options
 @credential_options
 @options.out_option
@@ -145,6 +146,7 @@ def decrypt(
     workers: int | None,
     *,
     common: bool,
+    dispute: bool,
     box: BoxOptions,
     credentials: CredentialOptions,
 ) -> None:
@@ -174,6 +176,12 @@ def decrypt(
     if not is_remote:
         _say_closing(closing)
     show_lines(task.lines)
+    if "dispute" in task.needs:
+        if not dispute:
+            raise Refusal(
+                "{statement} To confirm this, add: {option}", statement=ONLY_TO_DISPUTE, option="--dispute"
+            )
+        task = task.with_dispute()
     task = box.confirm(credentials.settle(box.settle(task), directory))  # before the code is asked for
     unlocked = unlock_share(directory, share_file, code_file, keys, out)
     with spinner("Decrypting"):

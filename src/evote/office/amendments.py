@@ -13,6 +13,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Final
 
+from evote._internal.clock import Clock
 from evote.board import ElectionFolder, Entry, Kind
 from evote.board.acts_awaiting_signatures import CLOSE, ActsFolder, amendment_name
 from evote.board.file_repair import repair_acts
@@ -139,12 +140,8 @@ def _propose(
         election = record.election()
         verify_not_cancelled(election)  # this also verifies the earlier amendments
         with open_log(directory) as log:
-            amended = sum(entry.kind == Kind.AMEND for entry in log.acts())
-        if amended != len(election.amendments):
-            raise StateError(
-                "Amendment {next} was not finished; apply it again.", next=amended + 1, check="ACT-7"
-            )
-        number = amended + 1
+            endings.verify_amendments_logged(election, log)
+        number = len(election.amendments) + 1
         folder, name = ActsFolder(directory), amendment_name(number)
         act = Amendment.make(
             version=version,
@@ -220,10 +217,13 @@ def _verify_amendable(private: Location) -> None:
         raise StateError("The election is {state}; there is nothing to amend.", state=state, check="ACT-7")
 
 
-def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool = False) -> Amendment:
+def apply_amendment(
+    directory: Location, *, actor: str, now: float, signed: bool = False, clock: Clock | None = None
+) -> Amendment:
     """Put the pending amendment into force: write the record, then the log, then install any new key.
 
-    With `signed`, the bureau must sign in mode TEST too.
+    With `signed`, the bureau must sign in mode TEST too. `clock` is read once casts are stopped: ballots may have
+    arrived since `now`, and after the new closing time.
 
     Raises:
         StateError: No amendment is pending, it is too late (ACT-7, AMD-1, AMD-4), the new key is missing (ACT-7), or no
@@ -256,10 +256,10 @@ def apply_amendment(directory: Location, *, actor: str, now: float, signed: bool
                 )
                 before = replace(election, amendments=election.amendments[:logged])
                 _verify_appliable(private, before, act)
-                if not begun:  # an interrupted amendment may be finished at any time
-                    _verify_in_time(folder, before, act, now)
             with locks.exclusive_lock(private):  # a concurrent cast sees the whole amendment or none of it
                 if act is not None:
+                    if not begun:  # an interrupted amendment may be finished at any time
+                        _verify_in_time(folder, before, act, clock() if clock else now)
                     _log_amendment(ElectionFolder(directory), log, act, actor, now)
                 election = record.election()
                 install_reference_key(private, election)

@@ -13,6 +13,7 @@ from typing import Final
 
 from evote.board import ElectionFolder, Entry, Kind, LogWriter
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN, ActsFolder
+from evote.board.file_closure_markers import FILE_CLOSED, is_destruction_requested
 from evote.board.log_writer import open_log
 from evote.board.operations_journal import Journal, election_detail, publish_events
 from evote.box import locks
@@ -50,8 +51,17 @@ def verify_cancellable(directory: Location, election: PublicElection, *, propose
     Once the act is `proposed` only a quorum's decryption stops it, since those who have signed can no longer count.
     """
     verify_not_cancelled(election)
+    if is_destruction_requested(directory):
+        raise StateError(FILE_CLOSED, check="ARC-6")
     if _can_know_result(directory, election) or (not proposed and _decrypting_trustees(directory, election)):
         raise StateError("Decryption has begun, so the vote can no longer be cancelled.", check="CAN-4")
+
+
+def verify_amendments_logged(election: PublicElection, log: LogWriter) -> None:
+    """Raise `StateError` if a crash has left an amendment in the record, but not in the log."""
+    logged = sum(entry.kind == Kind.AMEND for entry in log.acts())
+    if logged != len(election.amendments):
+        raise StateError("Amendment {next} was not finished; apply it again.", next=logged + 1, check="ACT-7")
 
 
 def settle_record(folder: ElectionFolder, election: PublicElection, log: LogWriter) -> None:
@@ -94,6 +104,7 @@ def abandon_vote(directory: Location, *, reason: str, actor: str, now: float) ->
         election, journal = record.election(), Journal(private)
         verify_abandonable(directory, election, now)
         with open_log(directory) as log:
+            verify_amendments_logged(election, log)  # verifiers take the closing time from the log
             detail = election_detail(election.id)
             event = journal.record("abandoned", actor=actor, now=now, reason=reason, detail=detail, once=True)
             publish_events(record, journal, log)

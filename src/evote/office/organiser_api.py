@@ -570,7 +570,9 @@ class Office(Generic[LocationT_co]):
 
     def amend(self) -> Amendment:
         """Put the proposed amendment into force. Where the bureau signs, a quorum must have signed it first (ACT-8)."""
-        return amendments.apply_amendment(self.folder, actor=self.actor, now=self.clock(), signed=self.signed)
+        return amendments.apply_amendment(
+            self.folder, actor=self.actor, now=self.clock(), signed=self.signed, clock=self.clock
+        )
 
     def withdraw(self, act: str, *, reason: str = "") -> None:
         """Cancel an act proposed to the bureau that no quorum has signed, such as the opening of the vote.
@@ -710,7 +712,7 @@ class Office(Generic[LocationT_co]):
             reason: Why the roll is exported; written to the log of operations.
 
         Raises:
-            StateError: The count is not finished (ARC-4).
+            StateError: The vote is neither counted, cancelled nor abandoned (ARC-4).
             ParameterError: There are fewer than two keepers (ARC-2), or a code is weak (KEY-9).
         """
         from evote.documents.render import render_documents
@@ -728,6 +730,8 @@ class Office(Generic[LocationT_co]):
             )
         if self.election.cancellation:
             documents, verified = dict[str, bytes](), self.verify(progress=progress).verified
+        elif self.abandonment():  # verified as far as it goes
+            documents, verified = {}, self.verify(until="sealed", progress=progress).verified
         else:
             documents, verified = render_documents(self.folder, self.workers, progress)
         locks = tuple(RollKeeper(name, code) for name, code in keepers.items())

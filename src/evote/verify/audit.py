@@ -113,10 +113,14 @@ def verify_record(
 
     Raises:
         VerificationError: The first finding.
-        TooEarly: The record has not reached the stage (ACT-1, END-1).
+        TooEarly: The record has not reached the stage (ACT-1, END-1). Here "end" means that there is a result, so a
+            cancelled vote raises this too; `audit_record` tells the two apart.
         NoRecord, ParameterError, CouldNotCheck: As in `audit_record`.
     """
-    raise_first_finding(audit_record(path, until=until, election=election, progress=progress))
+    report = audit_record(path, until=until, election=election, progress=progress)
+    raise_first_finding(report)
+    if report.cancelled and until == "end":
+        raise TooEarly(CANCELLED, check="END-1")
 
 
 def verify_closing(

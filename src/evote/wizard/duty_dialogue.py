@@ -14,8 +14,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final, Literal
 
-from evote.errors import CouldNotCheck, ParameterError, VerificationError
+from evote.errors import CouldNotCheck, EvoteError, ParameterError, VerificationError
 from evote.languages import describe_error
+from evote.manifest.voting_options import describe_period
 from evote.office.organiser_api import Office
 from evote.office.trustee.credentials import ListSource, export_list
 from evote.office.trustee.duties import MISSING_BALLOT, NOBODY_DECRYPTED, no_complaints_statement
@@ -28,10 +29,12 @@ from evote.office.trustee.task import (
     verify_settled,
 )
 from evote.phrases import Phrase
+from evote.record.sealed_election_data import verify_not_cancelled
 from evote.storage.files import is_folder
-from evote.wizard.checking_period import settle_list
+from evote.wizard.checking_period import ask_list, save_list
 from evote.wizard.prompts import (
     ask,
+    ask_folder,
     choose,
     confirm,
     progress_bar,
@@ -46,6 +49,8 @@ from evote.wizard.ui import GoBack, current_ui
 
 NONE_RECEIVED: Final = ("none", "aucune", "aucun")
 CHECK_RECEIPTS: Final = Phrase("Check receipts: yours, and any you were given")
+_SAVE: Final = Phrase("Save the list of tracking codes, to send it to electors")
+_OPEN: Final = Phrase("The deadline has passed: open the list as electors received it")
 _CHECK: Final = Phrase("Check with the issuer's folder")
 _DECIDE: Final = Phrase("The bureau has decided to go on regardless: enter its decision")
 
@@ -79,10 +84,11 @@ class DutyDialogue:
             StateError: Another trustee has a different box, so the count must stop (RMT-11).
             QuitSession: The user does not go on.
         """
+        verify_not_cancelled(task.election)  # whatever the server asks for; a dispute takes a command
         is_new_box = task.fingerprint and (self._last is None or self._last.fingerprint != task.fingerprint)
         task = following(task, self._last) if self._last else task
         if "checking-list" in task.needs:  # first: whoever only saves the list needs nothing else
-            task = check_receipts(show_news(task, settle_list(task)))
+            task = check_receipts(_settle_list(task))
         elif is_new_box and facts_of(task).trustee:
             task = check_receipts(task)
         steps: dict[str, Callable[[Task], Task]] = {
@@ -126,6 +132,27 @@ class DutyDialogue:
         if needs_review and not confirm("Has the bureau reviewed these findings, and does it accept them?"):
             return task
         return checked
+
+
+def _settle_list(task: Task) -> Task:
+    """Offer to save the list and to check receipts until a list passes; raise `QuitSession` if the user waits."""
+    tell(
+        "Electors have {period} to look for their tracking code before the count. One trustee sends them the list.",
+        period=describe_period(task.election.manifest.checking_minutes or 0),
+    )
+    while "checking-list" in task.needs:
+        chosen = choose_or_quit([_SAVE, CHECK_RECEIPTS, _OPEN, LATER])
+        try:
+            with suppress(GoBack):
+                if chosen is _SAVE:
+                    save_list(task, ask_folder("Folder for the list:", "exchange"))
+                elif chosen is CHECK_RECEIPTS:
+                    task = check_receipts(task)
+                else:
+                    task = show_news(task, task.with_checking_list(ask_list(task)))
+        except (EvoteError, OSError) as error:  # shown as it is, and the menu comes again
+            show_failure(error)
+    return task
 
 
 def agrees_to_cancel() -> bool:

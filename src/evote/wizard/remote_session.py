@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
+from evote.board.file_closure_markers import FILE_CLOSED
 from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import is_key_dealt
@@ -21,6 +22,7 @@ from evote.languages import hour_in_words
 from evote.office import RemoteElection, RemoteState
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.remote_client.local_copy import is_trustees_own_copy
+from evote.office.remote_client.server_state import is_over
 from evote.phrases import Phrase
 from evote.storage.files import is_file
 from evote.wizard.dealer_key_generation_steps import remind_of_handover
@@ -86,7 +88,7 @@ class _StationSession:
             state = result_with_retry(self._sync, _HELP_NETWORK)
             if step := self.steps.next_step(state):
                 self._take(step)
-            elif state.stage in _SHORT_STAGES or state.duties == (("join", ""),):
+            elif (state.stage in _SHORT_STAGES and not is_over(state)) or state.duties == (("join", ""),):
                 self._wait_for_change(state)
             else:
                 break
@@ -139,6 +141,8 @@ class _StationSession:
 
     def _say_what_follows(self, state: RemoteState) -> None:
         match state.stage:
+            case _ if state.abandoned and state.destruction_requested:
+                tell(FILE_CLOSED)
             case "key" if state.meeting == "online":
                 tell("The trustees make the key together, on a call. Each uses their own link.")
             case "preparation" | "key":

@@ -8,6 +8,7 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import Final
 
+from evote.board.file_closure_markers import FILE_CLOSED
 from evote.board.record_folder import ElectionFolder
 from evote.languages import hour_in_words
 from evote.office.remote_client.remote_election import Synced
@@ -34,7 +35,9 @@ _STAGES: Final = {
 
 def describe_stage(state: RemoteState, copy: Path) -> Iterator[Phrase]:
     """Yield what the server says about the election; times come from the sealed election in an up-to-date copy."""
-    if state.stage in _STAGES:
+    if state.abandoned and state.destruction_requested:
+        yield FILE_CLOSED
+    elif state.stage in _STAGES:
         yield _STAGES[state.stage]
     elif state.stage == "cancelled":
         yield from describe_cancellation(copy)

@@ -23,6 +23,7 @@ from evote.board.acts_awaiting_signatures import (
     act_name,
     amendment_number,
 )
+from evote.board.file_closure_markers import FILE_CLOSED
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
@@ -33,6 +34,7 @@ from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.election_facts import ElectionFacts
 from evote.office.organiser_api import Office
+from evote.office.remote_client.server_state import is_over
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import DECRYPT
 from evote.office.trustee.task import Task, facts_of
@@ -105,13 +107,13 @@ class StationSteps:
             return self.deal_step() if ("join", "") in state.duties else None
         if "shares-left" not in self._done and unclaimed_share_files(self.directory):
             return self._handover_step()
+        if is_over(state):
+            return self._last_step(state.abandoned)
         if state.stage == "drill":
             return self._drill_step(state)
         if state.stage == "decryption":
             may_cancel = ElectionFacts(self.directory, state.time).is_cancellation_proposed
             return (self._signing_step(state) if may_cancel else None) or self._decryption_step(state)
-        if state.stage in ("ended", "cancelled"):
-            return self._last_step()
         return self._signing_step(state) or self._share_check_step(state)
 
     def mode_of(self, step: StationStep) -> Mode:
@@ -300,9 +302,9 @@ class StationSteps:
             offer_checks,
         )
 
-    def _last_step(self) -> StationStep | None:
+    def _last_step(self, abandoned: str) -> StationStep | None:
         """Return the step that verifies the finished record, then the one that offers to destroy the shares."""
-        if "verified" not in self._done:
+        if "verified" not in self._done and not abandoned:
             return StationStep(
                 Phrase("Everything is verified once more"),
                 Phrase(
@@ -317,21 +319,23 @@ class StationSteps:
             return None
         return StationStep(
             Phrase("The key shares are destroyed"),
-            DESTRUCTION_DESCRIPTION,
-            partial(self._offer_destruction, keys, left),
+            FILE_CLOSED if abandoned else DESTRUCTION_DESCRIPTION,
+            partial(self._offer_destruction, keys, left, abandoned),
         )
 
     def _verify_record(self) -> None:
         verify_finished_record(Office(self.directory, workers=None))
         self._done.add("verified")
 
-    def _offer_destruction(self, keys: KeyRecord, left: Sequence[TrusteeRecord]) -> None:
+    def _offer_destruction(self, keys: KeyRecord, left: Sequence[TrusteeRecord], abandoned: str) -> None:
         def destroy(unlocked: Trustee) -> None:
             if confirm(Phrase("Destroy the share of {name} for good?", name=unlocked.person.name)):
-                destroy_share(unlocked, by_hand=current_ui().is_temporary_copy(unlocked.file))
+                destroy_share(
+                    unlocked, by_hand=current_ui().is_temporary_copy(unlocked.file), abandoned=bool(abandoned)
+                )
 
         if self._first_time("retention"):
-            warn_before_destroying(ElectionFolder(self.directory).election())
+            warn_before_destroying(ElectionFolder(self.directory).election(), abandoned)
         keep = Phrase("Destroy no more shares now; later ones are entered in the archive")
         more = [(keep, partial(self._done.add, "shares-kept"))]
         self._offer_turns(keys, Phrase("{who} destroys their share"), left, destroy, more)

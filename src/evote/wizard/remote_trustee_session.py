@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, ActsFolder, act_name
+from evote.board.file_closure_markers import FILE_CLOSED
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import read_keys
@@ -24,7 +25,7 @@ from evote.manifest import Mode
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.share_files import finish_destruction, is_half_destroyed, read_share_file
 from evote.office.remote_client.remote_election import RemoteElection
-from evote.office.remote_client.server_state import RemoteState
+from evote.office.remote_client.server_state import RemoteState, is_over
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import DECRYPT
 from evote.office.trustee.preparation import prepare_duty
@@ -64,7 +65,6 @@ from evote.wizard.ui import GoBack, current_ui
 
 _WAITING_STAGES: Final = ("key", "drill", "seal", "opening", "closing", "decryption", "minutes")
 """The stages that end within a meeting. After any other, the trustee comes back later."""
-_FINAL_STAGES: Final = ("ended", "cancelled")
 _KEEP_TEXT: Final = Phrase(
     "If the remarks are closed, write yours on the printed minutes, and sign them by hand."
 )
@@ -96,7 +96,7 @@ class RemoteTrusteeSession:
 
     def run(self, *, again: bool = False) -> None:
         """Do every duty as it becomes due, until a stage that takes longer than a meeting."""
-        if self.state.stage not in _FINAL_STAGES:  # destroying the share is for another day than signing
+        if not is_over(self.state):  # destroying the share is for another day than signing
             self._done.add("destroy")
         if self.state.you.role == "trustee":
             self._finish_destruction()
@@ -108,7 +108,7 @@ class RemoteTrusteeSession:
                 self.join()
             elif self._do_next_duty():
                 self._sync()
-            elif self.state.stage in _WAITING_STAGES and not self.state.meeting:
+            elif self.state.stage in _WAITING_STAGES and not (self.state.meeting or is_over(self.state)):
                 self._await_change()
             else:
                 break
@@ -241,7 +241,7 @@ class RemoteTrusteeSession:
 
     def _finish_destruction(self) -> None:
         """Complete the destruction of a share that an earlier session began, so that its statement is sent."""
-        keys = self.files.keys() if self.state.stage in _FINAL_STAGES else None
+        keys = self.files.keys() if is_over(self.state) else None
         names = (f"{self._you}.share", f"{self._you}-{keys.digest().hex()[:8]}.share") if keys else ()
         for path in [self.share_file] if self.share_file else [self.files.shares / name for name in names]:
             if keys and is_half_destroyed(path):
@@ -384,17 +384,18 @@ class RemoteTrusteeSession:
         if current_ui().is_terminal and not self._find_share(election.keys):
             return False
         state = CANCELLED if election.cancellation else Phrase("The count is over.")
-        self._begin(Phrase("Destroying your share"), state, election.keys.mode)
+        abandoned = bool(self.state.abandoned)
+        self._begin(Phrase("Destroying your share"), FILE_CLOSED if abandoned else state, election.keys.mode)
         show_lines(describe_election_id(election))
-        warn_before_destroying(election)
+        warn_before_destroying(election, self.state.abandoned)
         if not confirm("Destroy your share for good?"):
             return False
         trustee = self._opened(election.keys)
         if current_ui().is_temporary_copy(trustee.file):
-            destroy_share(trustee, self.workers, by_hand=True)
+            destroy_share(trustee, self.workers, by_hand=True, abandoned=abandoned)
         else:
             with progress_bar("Verifying the record first") as progress:
-                trustee.destroy(workers=self.workers, progress=progress)
+                trustee.destroy(workers=self.workers, progress=progress, abandoned=abandoned)
             tell(
                 "{path} is destroyed. Destroy its other copies, and the paper with the code.",
                 path=printable(trustee.file),

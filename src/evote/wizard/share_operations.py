@@ -19,6 +19,7 @@ from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.task import Task
 from evote.phrases import Phrase, printable
 from evote.record.keys import KeyRecord, TrusteeRecord
+from evote.record.operations_audit_log import ABANDONED
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import is_folder
 from evote.wizard.duty_dialogue import DutyDialogue
@@ -65,10 +66,12 @@ def sign_act(task: Task, trustee: Trustee) -> None:
     tell("Signed by {who}.", who=describe_member(trustee.person))
 
 
-def destroy_share(trustee: Trustee, workers: int | None = None, *, by_hand: bool = False) -> None:
+def destroy_share(
+    trustee: Trustee, workers: int | None = None, *, by_hand: bool = False, abandoned: bool = False
+) -> None:
     """Destroy a trustee's key share, and advise them to destroy the USB drive and any copies."""
     with progress_bar("Verifying the record first") as progress:
-        path = trustee.destroy(by_hand=by_hand, workers=workers, progress=progress)
+        path = trustee.destroy(by_hand=by_hand, workers=workers, progress=progress, abandoned=abandoned)
     if by_hand:
         tell("Destroy the medium now, in front of the bureau: the statement says that it is destroyed.")
     else:
@@ -96,8 +99,11 @@ def keeps_shares(election: Election) -> bool:
     return any(question.strike for question in election.questions.values())
 
 
-def warn_before_destroying(election: PublicElection) -> None:
+def warn_before_destroying(election: PublicElection, abandoned: str = "") -> None:
     """Warn against destroying key shares that must be kept: for a works council, or during appeals."""
+    if abandoned:
+        tell(ABANDONED.filled(reason=abandoned))
+        tell("Once the shares are destroyed, these ballots can never be counted.")
     if election.cancellation:
         tell("This vote is cancelled. Keep the share until no appeal against that is possible.")
     if keeps_shares(election.manifest):

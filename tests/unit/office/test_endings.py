@@ -3,14 +3,17 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from itertools import chain, repeat
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
-from evote import BallotBox, Choice, KeyPolicy, Trustee, encrypt_ballot
+from evote import BallotBox, Choice, KeyPolicy, Trustee, encrypt_ballot, verify_record
 from evote.board import Kind, LogWriter
 from evote.box import Phase
-from evote.errors import InvalidProposal, NotOpen, ParameterError, StateError
+from evote.errors import InvalidProposal, NotOpen, ParameterError, StateError, TooEarly
 from evote.office import ExchangeRefusal, Proposal, RemoteDuty
 from evote.office.archive.purge import read_purge
 from evote.office.trustee.preparation import prepare_duty
@@ -67,6 +70,45 @@ def test_early_closing_lapses_unsigned_and_closes_with_every_ballot_once_signed(
     assert (closing.early, closing.marks[0].voters) == (False, 4)
 
 
+def test_early_closing_lapses_while_a_trustee_or_the_service_waits(with_endings_at: HostedAt) -> None:
+    hosted = with_endings_at("voting")
+    hosted.exchange.close_early(OPENS + 300, reason="Everybody has voted.")
+    hosted.do("alice", SIGN)
+    hosted.do("bruno", SIGN)
+    times = chain([OPENS + 299], repeat(OPENS + 300))  # a publication has held the lock meanwhile
+    with refused(StateError, "AMD-1"):
+        replace(hosted.office, clock=lambda: next(times)).amend()
+    with hosted.acting("chloe") as chloe:
+        task = prepare_duty(chloe.folder, "amend-1", chloe.file, clock=hosted.clock)
+        hosted.clock.now = OPENS + 300
+        with refused(StateError, "AMD-1"):
+            chloe.perform(task)
+        with refused(StateError, "AMD-1"):
+            chloe.sign(task.proposal)
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("moves", [(7200, -3600), (7200, 3600), (-7200, -3600), (-3600, 7200, 3600)], ids=str)
+def test_receipts_are_honoured_however_the_closing_moves(with_endings_at: HostedAt, moves: tuple) -> None:
+    hosted, references = with_endings_at("voting"), []
+    with BallotBox.open(hosted.folder, clock=hosted.clock) as box:
+        for voter, closes in zip("1234", (CLOSES + move for move in (0, *moves)), strict=False):
+            if closes != (present := box.public.timetable.closes):
+                (hosted.office.extend_vote if closes > present else hosted.office.close_early)(
+                    closes, reason="Moved."
+                )
+                hosted.play("alice", "bruno")
+            ballot = encrypt_ballot(box.public, box.slot(voter, "council"), Choice.list("renewal"))
+            references.append(box.cast(voter, ballot.to_bytes()).reference)
+        hosted.clock.now = closes - 1
+        box.publish()
+        assert all(map(box.check_reference, references))
+        hosted.at(closes)
+        hosted.play("alice", "bruno")
+        assert all(box.check_reference(reference).confirmed for reference in references)
+    assert hosted.office.verify(until="closed")
+
+
 def test_closing_early_needs_the_sealed_rule(hosted_at: HostedAt) -> None:
     hosted = hosted_at("voting")
     assert not hosted.exchange.status().can_close_early
@@ -104,6 +146,8 @@ def test_cancellation_stops_the_box_and_lets_everything_be_put_away(
             box.cast("2", late)
     assert not (hosted.folder / "private/slot.key").exists()
     assert_cancelled(hosted)
+    with refused(TooEarly, "END-1"):  # its callers take a return to mean that there is a result
+        verify_record(hosted.office.record)
     with BallotBox.open(hosted.folder, clock=hosted.clock) as box:
         assert (box.phase, box.publish(), box.check_integrity().alerts) == (Phase.CANCELLED, 0, ())
         verdict = box.check_reference(receipt.reference)
@@ -195,12 +239,15 @@ def test_trustees_who_dispute_a_cancellation_count_outside_the_record(tmp_path: 
     cancel(hosted)
     with refused(NotOpen, "CAN-4"):
         hosted.office.count()
-    with refused(ExchangeRefusal, "CAN-4"):
+    with refused(StateError, "CAN-2"):
         hosted.do("chloe", RemoteDuty("decrypt"))
+    with refused(ExchangeRefusal, "CAN-4"), hosted.acting("chloe") as chloe:
+        task = prepare_duty(chloe.folder, "decrypt", chloe.file, clock=hosted.clock)
+        chloe.perform(task.with_fingerprints([]).with_dispute())
     for file in map(hosted.share_file, ("chloe", "david")):
         task = prepare_duty(hosted.folder, "decrypt", file)
         assert "The bureau has cancelled this vote" in task.summary()
-        Trustee.open(hosted.folder, file, CODE).perform(task)
+        Trustee.open(hosted.folder, file, CODE).perform(task.with_dispute())
     outcome = hosted.office.count()
     assert (outcome.folder.name, outcome.unlogged.check, list(outcome.seats)) == (
         "opened",
@@ -226,3 +273,32 @@ def test_abandonment_waits_for_the_closing_time_and_binds_no_trustee(hosted_at: 
     assert (report.verified, report.abandoned, hosted.office.abandonment()) == (True, "", None)
     with refused(StateError, "CAN-5"):
         hosted.office.abandon_vote(reason="The result displeases.")
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("stage", ["opening", "voting", "closing", "decryption"])
+def test_abandoned_vote_is_archived(hosted_at: HostedAt, stage: str, tmp_path: Path) -> None:
+    hosted = hosted_at(stage)
+    hosted.clock.now = CLOSES
+    hosted.office.abandon_vote(reason="Two codes are lost.")
+    if stage == "voting":
+        with refused(StateError, "ATT-11"):  # connected voters may still finish
+            hosted.office.archive(tmp_path / "archive", {"Ada": CODE, "Bea": CODE[::-1]})
+    hosted.clock.now = CLOSES + 7200
+    assert hosted.office.archive(tmp_path / "archive", {"Ada": CODE, "Bea": CODE[::-1]})
+    assert read_purge(tmp_path / "archive").due == read_purge(hosted.folder).due
+
+
+@pytest.mark.resilience
+def test_abandonment_waits_for_an_interrupted_early_closing(with_endings_at: HostedAt) -> None:
+    hosted = with_endings_at("voting")
+    hosted.exchange.close_early(OPENS + 300, reason="Everybody has voted.")
+    with pytest.MonkeyPatch.context() as patches:
+        patches.setattr("evote.office.amendments._journal_amendment", Mock(side_effect=OSError))
+        hosted.play("alice", "bruno")
+    hosted.clock.now = OPENS + 600
+    with refused(StateError, "ACT-7"):  # in the log, it would precede the closing time for good
+        hosted.office.abandon_vote(reason="The server is stuck.")
+    hosted.office.amend()
+    hosted.office.abandon_vote(reason="Nobody answers.")
+    assert hosted.office.verify(until="open")

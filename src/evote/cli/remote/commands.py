@@ -27,7 +27,7 @@ from evote.cli.terminal.secret_input import ask_code, read_text
 from evote.cli.wizard import require_terminal, resumable_session
 from evote.office.ceremony.dealer_key_generation import verify_trustee_code
 from evote.office.remote_client.remote_election import RemoteElection
-from evote.office.remote_client.server_state import RemoteState
+from evote.office.remote_client.server_state import RemoteState, is_over
 from evote.phrases import Phrase, printable
 from evote.wizard.remote_session import run_remote_session
 from evote.wizard.remote_stage_text import describe_awaited, describe_refused, describe_stage
@@ -77,7 +77,7 @@ def trustee(
             say("Anybody can verify the record, and print the minutes from it:")
             show_command(_command_line("verify", files.copy / "record"))
             show_command(_command_line("minutes", files.copy / "record", "--out", "minutes"))
-        elif state.you.role == "trustee" and session.state.stage != "cancelled":
+        elif state.you.role == "trustee" and not is_over(session.state):
             say("Nothing else is due now. When you are called on again, type:")
             show_command(_command_line("trustee", *kept))
 
@@ -189,7 +189,7 @@ def _due_commands(election: RemoteElection, state: RemoteState, files: TrusteeFi
                 "check": ("share", "check", copy, *share),
                 "decrypt": ("tally", "decrypt", copy, *share),
                 "end": ("sync", copy, "--end-log"),
-                "destroy": ("share", "destroy", copy, *share),
+                "destroy": ("share", "destroy", copy, *share, *["--abandoned"] * bool(state.abandoned)),
             }[step],
             *letters,
         )

@@ -18,6 +18,7 @@ from typing import Final
 from evote.board.file_closure_markers import DESTRUCTION_REQUESTED, VOTER_DATA_PURGED
 from evote.board.log_writer_state import STATE_FILE
 from evote.board.manifest_draft_file import DRAFT_FILE
+from evote.board.operations_journal import Journal
 from evote.board.record_folder import ElectionFolder
 from evote.box.service_keys import KEY_FILES
 from evote.box.stores.database_locations import STORES_FILE
@@ -275,7 +276,11 @@ def closure_times(folder: Location) -> tuple[int, int] | None:
         return None
     if election.manifest.mode == "TEST":
         return 0, 0
-    appeals_end = ending.time + APPEAL_DAYS * 86_400
+    # An act bears the time of its proposal, and may have been signed weeks later.
+    logged = Journal(ElectionFolder(folder).private).last(
+        "tally-finished" if minutes else "amended" if election.cancellation else "abandoned"
+    )
+    appeals_end = max(ending.time, logged.time if logged else 0) + APPEAL_DAYS * 86_400
     is_civil_service = "delegates-two-thirds" in election.manifest.policy.shape_rules
     return appeals_end, max(appeals_end, read_purge(folder).due if is_civil_service else 0)
 

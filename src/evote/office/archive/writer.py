@@ -28,7 +28,7 @@ from evote.box.shared_box_resources import BoxContext
 from evote.crypto.password_encryption import PasswordCost, encrypt_with_key, encrypt_with_password
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import REFUSALS, ParameterError, StateError, WrongFile, storage_error
-from evote.office.endings import end_of_voting
+from evote.office.endings import end_of_voting, read_abandonment
 from evote.office.trustee_file_checks import InboxValidator
 from evote.phrases import printable
 from evote.record import paths
@@ -126,7 +126,8 @@ def make_archive(directory: Location, out: Location, settings: ArchiveSettings) 
     with _writing():
         make_folder(out.parent)
     with BoxContext.open(directory, clock=lambda: settings.now) as context:
-        if not context.record.has(paths.SEAL) or context.phase not in (Phase.TALLIED, Phase.CANCELLED):
+        has_ended = context.record.has(paths.SEAL) and context.phase in (Phase.TALLIED, Phase.CANCELLED)
+        if not (has_ended or read_abandonment(directory)):
             raise StateError("The election has not ended yet; finish the tally first.", check="ARC-4")
         sealed = _encrypt_roll(context, settings)
         closed = end_of_voting(directory)

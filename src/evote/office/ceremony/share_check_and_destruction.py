@@ -51,11 +51,14 @@ def verify_share_not_needed(
     share: KeyShare,
     progress: Progress,
     means: VerifyOptions | None = None,
+    *,
+    abandoned: bool = False,
 ) -> None:
     """Raise `StateError` if a key share to be destroyed may still be needed, or belongs to another election (KEY-8).
 
     It is needed until its trustee or a lawful quorum has signed the minutes, or the record has ended, or is
-    cancelled, and verifies. `directory` is the trustee's untrusted copy.
+    cancelled, and verifies. `directory` is the trustee's untrusted copy. A declaration of abandonment is only the
+    server's word, so it counts only with `abandoned`.
 
     Spec: KEY-12
     """
@@ -66,6 +69,10 @@ def verify_share_not_needed(
     is_final = record.has(paths.END) or election.cancellation
     if is_final and audit_record(record.path, progress=progress, means=means).verified:
         return
+    if abandoned:
+        report = audit_record(record.path, until="sealed", progress=progress, means=means)
+        if report.verified and report.abandoned:
+            return
     raise StateError(
         "This share is still needed: the count is not finished, or the record here is not verified. Destroy "
         "it when you have signed the minutes, or when the record is complete.",

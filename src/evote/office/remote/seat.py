@@ -15,7 +15,7 @@ from hashlib import sha256
 from typing import Any, BinaryIO, Final
 
 from evote.board.acts_awaiting_signatures import act_of_signature
-from evote.board.file_closure_markers import is_destruction_requested
+from evote.board.file_closure_markers import FILE_CLOSED, is_destruction_requested
 from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
 from evote.box.election_phase import Phase, voting_phase
 from evote.languages import Language, translate
@@ -189,6 +189,8 @@ class Seat:
             return
         if kind is DecryptionShare:
             _verify_not_cancelled(snapshot)
+            if is_destruction_requested(self._directory):  # the vote would be neither abandoned nor counted
+                raise ExchangeRefusal(FILE_CLOSED, kind="conflict", check="ARC-6")
         if kind is DecryptionShare and not (snapshot.state.sums_published or snapshot.record.has(paths.END)):
             # Without the sums its proof could not be verified, and a bad share would be counted towards the quorum.
             raise ExchangeRefusal("The count has not started yet.", kind="conflict", check="SUM-3")

@@ -62,6 +62,7 @@ class RemoteState:
         share_stored: Whether it has yours.
         remarks: Each trustee's remarks for the minutes, by id.
         abandoned: The organiser's reason for declaring the vote abandoned, or "". It binds no trustee.
+        destruction_requested: Whether the organiser has closed the file, and asks for the shares' destruction.
     """
 
     revision: str
@@ -84,6 +85,12 @@ class RemoteState:
     remarks: Mapping[str, str]
     remarks_closed: bool
     abandoned: str = ""
+    destruction_requested: bool = False
+
+
+def is_over(state: RemoteState) -> bool:
+    """Tell whether nothing is left to do but to destroy the shares. An abandoned vote keeps its stage."""
+    return state.stage in ("ended", "cancelled") or state.destruction_requested
 
 
 def _of_type(value: object, kind: type[Value]) -> Value:
@@ -145,6 +152,7 @@ def parse_state(data: bytes, shown: Callable[[str], str]) -> RemoteState:
             signers=tuple(_matching(person, _ID) for person in _items(found["signers"])),
             meeting=_matching(found["meeting"], "|online|laptop"),
             abandoned=text(found.get("abandoned", "")),
+            destruction_requested=_of_type(found.get("destruction_requested", False), bool),
             alerts=tuple(map(text, _items(found["alerts"]))),
             remarks={_matching(one["trustee"], _ID): remark(one["text"]) for one in _items(found["remarks"])},
             **{

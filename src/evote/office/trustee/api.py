@@ -36,12 +36,13 @@ from evote.office.trustee.proposal import (
     is_verified,
     read_verified_closing,
     verify_is_election,
+    verify_not_lapsed,
 )
 from evote.office.trustee.share_usage import NO_BOX, FileShareUsageLog
 from evote.office.trustee.task import Task, facts_of, with_supplied
 from evote.protocol.ballot_box_fingerprint import verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing, is_marked
-from evote.record import paths
+from evote.record import Amendment, paths
 from evote.record.key_share import KeyShare, KeyShareFile, sign_act
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.storage.file_location_type import Location, LocationLike, LocationT_co, as_location
@@ -209,6 +210,10 @@ class Trustee(Generic[LocationT_co]):
         Remarks(self.folder).verify_no_draft()
         for act in (read.act, proposal.act):
             ActsFolder(self.folder).verify_still_pending(proposal.name, act)
+        if (
+            isinstance(read.act, Amendment) and read.act.version == 4
+        ):  # typing the code can take its few minutes
+            verify_not_lapsed(read.election, read.act, self.clock())
         return read
 
     def _verified_closing(self, closing: VerifiedClosing) -> VerifiedClosing:
@@ -288,16 +293,23 @@ class Trustee(Generic[LocationT_co]):
         return len(self._decrypt(closing, common=common_machine))
 
     def destroy(
-        self, *, by_hand: bool = False, workers: int | None = 1, progress: Progress = no_progress
+        self,
+        *,
+        by_hand: bool = False,
+        workers: int | None = 1,
+        progress: Progress = no_progress,
+        abandoned: bool = False,
     ) -> LocationT_co:
         """Destroy this trustee's key share file and post a signed statement that it is destroyed.
 
-        This is refused while the share may still be needed (KEY-12).
+        This is refused while the share may still be needed (KEY-12). With `abandoned`, the trustee accepts the
+        organiser's declaration that the vote will never be counted (CAN-5).
         With `by_hand` only the statement is made, and the trustee destroys the medium. Return the file posted.
         """
         election, target = ElectionFolder(self.folder).election(), self.out or self.folder
         with options_with_cache(workers_for(self.folder, workers)) as means:
-            verify_share_not_needed(self.folder, election, self._share, progress, means)
+            accepts = abandoned and self.clock() >= election.timetable.closes
+            verify_share_not_needed(self.folder, election, self._share, progress, means, abandoned=accepts)
         statement = sign_destruction_statement(
             election, self._share, self.clock(), "by-hand" if by_hand else "overwritten"
         )

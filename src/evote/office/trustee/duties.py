@@ -37,11 +37,15 @@ Need = Literal[
     "fingerprints",
     "voting-codes",
     "nobody-decrypted",
+    "dispute",
     "checking-list",
     "no-complaints",
 ]
 NOBODY_DECRYPTED: Final = Phrase(
     "Every trustee who sent me a fingerprint tells me that they have not decrypted."
+)
+ONLY_TO_DISPUTE: Final = Phrase(
+    "The bureau has cancelled this vote. Decrypt only if you dispute that; the record takes no result."
 )
 MISSING_BALLOT: Final = Phrase(
     "A ballot that the server accepted is missing. Others may be. Tell every trustee."
@@ -209,10 +213,8 @@ def _small_counts_are_known(facts: DutyFacts) -> Findings:
 def _nobody_has_decrypted(facts: DutyFacts) -> Findings:
     """9. Otherwise the server could see the result, and then choose whether to publish it or the cancellation."""
     election = facts.election
-    if facts.name == DECRYPT and election.cancellation:
-        yield Phrase(
-            "The bureau has cancelled this vote. Decrypt only if you dispute that; the record takes no result."
-        )
+    if facts.name == DECRYPT and election.cancellation and "dispute" not in facts.met:
+        yield OpenNeed("dispute", "CAN-2", ONLY_TO_DISPUTE)
     if not facts.cancels:
         return
     if facts.usage:

@@ -190,7 +190,7 @@ def verify_pending_act(
         verify_proposed_amendment(election, act)
         verify_amendment_in_time(act, _logged_kinds(record))
         _verify_clock(name, act.time, 0, now)
-        _verify_not_closed(election, act, now)
+        verify_not_lapsed(election, act, now)
     else:
         election = _verify_pending_seal(folder)
     return act, election
@@ -243,7 +243,7 @@ def _verify_clock(name: str, time: int, known: int, now: float) -> None:
         )
 
 
-def _verify_not_closed(election: PublicElection, act: Amendment, now: float) -> None:
+def verify_not_lapsed(election: PublicElection, act: Amendment, now: float) -> None:
     """Refuse an amendment of the voting hours if, by the trustee's own clock, the vote has already closed.
 
     Spec: AMD-1

@@ -77,7 +77,7 @@ class Task:
 
         `missing-ballots` is met by `with_decision`; `difference` by `with_mistake_declared`; `fingerprints` by
         `with_fingerprints`; `voting-codes` by `with_issuer_files` or `with_decision`; `nobody-decrypted`,
-        `checking-list` and `no-complaints` by the `with_` method of that name.
+        `dispute`, `checking-list` and `no-complaints` by the `with_` method of that name.
         """
         return tuple(found.need for found in _open_needs(self._facts))
 
@@ -192,6 +192,10 @@ class Task:
     def with_nobody_decrypted(self) -> Task:
         """To cancel: state that every trustee who sent this one a fingerprint says that they have not decrypted."""
         return meet_need(self, "nobody-decrypted")
+
+    def with_dispute(self) -> Task:
+        """To decrypt a cancelled vote: state that the trustee disputes the cancellation. No record takes the result."""
+        return meet_need(self, "dispute")
 
     def with_mistake_declared(self) -> Task:
         """State that the fingerprint that differed was not the first one that its sender sent, but something else.

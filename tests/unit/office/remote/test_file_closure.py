@@ -10,6 +10,8 @@ import pytest
 from evote import BallotBox, verify_record
 from evote.errors import StateError
 from evote.frontend.files import FileClosure
+from evote.office import ExchangeRefusal, RemoteDuty
+from support.forgery import refused
 from support.hosted_stages import HostedAt
 
 
@@ -40,3 +42,18 @@ def test_abandoned_vote_asks_only_for_destruction_once_closed(hosted_at: HostedA
     seat.post_file("destroyed.json", hosted.destruction_statement(trustee))
     assert FileClosure.read(hosted.exchange).stored == closure.awaited[1:]
     assert hosted.exchange.advance() == []
+
+
+@pytest.mark.e2e
+def test_closed_file_takes_no_decryption_or_cancellation_that_it_would_never_finish(
+    hosted_at: HostedAt,
+) -> None:
+    hosted = hosted_at("decryption")
+    hosted.do("alice", RemoteDuty("decrypt"))
+    hosted.exchange.abandon_vote(reason="Lost codes")
+    FileClosure.read(hosted.exchange).close(by="Anne")
+    with refused(ExchangeRefusal, "ARC-6"):
+        hosted.do("bruno", RemoteDuty("decrypt"))
+    with refused(StateError, "ARC-6"):
+        hosted.exchange.cancel_vote(reason="Codes found")
+    assert hosted.exchange.status().abandoned
