@@ -119,7 +119,7 @@ def amendments() -> VectorFile:
     file = VectorFile(
         "amendments",
         "An election with its amendments in order, and what holds after them. An act that is replaced is signed.",
-        ("ACT-7", "ACT-8", "AMD-1", "AMD-2", "AMD-3", "AMD-4", "CAN-1"),
+        ("ACT-7", "ACT-8", "AMD-1", "AMD-2", "AMD-3", "AMD-4", "CAN-1", "ENC-5"),
     )
     SOURCE.begin("amendments")
     key, other = (
