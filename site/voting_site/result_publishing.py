@@ -3,10 +3,11 @@
 
 from __future__ import annotations
 
+import time
 from pathlib import Path
 
 from evote import Office
-from evote.frontend.files import write_durably
+from evote.frontend.files import provisional_result_time, record_provisional_result, write_durably
 from evote.frontend.text import render_documents
 from evote.verify import Progress, no_progress
 
@@ -23,12 +24,12 @@ def is_published(election: Path) -> bool:
 
 def show_provisional_result(election: Path) -> None:
     """Let the site show a counted election's result while its minutes lack signatures."""
-    write_durably(results_folder(election) / "provisional", b"")
+    record_provisional_result(election, time.time())
 
 
 def shows_provisional_result(election: Path) -> bool:
     """Tell whether `show_provisional_result` was called."""
-    return (results_folder(election) / "provisional").is_file()
+    return bool(provisional_result_time(election))
 
 
 def publish(election: Path, progress: Progress = no_progress) -> bool:

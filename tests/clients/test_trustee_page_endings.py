@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, KeyPolicy, encrypt_ballot
+from evote.frontend.files import record_provisional_result
 from evote.manifest import Contest
 from evote.office import prepare_duty
 from evote.office.remote.file_closure import FileClosure
@@ -285,3 +286,14 @@ def test_second_seal_lists_its_differences_and_shared_rules_once_until_it_is_del
     alice.tab.page.route("**/v1/state", lambda route: route.fulfill(status=404, json=gone))
     alice.reads("The server has no election at this link")
     assert "does not answer" not in alice.text()
+
+
+def test_file_closed_on_a_provisional_result_takes_no_statement(
+    tmp_path: Path, serve: Callable, visitor: Visitor
+) -> None:
+    hosted = HostedElection.create(tmp_path / "server", hosted_draft())
+    serve(hosted.run_until("minutes"))
+    alice = visitor(hosted, "alice")
+    record_provisional_result(hosted.folder, hosted.clock.now)
+    close_the_file(hosted, alice)
+    alice.reads("This page has not checked that, and signs nothing")

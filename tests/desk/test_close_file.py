@@ -5,13 +5,14 @@ from __future__ import annotations
 
 from contextlib import suppress
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
-from desk.test_hosted_election import SUBMIT, TWO_LISTS, deal_key, site  # noqa: F401 - a fixture
+from desk.test_hosted_election import SUBMIT, TWO_LISTS, deal_key, prepare_meeting, site  # noqa: F401 - a fixture
 from evote import BallotBox, Choice, audit_record, encrypt_ballot
 from evote.errors import StateError
-from evote.frontend.files import FileClosure
+from evote.frontend.files import FileClosure, record_provisional_result
 from evote.manifest.templates import referendum, sample_key_policy
 from support.folders import copy_folder
 from support.form_client import Tab
@@ -50,6 +51,8 @@ def test_trustees_are_asked_and_shown_and_a_hold_keeps_everything(
         (election := DeskElection(folder)).update_notes(key_holder="trustees", trustee_emails=emails)
         put_online("club", folder)
         desk = running.desk.go("elections/club/close/")
+        assert "text/csv" in desk.press("Download the attendance list").response.headers["Content-Type"]
+        desk.go("elections/club/close/")
         assert "Tick the box" in desk.press(CLOSE).alert
         desk.fill(reason="Case 12").press("Keep everything for now")
         assert "during a hold: Case 12" in desk.post("close/", action="close", confirm="on").alert
@@ -96,11 +99,18 @@ def test_no_byte_of_voters_data_stays_and_the_record_is_unchanged(
     personal = [*(cell for voter in VOTERS for cell in voter), "Anatole Oublie", "1971-02-03"]
     personal += [secret for row in Account.objects.values_list("identifier", "link_digest") for secret in row]
     assert [text for text in personal if not holding(tmp_path, [text])] == []
+    if ending != "counted":
+        assert (
+            VOTERS[0][0].encode()
+            in site.look().follow("Close the file").press("Download the attendance list").response.content
+        )
+        desk.visit(election.url)
     record = election.folder / "record"
     before = {file: file.read_bytes() for file in record.rglob("*") if file.is_file()}
 
     assert ERASED in site.look().follow("Close the file").fill(confirm=True).press(CLOSE).text
 
+    desk.post("missing-voter/", person="Anatole Oublie")  # from a tab that was left open
     site.scheduler = type(site.scheduler)()  # as after a restart
     assert site.look().alert == ""
     assert holding(tmp_path, personal) == set()
@@ -156,3 +166,43 @@ def test_civil_service_waits_for_appeals_then_keeps_voters_data_two_years(tmp_pa
     assert close_after(732) == (False, True)
     FileClosure.read(hosted.exchange).set_hold("")
     assert close_after(732) == (True, False)
+
+
+@pytest.mark.e2e
+def test_time_for_appeals_runs_from_the_publication_however_late_the_minutes_are_signed(
+    tmp_path: Path,
+) -> None:
+    draft = hosted_draft(mode="REAL", contests=referendum(0).contests, parameters="evote-2048")
+    hosted = HostedElection.create(tmp_path, draft).run_until("minutes", votes=())
+    record_provisional_result(hosted.folder, hosted.clock.now)
+    assert FileClosure.read(hosted.exchange).closable_at == int(hosted.clock.now) + 15 * DAY
+    hosted.clock.now += 20 * DAY
+    hosted.run_until("ended")
+    assert FileClosure.read(hosted.exchange).closable_at == int(hosted.clock.now) + 15 * DAY
+
+
+@pytest.mark.e2e
+def test_interrupted_closing_is_finished_and_leaves_another_vote_alone(site: Site, tmp_path: Path) -> None:
+    from voting_site.accounts.models import Account
+
+    prepare_meeting(site.desk).press(SUBMIT)
+    site.tick()
+    others = list(Account.objects.values())
+    desk = site.desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS).read(ROLL.encode())
+    desk.save({"key_holder": "server"}).press(SUBMIT)
+    site.tick()
+    site.return_at(OPENS).follow("Conseil").fill({"cancel-reason": "Wrong lists"}).press("Cancel this vote")
+    assert "civil service" in site.look().follow("Close the file").text
+
+    def remove_until_the_register(file: Path) -> None:
+        file.unlink()
+        if file.name == "register.db":
+            raise OSError("away")
+
+    with patch("evote.office.archive.purge.remove_file", remove_until_the_register):
+        assert ERASED not in desk.fill(confirm=True).press(CLOSE).text
+    assert ERASED in site.look().follow("Close the file").fill(confirm=True).press(CLOSE).text
+    assert holding(tmp_path, [cell for voter in VOTERS for cell in voter]) == set()
+    assert list(Account.objects.values()) == others
+    desk.go("elections/club/")
+    site.cast({"1": "comptes=yes comite=ada-roy"})

@@ -94,6 +94,12 @@ def test_early_closing_checking_period_abandonment_and_a_late_count(scheduled: t
     site.look().press("Publish the provisional result")
     assert "The result is ready" in mails_to("claire@home.example")[-1]
     assert "This result is provisional" in voters_read(site, "club/results/")
+    assert "can then never be signed" in desk.follow("Close the file").text
+    assert "was erased" in desk.fill(confirm=True).press("Close the file for good").text
+    assert "stays provisional" in next_step(site.look())
+    assert not desk.alert
+    assert "destroy your key share" in mails_to("claire@home.example")[-1]
+    assert "This result is provisional" in voters_read(site, "club/results/")
 
 
 @pytest.mark.e2e

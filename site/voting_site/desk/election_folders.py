@@ -22,6 +22,7 @@ from evote.frontend.drafts import follows_first_round
 from evote.frontend.files import (
     DRAFT_FILE,
     ElectionFolder,
+    is_destruction_requested,
     is_file,
     is_folder,
     is_voter_data_purged,
@@ -186,6 +187,11 @@ class DeskElection:
     def was_opened(self) -> bool:
         """Whether voting has begun, after which the editable election draft is no longer used."""
         return ElectionFolder(self.folder).record.has(paths.OPEN)
+
+    @property
+    def is_file_closed(self) -> bool:
+        """Whether the organiser has closed the file, after which the server takes no further step."""
+        return is_destruction_requested(self.folder)
 
     @property
     def is_purged(self) -> bool:

@@ -12,7 +12,12 @@ if TYPE_CHECKING:
         STANDARD_COST, TOY_COST, PasswordBox, PasswordCost, decrypt_with_key, decrypt_with_password,
         encrypt_with_key, encrypt_with_password,
     )  # fmt: skip
-    from evote.board.file_closure_markers import is_destruction_requested, is_voter_data_purged
+    from evote.board.file_closure_markers import (
+        is_destruction_requested,
+        is_voter_data_purged,
+        provisional_result_time,
+        record_provisional_result,
+    )
     from evote.office.remote.file_closure import FileClosure
     from evote.software import client_folder
     from evote.storage import (
@@ -46,7 +51,9 @@ __all__ = [
     "move",
     "open_plain",
     "paths_in",
+    "provisional_result_time",
     "read_bounded",
+    "record_provisional_result",
     "remove_file",
     "remove_tree",
     "require_posix",

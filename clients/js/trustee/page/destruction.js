@@ -38,6 +38,17 @@ function describeEnding(ended) {
 /** Destruction is for later, so it gets a screen only when the organiser or the trustee asks. @param {Visit} visit @param {AbortSignal} signal */
 export async function offerToDestroy(visit, signal) {
   const call = Boolean(visit.state.destruction_requested) && t("The organiser is closing the file, and asks you to destroy your key share.", "L'organisateur clôt le dossier et vous demande de détruire votre fragment de clé.");
+  if (call && visit.state.stage === "minutes") {
+    // KEY-12 allows no statement here.
+    show(
+      "destroy",
+      t("The file is closed without minutes", "Le dossier est clos sans procès-verbal"),
+      lead(call),
+      notice("wait", t("According to the server, too few trustees have signed the minutes, and the result stays provisional. This page has not checked that, and signs nothing.", "Selon le serveur, trop peu de détenteurs ont signé le procès-verbal et le résultat reste provisoire. Cette page ne l'a pas vérifié et ne signe rien.")),
+      p(t("If the other trustees confirm that the vote is over, destroy every note of your activation code and every copy of your share file. Then tell the organiser.", "Si les autres détenteurs confirment que le vote est terminé, détruisez toute trace de votre code d'activation et toute copie de votre fichier de fragment. Prévenez ensuite l'organisateur.")),
+    );
+    for (;;) await visit.changed(signal);
+  }
   if (!call) {
     showStatus(visit.state);
     offerFinalMinutes(visit);

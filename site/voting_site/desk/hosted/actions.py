@@ -38,7 +38,7 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         return set()
     if not HostedElection(desk_election).is_managed:
         return set() if status.may_change or status.vote else {"put-online"}
-    if desk_election.is_purged:  # a trustee may still need a link, to destroy their share
+    if desk_election.is_file_closed:  # a trustee may still need a link, to destroy their share
         return {"contact"} if notes.key_holder == SERVER else {"contact", "link"}
     progress = status.progress
     stage, has_trustees = progress.stage, notes.key_holder != SERVER
@@ -88,7 +88,7 @@ def offered_actions(status: ElectionStatus) -> set[str]:
 def awaited_trustees(status: ElectionStatus) -> list[str]:
     """Return the ids of those who are awaited, but for a chair who has signed the minutes and may only end the log."""
     progress = status.progress
-    if status.ending or (is_checking(progress) and not progress.act):
+    if status.ending or status.desk_election.is_file_closed or (is_checking(progress) and not progress.act):
         return []
     return [trustee for trustee in progress.awaited if not (progress.can_end and trustee in progress.signers)]
 

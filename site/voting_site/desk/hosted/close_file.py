@@ -12,6 +12,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
+from evote import BallotBox
 from evote.frontend.files import STORES_FILE, ElectionFolder, FileClosure, is_file, remove_file
 from voting_site.desk.election_folders import desk_file
 from voting_site.desk.hosted import trustee_mail
@@ -21,6 +22,7 @@ from voting_site.desk.hosted.scheduler import jobs_paused
 from voting_site.desk.rehearsal import discard_rehearsal
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.status import ElectionStatus
+from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, parse_text
 from voting_site.result_publishing import is_published
 from voting_site.time_formatting import from_timestamp
@@ -38,6 +40,8 @@ def closure_of(status: ElectionStatus) -> FileClosure | None:
         return None
     if status.progress.stage == "ended" and not is_published(desk_election.folder):
         return None
+    if status.progress.can_end and not desk_election.is_file_closed:  # a quorum has signed after all
+        return None
     return FileClosure.read(desk_election.exchange)
 
 
@@ -49,6 +53,8 @@ def close_file_page(request: HttpRequest, status: ElectionStatus) -> HttpRespons
         return redirect(desk_election.url)
     if request.method == "POST":
         try:
+            if request.POST.get("action") == "attendance" and _offers_attendance(status, closure):
+                return _attendance(status)
             _act(request, status, closure)
             return redirect(desk_election.page("close"))
         except DISPLAYED_ERRORS as refused:
@@ -65,6 +71,7 @@ def close_file_page(request: HttpRequest, status: ElectionStatus) -> HttpRespons
         not_before=now < closure.closable_at and from_timestamp(closure.closable_at),
         kept_until=max(now, closure.closable_at) < closure.purgeable_at
         and from_timestamp(closure.purgeable_at),
+        offers_attendance=_offers_attendance(status, closure),
         purged=closure.purged_at and from_timestamp(closure.purged_at),
         trustees=[
             (member, contacts.get(member.id, trustee_mail.Contact()).notice_state)
@@ -72,6 +79,19 @@ def close_file_page(request: HttpRequest, status: ElectionStatus) -> HttpRespons
         ],
         has_database_server=is_file(ElectionFolder(desk_election.folder).private / STORES_FILE),
     )
+
+
+def _offers_attendance(status: ElectionStatus, closure: FileClosure) -> bool:
+    """Without minutes no other page has the list. Not earlier, or cancelling would be a way to see who has voted."""
+    desk_election = status.desk_election
+    is_due = desk_election.was_opened and time.time() >= closure.closable_at
+    return is_due and not (desk_election.is_purged or is_published(desk_election.folder))
+
+
+def _attendance(status: ElectionStatus) -> HttpResponse:
+    with BallotBox.open(status.desk_election.folder) as box:
+        data = box.export_attendance(actor="organiser", reason=_("Before closing the file."))
+    return download(data, "attendance.csv", "text/csv")
 
 
 def _act(request: HttpRequest, status: ElectionStatus, closure: FileClosure) -> None:

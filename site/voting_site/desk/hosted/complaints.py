@@ -24,6 +24,8 @@ _STAGES: Final = ("voting", "closing", "decryption", "tie")
 def missing_voter(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Explain why nobody can be added, and record the complaint. Before the opening, lead to adding them."""
     desk_election, form_error = status.desk_election, None
+    if desk_election.is_file_closed:  # a name that is stored now might never be erased
+        return redirect(desk_election.url)
     if not desk_election.was_opened:
         return redirect(
             desk_election.page("add-elector") if "unfreeze" in offered_actions(status) else desk_election.url

@@ -15,7 +15,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Final
 
-from evote.board.file_closure_markers import DESTRUCTION_REQUESTED, VOTER_DATA_PURGED
+from evote.board.file_closure_markers import DESTRUCTION_REQUESTED, VOTER_DATA_PURGED, provisional_result_time
 from evote.board.log_writer_state import STATE_FILE
 from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.operations_journal import Journal
@@ -272,15 +272,17 @@ def closure_times(folder: Location) -> tuple[int, int] | None:
         return None
     election = record.election()
     minutes = record.read(paths.MINUTES, MinutesAct) if record.has(paths.END) else None
-    if not (ending := minutes or election.cancellation or read_abandonment(folder)):
+    if ending := minutes or election.cancellation or read_abandonment(folder):
+        # An act bears the time of its proposal, and may have been signed weeks later.
+        logged = Journal(ElectionFolder(folder).private).last(
+            "tally-finished" if minutes else "amended" if election.cancellation else "abandoned"
+        )
+        ended = max(ending.time, logged.time if logged else 0)
+    elif not (record.has(paths.CLOSE) and (ended := provisional_result_time(folder))):
         return None
     if election.manifest.mode == "TEST":
         return 0, 0
-    # An act bears the time of its proposal, and may have been signed weeks later.
-    logged = Journal(ElectionFolder(folder).private).last(
-        "tally-finished" if minutes else "amended" if election.cancellation else "abandoned"
-    )
-    appeals_end = max(ending.time, logged.time if logged else 0) + APPEAL_DAYS * 86_400
+    appeals_end = ended + APPEAL_DAYS * 86_400
     is_civil_service = "delegates-two-thirds" in election.manifest.policy.shape_rules
     return appeals_end, max(appeals_end, read_purge(folder).due if is_civil_service else 0)
 
