@@ -166,7 +166,9 @@ def _amendment(number: int, change: Any, version: int = 1) -> Any:
 
 def events() -> VectorFile:
     """A chain of operations."""
-    file = VectorFile("events", "Operations in order; the digest that the next one would name.", ("EVT-1",))
+    file = VectorFile(
+        "events", "Operations in order; the digest that the next one would name.", ("ENC-5", "EVT-1")
+    )
     chain: list[Event] = []
     for place, operation in enumerate(("sealed", "opened", "closed")):
         chain.append(

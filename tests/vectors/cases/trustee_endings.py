@@ -23,7 +23,7 @@ def files() -> Iterator[VectorFile]:
         "period": Copies("period", endings=True),
         "real-period": Copies("real-period", mode="REAL", ballots=2, endings=True),
     }
-    cases = Cases("trustee-endings", ("AMD-1", "CAN-3", "CKP-4", "CKP-5"), elections)
+    cases = Cases("trustee-endings", ("AMD-1", "CAN-3", "CKP-4", "CKP-5", "RMT-22"), elections)
     _early_closing(cases)
     _cancellation(cases)
     _list(cases)
