@@ -11,7 +11,7 @@ from django.utils import translation
 from django.utils.cache import patch_vary_headers
 from django.utils.http import escape_leading_slashes
 
-from voting_site.languages import all_languages, offered_languages, preferred_language, staff_languages
+from voting_site.languages import offered_languages, preferred_language, staff_languages
 from voting_site.security_headers import CSP_HEADER, HEADERS, page_policy
 
 ANONYMOUS_PATHS = ("/proof/", "/proof/offline.html", "/proof/units.json", "/r", "/attendance/")
@@ -46,12 +46,12 @@ def headers_and_preferences(
     On the pages for checking a ballot it also hides the session cookie, so that the visitor stays anonymous.
     """
     default_headers = HEADERS | {CSP_HEADER: page_policy(settings.ACCENT)}
-    preferences = {
-        "lang": (settings.LANGUAGE_COOKIE_NAME, tuple(all_languages())),
-        "text": ("text", TEXT_SIZES),
-    }
 
     def middleware(request: HttpRequest) -> HttpResponse:
+        preferences = {
+            "lang": (settings.LANGUAGE_COOKIE_NAME, tuple(offered_languages())),
+            "text": ("text", TEXT_SIZES),
+        }
         for name, (cookie, values) in preferences.items():
             if (chosen := request.GET.get(name, "")) in values:
                 rest = request.GET.copy()
