@@ -277,7 +277,7 @@ def test_decrypt_rejects_key_share_already_used_on_a_different_closed_log(at, tm
     succeed(*with_share("tally", "decrypt", folder))
     served = next((folder / "shares").glob("moreau.share*.served"))
     value = json.loads(served.read_text())
-    value["closing_root"] = "A" * 43
+    value["closing_root"] = "E" * 43  # all zeros would stand for a cancellation
     served.write_text(json.dumps(value, separators=(",", ":"), sort_keys=True))
     before = contents(folder)
     result = run(*with_share("tally", "decrypt", folder))

@@ -419,6 +419,6 @@ def test_turnout_and_log_become_public_only_after_closing(site, monkeypatch) -> 
     nobody = site.device()
     for phase in Phase:
         monkeypatch.setattr(BallotBox, "phase", phase)
-        expected = 200 if phase in (Phase.CLOSED, Phase.TALLIED) else 403
+        expected = 200 if phase in (Phase.CLOSED, Phase.TALLIED, Phase.CANCELLED) else 403
         for path in ("/turnout", "/record/checkpoint"):
             assert nobody.get(path).status_code == expected, (phase, path)

@@ -304,7 +304,9 @@ def mailing_options(command: Callable[..., None]) -> Callable[..., None]:
             "--at", "start", metavar="TIME", help="Such as '2027-03-17 09:00', in the vote's time zone."
         ),
         click.option(
-            "--language", help="Of what the site adds to your text: fr, en, or another that the vote offers."
+            "--language",
+            metavar="[fr|en|OTHER]",
+            help="Of what the site adds to your text; any that the vote offers.",
         ),
         click.option("--text", type=existing_file, help="A file with your own message, in plain text."),
         click.option("--subject", help="Your own subject."),

@@ -22,7 +22,7 @@ from evote.record import paths
 from evote.record.log_tiles import CHECKPOINT
 from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.storage.file_location_type import local_path
-from evote.storage.files import exists, file_names, is_folder, read_bounded, write_durably
+from evote.storage.files import exists, file_names, is_folder, paths_in, read_bounded, write_durably
 
 _TEMPLATE: Final = Path(__file__).with_name("checker.html")
 _MAX_FILE_BYTES: Final = 16 << 20
@@ -98,7 +98,7 @@ def checker(
 
 def _catalogues(offered: tuple[str, ...]) -> dict[str, object]:
     """Return the checker's texts in each further language."""
-    files = {path.parent.name: path for path in sorted(CATALOGUES.glob("*/checker.json"))}
+    files = {folder.name: path for folder in paths_in(CATALOGUES) if exists(path := folder / "checker.json")}
     if set(offered) - {*files, *LANGUAGES}:
         raise usage_error("--offer takes one of: {languages}.", languages=", ".join(files))
     return {code: json.loads(read_bounded(files[code], _MAX_FILE_BYTES)) for code in files if code in offered}

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from itertools import chain, repeat
 from pathlib import Path
+from threading import Event
 from types import SimpleNamespace
 
 import pytest
@@ -192,14 +193,15 @@ HOSTILE = {
 
 @pytest.mark.parametrize("hostile", HOSTILE)
 def test_witness_quorum_is_reached_despite_one_hostile_witness_of_three(scene, hostile, monkeypatch) -> None:
-    good = scene.answers[2]
-    scene.answers[2] = HOSTILE[hostile](scene)
+    good, bad, asked = scene.answers[2], HOSTILE[hostile](scene), Event()
+    scene.answers[2] = lambda handler: (asked.set(), bad(handler))
     scene.world.close()
     with monkeypatch.context() as patch:
         if hostile in ("hangs", "drips"):  # the time is up as soon as two have answered
             clock = chain((0, 0, 0), repeat(DEADLINE))
             patch.setattr(client, "time", SimpleNamespace(monotonic=clock.__next__))
         result = scene.ask()
+    assert asked.wait(60)  # a request that the client gave up on must not arrive during a later test
     assert result.cosigned.present == scene.present() == NAMES[:2]
     assert result.cosigned.complete
     assert len(result.failures) == 1

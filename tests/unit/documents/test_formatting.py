@@ -111,7 +111,7 @@ def test_unknown_time_zone_is_rejected(name) -> None:
         (ROLES, get_args(Role)),
         (METHOD_NAMES, get_args(Method)),
         (DECISIONS, (*get_args(TieRule), "average", "remainder", "no-effect", "run-off")),
-        (CHANGES, (*get_args(What), "resealed")),
+        (CHANGES, (*get_args(What), "resealed", "cancel")),
         (OPERATIONS, get_args(Operation)),
         (MACHINES, get_args(Machine)),
         (DESTRUCTIONS, get_args(ShareDestruction.model_fields["method"].annotation)),

@@ -268,6 +268,21 @@ class SignedElection:
         assert not [name for name in read_files(archive) if name.startswith(("sealed/", "record/tile/"))]
 
 
+def end_without_result(election: SignedElection) -> None:
+    office = election.office
+    election.set_up()
+    office.revise(office.draft.replace(early_closing=True))
+    election.deal_and_seal()
+    election.open_vote()
+    office.close_early(reason="Everybody is done")
+    office.withdraw("amend-1")
+    office.cancel_vote(reason="A wrong list")
+    office.withdraw("amend-1")
+    election.clock.now += 2 * HOUR
+    office.abandon_vote(reason="Codes lost")
+    assert office.abandonment().reason == "Codes lost"
+
+
 def test_every_method_of_office_trustee_and_ballot_box_works_in_memory_without_io(
     uncalled, monkeypatch, tmp_path
 ) -> None:
@@ -282,6 +297,7 @@ def test_every_method_of_office_trustee_and_ballot_box_works_in_memory_without_i
         election.vote(loop)
         election.count()
         election.finish()
+        end_without_result(SignedElection(MemoryStorage))
         second = election.office.second_round(MemoryStorage())
         assert ([contest.id for contest in second.draft.contests], second.agenda().step) == (
             ["board"],
