@@ -40,7 +40,7 @@ class Tab:
             transport=AsgiTransport(application) if application else httpx.HTTPTransport(limits=unkept),
             timeout=DEADLINE,
             base_url=origin,
-            headers={"Accept-Language": language},
+            headers={"Accept": "text/html,*/*;q=0.8", "Accept-Language": language},
             follow_redirects=True,
         )
         self._origin = origin

@@ -56,7 +56,11 @@ def dashboard(request: HttpRequest) -> HttpResponse:
     }
     has_more_to_say = len(own) != 1 or not own[0].open or context["without_candidates"] or context["proxies"]
     is_skipped = request.session.pop(JUST_SIGNED_IN_KEY, False) and not (has_more_to_say or own[0].holder)
-    response = redirect(own[0].url) if is_skipped else render(request, "dashboard.html", context)
+    # Opening a ballot marks it "in progress", which a program that only signs in has not asked for.
+    is_browser = "text/html" in request.headers.get("Accept", "")
+    response = (
+        redirect(own[0].url) if is_skipped and is_browser else render(request, "dashboard.html", context)
+    )
     delete_summary_cookie(response)  # every sign-in leads here
     return response
 

@@ -54,7 +54,8 @@ class Command(VoteCommand):
         officer.set_password(password)
         officer.last_login, officer.is_active = None, True
         officer.save()
-        revoke_recovery(officer)
+        if not created:
+            revoke_recovery(officer)
         officer.user_permissions.set([Permission.objects.get(codename=ROLE_PERMISSIONS[role])])
         if vote:  # without it, a new password leaves an officer's limit as it is
             OfficerVote.objects.update_or_create(officer=officer, defaults={"vote": chosen_vote(vote).key})
