@@ -58,3 +58,4 @@ LANGUAGES = [("fr", "Français"), ("en", "English")]
 LOCALE_PATHS = [HERE / "locale"]
 TIME_ZONE = display_zone().key
 USE_TZ = True
+VOTER_LANGUAGES: list[str] = []  # no voter reads the laptop's own pages
