@@ -180,6 +180,11 @@ def _rendered(value: object, translations: NullTranslations) -> object:
     return value
 
 
+def printable_prose(text: str) -> str:
+    """Like `printable`, but show the no-break spaces of French punctuation as spaces."""
+    return printable(text.replace("\xa0", " ").replace("\u202f", " "))
+
+
 def printable(path: object) -> str:
     """Return a path as text that any terminal can show, whatever bytes the name holds."""
     try:

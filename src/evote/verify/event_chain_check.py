@@ -12,7 +12,7 @@ from collections.abc import Container, Iterator
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN, amendment_name
 from evote.board.operations_journal import election_detail, read_chain
 from evote.errors import BoardInconsistency, VerificationError
-from evote.phrases import printable
+from evote.phrases import printable_prose
 from evote.record import Amendment, SignedAct, paths
 from evote.record.log_entry import Kind
 from evote.record.operations_audit_log import ABANDONED, withdrawal
@@ -48,7 +48,7 @@ def audit_events(report: Report, state: AuditState) -> None:
         for event in abandonments:
             with step.finding(paths.event_path(event.number)):
                 verify_abandonment(state, event)
-                report.note(ABANDONED.filled(reason=printable(event.reason)))
+                report.note(ABANDONED.filled(reason=printable_prose(event.reason)))
                 if not state.election.cancellation and not COUNTED & state.kinds():
                     report.abandoned = event.reason
         step.count = len(found)

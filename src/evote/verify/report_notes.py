@@ -14,7 +14,7 @@ from evote.manifest import Manifest, abstention_options
 from evote.manifest.candidate_checks import undeclared_none_of_the_above
 from evote.manifest.voter_anonymity_check import FEW, describe_exposed_voters
 from evote.params import LEGACY_PARAMETERS
-from evote.phrases import Phrase, printable, utc
+from evote.phrases import Phrase, printable_prose, utc
 from evote.record import AnyOutcome, Result, paths
 from evote.record.reseal_and_amendment_incidents import Incident, incidents
 from evote.seats.elected_candidates import double_mandates
@@ -142,7 +142,7 @@ def _note_time_inversions(report: Report, state: AuditState) -> None:
 def _describe_incident(incident: Incident) -> Phrase:
     return _INCIDENTS[incident.what].filled(
         amendment=incident.number,
-        reason=printable(incident.reason),
+        reason=printable_prose(incident.reason),
         contests=", ".join(incident.contests),
         cause=Phrase("stolen") if incident.cause == "stolen" else Phrase("lost"),
         before=utc(incident.hours_before.closes) if incident.hours_before else "",
