@@ -75,6 +75,13 @@ def join(site: Site) -> tuple[Tab, bytes]:
     return with_new_credentials(tab).press("Create my account"), key
 
 
+def test_address_signs_in_whatever_its_case(site: Site) -> None:
+    key, typed = join(site)[1], {"username": SECOND.title(), "password": NEW}
+    tab = tab_at(site, SIGN_IN).fill(typed, code=f"{totp(key, drift=1):06}").press("Sign in")
+    assert tab.path == HOME
+    assert "or the code is wrong" in tab_at(site, SIGN_IN).fill(typed).press("Sign in").text
+
+
 def is_dead(site: Site, link: str) -> bool:
     return tab_at(site, link).response.status_code == 404
 

@@ -62,6 +62,19 @@ class OfficerForm(AuthenticationForm):
         widget=forms.TextInput({"autocomplete": "one-time-code", "inputmode": "numeric"}),
     )
 
+    def clean_username(self) -> str:
+        """Accept an email address in any case, since an invitation may have stored it in another."""
+        typed: str = self.cleaned_data["username"]
+        officers = User.objects.filter(username__iexact=typed, is_staff=True, is_active=True)
+        return officers[0].username if "@" in typed and len(officers) == 1 else typed
+
+    def get_invalid_login_error(self) -> forms.ValidationError:
+        """Name the code too, which Django's message leaves out."""
+        words = _(
+            "The name, the password or the code is wrong. An organiser’s name is usually their email address."
+        )
+        return forms.ValidationError(words, code="invalid_login")
+
     def clean_code(self) -> str:
         """Remove spaces, since apps show the code as `123 456`."""
         return "".join(self.cleaned_data["code"].split())
