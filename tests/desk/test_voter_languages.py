@@ -26,6 +26,7 @@ def test_offered_languages_reach_invitations_letters_and_pages(tmp_path: Path) -
 
         desk = prepare_meeting(site.desk).step("electors/").read(ROLL.encode())
         assert "is used instead: Klingon." in desk.step("electors/").text
+        assert ("“Langue” as Language" in desk.text, "were ignored" in desk.text) == (True, False)
         assert desk.step("review/").page.select("[name^=offer-][checked]") == []
         desk.fill({"offer-de": True, "invitation_language": "nl"}).press("Update the preview")
         assert "Uw persoonlijke link" in desk.page.pre.text

@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.tables import TableReader, column_letter
 from voting_site.form_validation import FormError, parse_number
+from voting_site.languages import language_column
 
 
 class Menu(NamedTuple):
@@ -65,7 +66,13 @@ class TablePreview:
     @property
     def unread(self) -> list[str]:
         """The headings of the columns that are ignored."""
-        return [menu.heading for menu in self.menus if menu.heading and not menu.chosen]
+        unchosen = (menu for menu in self.menus if menu.heading and not menu.chosen)
+        return [menu.heading for menu in unchosen if menu.place != self._language_place]
+
+    @property
+    def _language_place(self) -> int | None:
+        """The place of a roll's column of languages, which is read by its heading alone."""
+        return language_column(self.headings) if "voter_id" in self.columns else None
 
     @property
     def menus(self) -> list[Menu]:
@@ -81,9 +88,10 @@ class TablePreview:
         """Say which heading was read as what."""
         words = _("“%(heading)s” as %(meaning)s")
         read = (
-            words % {"heading": menu.heading, "meaning": labels[menu.chosen]}
+            words
+            % {"heading": menu.heading, "meaning": labels[menu.chosen] if menu.chosen else _("Language")}
             for menu in self.menus
-            if menu.chosen
+            if menu.chosen or menu.place == self._language_place
         )
         return _("Columns read: %s.") % ", ".join(read)
 
