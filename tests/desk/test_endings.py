@@ -68,6 +68,7 @@ def test_early_closing_checking_period_abandonment_and_a_late_count(scheduled: t
     desk = site.return_at(OPENS)
     site.cast(dict.fromkeys("12345", "comptes=yes comite=ada-roy"))
     assert "no longer possible" in desk.post("do/abandon/", **{"abandon-reason": "Too soon"}).alert
+    assert "the count waits for them, for up to 20 minutes" in desk.text
     assert "Unless this is signed" in next_step(desk.press("Propose the closing"))
     bureau.sign_all("anne", "paul")
     assert "brought forward" in voters_read(site)

@@ -682,6 +682,27 @@ def test_voters_and_organiser_are_told_of_a_hold_a_suspension_and_the_grace_peri
 
     sealed.return_at(CLOSES)
     assert all(words in desk.text for words in ("Last votes", "have signed out", "18:20 at the latest"))
+    assert not any(words in desk.text for words in ("Write a reminder", "their voter ID yet"))
+
+
+def test_mail_job_that_meets_a_new_seal_raises_no_alert(sealed: Site) -> None:
+    from django.test import override_settings
+
+    from evote.errors import StateError
+
+    sealed.scheduler, replaced = type(sealed.scheduler)(), [StateError("The record is being replaced.")]
+
+    def send_mail(_hosted: object) -> None:
+        if replaced:
+            raise replaced.pop()
+
+    with (
+        override_settings(ALERTS_TO=["admin@example.org"]),
+        patch("voting_site.desk.hosted.election.HostedElection.send_mail", send_mail),
+    ):
+        sealed.tick()
+        assert "being replaced" not in sealed.look().text
+    assert (replaced, mails_to("admin@example.org")) == ([], [])
 
 
 def test_alerts_failures_and_ties_are_each_emailed_once(

@@ -214,6 +214,11 @@ class ElectionStatus(ABC):
         desk_election = self.desk_election
         return (desk_election.office.election if desk_election.was_opened else self.election).timetable
 
+    @property
+    def grace_minutes(self) -> int:
+        """How long after the closing voters who have begun may finish."""
+        return (self._timetable.grace_ends - self._timetable.closes) // 60
+
     @cached_property
     def is_in_grace(self) -> bool:
         """Whether the closing time has passed, and voters are still finishing their ballots (ACT-3)."""

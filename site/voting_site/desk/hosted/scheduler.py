@@ -17,7 +17,7 @@ from django.db import connection
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
-from evote.errors import EvoteError
+from evote.errors import EvoteError, StateError
 from evote.frontend.files import (
     hold_lock,
     is_destruction_requested,
@@ -156,6 +156,12 @@ class Scheduler:
         send_due_alerts(hosted.desk_election, failed)
 
     def _mail(self, hosted: HostedElection) -> None:
+        try:
+            self._queue_mail(hosted)
+        except StateError:  # a new seal may have replaced the record between two reads, which needs no alert
+            self._queue_mail(HostedElection(DeskElection(hosted.desk_election.folder)))
+
+    def _queue_mail(self, hosted: HostedElection) -> None:
         """Queue what is due, unless nothing has changed since the last time."""
         desk_election = hosted.desk_election
         change = last_change(desk_election)
