@@ -79,7 +79,15 @@ def test_address_signs_in_whatever_its_case(site: Site) -> None:
     key, typed = join(site)[1], {"username": SECOND.title(), "password": NEW}
     tab = tab_at(site, SIGN_IN).fill(typed, code=f"{totp(key, drift=1):06}").press("Sign in")
     assert tab.path == HOME
-    assert "or the code is wrong" in tab_at(site, SIGN_IN).fill(typed).press("Sign in").text
+    assert "or the authenticator code is wrong" in tab_at(site, SIGN_IN).fill(typed).press("Sign in").text
+
+
+@pytest.mark.parametrize("host", ["", "//localhost:1"])
+def test_sign_in_leads_on_to_a_linked_election_of_this_site_only(site: Site, host: str) -> None:
+    key, wanted = join(site)[1], f"{host}{HOME}elections/club/"
+    tab = tab_at(site, f"{SIGN_IN}?next={wanted}")
+    tab.fill(username=SECOND, password=NEW, code=f"{totp(key, drift=1):06}").press("Sign in")
+    assert tab.path == (HOME if host else wanted)
 
 
 def is_dead(site: Site, link: str) -> bool:
@@ -124,7 +132,7 @@ def test_organiser_without_address_adds_one_and_changes_take_the_password(site: 
     from django.contrib.auth.models import User
 
     User.objects.update(email="")
-    assert "your account has none" in site.desk.visit("/office/").page.aside.text
+    assert "your account has none" in site.desk.visit("/office/").page.main.section.text
     assert "not your password" in act(site, "Email me a link", "a guess", address=FIRST).text
     act(site, "Email me a link", address=FIRST)
     tab = tab_at(site, mailed_link(FIRST))

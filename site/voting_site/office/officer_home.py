@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import cast
 
 from django.contrib.auth import update_session_auth_hash
@@ -27,7 +28,10 @@ def office(request: HttpRequest) -> HttpResponse:
     if officer.has_usable_password() or not officer.is_staff:
         if officer.has_perm(ORGANISER):
             recovery_codes.show_if_missing(request)
-            return redirect(reverse("desk:index") + "?signed-in")
+            desk, wanted = reverse("desk:index"), request.GET.get("next", "")
+            # Emails link to an election's overview. Nothing else is followed, so no link can lead off the site.
+            is_overview = re.fullmatch(re.escape(desk) + "elections/[a-z0-9-]+/", wanted)
+            return redirect(wanted if is_overview else f"{desk}?signed-in")
         return _choose_vote(request, officer)
     form = SetPasswordForm(officer, request.POST or None)
     if not form.is_valid():

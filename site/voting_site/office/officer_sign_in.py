@@ -14,6 +14,7 @@ from django.core.exceptions import PermissionDenied
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_http_methods
 from django_otp.plugins.otp_totp.models import TOTPDevice
@@ -71,7 +72,8 @@ class OfficerForm(AuthenticationForm):
     def get_invalid_login_error(self) -> forms.ValidationError:
         """Name the code too, which Django's message leaves out."""
         words = _(
-            "The name, the password or the code is wrong. An organiser’s name is usually their email address."
+            "The name, the password or the authenticator code is wrong. "
+            "An organiser’s name is usually their email address."
         )
         return forms.ValidationError(words, code="invalid_login")
 
@@ -113,4 +115,5 @@ def sign_in(request: HttpRequest) -> HttpResponse:
         officer.set_unusable_password()
         officer.save()
     login(request, officer)
-    return redirect("office")
+    wanted = {"next": request.GET["next"]} if "next" in request.GET else None
+    return redirect(reverse("office", query=wanted))

@@ -182,6 +182,8 @@ def describe_tied(question: Question, names: Phrase | str) -> Phrase:
     """Return a sentence that names the tied options of which only some can win."""
     if chooses_proposals(question) or awards_prize(question):
         return Phrase("Tied, and not all can be chosen: {tied}.", tied=names)
+    if question.seats == 1:
+        return Phrase("Tied for the seat: {tied}.", tied=names)
     return Phrase("Tied for the last seats: {tied}.", tied=names)
 
 

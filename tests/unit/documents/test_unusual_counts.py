@@ -147,7 +147,7 @@ def test_candidate_tie_is_reported_in_results_table_and_announcement() -> None:
     rule = MostVotesRule.make(seats=1, tie_rule=["oldest-candidate"])
     question = Question.make(id="comite", title="Comité", options=people, result=rule)
     reading = read(meeting(12, (question, votes(4, 4))))
-    said = "Tied for the last seats: Ada, Bea. The oldest candidate goes first."
+    said = "Tied for the seat: Ada, Bea. The oldest candidate goes first."
     assert said in results_table(reading, "en").decode()
     assert said in [
         translate("en", one) for one in describe_outcome(question, reading.outcomes["ag"].questions[0], 12)

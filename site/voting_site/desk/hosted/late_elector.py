@@ -67,6 +67,7 @@ def add_elector(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
             **request.POST.dict(),
         },
         fields=[field for field in fields if field.name not in POSTAL_NAMES],
+        has_address=any(request.POST.get(name) for name in POSTAL_NAMES),
         postal_fields=[field for field in fields if field.name in POSTAL_NAMES],
         commands=issuer_files.commands(desk_election),
         is_numbered=change.table.numbered,
