@@ -47,6 +47,12 @@ def test_copy_has_the_corrected_electors_under_new_ids_and_no_key(sealed: Site) 
     assert new.origin != old.origin
     assert "key" not in desk.office.agenda().done
     assert all(after[voter]["identifier"] != before[voter]["identifier"] for voter in before)
+    assert len(desk.step("electors/print/").page.select(".posted-roll li")) == len(before)
+
+
+def test_laptop_does_not_copy_an_unfinished_draft(at) -> None:
+    assert "Make the copy" not in at.begin("board").step("copy/").text
+    assert at.response.status_code == 200
 
 
 @pytest.mark.e2e

@@ -108,6 +108,7 @@ def test_withdrawing_every_addition_restores_the_signed_seal(site: Site, bureau:
     site.cast({"3": "avenir"})
 
 
+@pytest.mark.e2e
 def test_refused_addition_changes_nothing(site: Site, bureau: Bureau) -> None:
     desk = site.desk
     for field, value in (

@@ -78,6 +78,7 @@ def test_organiser_registers_proxies_holder_votes_and_giver_revokes(tmp_path: Pa
         assert all(words in listed for words in ("Present or represented", "Represented by M1 (1)"))
 
 
+@pytest.mark.e2e
 def test_giver_does_not_inherit_the_holders_grace_period(tmp_path: Path) -> None:
     with hosting(tmp_path / "site") as site:
         desk = prepare_meeting(site.desk).step("proxies/").fill(limit=2).press("Save the limit")

@@ -41,6 +41,7 @@ def test_results_are_hidden_while_another_election_on_site_is_open(
     assert "once the votes have been counted" in visitor.visit("/results/").text
 
 
+@pytest.mark.e2e
 def test_multi_election_results_page_shows_time_of_latest_tally(
     start_site: Callable[..., LocalSite], monkeypatch: pytest.MonkeyPatch
 ) -> None:
