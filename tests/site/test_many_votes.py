@@ -137,6 +137,7 @@ def test_broken_election_is_unavailable_and_leaves_other_votes_and_office_workin
     for folder in (broken.folders[0], votes.site.election):
         (folder / damaged).write_bytes(b"damaged")
     visitor = Stranger(votes.site).http
+    visitor.headers["Accept"] = "*/*"  # while a database is away, a browser gets the waiting page instead
     for path in ("/", "/e/b/", "/e/b/sign-in/"):
         assert "cannot be shown at the moment" in (answer := visitor.get(path)).text
         assert answer.status_code == 503
