@@ -71,7 +71,7 @@ def test_honest_election_raises_no_integrity_alert_in_any_phase(
     world.sign("minutes")
     finish_tally(folder, lambda *_: None)
     check()
-    assert seen == set(Phase) - {Phase.DRAFT}
+    assert seen == set(Phase) - {Phase.DRAFT, Phase.CANCELLED}  # the tests of cancelling check that one
 
     seats = world.record / "seats" / "board.json"
     seats.write_bytes(seats.read_bytes().replace(b'"blank":0', b'"blank":1'))
