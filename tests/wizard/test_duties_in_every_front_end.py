@@ -221,6 +221,6 @@ def test_server_held_key_makes_every_check_and_waives_only_what_it_declares(monk
     cast_signed(hosted.run_until("voting"), issuer, "1", "2")
     hosted.at(hosted.office.election.timetable.grace_ends)
     assert hosted.stage == "ended"
-    assert server_key.WAIVED_NEEDS == ("fingerprints", "voting-codes")
+    assert server_key.WAIVED_NEEDS == ("fingerprints", "voting-codes", "nobody-decrypted")
     names = ("seal", "open", "close", "decrypt", "minutes")
     assert made >= {(name, check, frozenset(server_key.WAIVED_NEEDS)) for name in names for check in checks}
