@@ -155,6 +155,13 @@ def test_silent_trustees_and_lost_codes_end_in_abandonment_or_a_result(
     voter.goto(f"{address}results/")
     expect(voter.locator("main")).to_contain_text("Ada Roy")
 
+    return_at(site, CLOSES + 20 * 24 * HOUR, "ended")
+    organiser.press(page.locator("#close-file a"))
+    page.check("#confirm")
+    organiser.press(page.locator("[value=close]"))
+    expect(page.locator("main")).to_contain_text("Zoé Martin")
+    examine(page, axe, "closed-file")
+
 
 def test_cancelled_vote_is_held_again_and_closed_early_with_no_ballot(
     site: BrowserSite, voter: Page, axe: Path
