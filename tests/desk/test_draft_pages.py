@@ -24,6 +24,7 @@ def test_only_a_test_gets_a_quick_key_and_only_on_request(at: Laptop, monkeypatc
     with monkeypatch.context() as unset:
         unset.delenv("PARAMETERS")
         assert at.begin("board", quick=True).office.draft.sizes.toy
+        assert "This test has a quick key" in at.step("review/").text
         assert not at.step("name/").save({"quick": False}).office.draft.sizes.toy
         assert not at.begin("board", quick=True, trial=False).office.draft.sizes.toy
 

@@ -39,6 +39,7 @@ from evote.documents.question_text import contest_name, describe_second_round, j
 from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
 from evote.documents.voting_options_text import describe_ending, describe_options_used
 from evote.manifest import Election, SeatsRule, motion_answers
+from evote.manifest.legal_regimes import is_civil_service
 from evote.phrases import Joined, Phrase
 
 _MAX_SCORES: Final = 12  # of one question on the first page
@@ -52,7 +53,7 @@ def has_short_minutes(election: Election) -> bool:
     basis, so every vote for lists is treated as theirs.
     """
     has_lists = any(isinstance(question.result, SeatsRule) for question in election.questions.values())
-    return election.permits("early_closing") and not has_lists
+    return not (has_lists or is_civil_service(election.policy))
 
 
 def signature_page(reading: RecordContents) -> Iterator[Block]:

@@ -16,7 +16,8 @@ from typing import Final
 
 from evote.encoding import is_visible, plain_words, strip_invisible_marks
 from evote.errors import ParameterError
-from evote.manifest import AnyContest, Election, Option, is_proportional
+from evote.manifest import AnyContest, Election, Option
+from evote.manifest.legal_regimes import is_works_council
 from evote.phrases import Phrase
 
 _NO_UNION: Final = re.compile(
@@ -28,9 +29,7 @@ _LA_POSTE: Final = "356000000"  # has too many establishments for the usual chec
 
 def council_contests(election: Election) -> list[AnyContest]:
     """Return the contests that elect a works council: a vote for lists on which names can be struck out."""
-    return [
-        contest for contest in election.contests if is_proportional(contest) and contest.questions[0].strike
-    ]
+    return [contest for contest in election.contests if is_works_council(contest)]
 
 
 def is_free_list(option: Option) -> bool:

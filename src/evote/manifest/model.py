@@ -19,10 +19,11 @@ from evote.errors import ParameterError
 from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
 from evote.manifest.ballot_options import Option, Positive, Profession
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
+from evote.manifest.legal_regimes import is_civil_service, is_works_council
 from evote.manifest.lot_drawing_model import Drawing, Origin
 from evote.manifest.questions import Question
 from evote.manifest.roll_commitment import RollCommitment
-from evote.manifest.substitute_contest_pairing import find_pairs, is_proportional
+from evote.manifest.substitute_contest_pairing import find_pairs
 from evote.manifest.trustee_threshold_policy import KeyPolicy
 from evote.params import ParameterSet, parameter_set
 
@@ -244,11 +245,7 @@ class Election(Document):
         """
         if option == "checking_minutes":
             return not self.policy.is_server_held
-        is_council = any(
-            is_proportional(contest) and contest.questions[0].strike for contest in self.contests
-        )
-        is_civil_service = "delegates-two-thirds" in self.policy.shape_rules
-        return not (is_council or is_civil_service)
+        return not (any(map(is_works_council, self.contests)) or is_civil_service(self.policy))
 
     def contest(self, contest_id: str) -> AnyContest:
         """Return a contest by id.

@@ -23,6 +23,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.box.service_keys import KEY_FILES
 from evote.box.stores.database_locations import STORES_FILE
 from evote.errors import ParameterError, StateError
+from evote.manifest.legal_regimes import is_civil_service
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
 from evote.office.endings import ABANDONED_FILE, end_of_voting, read_abandonment
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
@@ -283,8 +284,9 @@ def closure_times(folder: Location) -> tuple[int, int] | None:
     if election.manifest.mode == "TEST":
         return 0, 0
     appeals_end = ended + APPEAL_DAYS * 86_400
-    is_civil_service = "delegates-two-thirds" in election.manifest.policy.shape_rules
-    return appeals_end, max(appeals_end, read_purge(folder).due if is_civil_service else 0)
+    return appeals_end, max(
+        appeals_end, read_purge(folder).due if is_civil_service(election.manifest.policy) else 0
+    )
 
 
 def verify_closure_due(folder: Location, now: float, *, voter_data: bool) -> Purge:
