@@ -39,7 +39,7 @@ from evote.documents.question_text import contest_name, describe_second_round, j
 from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
 from evote.documents.voting_options_text import describe_ending, describe_options_used
 from evote.manifest import Election, SeatsRule, motion_answers
-from evote.manifest.legal_regimes import is_civil_service
+from evote.manifest.trustee_threshold_policy import is_civil_service
 from evote.phrases import Joined, Phrase
 
 _MAX_SCORES: Final = 12  # of one question on the first page

@@ -17,7 +17,7 @@ from typing import Final
 from evote.encoding import is_visible, plain_words, strip_invisible_marks
 from evote.errors import ParameterError
 from evote.manifest import AnyContest, Election, Option
-from evote.manifest.legal_regimes import is_works_council
+from evote.manifest.substitute_contest_pairing import is_works_council
 from evote.phrases import Phrase
 
 _NO_UNION: Final = re.compile(

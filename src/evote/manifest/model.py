@@ -19,12 +19,11 @@ from evote.errors import ParameterError
 from evote.manifest.ballot_encoding_plan import BallotPlan, plan_ballot
 from evote.manifest.ballot_options import Option, Positive, Profession
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
-from evote.manifest.legal_regimes import is_civil_service, is_works_council
 from evote.manifest.lot_drawing_model import Drawing, Origin
 from evote.manifest.questions import Question
 from evote.manifest.roll_commitment import RollCommitment
-from evote.manifest.substitute_contest_pairing import find_pairs
-from evote.manifest.trustee_threshold_policy import KeyPolicy
+from evote.manifest.substitute_contest_pairing import find_pairs, is_works_council
+from evote.manifest.trustee_threshold_policy import KeyPolicy, is_civil_service
 from evote.params import ParameterSet, parameter_set
 
 MAX_GRACE = 30 * 60

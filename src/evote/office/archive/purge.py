@@ -23,7 +23,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.box.service_keys import KEY_FILES
 from evote.box.stores.database_locations import STORES_FILE
 from evote.errors import ParameterError, StateError
-from evote.manifest.legal_regimes import is_civil_service
+from evote.manifest.trustee_threshold_policy import is_civil_service
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
 from evote.office.endings import ABANDONED_FILE, end_of_voting, read_abandonment
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
