@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import shutil
+import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
@@ -30,7 +31,7 @@ from support.hosted import CODE, GRACE_ENDS, OPENS, START, HostedElection, hoste
 from support.remote_in_process import answering, asgi_server
 from support.scripted_terminal import ScriptedTerminal
 from support.shared import built_once
-from support.waiting import wait_until
+from support.waiting import DEADLINE, wait_until
 from voting_site.desk.laptop.wizard_thread import WizardThread
 
 ADDRESS, DUE, JOIN = "https://vote.test/", "See what is due", "Join an election on a voting site"
@@ -308,18 +309,18 @@ def test_station_hosts_circle_and_sends_its_key_to_server(tmp_path: Path) -> Non
 def test_trustees_own_link_joins_key_meeting_and_stores_share_under_random_code(tmp_path: Path) -> None:
     hosted = HostedElection.create(tmp_path / "server")
     hosted.exchange.open_key_meeting()
-    rest = WizardThread.rest
+    bruno_has_signed = threading.Event()
 
-    def meanwhile(wizard: WizardThread, seconds: float) -> None:
-        if hosted.stage == "drill":
-            others.result()
-            hosted.play("alice", "chloe")
-        else:
-            rest(wizard, seconds)
+    def meanwhile(_wizard: WizardThread, _seconds: float) -> None:
+        bruno_has_signed.set()
+        others.result()
+        hosted.play("alice", "chloe")  # it also advances, as the web API would after their last message
 
     with connected(hosted, tmp_path / "laptop") as (at, _), ThreadPoolExecutor() as pool:
         join(at, hosted, "bruno").press(DUE)
-        others = pool.submit(hosted.join, "alice", "chloe")
+        others = pool.submit(
+            hosted.join, "alice", "chloe", before_signing=lambda: bruno_has_signed.wait(DEADLINE)
+        )
         assert "Type the number that Alice Martin reads out" in at.press("Yes").text
         at.reply(".button", text=wait_until(lambda: hosted.number)).press("Yes").press("Yes")
         assert "the only one who can see" in at.text
