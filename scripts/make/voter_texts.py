@@ -26,6 +26,7 @@ STAFF_ONLY = (
     "desk/*",
     "elections/*",
     "form_validation.py",
+    "health/*",
     "integrity_check_subprocess.py",
     "mailings/control.py",
     "mailings/forms.py",
