@@ -134,6 +134,11 @@ def all_votes() -> list[Vote]:
     return [vote for vote in found if vote and vote.folders]
 
 
+def vote_locations() -> list[Path]:
+    """Return the file and the folder from which `all_votes` reads."""
+    return [settings.DESK / ONLINE_FILE, settings.DESK / _VOTES_FOLDER] if settings.DESK else []
+
+
 def vote_with_key(key: str) -> Vote | None:
     """Return the vote whose rows in the site's database have this key, or None if it is not online."""
     return next((vote for vote in all_votes() if vote.key == key), None)

@@ -18,6 +18,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
+from evote.box import AlertKind
 from evote.frontend.text import translate, translate_event_detail
 from voting_site import site_settings
 from voting_site.integrity_check_subprocess import NOTICE, REFUSED, UNCHECKED, Finding
@@ -98,7 +99,7 @@ def _deliver(report: IntegrityReport) -> None:
 def _mail(report: IntegrityReport) -> bool:
     """Email the bureau which kinds of problem an integrity report found; return False if sending failed.
 
-    The details are left out: reading them needs a sign-in.
+    The details are left out: reading them needs a sign-in. Only the software's releases, which are public, are named.
     """
     with using_vote(vote_with_key(report.vote) or Vote()):
         return not (report.findings and alert_recipients()) or send_alert(_alert_mail(report))
@@ -119,6 +120,7 @@ def _alert_mail(report: IntegrityReport) -> EmailMessage:
             context = {
                 "report": report,
                 "kinds": [*map(_describe_kind, kinds)],
+                "advice": [one[code] for one in report.findings if one["kind"] == AlertKind.SOFTWARE_CHANGED],
                 "address": current_vote().url,
             }
             bodies.append(render_to_string("office/alert.txt", context))

@@ -11,19 +11,21 @@ import sys
 import threading
 import time
 from collections.abc import AsyncIterator, Iterator
-from contextlib import asynccontextmanager, contextmanager, suppress
+from contextlib import ExitStack, asynccontextmanager, contextmanager, suppress
 from pathlib import Path
+from weakref import WeakSet
 
 from django.conf import settings
 from django.db import DatabaseError, connection
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
-from evote.box import Phase
-from evote.frontend.files import try_lock
+from evote.box import AlertKind, Phase
+from evote.frontend.files import hold_lock, make_folder, try_lock
 from evote.record import paths
 from voting_site.elections.integrity_alert_emails import file_report, mail_overdue, run_in_background
-from voting_site.elections.registry import ServedElection, unfinished_elections
+from voting_site.elections.registry import ELECTION_FAILURES, ServedElection, unfinished_elections
+from voting_site.elections.software_check import compare_software, software_finding
 from voting_site.integrity_check_subprocess import UNCHECKED, Finding
 from voting_site.models import IntegrityReport
 
@@ -34,6 +36,8 @@ POLL_SECONDS = 15
 MARGIN_SECONDS, MAX_MARGIN_SECONDS = 60, 300  # kept free of checks before a publication
 TIMEOUT_SECONDS = 1800
 """A check is stopped after this time, because it keeps the log locked."""
+MAX_TURN_SECONDS = 300
+"""After this time the next check may start, so that one that hangs does not hold back the other votes' alerts."""
 
 
 def last_check(served: ServedElection) -> IntegrityReport | None:
@@ -101,6 +105,24 @@ def _try_check_lock(served: ServedElection) -> Iterator[bool]:
     yield False
 
 
+@contextmanager
+def _site_turn() -> Iterator[None]:
+    """Wait until no process of the site runs a check, each of which takes a process and its memory."""
+    folder = settings.DESK / ".desk" if settings.DESK else settings.ELECTIONS[0] / "private"
+    with ExitStack() as lock:
+        with suppress(*ELECTION_FAILURES):  # a failing disk is no reason to leave out the check
+            make_folder(folder, mode=0o700)
+            lock.enter_context(hold_lock(folder / "site-check.lock"))
+        limit = threading.Timer(MAX_TURN_SECONDS, lock.close)
+        limit.daemon = True
+        limit.start()
+        try:
+            yield
+        finally:
+            limit.cancel()
+            limit.join()
+
+
 def is_checking(served: ServedElection) -> bool:
     """Tell whether an integrity check of the election is running."""
     with _try_check_lock(served) as free:
@@ -110,16 +132,27 @@ def is_checking(served: ServedElection) -> bool:
 def run_check(served: ServedElection, officer: str = "") -> None:
     """Run an election's integrity check and report the findings, unless a check is already running.
 
-    If no `officer` requested it, it runs only when a scheduled check is due.
+    If no `officer` requested it, it runs only when a scheduled check is due. The site runs one check at a time.
     """
-    with _try_check_lock(served) as free:
-        if not free or not (officer or _is_due(served)):
+    connection.close()  # return the database connection to the small pool while waiting
+    with ExitStack() as turn, ExitStack() as running:
+        if not officer:  # it waits first: by its turn, a publication may be too near
+            turn.enter_context(_site_turn())
+        if not running.enter_context(_try_check_lock(served)) or not (officer or _is_due(served)):
             return
+        if officer:  # their page shows it as running while it waits
+            turn.enter_context(_site_turn())
         os.utime(_lock_path(served))
-        connection.close()  # return the database connection to the small pool while waiting
+        connection.close()
         actor, started = officer or SCHEDULED_ACTOR, time.monotonic()
         findings = _run_worker(served, actor)
         seconds = round(time.monotonic() - started)
+        turn.close()  # the next check need not wait for a mail server
+        with suppress(*ELECTION_FAILURES):
+            findings = [
+                software_finding(served) if found["kind"] == AlertKind.SOFTWARE_CHANGED else found
+                for found in findings
+            ]
         file_report(
             IntegrityReport(
                 vote=served.vote.key, election=served.name, actor=actor, findings=findings, seconds=seconds
@@ -154,15 +187,29 @@ def _run_worker(served: ServedElection, actor: str) -> list[Finding]:
         return [found]
 
 
-def _check_if_due(served: ServedElection) -> None:
-    if _is_due(served):
-        run_check(served)
+def _check_if_due(served: ServedElection, compared: WeakSet[ServedElection]) -> None:
+    try:
+        if served not in compared:
+            with suppress(DatabaseError):  # the email has left all the same
+                compare_software(served)
+            compared.add(served)
+    finally:
+        if _is_due(served):
+            run_check(served)
+
+
+def _has_interval_passed(served: ServedElection) -> bool:
+    """Tell whether a check may be due, without opening a database."""
+    with suppress(OSError):
+        return not 0 <= time.time() - _lock_path(served).stat().st_mtime < 60 * settings.CHECK_MINUTES
+    return True
 
 
 @asynccontextmanager
 async def scheduled_checks() -> AsyncIterator[None]:
     """While this context is open, start every vote's scheduled integrity checks and retry unsent alert emails."""
     threads: dict[ServedElection | None, threading.Thread] = {}  # None stands for the emails
+    compared = WeakSet[ServedElection]()
 
     def start_due_work() -> None:
         for subject in [subject for subject, thread in threads.items() if not thread.is_alive()]:
@@ -170,8 +217,8 @@ async def scheduled_checks() -> AsyncIterator[None]:
         if None not in threads:  # what hangs gets no second thread, and holds up nothing else
             threads[None] = run_in_background(mail_overdue)
         for served in unfinished_elections():
-            if served not in threads:
-                threads[served] = run_in_background(_check_if_due, served)
+            if served not in threads and (served not in compared or _has_interval_passed(served)):
+                threads[served] = run_in_background(_check_if_due, served, compared)
 
     async def watch() -> None:
         while True:

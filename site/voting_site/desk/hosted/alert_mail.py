@@ -6,6 +6,7 @@ Spec: RMT-15
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Iterable
 from typing import Final
@@ -15,14 +16,17 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from evote.errors import EvoteError
+from evote.software import software
 from voting_site import site_settings
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.hosted.status import alert_text, tie_notice
+from voting_site.elections.software_check import describe_software_change
 from voting_site.form_validation import FormError
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.messaging import send_alert
 
 _FILE: Final = "alerts-mailed.json"
+_SOFTWARE: Final = "software RMT-15"
 _QUIET_SECONDS: Final = 3600
 """A problem that goes and comes back within this time of its email is not reported again."""
 
@@ -47,6 +51,13 @@ def send_due_alerts(desk_election: DeskElection, failed_jobs: Iterable[str]) -> 
         write_json(desk_election.desk_path(_FILE), mailed)
 
 
+def next_expiry(desk_election: DeskElection) -> float:
+    """Return when `send_due_alerts` must next forget an emailed problem, so as to report it if it comes back."""
+    mailed: dict[str, float] = read_json(desk_election.desk_path(_FILE)) or {}
+    ends = (when + _QUIET_SECONDS for when in mailed.values())
+    return min((end for end in ends if end > time.time()), default=math.inf)
+
+
 def _problems(desk_election: DeskElection, failed_jobs: Iterable[str]) -> tuple[str, dict[str, str]]:
     """Return the election's name, and a sentence for each problem by a key. Causes stay behind the sign-in."""
     failing = _("The server could not take the next step, and keeps trying.")
@@ -58,6 +69,8 @@ def _problems(desk_election: DeskElection, failed_jobs: Iterable[str]) -> tuple[
     if progress.abandoned:  # the organiser has given up on what was wrong
         return progress.event, problems
     problems |= {f"{alert.kind} {alert.check}": alert_text(alert, progress) for alert in progress.alerts}
+    if _SOFTWARE in problems and (approved := desk_election.office.election.software) != software():
+        problems[_SOFTWARE] += f" {describe_software_change(approved, software())}"
     if progress.stage == "tie":
         problems["tie"] = tie_notice(progress)
     return progress.event, problems

@@ -110,12 +110,15 @@ class HostedElection:
                 linked = (trustee for trustee, contact in known.items() if contact.link)
                 trustee_mail.notify(status, linked, "join")
 
-    def advance(self) -> bool:
-        """Take every step that needs no decision, mail apart; return whether nothing will ever be due again."""
+    def advance(self) -> bool | None:
+        """Take every step that needs no decision, mail apart; return whether nothing will ever be due again.
+
+        Return None, having done nothing, while another thread or process is at work on the election.
+        """
         make_folder(self.desk_election.desk_path(""), mode=0o700)  # an election made by commands has none
         with try_lock(self.desk_election.desk_path("advancing.lock")) as free:
             if not free:
-                return False
+                return None
             minutes_notes.update_remarks(self.desk_election)
             self.desk_election.exchange.advance(wait=False)
             with self._in_its_language() as status:

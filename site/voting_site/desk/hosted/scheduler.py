@@ -1,16 +1,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Advances every hosted election by the clock. Each worker runs a scheduler; file locks keep them apart."""
+"""Advances every hosted election by the clock. Each worker runs a scheduler; file locks keep them apart.
+
+A job that has found nothing to do is skipped until one of the election's files changes, or one of its times comes.
+"""
 
 from __future__ import annotations
 
 import asyncio
 import logging
+import math
 import time
 from collections.abc import AsyncIterator, Iterator
 from contextlib import ExitStack, asynccontextmanager, contextmanager, suppress
 from pathlib import Path
 from threading import Thread
-from typing import Final
+from typing import Final, NamedTuple
 
 from django.conf import settings
 from django.db import connection
@@ -28,16 +32,20 @@ from evote.frontend.files import (
     try_lock,
 )
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.desk.hosted.alert_mail import send_due_alerts
+from voting_site.desk.hosted.alert_mail import next_expiry, send_due_alerts
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
+from voting_site.desk.hosted.file_watch import FileWatch
 from voting_site.desk.hosted.late_roll_change import finish_interrupted
 from voting_site.desk.hosted.status import is_checking
 from voting_site.desk.rendering import DISPLAYED_ERRORS
 from voting_site.form_validation import as_form_error
 from voting_site.time_formatting import language
+from voting_site.votes import vote_locations
 
 POLL_SECONDS: Final = 2
 RETRY_SECONDS: Final = 30
+MAX_IDLE_SECONDS: Final = 600
+"""A job runs this often in any case, since a failing disk changes no time stamp."""
 _JOBS: Final = ("advance", "mail", "alerts")
 """They run apart, so that mail delays neither the opening nor the closing."""
 log = logging.getLogger("voting_site")
@@ -86,6 +94,25 @@ def last_change(desk_election: DeskElection) -> str:
     return repr((progress, is_checking(progress), stamps))
 
 
+class _BusyError(Exception):
+    """A request holds the election's lock, and may end without taking the steps that are due."""
+
+
+class _Idle(NamedTuple):
+    """A period in which a job has nothing to do, as long as the files keep these versions."""
+
+    versions: tuple[object, ...]
+    since: float
+    until: float
+
+
+def _idle_until(desk_election: DeskElection) -> float:
+    try:
+        return min(desk_election.exchange.idle_until(), next_expiry(desk_election))
+    except Exception:  # noqa: BLE001 - the job meets it too, and reports it
+        return 0
+
+
 class Scheduler:
     """Runs each election's jobs in threads of their own, so that a slow or failing one delays no other."""
 
@@ -94,62 +121,94 @@ class Scheduler:
         self._failed_at: dict[tuple[Path, str], float] = {}
         self._finished: set[Path] = set()
         self._mailed: dict[Path, str] = {}
+        self._idle: dict[tuple[Path, str], _Idle] = {}
+        self._watches: dict[Path, FileWatch] = {}
+        self._site_watch = FileWatch(*vote_locations(), *filter(None, [settings.SITE_SETTINGS_FILE]))
 
     def tick(self) -> list[Thread]:
-        """Start the jobs that are neither running nor waiting to be retried, and return their threads."""
+        """Start the jobs that are not running, idle or waiting to be retried, and return their threads."""
         started = []
         is_one = DeskElection(settings.DESK).exists
         folders = [settings.DESK] if is_one else list(paths_in(settings.DESK, "[!.]*"))
         self._finished &= set(folders)  # a later election may take the name of one that was removed
-        for folder in folders:
-            for job in () if folder in self._finished else _JOBS:
-                key = (folder, job)
-                is_running = key in self._threads and self._threads[key].is_alive()
-                if not is_running and abs(time.time() - self._failed_at.get(key, 0)) >= RETRY_SECONDS:
-                    self._threads[key] = Thread(target=self._run, args=key, daemon=True)
+        self._watches = {
+            folder: self._watches.get(folder) or FileWatch(folder)
+            for folder in folders
+            if folder not in self._finished
+        }
+        site_version = self._site_watch.version()
+        for folder, watch in self._watches.items():
+            versions = (site_version, watch.version())
+            for job in _JOBS:
+                if self._is_due(key := (folder, job), versions):
+                    self._threads[key] = Thread(target=self._run, args=(*key, versions), daemon=True)
                     self._threads[key].start()
                     started.append(self._threads[key])
         return started
 
-    def _run(self, folder: Path, job: str) -> None:
-        desk_election = DeskElection(folder)
+    def _is_due(self, key: tuple[Path, str], versions: tuple[object, ...]) -> bool:
+        idle, now = self._idle.get(key), time.time()
+        if idle and idle.versions == versions and idle.since <= now < idle.until:  # a clock can be set back
+            return False
+        is_running = key in self._threads and self._threads[key].is_alive()
+        return not is_running and abs(now - self._failed_at.get(key, 0)) >= RETRY_SECONDS
+
+    def _run(self, folder: Path, job: str, versions: tuple[object, ...]) -> None:
+        since, is_unchanged = time.time(), None not in versions
         try:
-            if not (folder.is_dir() and desk_election.exists and HostedElection(desk_election).is_managed):
-                return
-            make_folder(desk_election.desk_path(""), mode=0o700)  # an election made by commands has none
-            with try_lock(_lock_file(desk_election, job)) as free:
-                if free:
-                    self._run_locked(desk_election, job)
+            until = self._run_if_managed(DeskElection(folder), job, is_unchanged=is_unchanged)
+            if is_unchanged:
+                self._idle[folder, job] = _Idle(versions, since, min(until, since + MAX_IDLE_SECONDS))
         except Exception as error:  # noqa: BLE001 - whatever it is, the other elections go on
             self._failed_at[folder, job] = time.time()
             _log_failure(folder, error)
         finally:
             connection.close()
 
-    def _run_locked(self, desk_election: DeskElection, job: str) -> None:
-        """Run a job, and store or clear its failure. All workers wait out the same delay after one."""
+    def _run_if_managed(self, desk_election: DeskElection, job: str, *, is_unchanged: bool) -> float:
+        """Run a job unless another worker does, and return the time before which it need not run again."""
+        if not (desk_election.folder.is_dir() and desk_election.exists):
+            return math.inf
+        if not HostedElection(desk_election).is_managed:
+            return 0 if desk_election.is_duplicate else math.inf  # that depends on another folder
+        make_folder(desk_election.desk_path(""), mode=0o700)  # an election made by commands has none
+        with try_lock(_lock_file(desk_election, job)) as free:
+            # Before the job, or a time that passes during it would be missed.
+            until = _idle_until(desk_election) if free and is_unchanged else 0
+            return until if free and self._run_locked(desk_election, job) else 0
+
+    def _run_locked(self, desk_election: DeskElection, job: str) -> bool:
+        """Run a job, store or clear its failure, and tell whether it is done.
+
+        All workers wait out the same delay after a failure.
+        """
         if is_destruction_requested(desk_election.folder):  # no account is loaded again, and nobody reminded
-            return
+            return True
         file = _failure_file(desk_election, job)
         failure = read_json(file)
         if failure and abs(time.time() - failure["time"]) < RETRY_SECONDS:
-            return
+            return False
         run = {"advance": self._advance, "mail": self._mail, "alerts": self._alert}[job]
         try:
             run(HostedElection(desk_election))
+        except _BusyError:
+            return False
         except Exception as error:  # noqa: BLE001 - whatever it is, the organiser is told
             write_json(file, {"time": time.time(), **_in_both_languages(error)})
             _log_failure(desk_election.folder, error)
-            return
+            return False
         if failure:
             remove_file(file)
+        return True
 
     def _advance(self, hosted: HostedElection) -> None:
-        if hosted.advance():
+        if is_finished := hosted.advance():
             self._finished.add(hosted.desk_election.folder)
             for job in ("mail", "alerts"):  # they will not run again
                 remove_file(_failure_file(hosted.desk_election, job))
         finish_interrupted(hosted.desk_election)
+        if is_finished is None:
+            raise _BusyError
 
     def _alert(self, hosted: HostedElection) -> None:
         failed = [job for job in ("advance", "mail") if is_file(_failure_file(hosted.desk_election, job))]

@@ -71,6 +71,13 @@ class Advance:
             remove_file(self._unfinished)
         return self._taken
 
+    def idle_until(self) -> float:
+        """Return the time before which `run` would do nothing. It only reads, and needs no lock."""
+        snapshot = Snapshot(self._office.folder, self._office.clock())
+        if exists(self._unfinished):
+            return snapshot.now
+        return Steps(self._office, snapshot, self._used_keys).idle_until()
+
     def _recover(self) -> None:
         """Finish a write to the log that was interrupted: its step may look done, while the record is still torn."""
         directory = self._office.folder

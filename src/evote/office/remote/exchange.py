@@ -109,6 +109,16 @@ class Exchange:
         with lock_file(lock_path(self._office.folder, "advance")) as acquire:
             return Advance(self._office, self._used_keys).run() if acquire(wait=wait) else []
 
+    def idle_until(self) -> float:
+        """Return the POSIX time before which no step, duty or alert arises, unless a file of the folder changes.
+
+        A scheduler that watches the files need not call `advance` until then. It is the present if something is due or
+        may be at any moment, and infinity if nothing waits for a time.
+
+        Spec: RMT-18
+        """
+        return Advance(self._office, self._used_keys).idle_until()
+
     def retry(self) -> None:
         """Have the next `advance` try failed steps again, and compare the folder with its seal, without delay."""
         update_state(

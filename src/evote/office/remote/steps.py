@@ -2,13 +2,14 @@
 """The steps that the server takes by itself in a hosted election, and when each is due.
 
 Whether a step is due is read from the folder each time, and every step can be repeated. So a step that a crash
-interrupts is simply due again.
+interrupts is simply due again. A step, duty or alert that waits for a time must add it to `Steps.idle_until`.
 
 Spec: RMT-15, RMT-16, RMT-18, RMT-21
 """
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial, reduce
@@ -22,11 +23,12 @@ from evote.box.election_phase import voters_finishing
 from evote.errors import StateError
 from evote.manifest.trustee_threshold_policy import SERVER
 from evote.office.amendments import is_too_late
-from evote.office.lifecycle import ElectionStage
+from evote.office.lifecycle import SHARE_CHECK_SECONDS, ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote import key_meeting, remarks, server_key, submission
 from evote.office.remote.relay import relay_folder
 from evote.office.remote.snapshot import RemoteDuty, Snapshot
+from evote.office.remote.status import read_status
 from evote.office.remote.stored_shares import erase_shares, stored_keys
 from evote.office.remote.stored_state import set_state, state_lock
 from evote.office.remote.used_keys import UsedKeys
@@ -43,7 +45,7 @@ _RECOMPARISON_SECONDS: Final = 60  # while something differs, so that the alert 
 
 @dataclass(frozen=True)
 class Steps:
-    """Finds and takes the automatic steps of one hosted election. The caller holds the lock of `advance`."""
+    """Finds and takes the automatic steps of one hosted election. To take one, hold the lock of `advance`."""
 
     office: Office[Location]
     snapshot: Snapshot
@@ -67,6 +69,23 @@ class Steps:
         for trustee in snapshot.trustees if snapshot.is_opened else ():
             if snapshot.has_destroyed(trustee) and stored_keys(snapshot.directory, trustee):
                 yield "erase-share", partial(erase_shares, snapshot.directory, trustee)
+
+    def idle_until(self) -> float:
+        """Return when the clock alone may next bring a step, a duty or an alert; the present if at any moment."""
+        snapshot, now = self.snapshot, self.snapshot.now
+        if snapshot.state.failures or any(self.due()):
+            return now
+        moments = [snapshot.plan.timetable.opens]
+        if snapshot.is_sealed:
+            hours = snapshot.election.timetable
+            # The grace period follows the connected voters, and each kind of amendment lapses by its own rule.
+            if hours.closes <= now <= hours.grace_ends or snapshot.is_proposed(snapshot.next_amendment):
+                return now
+            moments += [hours.opens - SHARE_CHECK_SECONDS, hours.opens, hours.closes]
+            moments += [self._next_comparison, read_status(snapshot).checking_until]
+            if snapshot.is_proposed(OPEN):
+                moments.append(snapshot.acts.read(OPEN, Opening).time)
+        return min((moment for moment in moments if moment > now), default=math.inf)
 
     def _after_cancelling(self) -> Iterator[Step]:
         snapshot = self.snapshot
@@ -120,9 +139,13 @@ class Steps:
             yield from self._closing()
         elif snapshot.phase == Phase.CLOSED:
             yield from self._counting()
-        interval = _RECOMPARISON_SECONDS if state.difference else _COMPARISON_SECONDS
-        if not state.compared_at <= snapshot.now < state.compared_at + interval:
+        if not state.compared_at <= snapshot.now < self._next_comparison:
             yield "compare", self._compare
+
+    @property
+    def _next_comparison(self) -> int:
+        state = self.snapshot.state
+        return state.compared_at + (_RECOMPARISON_SECONDS if state.difference else _COMPARISON_SECONDS)
 
     def _compare(self) -> None:
         difference = submission.find_difference(self.snapshot)

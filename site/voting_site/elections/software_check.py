@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compares the installed software with an election's when the site starts, and says what to do if they differ.
+
+Spec: RMT-15
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from datetime import timedelta
+from typing import Final
+
+from django.conf import settings
+from django.db import DatabaseError
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import override
+
+from evote.box import AlertKind
+from evote.frontend.files import hold_lock
+from evote.manifest import Software
+from evote.software import software
+from voting_site.desk.election_folders import DeskElection
+from voting_site.elections.integrity_alert_emails import file_report
+from voting_site.elections.registry import ServedElection
+from voting_site.integrity_check_subprocess import Finding
+from voting_site.models import IntegrityReport
+
+_QUIET_TIME: Final = timedelta(hours=1)
+"""Other workers and restarts do not repeat the alert within this time."""
+
+
+def compare_software(served: ServedElection) -> None:
+    """Alert the bureau and the organiser if the installed software is not the one that the election must run."""
+    if served.vote.rehearsal or served.ending or served.public.software == software():
+        return
+    if served.vote.desk_id:
+        DeskElection(served.folder).exchange.retry()  # for the organiser's and the trustees' pages
+    findings, subject = [software_finding(served)], {"vote": served.vote.key, "election": served.name}
+    with hold_lock(served.folder / "private" / "software-alert.lock"):
+        recent = IntegrityReport.objects.filter(time__gt=timezone.now() - _QUIET_TIME, **subject)
+        with suppress(DatabaseError):  # then the bureau is emailed, at the risk of a duplicate
+            if findings in recent.values_list("findings", flat=True):
+                return
+        file_report(IntegrityReport(findings=findings, **subject))
+
+
+def software_finding(served: ServedElection) -> Finding:
+    """Return the finding that the software has changed, with both releases and the next step."""
+    found, installed = {"kind": AlertKind.SOFTWARE_CHANGED.value}, software()
+    for code, _name in settings.LANGUAGES:
+        with override(code):
+            if served.vote.desk_id:
+                step = _("The organiser has it accepted on this page: %(address)s") % {
+                    "address": settings.SITE_ADDRESS + DeskElection(served.folder).url
+                }
+            else:
+                step = _("The administrator has it accepted with this command: evote amend software")
+            found[code] = f"{describe_software_change(served.public.software, installed)} {step}"
+    return found
+
+
+def describe_software_change(approved: Software, installed: Software) -> str:
+    """Name both releases, each with the start of its digest since two can share a number, and say what to do."""
+    return _(
+        "The election must run release %(approved)s of the software, but %(installed)s is installed. Unless the "
+        "site’s administrator confirms an upgrade, treat this as an incident. After an upgrade, the new software must "
+        "be accepted."
+    ) % {
+        name: f"{one.release} ({one.digest.hex()[:12]})"
+        for name, one in (("approved", approved), ("installed", installed))
+    }
