@@ -4,8 +4,10 @@
 
 python -m benchmarks.first_hour                  # 3,000 voters in ten minutes; then in one, with failures
 python -m benchmarks.first_hour --voters 300 --seconds 60 --no-failures
+python -m benchmarks.first_hour --voters 40 --seconds 20 --against OTHER_CHECKOUT --at-most 0.8
 
 In the last run a worker is killed when a third have voted, and the database restarts at two thirds.
+With --against, both checkouts run at once and without failures, and the ratio of their processor times is printed.
 """
 
 from __future__ import annotations
@@ -18,10 +20,13 @@ import statistics
 import tempfile
 import time
 from collections import Counter
-from contextlib import ExitStack
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
+from benchmarks.first_hour import ROOT
 from benchmarks.first_hour.deployment import CONTEST, Deployment
+from benchmarks.first_hour.pair import Side, meet, run_together
 from benchmarks.first_hour.voter import Voter, VoterError
 from benchmarks.synthetic import BallotFactory
 
@@ -35,6 +40,7 @@ WARM_UP = 40
 """Further voters who come first, so that starting the processes is not counted as the cost of a voter."""
 OUTAGE_SECONDS = 5
 PATIENCE_SECONDS = 3000
+VERDICT = "Nothing is lost or doubled, and no voter got an error.\n"
 
 
 class Run:
@@ -54,10 +60,14 @@ class Run:
         self._verifications: list[float] = []
         self._errors = Counter[str]()
         self._finished = -WARM_UP
+        self.spent = Counter[str]()  # processor seconds of the measurement, by part
+
+    async def warm_up(self) -> None:
+        """Let the voters vote who are not measured."""
+        await self._arrive(self._everybody[:WARM_UP], 2)
 
     async def measure(self, seconds: float, *, failures: bool) -> str:
         """Let the voters arrive at random moments within some seconds, and return the report."""
-        await self._arrive(self._everybody[:WARM_UP], 2)
         before, start = self._deployment.processor_seconds(), time.monotonic()
         async with asyncio.TaskGroup() as tasks:
             tasks.create_task(self._arrive(self._voters, seconds))
@@ -69,9 +79,8 @@ class Run:
             f"{', a worker is killed and the database restarts' * failures}; "
             f"done after {time.monotonic() - start:.0f} s, at a load average of {os.getloadavg()[1]:.1f}."
         )
-        return "\n".join(
-            [heading, *self._waits(), *self._costs(self._deployment.processor_seconds() - before)]
-        )
+        self.spent = self._deployment.processor_seconds() - before
+        return "\n".join([heading, *self._waits(), *self._costs(self.spent)])
 
     async def _arrive(self, voters: list[Voter], seconds: float) -> None:
         async def vote(voter: Voter) -> None:
@@ -147,6 +156,30 @@ class Run:
         assert sum(marks.voters for marks in closing.marks) == len(self._everybody)
 
 
+@contextmanager
+def _prepared_run(given: argparse.Namespace) -> Iterator[Run]:
+    """Yield a run that is warm, and verify its election afterwards."""
+    with tempfile.TemporaryDirectory(prefix="evote-first-hour-") as folder, ExitStack() as stack:
+        run = Run(Deployment(stack, Path(folder), WARM_UP + given.voters, given.parameters), given.voters)
+        asyncio.run(run.warm_up())
+        yield run
+        run.verify()
+
+
+def _compare(given: argparse.Namespace) -> None:
+    ratios = []
+    for seconds in given.seconds * given.pairs:
+        options = [f"--voters={given.voters}", f"--seconds={seconds}", f"--parameters={given.parameters}"]
+        ours, theirs = run_together(Side(ROOT, options), Side(given.against.resolve(), options))
+        ratios.append(ours["seconds"] / theirs["seconds"])
+        print(f"This checkout: {ours['report']}\n\n{given.against}: {theirs['report']}\n")
+        print(f"Ratio: {ratios[-1]:.3f}. {VERDICT}", flush=True)
+    ratio = statistics.median(ratios)
+    print(f"Median ratio of processor time per voter: {ratio:.3f} ({min(ratios):.3f} to {max(ratios):.3f}).")
+    if ratio > given.at_most:
+        raise SystemExit(f"That is more than {given.at_most}.")
+
+
 def main(arguments: list[str] | None = None) -> None:
     """Do what the command line says."""
     parser = argparse.ArgumentParser(
@@ -158,17 +191,27 @@ def main(arguments: list[str] | None = None) -> None:
     )
     parser.add_argument("--parameters", default="evote-3072")
     parser.add_argument("--failures", action=argparse.BooleanOptionalAction, default=True)
+    parser.add_argument("--against", type=Path, help="another checkout, with its .venv")
+    parser.add_argument("--pairs", type=int, default=1, help="how often to run against it")
+    parser.add_argument("--at-most", type=float, default=float("inf"), help="fail above this median ratio")
+    parser.add_argument("--side", action="store_true", help=argparse.SUPPRESS)
     given = parser.parse_args(arguments)
+    if min(given.voters, given.pairs) < 1:
+        parser.error("--voters and --pairs must be at least 1")
     raise_open_file_limit()
-    for number, seconds in enumerate(given.seconds, 1):
-        with tempfile.TemporaryDirectory(prefix="evote-first-hour-") as folder, ExitStack() as stack:
-            run = Run(Deployment(stack, Path(folder), WARM_UP + given.voters, given.parameters), given.voters)
-            print(
-                asyncio.run(run.measure(seconds, failures=given.failures and number == len(given.seconds))),
-                flush=True,
-            )
-            run.verify()
-            print("Nothing is lost or doubled, and no voter got an error.\n", flush=True)
+    if given.against:
+        _compare(given)
+    elif given.side:
+        with _prepared_run(given) as run:
+            meet()
+            report = asyncio.run(run.measure(given.seconds[0], failures=False))
+            meet({"report": report, "seconds": run.spent.total()})
+    else:
+        for number, seconds in enumerate(given.seconds, 1):
+            with _prepared_run(given) as run:
+                failures = given.failures and number == len(given.seconds)
+                print(asyncio.run(run.measure(seconds, failures=failures)), flush=True)
+            print(VERDICT, flush=True)
 
 
 if __name__ == "__main__":

@@ -129,13 +129,12 @@ class Deployment:
         """Kill the worker that has worked most, without warning."""
         max(psutil.Process(self._site.pid).children(), key=lambda child: child.cpu_times().user).kill()
 
+    def _parts(self) -> list[tuple[str, subprocess.Popen[bytes] | None]]:
+        return [("site", self._site), ("PostgreSQL", self.database.process), ("nginx", self._proxy)]
+
     def processor_seconds(self) -> Counter[str]:
         """Return the processor time so far, by part. Call it often: a process that has ended counts as last seen."""
-        for part, started in (
-            ("site", self._site),
-            ("PostgreSQL", self.database.process),
-            ("nginx", self._proxy),
-        ):
+        for part, started in self._parts():
             with suppress(psutil.NoSuchProcess):
                 family = (
                     [root := psutil.Process(started.pid), *root.children(recursive=True)] if started else []
