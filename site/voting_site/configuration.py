@@ -23,7 +23,7 @@ NAMES: Final = """
     ELECTIONS DESK HOST SECRET SITE_DATABASE SITE_POSTGRESQL EVOTE_CONNECTIONS WORKERS ADDRESS PORT PROOFS_AT_ONCE
     WITHOUT_TLS ORGANISER SITE_NAME EMBLEM ACCENT PAGES ACCESSIBILITY TIME_ZONE
     SUPPORT_EMAIL SUPPORT_PHONE SUPPORT_HOURS
-    KIOSK NUMBER_NAME VOTER_LANGUAGES SESSION_SECONDS SEND_TEXT CHECK_MINUTES ALERTS_TO
+    KIOSK NUMBER_NAME VOTER_LANGUAGES SESSION_SECONDS SEND_TEXT CHECK_MINUTES ALERTS_TO SPARE BACKUP_TO
     EMAIL_BACKEND EMAIL_HOST EMAIL_PORT EMAIL_USER EMAIL_PASSWORD EMAIL_FROM
     EMAIL_TLS EMAIL_PROVIDER EMAIL_CONNECTIONS EMAIL_PER_MINUTE EMAIL_PER_DAY
     EMAIL_OAUTH EMAIL_OAUTH_TENANT EMAIL_OAUTH_CLIENT EMAIL_OAUTH_SECRET EMAIL_OAUTH_REFRESH_TOKEN EMAIL_OAUTH_URL
@@ -38,12 +38,17 @@ class SettingError(SystemExit):
     """A setting is missing or invalid. Exits the program with a one-sentence message."""
 
 
+def site_folder() -> Path | None:
+    """Return the site's folder; None if all its settings come from the environment."""
+    named = os.environ.get(FOLDER)
+    return Path(named).absolute() if named else None
+
+
 class Configuration:
     """Typed access to the organiser's settings. Relative paths start at the site's folder."""
 
     def __init__(self) -> None:
-        named = os.environ.get(FOLDER)
-        self.folder = Path(named).absolute() if named else None
+        self.folder = site_folder()
         self._values: dict[str, Any] = {name: os.environ[name] for name in NAMES if name in os.environ}
         if self.folder:
             self._values |= _read_settings(self.folder)

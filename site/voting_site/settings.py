@@ -10,6 +10,7 @@ from pathlib import Path
 from evote.errors import ParameterError
 from evote.frontend.text import zone_by_name
 from voting_site import theme_colour_contrast
+from voting_site.backup.folders import backup_folders
 from voting_site.configuration import PAGE_SETTINGS_FILE, Configuration, SettingError
 from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting
 from voting_site.providers.settings import provider_settings
@@ -29,6 +30,7 @@ DESK_IS_READY = "voting_site.desk.hosted.election.is_ready_for_voters"  # mailin
 ELECTIONS = [config.path(one) for one in config.texts("ELECTIONS", os.pathsep)]  # the vote at the root
 if not (ELECTIONS or DESK):
     config.required("ELECTIONS")
+SPARE, BACKUP_TO = backup_folders(config, [DESK, *ELECTIONS])
 HOST = config.required("HOST")
 SITE_ADDRESS = f"{'http' if WITHOUT_TLS else 'https'}://{HOST}"
 try:

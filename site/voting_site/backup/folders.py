@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the settings SPARE and BACKUP_TO."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable
+from pathlib import Path
+
+from voting_site.configuration import Configuration, SettingError
+
+
+def backup_folders(
+    config: Configuration, elections: Iterable[Path | None]
+) -> tuple[Path | None, Path | None]:
+    """Return the spare folder and that of the backups. Neither need exist: a missing disk must not stop a vote."""
+    spare, backups = (
+        _real(config.path(config.text(name))) if config.has(name) else None for name in ("SPARE", "BACKUP_TO")
+    )
+    if backups and not config.folder:
+        raise SettingError("The setting BACKUP_TO needs a site with a folder: see evote-site setup --help.")
+    if spare and backups and _overlap(spare, backups):
+        raise SettingError(
+            "The settings SPARE and BACKUP_TO must name separate folders, neither inside the other: "
+            "together they link voters to their ballots."
+        )
+    for folder in (config.folder, *elections):
+        if spare and folder and _overlap(spare, _real(folder)):
+            raise SettingError(
+                f"The setting SPARE must name a folder apart from {folder}, which it has to outlive."
+            )
+    return spare, backups
+
+
+def _real(path: Path) -> Path:
+    return Path(os.path.realpath(path))  # `resolve` raises on a loop of links
+
+
+def _overlap(one: Path, other: Path) -> bool:
+    return one.is_relative_to(other) or other.is_relative_to(one)

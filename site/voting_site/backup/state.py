@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a site remembers of its scheduled backups. No backup holds these files, so a restored site starts afresh."""
+
+from __future__ import annotations
+
+import secrets
+from pathlib import Path
+from typing import Final
+
+from django.conf import settings
+from pydantic import BaseModel
+
+from evote.errors import EvoteError
+from evote.frontend.files import read_bounded, write_durably
+from voting_site.configuration import site_folder
+
+ERASURE_FILE: Final = "backups.erasure"
+_STATE_FILE: Final = "backups.json"
+_MAX_BYTES: Final = 16 << 20
+
+
+class KeptFile(BaseModel):
+    """A backup that the schedule wrote or began, and so may delete."""
+
+    path: Path
+    is_complete: bool = False
+
+
+class ScheduleState(BaseModel):
+    """The schedule's state. Times are in POSIX seconds.
+
+    Attributes:
+        files: Oldest first.
+        completed: When the last complete backup began.
+        erasures: Those that came before it.
+        attempted: When the last attempt began.
+        digest: Of the elections' state just before it.
+        failure: Why it failed, if it did.
+        failures: How many attempts in a row have failed.
+        mailed: When a failure was last emailed.
+    """
+
+    files: list[KeptFile] = []
+    completed: int | None = None
+    erasures: set[str] = set()
+    attempted: int = 0
+    digest: str = ""
+    failure: str = ""
+    failures: int = 0
+    mailed: int = 0
+
+    @classmethod
+    def read(cls, site: Path) -> ScheduleState:
+        """Return a site's state. If it is missing or damaged, a backup is due and no file is the schedule's."""
+        try:
+            return cls.model_validate_json(read_bounded(site / _STATE_FILE, _MAX_BYTES))
+        except (EvoteError, OSError, ValueError):
+            return cls()
+
+    def save(self, site: Path) -> None:
+        """Write the state into a site's folder."""
+        write_durably(site / _STATE_FILE, self.model_dump_json().encode(), mode=0o600)
+
+
+def last_backup_time(site: Path) -> int | None:
+    """Return when the last complete scheduled backup began, in POSIX seconds."""
+    return ScheduleState.read(site).completed
+
+
+def record_erasure() -> None:
+    """Have the kept backups replaced, because they hold data that the site has just erased."""
+    if getattr(settings, "BACKUP_TO", None) and (site := site_folder()):
+        write_durably(site / ERASURE_FILE, secrets.token_hex(16).encode(), mode=0o600)
