@@ -139,14 +139,14 @@ def receipt_answer(receipt: Receipt, host: str) -> schemas.ReceiptAnswer:
 @public_router.get("/election", responses=schemas.error_responses())
 async def election(service: CurrentService) -> schemas.ElectionAnswer:
     """Return the election's phase, current timetable and suspended contests."""
-    public = await service.election()
+    public, phase = await service.call(lambda: (service.box.public, service.box.phase))
     manifest, hours = public.manifest, public.timetable
     return schemas.ElectionAnswer.make(
         id=encode_base64url(public.id),
         event=manifest.event,
         title=manifest.title,
         mode=manifest.mode,
-        phase=await service.phase(),
+        phase=phase,
         audience=manifest.publication.audience,
         opens=hours.opens,
         closes=hours.closes,

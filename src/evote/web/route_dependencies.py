@@ -103,10 +103,6 @@ class Service:
         """Return the sealed election's seal, manifest and keys."""
         return await self.call(lambda: self.box.public)
 
-    async def phase(self) -> Phase:
-        """Return the current phase of the election."""
-        return await self.call(lambda: self.box.phase)
-
     async def is_public(self, *, record: bool) -> bool:
         """Tell whether anyone may read the election's record (if `record` is set) or else its turnout.
 
@@ -114,9 +110,12 @@ class Service:
 
         Spec: WEB-5
         """
-        if record and (await self.election()).manifest.publication.audience == "public":
+        return await self.call(self._is_public, record)
+
+    def _is_public(self, record: bool) -> bool:
+        if record and self.box.public.manifest.publication.audience == "public":
             return True
-        return await self.phase() in (Phase.CLOSED, Phase.TALLIED, Phase.CANCELLED)
+        return self.box.phase in (Phase.CLOSED, Phase.TALLIED, Phase.CANCELLED)
 
     async def verify_bureau(self, request: Request) -> None:
         """Raise `BureauOnly` unless the application's `bureau` hook identifies the caller as a bureau member (WEB-5).

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict
+from functools import cached_property
 from typing import Any, Final
 
 import sqlalchemy as sa
@@ -62,6 +63,7 @@ _STATE: Final = sa.Table(
 )
 
 
+_READ_STATE: Final = sa.select(_STATE)
 _COUNT: Final = sa.select(
     sa.select(sa.func.count()).select_from(_SEALED).scalar_subquery()
     + sa.select(sa.func.count()).select_from(_PUBLISHED).scalar_subquery()
@@ -89,7 +91,7 @@ class SqlBox(Database):
     # The state
 
     def state(self) -> BoxState:
-        row = self.first_row(sa.select(_STATE))
+        row = self.first_row(_READ_STATE)
         if row is None:
             return BoxState()
         return BoxState(
@@ -111,14 +113,25 @@ class SqlBox(Database):
 
     # Unpublished ballots
 
+    @cached_property
+    def _put(self) -> sa.Executable:
+        """The statement of `put`, built once."""
+        is_published = sa.exists().where(
+            sa.or_(
+                _PUBLISHED.c.digest == sa.bindparam("digest"),
+                _PUBLISHED.c.square == sa.bindparam("public_square"),
+            )
+        )
+        row = sa.select(*(sa.bindparam(f"new_{column.name}", type_=column.type) for column in _SEALED.c))
+        allowed = row.where(sa.exists().where(_STATE.c.slot_key == sa.bindparam("slot_key")), ~is_published)
+        statement = self._insert(_SEALED).from_select(_SEALED.c.keys(), allowed)
+        return statement.on_conflict_do_nothing().returning(_SEALED.c.key)
+
     def put(self, ballot: SealedBallot, digest: bytes, square: bytes, slot_key: bytes) -> PutResult:
-        is_published = sa.exists().where(sa.or_(_PUBLISHED.c.digest == digest, _PUBLISHED.c.square == square))
-        values = _sealed_values(ballot)
-        row = sa.select(*(sa.literal(value, _SEALED.c[name].type) for name, value in values.items()))
-        allowed = row.where(sa.exists().where(_STATE.c.slot_key == slot_key), ~is_published)
-        statement = self._insert(_SEALED).from_select(list(values), allowed)
+        values = {f"new_{name}": value for name, value in _sealed_values(ballot).items()}
+        values |= {"digest": digest, "public_square": square, "slot_key": slot_key}
         with self.transaction() as connection:
-            if connection.execute(statement.on_conflict_do_nothing().returning(_SEALED.c.key)).first():
+            if connection.execute(self._put, values).first():
                 return "stored"
         return "copy" if self.state().slot_key == slot_key else "stale"
 

@@ -80,6 +80,13 @@ _ANY_TOUCHED: Final = sa.select(_RIGHTS.c.voter).where(_RIGHTS.c.state != Attend
 _NAMED_RIGHTS: Final = _VOTERS.join(_RIGHTS, _VOTERS.c.voter == _RIGHTS.c.voter)
 _COUNT: Final = sa.select(sa.func.count()).select_from(_RIGHTS).where(_VOTED)
 _CONFIRMED: Final = sa.select(_COUNT.scalar_subquery() - _COUNT.where(_IS_IN_FLIGHT).scalar_subquery())
+# Built once, since building costs more than running. `_change` names the columns to set.
+_UPDATE_ONE: Final = sa.update(_RIGHTS).where(
+    _RIGHTS.c.contest == sa.bindparam("of_contest"), _RIGHTS.c.voter == sa.bindparam("of_voter")
+)
+_IF_NEW: Final = _UPDATE_ONE.where(_RIGHTS.c.state == Attendance.NONE.value)
+_IF_NOT_VOTED: Final = _UPDATE_ONE.where(~_VOTED)
+_IF_TICKET: Final = _UPDATE_ONE.where(_RIGHTS.c.ticket == sa.bindparam("held"))
 
 
 def _slot(row: sa.Row[Any]) -> Slot:
@@ -159,32 +166,34 @@ class SqlRegister(Database):
     def rights(self, voter: str) -> dict[str, Entitlement]:
         return {row.contest: _entitlement(row) for row in self.rows(_RIGHTS_OF, voter=voter)}
 
-    def _change(self, voter: str, contest: str, only_if: sa.ColumnElement[bool], **values: object) -> bool:
-        """Update a voter's row if a condition holds; tell whether it did."""
-        row = sa.update(_RIGHTS).where(_RIGHTS.c.contest == contest, _RIGHTS.c.voter == voter, only_if)
-        return self.write(row.values(**values)) == 1
+    def _change(self, voter: str, contest: str, update: sa.Update, **values: object) -> bool:
+        """Update a voter's row if the statement's condition holds; tell whether it did."""
+        with self.transaction() as connection:
+            done = connection.execute(update, {"of_voter": voter, "of_contest": contest, **values})
+            return done.rowcount == 1
 
     def connect(self, voter: str, contest: str, minute: int) -> None:
-        is_new = _RIGHTS.c.state == Attendance.NONE.value
-        self._change(voter, contest, is_new, state=Attendance.IN_PROGRESS.value, connected_at=minute)
+        self._change(voter, contest, _IF_NEW, state=Attendance.IN_PROGRESS.value, connected_at=minute)
 
     def reserve(self, voter: str, contest: str, ticket: bytes, minute: int) -> bool:
         return self._change(
-            voter, contest, ~_VOTED, state=Attendance.VOTED.value, voted_at=minute, ticket=ticket
+            voter, contest, _IF_NOT_VOTED, state=Attendance.VOTED.value, voted_at=minute, ticket=ticket
         )
 
     def reserve_signed(self, voter: str, contest: str, ticket: bytes, minute: int, signature: bytes) -> bool:
         state = Attendance.VOTED.value
         return self._change(
-            voter, contest, ~_VOTED, state=state, voted_at=minute, ticket=ticket, signature=signature
+            voter, contest, _IF_NOT_VOTED, state=state, voted_at=minute, ticket=ticket, signature=signature
         )
 
     def confirm(self, voter: str, contest: str, ticket: bytes) -> None:
-        self._change(voter, contest, _RIGHTS.c.ticket == ticket, ticket=b"", connected_at=0)
+        self._change(voter, contest, _IF_TICKET, held=ticket, ticket=b"", connected_at=0)
 
     def release(self, voter: str, contest: str, ticket: bytes) -> None:
-        has_ticket, state = _RIGHTS.c.ticket == ticket, Attendance.IN_PROGRESS.value
-        self._change(voter, contest, has_ticket, state=state, voted_at=0, ticket=b"", signature=None)
+        state = Attendance.IN_PROGRESS.value
+        self._change(
+            voter, contest, _IF_TICKET, held=ticket, state=state, voted_at=0, ticket=b"", signature=None
+        )
 
     def in_flight(self) -> list[InFlight]:
         statement = sa.select(_RIGHTS.c.voter, _RIGHTS.c.contest, _RIGHTS.c.ticket).where(_IS_IN_FLIGHT)
