@@ -7,9 +7,7 @@ import gc
 import os
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
-from typing import Any
 
-from a2wsgi import WSGIMiddleware
 from django.core.wsgi import get_wsgi_application
 from starlette.applications import Starlette
 from starlette.exceptions import HTTPException
@@ -19,8 +17,10 @@ from starlette.routing import Mount
 from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
+from voting_site.page_threads import PageThreads
+
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "voting_site.settings")
-pages: Any = WSGIMiddleware(get_wsgi_application(), workers=16)  # type: ignore[arg-type]
+pages = PageThreads(get_wsgi_application(), threads=16)
 
 import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from evote.web import advancing  # noqa: E402

@@ -7,13 +7,14 @@ import asyncio
 from typing import Any, Final
 
 from starlette.types import Message, Receive, Scope, Send
-from uvicorn.protocols.http.h11_impl import H11Protocol
+
+from voting_site.http_limits import LimitedConnection
 
 GRACE_SECONDS: Final = 2
 """How long a stopping worker waits for a request on an idle connection."""
 
 
-class GracefulConnection(H11Protocol):
+class GracefulConnection(LimitedConnection):
     """An HTTP connection that serves one more request during shutdown, with `Connection: close`.
 
     uvicorn closes at once every connection whose request it has not read. That loses the request of one just accepted,

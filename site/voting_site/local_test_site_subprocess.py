@@ -27,7 +27,7 @@ def _serve(descriptor: int) -> None:
 
     sync_accounts(voter_import.accounts_of(DeskElection(settings.ELECTIONS[0])), partial=False, complete=True)
     print(end=READY, flush=True)
-    config = uvicorn.Config(application, ws="none", access_log=False, log_level="error")
+    config = uvicorn.Config(application, http="h11", ws="none", access_log=False, log_level="error")
     uvicorn.Server(config).run([socket.socket(fileno=descriptor)])
 
 

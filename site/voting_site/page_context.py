@@ -32,6 +32,7 @@ from voting_site.counting_notices import checking_notice, counting_notices
 from voting_site.elections.registry import ServedElection, served_elections
 from voting_site.endings import Ending, early_closing_reason, ending_of
 from voting_site.middleware import TEXT_SIZES
+from voting_site.page_memo import once_per_page
 from voting_site.question_text import Subject, subject_of
 from voting_site.result_publishing import shows_provisional_result
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
@@ -85,6 +86,7 @@ class VoteStatus:
         return self.phase == "before" and self.closes.timestamp() <= time.time()
 
 
+@once_per_page
 def vote_status_of(served: ServedElection) -> VoteStatus:
     """Return an election's current phase and timetable."""
     public = served.public

@@ -83,7 +83,7 @@ INSTALLED_APPS = [
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
     "voting_site.vote_routing.select_vote",
-    "django.middleware.gzip.GZipMiddleware",
+    "voting_site.page_compression.PageCompression",
     "voting_site.middleware.headers_and_preferences",
     "django.contrib.sessions.middleware.SessionMiddleware",
     "voting_site.middleware.select_language",
@@ -101,6 +101,7 @@ TEMPLATES = [
             "builtins": [
                 "django.templatetags.i18n",
                 "voting_site.cached_tags",
+                "voting_site.public_fragments",
                 "voting_site.question_text",
                 "voting_site.asset_tags",
                 "voting_site.time_formatting",

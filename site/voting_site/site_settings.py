@@ -23,6 +23,7 @@ from django.core.mail.backends.base import BaseEmailBackend
 from django.utils.crypto import salted_hmac
 
 from evote.frontend.files import write_durably
+from voting_site.page_memo import once_per_page
 from voting_site.providers.mail_headers import UNREPORTED_ID, add_headers, envelope_recipients
 from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.smtp import MailServer, SmtpSession
@@ -64,8 +65,9 @@ def logo_file() -> Path:
     return file
 
 
+@once_per_page
 def current() -> SiteSettings:
-    """Return the settings in force. Every worker process sees a change at once, because the file is read each time."""
+    """Return the settings in force. Every worker sees a change at once, because the file is read for each page."""
     saved = _parse(settings.SITE_SETTINGS_FILE.read_bytes()) if settings.SITE_SETTINGS_FILE else None
     if saved and settings.BOUNCE_HOST:
         return replace(saved, bounces=configured().bounces)

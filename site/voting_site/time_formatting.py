@@ -13,7 +13,7 @@ from django import template
 from django.utils.dates import MONTHS, WEEKDAYS
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
-from django.utils.timezone import get_current_timezone_name, localtime
+from django.utils.timezone import get_current_timezone, get_current_timezone_name, localtime
 from django.utils.translation import get_language, ngettext
 from django.utils.translation import gettext as _
 
@@ -96,8 +96,10 @@ def _calendar_names(_language: str) -> list[str]:
 @register.simple_tag
 def steady_offset(now: int) -> str:
     """Return the vote's UTC offset in seconds, or an empty string within a day of a daylight saving change."""
-    before, after = (localtime(from_timestamp(now + days * 86_400)).strftime("%z") for days in (-1, 1))
-    offset = localtime(from_timestamp(now)).utcoffset() or timedelta()
+    zone = get_current_timezone()
+    before, offset, after = (
+        datetime.fromtimestamp(now + days * 86_400, zone).utcoffset() or timedelta() for days in (-1, 0, 1)
+    )
     return f"{offset.total_seconds():.0f}" if before == after else ""
 
 

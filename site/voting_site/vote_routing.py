@@ -9,7 +9,6 @@ from dataclasses import replace
 from typing import Final
 
 from django.conf import settings
-from django.contrib.auth import get_user
 from django.contrib.auth.models import AnonymousUser
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
@@ -21,7 +20,9 @@ from evote.frontend.files import is_voter_data_purged
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.elections.registry import ELECTION_FAILURES, log_failure, served_elections
 from voting_site.overload.outages import report_outage
+from voting_site.page_memo import one_page
 from voting_site.pages.vote_list import vote_list
+from voting_site.sign_in.sessions import signed_in_user
 from voting_site.votes import Vote, current_vote, find_vote, root_vote, split_path, using_vote
 
 Handler = Callable[[HttpRequest], HttpResponse]
@@ -114,6 +115,12 @@ def require_vote(get_response: Handler) -> Handler:
     """Innermost middleware: treat another vote's voter as anonymous, and answer for a vote that is absent or broken."""
 
     def middleware(request: HttpRequest) -> HttpResponse:
+        if request.path_info.startswith(("/office/", *_OFFICER_PATHS)):  # these pages change votes
+            return answer(request)
+        with one_page():
+            return answer(request)
+
+    def answer(request: HttpRequest) -> HttpResponse:
         vote = current_vote()
         request.user = SimpleLazyObject(lambda: _user_within(vote, request))  # type: ignore[assignment]
         is_site_page = request.path_info.startswith(SITE_PATHS)
@@ -134,7 +141,7 @@ def require_vote(get_response: Handler) -> Handler:
 
 
 def _user_within(vote: Vote, request: HttpRequest) -> object:
-    user = get_user(request)
+    user = signed_in_user(request)
     return user if getattr(user, "is_staff", False) or voter_id(user, vote) else AnonymousUser()
 
 

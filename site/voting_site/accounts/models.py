@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import hashlib
+from typing import LiteralString
 
 from django.conf import settings
 from django.contrib.auth.models import AbstractBaseUser
@@ -11,6 +12,7 @@ from django.db import models
 from django.db.models import QuerySet
 from django.utils import timezone
 
+from voting_site import sql
 from voting_site.accounts.identifier_normalisation import normal_number, number_field, plain_number
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.providers.texts import GATEWAYS
@@ -48,6 +50,7 @@ class Account(models.Model):
     imported = models.JSONField(default=dict, blank=True)
     link_digest = models.CharField(max_length=64, blank=True, default="", db_index=True)
     link_version = models.PositiveIntegerField(default=0)
+    user_id: int
     passkeys: models.Manager[Passkey]
 
     class Meta:
@@ -111,12 +114,8 @@ def accounts_with(number: str) -> QuerySet[Account]:
 
 def signing_in_with(number: str) -> QuerySet[Account]:
     """Return those of `accounts_with` whose voters may sign in with this number."""
-    return accounts_with(number) & _accepting(number_field(number))
-
-
-def _accepting(kind: str) -> QuerySet[Account]:
-    accounts = vote_accounts().filter(**{f"{kind}__gt": ""})
-    return accounts.filter(needs_ordre_number=False) if kind == "rpps" else accounts
+    accounts = accounts_with(number) if number else Account.objects.none()
+    return accounts.filter(needs_ordre_number=False) if number_field(number) == "rpps" else accounts
 
 
 def read_number(typed: str) -> str:
@@ -129,8 +128,11 @@ def read_number(typed: str) -> str:
 
 def known_kinds() -> list[str]:
     """Return which of the fields "rpps" and "professional_number" any voter signs in with; both if neither is used."""
-    kinds = ["rpps", "professional_number"]
-    return [kind for kind in kinds if _accepting(kind).exists()] or kinds
+    kinds: dict[str, LiteralString] = {
+        "rpps": "SELECT 1 FROM accounts_account WHERE vote = %s AND rpps > '' AND NOT needs_ordre_number",
+        "professional_number": "SELECT 1 FROM accounts_account WHERE vote = %s AND professional_number > ''",
+    }
+    return [kind for kind, query in kinds.items() if sql.exists(query, current_vote().key)] or list(kinds)
 
 
 def sign_out_everywhere(user: AbstractBaseUser) -> None:
@@ -189,6 +191,7 @@ class SignInCode(models.Model):
     news = models.CharField(max_length=8, choices=DeliveryStatus.choices, blank=True)
     reference = models.CharField(max_length=32, db_index=True, default="")
     is_reported = models.BooleanField(default=False)
+    account_id: int | None
 
     class Meta:
         db_table = "accounts_code"

@@ -10,10 +10,10 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from django.db import connection
 from django.db.models import F
 from django.utils.crypto import salted_hmac
 
+from voting_site import sql
 from voting_site.accounts.models import RateLimitCounter
 
 MAX_CODES = 20
@@ -32,15 +32,18 @@ def within_limit(key: str, limit: int, *, count: int = 1) -> bool:
 
     Only an HMAC of the key is stored, and only until the hour ends.
     """
-    lookup = _counter_lookup(key)
+    what, hour = _counter_lookup(key).values()
     if count:
-        with connection.cursor() as cursor:  # one atomic statement, where the ORM needs a transaction
-            cursor.execute(
-                "INSERT INTO accounts_trial (what, hour, count) VALUES (%s, %s, %s) "
-                "ON CONFLICT (what, hour) DO UPDATE SET count = accounts_trial.count + excluded.count",
-                [lookup["what"], lookup["hour"], count],
-            )
-    return not RateLimitCounter.objects.filter(**lookup, count__gt=limit).exists()
+        sql.change(  # one atomic statement, where the ORM needs a transaction
+            "INSERT INTO accounts_trial (what, hour, count) VALUES (%s, %s, %s) "
+            "ON CONFLICT (what, hour) DO UPDATE SET count = accounts_trial.count + excluded.count",
+            what,
+            hour,
+            count,
+        )
+    return not sql.exists(
+        "SELECT 1 FROM accounts_trial WHERE what = %s AND hour = %s AND count > %s", what, hour, limit
+    )
 
 
 def refund_attempt(key: str) -> None:

@@ -274,6 +274,7 @@ def serve(folder: Path, template: str | None = None, *, credentials: bool = Fals
         "voting_site.asgi:application",
         host="127.0.0.1",
         port=PORT,
+        http="h11",  # which limits headers
         access_log=False,
         log_level="warning",
         timeout_worker_healthcheck=60,  # seconds: on a busy machine a worker needs long to start

@@ -159,6 +159,8 @@ def serve_in_thread(port: int, voters: Path) -> None:
     """Serve the fake OpenID provider in a background thread of this process."""
     application = Provider(f"http://localhost:{port}", voters).application()
     server = uvicorn.Server(
-        uvicorn.Config(application, host="127.0.0.1", port=port, access_log=False, log_level="error")
+        uvicorn.Config(
+            application, host="127.0.0.1", port=port, http="h11", access_log=False, log_level="error"
+        )
     )
     threading.Thread(target=server.run, daemon=True).start()

@@ -27,6 +27,7 @@ from voting_site.elections.integrity_alert_emails import raise_alert
 from voting_site.elections.web_api_authentication import authenticate_bureau, authenticate_voter
 from voting_site.endings import Ending, ending_of
 from voting_site.integrity_check_subprocess import finding_from_alert
+from voting_site.page_memo import once_per_page
 from voting_site.result_publishing import is_published, results_folder
 from voting_site.votes import Vote, all_votes, current_vote
 
@@ -75,6 +76,7 @@ class ServedElection:
         return self._final_public is not None or self.record.has(paths.END)
 
     @property
+    @once_per_page
     def public(self) -> PublicElection:
         """The election's seal, manifest, keys and amendments. Reading them opens no database."""
         if opened := self._opened:
@@ -89,6 +91,7 @@ class ServedElection:
         return self.public.manifest
 
     @property
+    @once_per_page
     def phase(self) -> Phase:
         """The election's phase. For a finished one, reading it opens no database."""
         return Phase.TALLIED if self._opened is None and self.is_finished else self.box.phase
@@ -204,6 +207,7 @@ def served_elections(vote: Vote | None = None) -> tuple[ServedElection, ...]:
     return tuple(_served(vote, folder) for folder in vote.folders)
 
 
+@once_per_page
 def _served(vote: Vote, folder: Path) -> ServedElection:
     known = _loaded.get((vote.key, folder))
     # After a purge, an open box would go on reading its deleted databases.

@@ -6,10 +6,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from importlib import import_module
-from typing import cast
 
 from django.conf import settings
-from django.contrib.auth import get_user
 from django.contrib.auth.models import AnonymousUser, User
 from django.db import close_old_connections
 from django.http import HttpRequest
@@ -21,6 +19,7 @@ from evote.web import BureauOnly, NotSignedIn
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.officer_permissions import BUREAU, has_permission
 from voting_site.overload.outages import DATABASE_OUTAGES
+from voting_site.sign_in.sessions import signed_in_user
 from voting_site.votes import Vote
 
 
@@ -49,7 +48,7 @@ def _session_user(request: Request, cookie: str) -> Iterator[User | AnonymousUse
         django_request.session = import_module(settings.SESSION_ENGINE).SessionStore(
             request.cookies.get(cookie)
         )
-        yield cast("User | AnonymousUser", get_user(django_request))
+        yield signed_in_user(django_request)
     except DATABASE_OUTAGES:
         log_for_operator("The site's database does not answer.")
         raise HTTPException(503, headers={"Retry-After": "2"}) from None

@@ -11,6 +11,7 @@ from typing import Final
 from django.db import transaction
 from django.utils import timezone
 
+from voting_site import sql
 from voting_site.accounts.rate_limits import this_hour
 from voting_site.outbox.mail import mail_fingerprint, mail_limits
 from voting_site.outbox.models import EMAIL, Channel, Priority
@@ -49,7 +50,8 @@ def interval(limits: Limits) -> float:
 
 def health_of(name: str) -> Channel:
     """Return a channel's stored health. A stop ends when the settings that were refused change."""
-    channel = Channel.objects.filter(name=name).first() or Channel(name)
+    stored = sql.select(Channel, "SELECT * FROM outbox_channel WHERE name = %s", name)
+    channel = stored[0] if stored else Channel(name)
     if channel.stopped_for and channel.stopped_for != _fingerprint(name):
         resume(name)
         return Channel(name, usage=channel.usage)

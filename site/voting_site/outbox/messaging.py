@@ -12,6 +12,7 @@ from django.core.mail import EmailMessage
 from django.db import DatabaseError
 from django.utils.translation import gettext as _
 
+from voting_site import sql
 from voting_site.accounts.models import Account, SignInCode
 from voting_site.outbox import queue
 from voting_site.outbox.content import Route
@@ -46,10 +47,12 @@ def send_code(code: SignInCode, digits: str, limit_key: str) -> None:
         # Phones and voters copy the digits from the text, so it has no others. The page shows the contact.
         routes = letterhead.by_text(account, text, with_contact=False)
         routes += letterhead.by_mail(account, letterhead.subject(_("Your sign-in code")), text)
-    lost = SignInCode.objects.filter(
-        account=account.pk if account else 0, news=SignInCode.DeliveryStatus.LOST
+    was_lost = sql.exists(
+        "SELECT 1 FROM accounts_code WHERE account_id = %s AND news = %s",
+        account.pk if account else 0,
+        SignInCode.DeliveryStatus.LOST,
     )
-    is_fallback = lost.exists() and len(routes) > 1
+    is_fallback = was_lost and len(routes) > 1
     queue.enqueue(
         routes[is_fallback:],
         Priority.CODE,

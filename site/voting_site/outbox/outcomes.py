@@ -12,6 +12,7 @@ from django.db import transaction
 from django.db.models import F, QuerySet
 from django.utils import timezone
 
+from voting_site import sql
 from voting_site.accounts.models import SignInCode
 from voting_site.accounts.rate_limits import refund_attempt
 from voting_site.outbox import channels
@@ -128,12 +129,12 @@ def record_delay(message: Message, status: str, *, longest: int = 0) -> None:
 def finish(message: Message, state: State, status: str = "") -> None:
     """Erase a message's content, and record its outcome where it is wanted. Repeating this changes nothing."""
     _lock_mailing(message)
-    content, row, now = content_of(message), _pending(message), timezone.now()
+    content, now = content_of(message), timezone.now()
     expires = None if message.account_id else now + OUTCOME_LIFETIME
-    is_kept = message.is_tracked and row.filter(is_tracked=True).update(
+    is_kept = message.is_tracked and _pending(message).filter(is_tracked=True).update(
         state=state, status=status, content="", due=now, expires=expires
     )
-    if not is_kept and not row.delete()[0]:
+    if not is_kept and not _delete_pending(message):
         return
     if content.limit_key and state != State.SENT:
         refund_attempt(content.limit_key)
@@ -149,7 +150,7 @@ def finish(message: Message, state: State, status: str = "") -> None:
 def skip(message: Message, *, is_addressed: bool) -> None:
     """Drop a mailing's message for a voter whom it does not concern, or cannot reach."""
     _lock_mailing(message)
-    if _pending(message).delete()[0] and is_addressed:
+    if _delete_pending(message) and is_addressed:
         Mailing.objects.filter(pk=message.mailing_id).update(addressed=F("addressed") + 1)
 
 
@@ -170,6 +171,16 @@ def _lock_mailing(message: Message) -> None:
     """Lock a mailing before its message, as stopping it does; the other order could deadlock."""
     if message.mailing_id and not message.account_id:
         Mailing.objects.select_for_update().filter(pk=message.mailing_id).exists()
+
+
+def _delete_pending(message: Message) -> bool:
+    return bool(
+        sql.change(
+            "DELETE FROM outbox_message WHERE reference = %s AND state IN (%s, %s)",
+            message.reference,
+            *PENDING,
+        )
+    )
 
 
 def _pending(message: Message) -> QuerySet[Message]:

@@ -97,11 +97,12 @@ def resume_all() -> None:
 
 def code_wait_minutes() -> int:
     """Return how long a sign-in code may wait. It is the same for everybody, and so reveals no account (A54)."""
-    codes = Message.objects.filter(state=State.QUEUED, priority=Priority.CODE)
-    intervals = {name: channels.interval(channels.limits_of(name)) for name in _channels()}
-    return round(
-        max(each and each * codes.filter(channel=name).count() for name, each in intervals.items()) / 60
+    seconds = (
+        each * Message.objects.filter(state=State.QUEUED, priority=Priority.CODE, channel=name).count()
+        for name in _channels()
+        if (each := channels.interval(channels.limits_of(name)))
     )
+    return round(max(seconds, default=0) / 60)
 
 
 def minutes_for(count: int, name: str = EMAIL) -> int:

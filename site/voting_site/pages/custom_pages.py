@@ -8,6 +8,7 @@ import mimetypes
 import re
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import cache, lru_cache
 from itertools import product
 from pathlib import Path
 
@@ -42,6 +43,7 @@ MAX_BYTES = 1 << 20
 _LINE = re.compile(r"(?m)^([# ]*)(.+)")
 log = logging.getLogger("voting_site")
 markdown = MarkdownIt("commonmark", {"html": False, "breaks": True}).disable("image")
+_rendered = lru_cache(maxsize=32)(markdown.render)
 
 
 @dataclass(frozen=True)
@@ -65,7 +67,7 @@ class PageText:
     @property
     def html(self) -> SafeString:
         """The page's Markdown rendered as HTML, with `h1` demoted to `h2` since the page has its own title."""
-        html = markdown.render(with_facts(self.source))
+        html = _rendered(with_facts(self.source))
         return mark_safe(re.sub("<(/?)h1>", r"<\1h2>", html))  # noqa: S308 - escaped
 
     @property
@@ -95,6 +97,7 @@ def page_text(page: str, wanted: str) -> PageText:
     return _default_text(page, wanted)
 
 
+@cache
 def _default_text(page: str, code: str) -> PageText:
     if code not in staff_languages():  # its catalogue has each line of the English
         english = _default_text(page, "en")

@@ -14,6 +14,7 @@ from django.db import Error as DatabaseError
 from django.db import connection
 
 from evote.box import log_for_operator
+from voting_site import sql
 from voting_site.mailings.recipients import Skipped, route_when_due
 from voting_site.outbox import channels, outcomes
 from voting_site.outbox.content import Route
@@ -108,8 +109,12 @@ def _claim(message: Message) -> None:
         if connection.vendor == "sqlite" and message.priority == Priority.BULK:
             with connection.cursor() as cursor:
                 cursor.execute("PRAGMA synchronous = FULL")  # or a power cut would repeat the last ones
-        queued = Message.objects.filter(reference=message.reference, state=State.QUEUED)
-        if not queued.update(state=State.SENDING):
+        if not sql.change(
+            "UPDATE outbox_message SET state = %s WHERE reference = %s AND state = %s",
+            State.SENDING,
+            message.reference,
+            State.QUEUED,
+        ):
             raise Deferred("withdrawn")
         channels.count_message(message.channel)
     except DatabaseError:

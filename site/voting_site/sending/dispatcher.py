@@ -14,6 +14,7 @@ from django.db import connection as database
 from django.db.models import QuerySet
 from django.utils import timezone
 
+from voting_site import sql
 from voting_site.outbox import channels, outcomes
 from voting_site.outbox.models import PENDING, Channel, Message, Priority, State
 from voting_site.sending.delivery import Connection
@@ -32,6 +33,13 @@ class _Job:
     future: Future[bool | None]
     message: Message | None = None
     started: float = 0
+
+
+def _if_queued(key: int) -> Message | None:
+    found = sql.select(
+        Message, "SELECT * FROM outbox_message WHERE id = %s AND state = %s", key, State.QUEUED
+    )
+    return found[0] if found else None
 
 
 class Dispatcher:
@@ -63,7 +71,7 @@ class Dispatcher:
             return wait
         due = self._next_two()
         self.has_backlog = bool(due)
-        message = next(iter(Message.objects.filter(pk=due[0], state=State.QUEUED)), None) if due else None
+        message = _if_queued(due[0]) if due else None
         if message is None:
             return None
         health = channels.health_of(self._channel)

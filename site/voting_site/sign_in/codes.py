@@ -5,26 +5,31 @@ Requesting many codes in a voter's name cannot lock them out: beyond the rate li
 valid in every browser that asks and is infeasible to guess.
 """
 
+# ruff: noqa: S608 - only a constant is put into statements
+
 from __future__ import annotations
 
 import re
 import secrets
-from datetime import timedelta
+from datetime import datetime, timedelta
+from typing import Final
 
 from django.conf import settings
-from django.db.models import F, QuerySet
+from django.contrib.auth.models import User
 from django.http import HttpRequest
 from django.utils import timezone
 from django.utils.crypto import salted_hmac
 
+from voting_site import sql
 from voting_site.accounts.models import Account, SignInCode
-from voting_site.outbox.models import Message, State, new_reference
+from voting_site.outbox.models import State, new_reference
 from voting_site.votes import current_vote
 
 CODE_LIFETIME = timedelta(minutes=15)
 REPLAY_WINDOW = timedelta(minutes=1)
 MAX_ATTEMPTS = 5
 SHORT_DIGITS, LONG_DIGITS = 8, 16
+_VALID: Final = "browser = %s AND made > %s AND trials <= %s"  # takes `_valid_values`
 _NOT_RECEIVED = (SignInCode.DeliveryStatus.NOT_SENT, SignInCode.DeliveryStatus.LOST)
 
 
@@ -34,8 +39,12 @@ def new_code(request: HttpRequest, account: Account | None, *, long: bool) -> tu
     The digits are empty if a long code that was sent recently is reused, or if the voter's letter has the code.
     """
     code = SignInCode(account=account, browser=_browser_id(request), long=long, reference=new_reference())
-    sent = SignInCode.objects.filter(account=account, long=True, made__gt=code.made - CODE_LIFETIME * 2 / 3)
-    last = sent.exclude(news__in=_NOT_RECEIVED).order_by("made").last() if long and account else None
+    last = None
+    if long and account:
+        sent = SignInCode.objects.filter(
+            account=account, long=True, made__gt=code.made - CODE_LIFETIME * 2 / 3
+        )
+        last = sent.exclude(news__in=_NOT_RECEIVED).order_by("made").last()
     digits = LONG_DIGITS if long else SHORT_DIGITS
     typed = "" if last else f"{secrets.randbelow(10**digits):0{digits}}"
     code.digest = last.digest if last else _digest(typed)
@@ -60,17 +69,26 @@ def letter_password(account: Account) -> str:
     return " ".join(re.findall("....", f"{int.from_bytes(derived) % 10**LONG_DIGITS:0{LONG_DIGITS}}"))
 
 
-def valid_codes(request: HttpRequest) -> QuerySet[SignInCode]:
-    """Return the unexpired sign-in codes that this browser requested and that have attempts left, the newest last."""
-    alive = SignInCode.objects.filter(made__gt=timezone.now() - CODE_LIFETIME, trials__lte=MAX_ATTEMPTS)
-    return alive.filter(browser=_browser_id(request)).order_by("pk")
+def last_valid_code(request: HttpRequest) -> SignInCode | None:
+    """Return the newest unexpired sign-in code that this browser requested and that has attempts left."""
+    newest = sql.select(
+        SignInCode,
+        f"SELECT * FROM accounts_code WHERE {_VALID} ORDER BY id DESC LIMIT 1",
+        *_valid_values(request),
+    )
+    return newest[0] if newest else None
 
 
 def is_code_queued(request: HttpRequest, account: Account | None) -> bool:
     """Tell whether this browser still awaits a code for the account, so that another would only lengthen the queue."""
-    mine = valid_codes(request).filter(account=account.pk if account else 0, trials=0)
-    references = list(mine.values_list("reference", flat=True))
-    return bool(references) and Message.objects.filter(reference__in=references, state=State.QUEUED).exists()
+    return sql.exists(
+        "SELECT 1 FROM accounts_code JOIN outbox_message USING (reference) "
+        "WHERE browser = %s AND accounts_code.account_id = %s AND made > %s AND trials = 0 AND state = %s",
+        _browser_id(request),
+        account.pk if account else 0,
+        timezone.now() - CODE_LIFETIME,
+        State.QUEUED,
+    )
 
 
 def use_code(request: HttpRequest, typed: str) -> SignInCode | None:
@@ -81,15 +99,37 @@ def use_code(request: HttpRequest, typed: str) -> SignInCode | None:
     The same browser may submit it again for a minute, after a lost response or a double click. Once it has received
     the response its CSRF token has changed, so it cannot.
     """
-    mine = valid_codes(request).select_related("account__user")
-    mine.update(trials=F("trials") + 1)
-    found = mine.filter(digest=_digest(typed), account__isnull=False).first()
-    if found is None:
+    valid = _valid_values(request)
+    sql.change(f"UPDATE accounts_code SET trials = trials + 1 WHERE {_VALID}", *valid)
+    matching = sql.select(
+        SignInCode,
+        f"SELECT * FROM accounts_code WHERE {_VALID} AND digest = %s AND account_id IS NOT NULL ORDER BY id LIMIT 1",
+        *valid,
+        _digest(typed),
+    )
+    if not matching:
         return None
-    same = SignInCode.objects.filter(account=found.account, digest=found.digest)
-    same.exclude(pk=found.pk).delete()
-    same.update(made=min(found.made, timezone.now() - CODE_LIFETIME + REPLAY_WINDOW))
+    found = matching[0]
+    same = found.account_id, found.digest
+    made = min(found.made, timezone.now() - CODE_LIFETIME + REPLAY_WINDOW)
+    sql.change(
+        "DELETE FROM accounts_code WHERE account_id = %s AND digest = %s AND id <> %s", *same, found.pk
+    )
+    sql.change("UPDATE accounts_code SET made = %s WHERE account_id = %s AND digest = %s", made, *same)
+    found.account = _account_with_user(found.account_id)
     return found
+
+
+def _account_with_user(key: int | None) -> Account | None:
+    for account in sql.select(Account, "SELECT * FROM accounts_account WHERE id = %s", key):
+        for user in sql.select(User, "SELECT * FROM auth_user WHERE id = %s", account.user_id):
+            account.user = user
+            return account
+    return None
+
+
+def _valid_values(request: HttpRequest) -> tuple[str, datetime, int]:
+    return _browser_id(request), timezone.now() - CODE_LIFETIME, MAX_ATTEMPTS
 
 
 def _browser_id(request: HttpRequest) -> str:

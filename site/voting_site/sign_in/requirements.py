@@ -3,8 +3,11 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from django.http import HttpRequest
 
+from voting_site import sql
 from voting_site.elections.registry import served_elections
 from voting_site.outbox.models import Mailing
 from voting_site.votes import current_vote
@@ -18,8 +21,8 @@ def signs_in_by_link() -> bool:
 def asks_number() -> bool:
     """Tell whether voters type their number. One that the desk assigned can be guessed, and proves nothing."""
     vote = current_vote()
-    invitation = Mailing.objects.filter(vote=vote.key, kind=Mailing.Kind.INVITATION)
-    return not (vote.desk_id and invitation.filter(gives_number=True).exists())
+    assigned: Final = "SELECT 1 FROM outbox_mailing WHERE vote = %s AND kind = %s AND gives_number"
+    return not (vote.desk_id and sql.exists(assigned, vote.key, Mailing.Kind.INVITATION))
 
 
 def letters_need_number() -> bool:

@@ -7,13 +7,19 @@ import asyncio
 import logging
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from typing import Any
+from typing import Any, cast
 
+from django.conf import settings
+from django.contrib import auth
+from django.contrib.auth.models import AnonymousUser, User
 from django.contrib.sessions.backends.base import UpdateError
 from django.contrib.sessions.backends.db import SessionStore as DatabaseSessions
 from django.db import connection
+from django.http import HttpRequest
 from django.utils import timezone
+from django.utils.crypto import constant_time_compare
 
+from voting_site import sql
 from voting_site.accounts.models import RateLimitCounter, SignInCode
 from voting_site.accounts.rate_limits import this_hour
 from voting_site.models import OrganiserLink
@@ -44,17 +50,17 @@ class SessionStore(DatabaseSessions):
         if must_create or self.session_key is None:
             super().save(must_create)
             return
-        with connection.cursor() as cursor:
-            cursor.execute(
-                "UPDATE django_session SET session_data = %s, expire_date = %s WHERE session_key = %s",
-                [
-                    self.encode(data),
-                    connection.ops.adapt_datetimefield_value(self.get_expiry_date()),
-                    self.session_key,
-                ],
-            )
-            if not cursor.rowcount:
-                raise UpdateError
+        if not sql.change(
+            "UPDATE django_session SET session_data = %s, expire_date = %s WHERE session_key = %s",
+            self.encode(data),
+            self.get_expiry_date(),
+            self.session_key,
+        ):
+            raise UpdateError
+
+    def exists(self, session_key: str) -> bool:
+        """Tell whether a session has this key."""
+        return sql.exists("SELECT 1 FROM django_session WHERE session_key = %s", session_key)
 
     @classmethod
     def clear_expired(cls) -> None:
@@ -67,6 +73,17 @@ class SessionStore(DatabaseSessions):
             with connection.cursor() as cursor:
                 cursor.execute("PRAGMA busy_timeout = 0")  # skip if busy; the next run retries
                 cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+
+
+def signed_in_user(request: HttpRequest) -> User | AnonymousUser:
+    """Return what Django's `get_user` does, which is left every session but a plainly valid one."""
+    session = request.session
+    if session.get(auth.BACKEND_SESSION_KEY) in settings.AUTHENTICATION_BACKENDS:
+        key = int(session.get(auth.SESSION_KEY, 0))
+        for user in sql.select(User, "SELECT * FROM auth_user WHERE id = %s AND is_active", key):
+            if constant_time_compare(session.get(auth.HASH_SESSION_KEY, ""), user.get_session_auth_hash()):
+                return user
+    return cast("User | AnonymousUser", auth.get_user(request))
 
 
 @asynccontextmanager

@@ -44,7 +44,7 @@ from voting_site.outbox.status import code_wait_minutes
 from voting_site.page_context import has_voting_codes, messages_go_to_desk
 from voting_site.setting_dependent_phrases import support_contact
 from voting_site.sign_in.ballot_status_after_sign_out import voter_leaving, with_ballot_summary
-from voting_site.sign_in.codes import is_code_queued, new_code, use_code, valid_codes
+from voting_site.sign_in.codes import is_code_queued, last_valid_code, new_code, use_code
 from voting_site.sign_in.forms import AddressForm, CodeForm, NumberForm, SignInForm
 from voting_site.sign_in.links import account_with_secret, issue_link
 from voting_site.sign_in.requirements import asks_number, letters_need_number, signs_in_by_link
@@ -94,7 +94,7 @@ def redeem_link(request: HttpRequest) -> HttpResponse:
 @require_http_methods(["GET", "POST"])
 def enter_code(request: HttpRequest) -> HttpResponse:
     """Ask for the one-time sign-in code and sign the voter in; the page says if the last code could not be sent."""
-    last = valid_codes(request).last()
+    last = last_valid_code(request)
     if request.method == "GET" and last is None:
         return redirect("sign-in")
     if "news" in request.GET:  # the page's script asks several times, and needs only this part

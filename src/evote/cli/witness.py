@@ -73,6 +73,7 @@ def serve(folder: Path, logs: tuple[str, ...], listen: str) -> None:
     config = uvicorn.Config(
         WitnessApp(served), log_level="warning", access_log=False, server_header=False,
         limit_concurrency=_MAX_REQUESTS,
+        http="h11",  # httptools, if it is installed, would take headers of any length
     )  # fmt: skip
     uvicorn.Server(config).run(sockets=[listener])
 

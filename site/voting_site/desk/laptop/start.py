@@ -80,6 +80,7 @@ def run(folder: Path, drives_folder: Path | None, *, browse: bool) -> None:
         _open_in_browser(host, state_folder, browse=browse)
         config = uvicorn.Config(
             app,
+            http="h11",  # which limits headers
             ws="none",
             lifespan="off",
             proxy_headers=False,
