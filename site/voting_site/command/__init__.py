@@ -7,6 +7,7 @@ import os
 import shlex
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -25,16 +26,21 @@ existing_file = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 
 @contextmanager
-def django_for(folder: Path) -> Iterator[None]:
-    """Set up Django for a site's folder and apply pending migrations."""
+def django_for(folder: Path, *, restoring: bool = False) -> Iterator[None]:
+    """Set up Django for a site's folder and apply pending migrations, which a restore does itself."""
     import django
     from django.core.management import call_command
 
+    from voting_site.backup.unpacking import is_unfinished
+
     os.environ |= {FOLDER: str(folder.absolute()), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
     with as_click_errors():
+        if not restoring and is_unfinished(folder):
+            raise click.ClickException(f"The restore into {folder} is unfinished: repeat evote-site restore.")
         django.setup()
         _reach_postgresql()
-        call_command("migrate", verbosity=0, skip_checks=True)
+        if not restoring:
+            call_command("migrate", verbosity=0, skip_checks=True)
         yield
 
 
@@ -378,6 +384,49 @@ def publish_results(folder: Path, vote: str) -> None:
 def forget_voters(folder: Path, vote: str) -> None:
     """Delete all that the site knows about the voters of a vote."""
     manage(folder, "forget_voters", vote=vote)
+
+
+@main.command()
+@folder_argument
+@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+def backup(folder: Path, file: Path) -> None:
+    """Write the site in FOLDER into one encrypted FILE. Voting goes on meanwhile."""
+    with django_for(folder):
+        from voting_site.command.backup_commands import write_backup
+
+        write_backup(folder, file)
+
+
+@main.command()
+@folder_argument
+def backup_key(folder: Path) -> None:
+    """Print the key that opens the site's backups. Keep it in your password manager."""
+    from voting_site.command.backup_commands import print_key
+
+    with as_click_errors():
+        print_key(folder)
+
+
+@main.command()
+@click.argument("file", type=existing_file)
+@folder_argument
+@click.option(
+    "--spare", type=click.Path(exists=True, file_okay=False, path_type=Path),
+    help="The spare folder, if it has moved, or else the old site's folder.",
+)  # fmt: skip
+@click.option(
+    "--dry-run", is_flag=True, help="Only test the backup and your key; FOLDER may be the running site."
+)
+def restore(file: Path, folder: Path, spare: Path | None, dry_run: bool) -> None:
+    """Restore the backup FILE into an empty FOLDER. Switch the old machine off first.
+
+    Asks for the backup key, or reads it from standard input. If it is interrupted, repeat it.
+    """
+    from voting_site.command.backup_commands import restore_site, try_backup
+
+    with as_click_errors():
+        run = try_backup if dry_run else restore_site
+        run(file, folder.absolute(), spare and spare.absolute(), partial(django_for, restoring=True))
 
 
 @main.command()

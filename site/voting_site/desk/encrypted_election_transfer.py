@@ -4,15 +4,12 @@
 A server makes no such file. Earlier releases carried an election back and forth, so both desks still receive one that
 they have had, if it continues their own copy. A draft travels without service keys; the server makes its own.
 
-The file is `MAGIC`, then frames of a four-byte length and that many bytes. The first frame is a JSON header with the
-file's key, encrypted under the password. Each further frame is encrypted under that key and bound to the header and
-its own number; it holds a file name, a zero byte and a chunk of that file. An empty one marks the end.
+The file is `MAGIC`, then `encrypted_frames`. Their header is JSON, with the file's key encrypted under the password.
 """
 
 from __future__ import annotations
 
 import base64
-import hashlib
 import json
 import os
 import re
@@ -21,7 +18,6 @@ import sqlite3
 import tempfile
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
-from itertools import count
 from pathlib import Path
 from typing import IO, Any, Final
 
@@ -34,9 +30,7 @@ from evote.frontend.files import (
     TOY_COST,
     ElectionFolder,
     PasswordBox,
-    decrypt_with_key,
     decrypt_with_password,
-    encrypt_with_key,
     encrypt_with_password,
     file_names,
     is_file,
@@ -49,11 +43,18 @@ from evote.frontend.files import (
 from evote.frontend.text import describe_error
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, desk_file, free_folder, list_elections
+from voting_site.encrypted_frames import (
+    CHUNK_BYTES,
+    TRANSFER_MAGIC,
+    DamagedFrame,
+    decrypted_chunks,
+    encrypted_frame,
+    framed,
+    read_frame,
+)
 from voting_site.form_validation import FormError, translated
 
-MAGIC: Final = b"evote-site/parcel/1\n"
-_CHUNK_BYTES: Final = 1 << 20
-_MAX_FRAME_BYTES: Final = _CHUNK_BYTES + 4096
+MAGIC: Final = TRANSFER_MAGIC
 _NAME: Final = re.compile(r"(?:[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}/){0,12}[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}")
 _EXCLUDED: Final = re.compile(
     rf"shares/.*|.*(\.share|\.lock|-wal|-shm|-journal)|ceremony/shares-folders"
@@ -111,17 +112,9 @@ def pack(desk_election: DeskElection) -> Iterator[bytes]:
     sealed = {name: getattr(wrapped_key, name) for name in wrapped_key.__slots__}
     sealed |= {name: sealed[name].hex() for name in _BINARY_FIELDS}
     header = json.dumps({"id": notes.id, "journey": notes.journey, "lock": sealed}).encode()
-    yield MAGIC + _framed(header)
+    yield MAGIC + framed(header)
     for number, chunk in enumerate(_chunks(desk_election.folder)):
-        yield _framed(encrypt_with_key(key, chunk, _associated_data(header, number)))
-
-
-def _framed(data: bytes) -> bytes:
-    return len(data).to_bytes(4) + data
-
-
-def _associated_data(header: bytes, number: int) -> bytes:
-    return hashlib.sha256(header).digest() + number.to_bytes(8)
+        yield encrypted_frame(key, header, number, chunk)
 
 
 def _chunks(folder: Path) -> Iterator[bytes]:
@@ -130,8 +123,8 @@ def _chunks(folder: Path) -> Iterator[bytes]:
         excluded = _EXCLUDED.fullmatch(name) or (is_draft and _EXCLUDED_FROM_DRAFT.fullmatch(name))
         if _NAME.fullmatch(name) and not excluded:
             with _open_snapshot(folder / name) as file:
-                yield f"{name}\0".encode() + file.read(_CHUNK_BYTES)
-                while chunk := file.read(_CHUNK_BYTES):
+                yield f"{name}\0".encode() + file.read(CHUNK_BYTES)
+                while chunk := file.read(CHUNK_BYTES):
                     yield f"{name}\0".encode() + chunk
     yield b""
 
@@ -174,6 +167,8 @@ def receive(file: IO[bytes], password: str) -> DeskElection:
             folder = free_folder(arriving.election.event)
             os.sync()
             move(arriving.folder, folder)
+        except DamagedFrame:
+            raise _damaged() from None
         finally:
             remove_tree(arriving.folder)  # if it was refused; it holds secrets
     return DeskElection(folder)
@@ -205,13 +200,6 @@ def _has_sealed_election(election_id: bytes) -> bool:
     return False
 
 
-def _read_frame(file: IO[bytes]) -> bytes:
-    size = int.from_bytes(start := file.read(4))
-    if len(start) < 4 or size > _MAX_FRAME_BYTES or len(data := file.read(size)) < size:
-        raise _damaged()
-    return data
-
-
 def _damaged() -> FormError:
     return FormError(
         _("This file is incomplete or damaged. Download it again from the other desk."), "parcel"
@@ -223,8 +211,8 @@ def _read_header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], PasswordBox]:
         raise FormError(
             _("This file was not handed over by a desk. Its name should end in .evote."), "parcel"
         )
-    header = _read_frame(file)
     try:
+        header = read_frame(file)
         metadata = json.loads(header)
         wrapped_key = PasswordBox(
             **metadata["lock"] | {name: bytes.fromhex(metadata["lock"][name]) for name in _BINARY_FIELDS}
@@ -234,7 +222,7 @@ def _read_header(file: IO[bytes]) -> tuple[bytes, dict[str, Any], PasswordBox]:
             type(number) is int and 0 < number < 1 << 30 for number in numbers
         ):
             return header, metadata, wrapped_key
-    except (ValueError, LookupError, TypeError, RecursionError):
+    except (DamagedFrame, ValueError, LookupError, TypeError, RecursionError):
         pass
     raise _damaged()
 
@@ -268,14 +256,7 @@ def _decrypt_key(wrapped_key: PasswordBox, password: str) -> bytes:
 def _unpack(file: IO[bytes], key: bytes, header: bytes, folder: Path) -> None:
     make_folder(ElectionFolder(folder).private, mode=0o700)
     make_folder(ElectionFolder(folder).professions)
-    for number in count():
-        try:
-            chunk = decrypt_with_key(key, _read_frame(file), _associated_data(header, number))
-        except REFUSALS:
-            raise _damaged() from None
-        if not chunk:
-            return
-        start, _zero, data = chunk.partition(b"\0")
+    for start, data in decrypted_chunks(file, key, header):
         name = start.decode("latin-1")
         if not _NAME.fullmatch(name) or _EXCLUDED.fullmatch(name):
             raise _damaged()

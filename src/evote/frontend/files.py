@@ -18,6 +18,12 @@ if TYPE_CHECKING:
         provisional_result_time,
         record_provisional_result,
     )
+    from evote.office.election_snapshot import (
+        ElectionSnapshot,
+        load_snapshot,
+        snapshot_election,
+        snapshot_files,
+    )
     from evote.office.remote.file_closure import FileClosure
     from evote.software import client_folder
     from evote.storage import (
@@ -32,6 +38,7 @@ __all__ = [
     "STORES_FILE",
     "TOY_COST",
     "ElectionFolder",
+    "ElectionSnapshot",
     "FileClosure",
     "PasswordBox",
     "PasswordCost",
@@ -47,6 +54,7 @@ __all__ = [
     "is_file",
     "is_folder",
     "is_voter_data_purged",
+    "load_snapshot",
     "make_folder",
     "move",
     "open_plain",
@@ -57,6 +65,8 @@ __all__ = [
     "remove_file",
     "remove_tree",
     "require_posix",
+    "snapshot_election",
+    "snapshot_files",
     "state_folder",
     "try_lock",
     "write_durably",

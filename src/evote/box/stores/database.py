@@ -242,6 +242,11 @@ class Database:
     def _lock(self) -> Path:
         return Path(f"{self._path}.lock")
 
+    @property
+    def tables(self) -> Sequence[sa.Table]:
+        """The tables that hold the store's data."""
+        return self._tables.sorted_tables
+
     def count(self) -> int:
         """Return the number of confirmed attendance marks (in a voter register) or of ballots (in a ballot store)."""
         return int(self.rows(self._counted)[0][0])

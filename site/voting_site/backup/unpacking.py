@@ -1,0 +1,151 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Unpacks a backup into an empty folder, and fits its settings to that folder. Django is not set up yet.
+
+Spec: BAK-17, BAK-18
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import tomllib
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, suppress
+from itertools import groupby
+from pathlib import Path
+from typing import IO, Final
+
+from pydantic import ValidationError
+
+from evote.errors import EvoteError, WrongFile
+from evote.frontend.files import (
+    is_file,
+    is_folder,
+    make_folder,
+    move,
+    paths_in,
+    read_bounded,
+    remove_file,
+    remove_tree,
+    try_lock,
+    write_durably,
+)
+from evote.frontend.text import decode_text
+from voting_site.backup.file import DAMAGED, BackupError, read_backup, read_header
+from voting_site.backup.index import INDEX_FILE, ROWS_FILE, WORK_FOLDER, Index
+from voting_site.configuration import FILE
+
+_UNPACKED: Final = f"{WORK_FOLDER}/unpacked"  # holds the backup's header, once every file is on the disk
+_MAX_TEXT_BYTES: Final = 16 << 20
+
+
+def is_unfinished(site: Path) -> bool:
+    """Tell whether a restore into this folder has begun and not ended."""
+    return is_folder(site / WORK_FOLDER)
+
+
+def verify_restorable(site: Path) -> None:
+    """Refuse a folder that is neither empty nor that of an unfinished restore."""
+    if _contents(site) and not is_unfinished(site):
+        raise BackupError(f"{site} is not empty, and a restore overwrites nothing: name a new folder.")
+
+
+def _contents(site: Path) -> list[Path]:
+    found = paths_in(site, leftovers=True)
+    return [path for path in found if path.name not in ("lost+found", ".DS_Store", WORK_FOLDER)]
+
+
+@contextmanager
+def unpacked(file: IO[bytes], key: bytes, site: Path) -> Iterator[Index]:
+    """Unpack a backup, unless an interrupted restore did. The folder is a site only once the block has succeeded."""
+    file.seek(0)
+    header = read_header(file, key)
+    verify_restorable(site)
+    make_folder(site / WORK_FOLDER, mode=0o700)
+    with try_lock(site / WORK_FOLDER / "lock") as is_alone:
+        if not is_alone:
+            raise BackupError(f"Another restore into {site} is running.")
+        if not is_file(site / _UNPACKED):
+            _unpack_or_empty(file, key, site)
+            write_durably(site / _UNPACKED, header)
+        elif read_bounded(site / _UNPACKED, len(header)) != header:
+            raise BackupError(
+                f"{site} holds the unfinished restore of another backup: repeat that one, or name a new folder."
+            )
+        yield _read_index(site)
+        # In one step: a folder that had lost only its mark would be emptied by a repeated command.
+        move(site / WORK_FOLDER, finished := site / f"{WORK_FOLDER}.tmp")
+        remove_tree(finished)
+
+
+def _unpack_or_empty(file: IO[bytes], key: bytes, site: Path) -> None:
+    try:
+        _empty(site)
+        file.seek(0)
+        _write_files(file, key, site)
+        _fit_to_folder(site, _read_index(site))
+        os.sync()
+    except BaseException as error:
+        _empty(site)
+        remove_tree(site / WORK_FOLDER)
+        if isinstance(error, OSError) and not isinstance(error, EvoteError):
+            raise BackupError(
+                f"{site} cannot be filled ({error.strerror}), so nothing was restored."
+            ) from None
+        raise
+
+
+def _empty(site: Path) -> None:
+    for path in _contents(site):
+        remove_tree(path)
+        remove_file(path)
+
+
+def _write_files(file: IO[bytes], key: bytes, site: Path) -> None:
+    for name, chunks in groupby(read_backup(file, key), lambda named: named[0]):
+        parts = name.split("/")
+        if parts[0] == WORK_FOLDER and name not in (INDEX_FILE, ROWS_FILE):
+            raise BackupError(DAMAGED)
+        is_private = bool({"private", ".desk"} & set(parts))
+        site.joinpath(*parts[:-1]).mkdir(0o700 if is_private else 0o755, parents=True, exist_ok=True)
+        if parts[-1]:
+            (site / name).touch(0o644 if "record" in parts and not is_private else 0o600)
+            with (site / name).open("wb") as out:  # a `Storage` would need the whole file in memory
+                out.writelines(chunk for _name, chunk in chunks)
+
+
+def _read_index(site: Path) -> Index:
+    try:
+        return Index.model_validate_json(read_bounded(site / INDEX_FILE, _MAX_TEXT_BYTES))
+    except (ValidationError, WrongFile):
+        raise BackupError(DAMAGED) from None
+
+
+def _fit_to_folder(site: Path, index: Index) -> None:
+    for election in index.elections:
+        if election.problem and election.name != ".":
+            remove_tree(site / election.name)
+    change_settings(site, {str(name): value for name, value in index.paths.items()})
+    if is_file(service := site / "evote-site.service"):
+        old, new = (os.fsencode(f'{folder}"') for folder in (index.site, site))
+        write_durably(service, read_bounded(service, _MAX_TEXT_BYTES).replace(old, new))
+
+
+def change_settings(site: Path, changes: Mapping[str, str | list[str]]) -> None:
+    """Change values in `settings.toml`, and keep its other lines."""
+    text = decode_text(read_bounded(site / FILE, _MAX_TEXT_BYTES))
+    rest, lines, statement = dict(changes), [], ""
+    for line in text.removesuffix("\n").split("\n"):
+        statement += f"{line}\n"
+        with suppress(tomllib.TOMLDecodeError):  # a value that continues on the next line
+            for name, value in tomllib.loads(statement).items():
+                if (wanted := rest.pop(name, value)) != value:
+                    statement = _assignment(name, wanted)
+            lines.append(statement)
+            statement = ""
+    lines += [statement, *(_assignment(name, value) for name, value in rest.items() if value)]
+    write_durably(site / FILE, "".join(lines).encode(), mode=0o600)
+
+
+def _assignment(name: str, value: object) -> str:
+    return f"{name} = {json.dumps(value, ensure_ascii=False)}\n"

@@ -1,0 +1,164 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Writes a backup of the running site.
+
+Spec: BAK-15
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable
+from contextlib import closing, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO
+
+from evote.errors import EvoteError
+from evote.frontend.files import (
+    DRAFT_FILE,
+    ElectionFolder,
+    exists,
+    hold_lock,
+    is_file,
+    is_folder,
+    move,
+    remove_file,
+    snapshot_election,
+    snapshot_files,
+)
+from evote.storage import Location
+from voting_site.backup import site_rows
+from voting_site.backup.file import ANY_VERSION, BackupError, BackupWriter, begins_with
+from voting_site.backup.index import INDEX_FILE, ROWS_FILE, Index, IndexedElection
+from voting_site.backup.key import backup_key, key_fingerprint
+from voting_site.backup.layout import Layout
+from voting_site.configuration import Configuration
+
+
+@dataclass(frozen=True)
+class Backup:
+    """A backup that was written.
+
+    Attributes:
+        file: Where. One with `problems` replaces no earlier backup, and is written beside it.
+        time: When it began, in POSIX seconds.
+        size: In bytes.
+        pause: The longest time for which an election's casts were stopped, in seconds.
+        problems: A sentence for each election that could not be copied.
+    """
+
+    file: Path
+    time: int
+    size: int
+    elections: int
+    ballots: int
+    pause: float
+    problems: tuple[str, ...]
+
+
+def back_up(target: Path) -> Backup:
+    """Write the site that Django is set up for into a file, which appears whole or not at all."""
+    if (site := Configuration().folder) is None:
+        raise BackupError(
+            "Only a site with a folder of its own can be backed up: see evote-site setup --help."
+        )
+    if exists(target) and not begins_with(target, ANY_VERSION):
+        raise BackupError(f"{target} exists and is not a backup: name a new file.")
+    key = backup_key(site)
+    # One name for each site, so that what a killed backup left is replaced by the next.
+    temporary = target.with_name(f".backup-{key_fingerprint(key)[:16]}.tmp")
+    with hold_lock(site / "writing-backup.lock"):
+        try:
+            remove_file(temporary)
+            with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, 0o600)) as file:
+                copier = _Copier(Layout(site), file, key)
+                index = copier.copy_site()
+                file.flush()
+                os.fsync(file.fileno())
+                size = file.tell()
+            problems = [
+                f"{one.original} is not in the backup. {one.problem}"
+                for one in index.elections
+                if one.problem
+            ]
+            if problems and exists(target):
+                target = target.with_stem(f"{target.stem}-incomplete")
+            move(temporary, target)
+        except EvoteError:
+            raise
+        except OSError as error:
+            raise BackupError(
+                f"{target} cannot be written ({error.strerror}), so no backup was made."
+            ) from None
+        finally:
+            with suppress(OSError):
+                remove_file(temporary)
+    ballots = sum(election.ballots for election in index.elections)
+    return Backup(
+        target, index.time, size, len(index.elections) - len(problems), ballots, copier.pause, tuple(problems)
+    )
+
+
+def _is_election(folder: Path) -> bool:
+    found = ElectionFolder(folder)
+    return found.is_office and (is_file(folder / DRAFT_FILE) or is_folder(found.record.path))
+
+
+class _Copier:
+    """Walks through a site's files, and takes a snapshot of each election that it meets."""
+
+    def __init__(self, layout: Layout, file: IO[bytes], key: bytes) -> None:
+        self._layout, self._writer = layout, BackupWriter(file, key)
+        self._found: list[Path] = []
+        self.pause = 0.0
+
+    def copy_site(self) -> Index:
+        began, layout = int(time.time()), self._layout
+        for root, name in layout.roots.items():
+            if _is_election(root):
+                self._found.append(root)
+            else:
+                if root != layout.site and is_folder(root):
+                    self._writer.write(f"{name}/", b"")
+                snapshot_files(root, "", self._into(str(name)), self._skips)
+        # Copying an election may find another inside it.
+        elections = [self._copy_election(folder) for folder in self._found]
+        # Last, so that a vote that has just gone online does not lack its accounts.
+        with closing(site_rows.dump_rows()) as lines:
+            for line in lines:
+                self._writer.write(ROWS_FILE, line)
+        index = Index(
+            time=began,
+            site=str(layout.site),
+            paths=layout.paths,
+            migrations=site_rows.last_migrations(),
+            elections=elections,
+        )
+        self._writer.write(INDEX_FILE, index.model_dump_json().encode())
+        self._writer.finish()
+        return index
+
+    def _into(self, top: str) -> Callable[[str, bytes], None]:
+        """Return a function that writes below a name, or to that name itself."""
+
+        def write(name: str, data: bytes) -> None:
+            self._writer.write(f"{top}/{name}".removeprefix("./") if name else top, data)
+
+        return write
+
+    def _skips(self, location: Location) -> bool:
+        if self._layout.leaves_out(path := Path(str(location))):
+            return True
+        if is_election := _is_election(path):
+            self._found.append(path)
+        return is_election
+
+    def _copy_election(self, folder: Path) -> IndexedElection:
+        name = self._layout.name_of(folder)
+        try:
+            taken = snapshot_election(folder, self._into(name), skip=self._skips)
+        except EvoteError as error:  # one broken election must not leave the others without a backup
+            return IndexedElection(name=name, original=str(folder), problem=str(error))
+        self.pause = max(self.pause, taken.pause)
+        return IndexedElection(name=name, original=str(folder), time=taken.time, ballots=taken.ballots)

@@ -1,0 +1,128 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The commands `backup`, `backup-key` and `restore`. What needs Django is imported once a site's folder exists."""
+
+from __future__ import annotations
+
+import os
+import shlex
+import sys
+from collections.abc import Callable
+from contextlib import AbstractContextManager, ExitStack
+from datetime import UTC, datetime
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import IO
+
+import click
+
+from evote.errors import EvoteError
+from evote.frontend.files import is_file, open_plain
+from evote.frontend.text import decode_text
+from voting_site.backup.file import SUFFIX, BackupError, read_header
+from voting_site.backup.index import Index
+from voting_site.backup.key import (
+    MAX_KEY_BYTES,
+    backup_key,
+    dry_run_passed,
+    format_key,
+    parse_key,
+    record_dry_run,
+)
+from voting_site.backup.unpacking import change_settings, unpacked, verify_restorable
+from voting_site.configuration import FILE
+
+_SetUp = Callable[[Path], AbstractContextManager[None]]
+
+
+def _command(*words: object) -> str:
+    return shlex.join(["evote-site", *map(str, words)])
+
+
+def print_key(site: Path) -> None:
+    """Print the key alone, so that it can be piped into a password manager."""
+    if not is_file(site / FILE):
+        raise BackupError(f"{site} is not a site: it has no {FILE}.")
+    click.echo(format_key(backup_key(site)))
+
+
+def write_backup(site: Path, file: Path) -> None:
+    """Back up the site that Django is set up for; fail if an election could not be copied."""
+    from voting_site.backup.writing import back_up
+
+    made = back_up(file)
+    click.echo(
+        f"Wrote {made.file} ({made.size / 1e6:.1f} MB). Elections: {made.elections}. Ballots: {made.ballots}."
+    )
+    if not dry_run_passed(site):
+        click.echo(f"Keep its key away from this machine: {_command('backup-key', site)}")
+        click.echo(f"Then test both: {_command('restore', made.file, site, '--dry-run')}")
+    if made.problems:
+        raise BackupError("\n".join(made.problems))
+
+
+def _ask_key(backup: IO[bytes]) -> bytes:
+    read_header(backup)  # first, so that nobody fetches the key for the wrong file
+    if sys.stdin.isatty():
+        return parse_key(click.prompt("Backup key", hide_input=True))
+    try:
+        typed = decode_text(sys.stdin.buffer.read(MAX_KEY_BYTES))
+    except ValueError:
+        typed = ""
+    return parse_key(typed.strip().partition("\n")[0])
+
+
+def _introduce(index: Index) -> None:
+    click.echo(f"Backup of {index.site}, made {datetime.fromtimestamp(index.time, UTC):%Y-%m-%d %H:%M} UTC.")
+
+
+def restore_site(file: Path, site: Path, spare: Path | None, set_up: _SetUp) -> None:
+    """Restore a backup, say what becomes of each election, and back up again.
+
+    Spec: BAK-17
+    """
+    verify_restorable(site)
+    with open_plain(file) as backup, ExitStack() as django:
+        with unpacked(backup, key := _ask_key(backup), site) as index:
+            _introduce(index)
+            django.enter_context(set_up(site))
+            from voting_site.backup.restoring import Restoration
+
+            restoration = Restoration(site, index, spare, click.echo)
+            restoration.load_databases()
+            restoration.resume_elections()
+            record_dry_run(site, key)
+        click.echo(f"\nThe site is restored. Start it with: {_command('serve', site)}")
+        try:
+            write_backup(site, file.with_name(f"restored-{datetime.now(UTC):%Y%m%d-%H%M%S}{SUFFIX}"))
+        except EvoteError as error:
+            again = _command("backup", site, "FILE")
+            raise BackupError(f"{error}\nThe old file cannot serve a second time, so run: {again}") from None
+
+
+def try_backup(file: Path, site: Path, spare: Path | None, set_up: _SetUp) -> None:
+    """Restore a backup into a temporary folder on SQLite, and say what a real restore would do.
+
+    Spec: BAK-19
+    """
+    is_site = is_file(site / FILE)
+    with open_plain(file) as backup:
+        key = _ask_key(backup)
+        # Secrets stay on the site's own disk if there is one.
+        with (
+            TemporaryDirectory(".tmp", ".dry-run-", site if is_site else None) as temporary,
+            unpacked(backup, key, trial := Path(temporary)) as index,
+        ):
+            _introduce(index)
+            change_settings(trial, {"SITE_POSTGRESQL": ""})
+            os.environ.pop("SITE_POSTGRESQL", None)
+            with set_up(trial):
+                from voting_site.backup.restoring import Restoration
+
+                restoration = Restoration(trial, index, spare, click.echo)
+                restoration.load_databases(lambda _folder: ("", ""))
+                restoration.preview_elections()
+    if any(election.problem for election in index.elections):
+        raise BackupError("The dry run failed: this backup lacks an election.")
+    click.echo("\nThe dry run passed: the key opens this backup, and it is whole. Nothing was restored.")
+    if is_site and not record_dry_run(site, key):
+        raise BackupError(f"The site in {site} has another backup key: test one of its own backups.")
