@@ -17,6 +17,7 @@ from uvicorn.supervisors import Multiprocess
 
 from voting_site.configuration import Configuration
 from voting_site.graceful_shutdown import GracefulConnection
+from voting_site.health.server import health_port
 
 WORKER_START_SECONDS: Final = 60
 """How long a new worker may take to start, on a busy machine."""
@@ -61,7 +62,7 @@ def main(when_listening: Callable[[], None] = lambda: None) -> None:
         timeout_keep_alive=KEEP_ALIVE_SECONDS,
         timeout_worker_healthcheck=WORKER_START_SECONDS,
     )
-    with options.bind_socket() as listener, suppress(KeyboardInterrupt):
+    with options.bind_socket() as listener, health_port(config), suppress(KeyboardInterrupt):
         listener.listen(options.backlog)  # from now on, a visitor waits for a worker instead of being refused
         when_listening()
         if options.workers > 1:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Emails operator and committees about the server itself, without the database or the disk, which may be what failed."""
+"""Emails operator and committees about the server, without the database or the disk, which may be what failed."""
 
 from __future__ import annotations
 

@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Measures a worker's metrics. Each probe may wait for a disk or a database, and raises if that fails."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from functools import lru_cache
+from pathlib import Path
+from typing import Final
+
+from django.conf import settings
+
+from evote.errors import NotEligible
+from evote.manifest import Software
+from evote.software import software
+from voting_site.backup.state import last_backup_time
+from voting_site.configuration import FOLDER
+from voting_site.elections.registry import ELECTION_FAILURES, log_failure, served_elections
+from voting_site.outbox.channels import health_of
+from voting_site.outbox.models import EMAIL, TEXT
+from voting_site.votes import all_votes
+
+Values = dict[str, float]
+_PROVIDER_FAILURES: Final = 3
+_SOFTWARE_SECONDS: Final = 300
+
+
+def _site_database() -> Values:
+    """A daily limit that is used up does not count as a stop: it would reveal the number of sign-ins."""
+    channels = [health_of(name) for name in ((EMAIL, TEXT) if settings.SEND_TEXT else (EMAIL,))]
+    stopped = any(channel.stopped_for or channel.failures >= _PROVIDER_FAILURES for channel in channels)
+    return {"site_database_unreachable": False, "outbox_stopped": stopped}
+
+
+def _elections() -> Values:
+    unavailable = overdue = differs = False
+    for vote in all_votes():
+        try:
+            for served in () if vote.rehearsal else served_elections(vote):
+                if not (served.is_finished or served.is_purged or served.ending):
+                    differs |= served.public.software != _installed(time.monotonic() // _SOFTWARE_SECONDS)
+                    overdue |= served.box.is_publication_overdue()  # reads the box's database
+                    with suppress(NotEligible):
+                        served.box.status("-")  # reads the register's
+        except ELECTION_FAILURES as error:
+            unavailable = True
+            log_failure(vote, error)
+    return {"election_unavailable": unavailable, "publication_overdue": overdue, "software_differs": differs}
+
+
+@lru_cache(maxsize=1)
+def _installed(_period: float) -> Software:
+    """Hash the library's files once in a period."""
+    return software()
+
+
+def _backups() -> Values:
+    if not (settings.BACKUP_TO and (site := os.environ.get(FOLDER))):
+        return {}
+    return {"last_backup_timestamp_seconds": last_backup_time(Path(site)) or 0}
+
+
+PROBES: Final[dict[Callable[[], Values], Values]] = {
+    _site_database: {"site_database_unreachable": True},
+    _elections: {"election_unavailable": True},
+    _backups: {"last_backup_timestamp_seconds": 0},
+}
+"""Each probe, and what is reported if it fails or hangs."""
