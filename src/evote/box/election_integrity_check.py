@@ -20,11 +20,11 @@ from evote.box.integrity_problem_types import Alert, AlertKind, IntegrityReport,
 from evote.box.log_repair import repair_log
 from evote.box.mark_signatures import verify_marks_signed
 from evote.box.roll_proofs import build_unit_trees
-from evote.box.scheduled_ballot_publishing import last_slot
+from evote.box.scheduled_ballot_publishing import overdue_slot
 from evote.box.service_keys import KEY_FILES
 from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import BallotScan, count_during_casts, logged_ballots
-from evote.errors import REFUSALS, CouldNotCheck, StateError
+from evote.errors import REFUSALS, CouldNotCheck, StateError, StorageError
 from evote.manifest.roll_commitment import total_weight
 from evote.notices import notice
 from evote.phrases import Phrase, utc
@@ -64,7 +64,16 @@ def check_integrity(context: BoxContext, *, actor: str, reason: str) -> Integrit
                     context.record_operation("alert", detail=kind.value)
         except StateError as error:
             alerts.append(Alert(AlertKind.CHECK_NOT_NOTED, "events", error.phrase))
-    context.ask_witnesses()  # the check added entries to the log
+        except StorageError as error:
+            if not alerts:  # a full disk alone says nothing about the election
+                raise
+            alerts.append(Alert(AlertKind.CHECK_NOT_NOTED, "events", error.phrase))
+    try:
+        context.ask_witnesses()  # the check added entries to the log
+    except StorageError as error:
+        if not alerts:
+            raise
+        notice("Could not be checked or finished: {reason}", reason=error)
     return IntegrityReport(time, tuple(alerts))
 
 
@@ -73,12 +82,17 @@ def _run_checks(context: BoxContext) -> list[Alert]:
 
     One that cannot be completed does not hide the findings of the others.
     """
-    with suppress(*REFUSALS):  # unrepaired damage is reported below
-        with context.log() as log:
-            repair_log(log, context.ballots)
-        context.publish_operations()
     alerts, unchecked = list[Alert](), list[CouldNotCheck]()
-    for check in (_check_stores, _check_record, _check_witnesses, _check_keys, _check_machine):
+    checks = [_check_stores, _check_record, _check_witnesses, _check_keys, _check_machine]
+    try:
+        with suppress(*REFUSALS):  # unrepaired damage is reported below
+            with context.log() as log:
+                repair_log(log, context.ballots)
+            context.publish_operations()
+    except CouldNotCheck as error:
+        unchecked.append(error)
+        checks = [_check_stores, _check_keys, _check_machine]  # a half-written record must not be judged
+    for check in checks:
         try:
             alerts.extend(check(context))
         except CouldNotCheck as error:
@@ -245,12 +259,8 @@ def _compare_log(context: BoxContext, scan: BallotScan, high_water: int) -> Iter
             "Ballots that the box wrongly marks as published: {number}.",
             number=len(unlogged),
         )
-    if context.phase in (Phase.OPEN, Phase.GRACE):
-        state, delay = context.ballots.store.state(), context.manifest.publication.delay
-        if (slot := last_slot(context.election, context.clock() - delay)) > state.published_until:
-            yield make_alert(
-                AlertKind.LATE_PUBLICATION, utc(slot), "This publication is overdue: publish now."
-            )
+    if (slot := overdue_slot(context)) is not None:
+        yield make_alert(AlertKind.LATE_PUBLICATION, utc(slot), "This publication is overdue: publish now.")
 
 
 def _check_record(context: BoxContext) -> Iterator[Alert]:

@@ -47,6 +47,18 @@ def last_slot(election: PublicElection, now: float) -> int:
     return max((moment for moment in election.publication_times if moment <= now), default=-1)
 
 
+def overdue_slot(context: BoxContext) -> int | None:
+    """Return the latest publication time that an open vote has missed by more than the sealed delay, or None.
+
+    Spec: BOX-9
+    """
+    done = context.ballots.store.state().published_until
+    if context.phase not in (Phase.OPEN, Phase.GRACE):
+        return None
+    slot = last_slot(context.election, context.clock() - context.manifest.publication.delay)
+    return slot if slot > done else None
+
+
 def publish_due(context: BoxContext, *, forced: bool = False) -> int:
     """Append the ballots whose publication time has come to the public log; return their number.
 

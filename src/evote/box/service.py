@@ -352,6 +352,18 @@ class BallotBox:
         """
         return scheduled_ballot_publishing.publish_due(self._context, forced=forced)
 
+    def is_publication_overdue(self) -> bool:
+        """Tell whether the open vote has missed a publication time by more than the sealed delay.
+
+        The answer is the same whether or not ballots are waiting, so a monitor learns nothing of the turnout.
+
+        Raises:
+            CouldNotCheck: The ballot store cannot be read.
+
+        Spec: BOX-9
+        """
+        return scheduled_ballot_publishing.overdue_slot(self._context) is not None
+
     def check_integrity(self, *, actor: str = "service", reason: str = "") -> IntegrityReport:
         """Cross-check register, ballot store, log, public record, software and witnesses, and report any alerts.
 

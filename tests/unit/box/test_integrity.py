@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import errno
 import hashlib
 import sqlite3
 from collections.abc import Callable
@@ -164,6 +165,20 @@ def test_rollback_of_log_state_raises_alert(world: World) -> None:
     box.publish(forced=True)
     (world.directory / "private" / "log.json").write_bytes(state)
     assert set(_kinds(box)) == {AlertKind.RECORD_WRONG, AlertKind.CHECK_NOT_NOTED}
+
+
+@pytest.mark.parametrize("has_unpublished_event", [False, True])
+def test_full_disk_hides_no_finding_and_is_none_itself(
+    world: World, monkeypatch: pytest.MonkeyPatch, has_unpublished_event: bool
+) -> None:
+    box = world.enter()
+    if has_unpublished_event:
+        Journal(world.directory / "private").record("integrity-checked", actor="anne", now=world.clock.now)
+    monkeypatch.setattr("os.fsync", Mock(side_effect=OSError(errno.ENOSPC, "No space left on device")))
+    with pytest.raises(CouldNotCheck):
+        box.check_integrity()
+    world.clock.now = FIRST + box.public.manifest.publication.delay
+    assert _kinds(box) == [AlertKind.LATE_PUBLICATION, AlertKind.CHECK_NOT_NOTED]
 
 
 def test_log_fork_seen_by_witness_blocks_startup_and_raises_alert(
