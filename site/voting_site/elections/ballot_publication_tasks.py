@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from typing import Final
@@ -22,6 +23,8 @@ POLL_SECONDS: Final = 2
 """How often the list of votes is read, and how soon a ballot box that could not be opened is tried again."""
 START_SECONDS: Final = 20
 """How long a new worker waits for ballot boxes to open before it serves, so that the first voter need not."""
+_CLOSING_SECONDS: Final = 20
+"""How often unused ballot boxes are closed."""
 log = logging.getLogger("voting_site")
 
 
@@ -50,6 +53,7 @@ class Publishers:
 
     def __init__(self) -> None:
         self.running: dict[ServedElection, _Publisher] = {}
+        self._next_closing = time.monotonic()
 
     async def update(self) -> None:
         """Start a task for each new election, stop those of finished or replaced ones, and close unused boxes."""
@@ -62,7 +66,9 @@ class Publishers:
         for served in wanted:
             if served not in self.running:
                 self.running[served] = _Publisher(served)
-        await asyncio.to_thread(close_unused_boxes, set(self.running))
+        if time.monotonic() >= self._next_closing:
+            self._next_closing = time.monotonic() + _CLOSING_SECONDS
+            await asyncio.to_thread(close_unused_boxes, set(self.running))
 
     async def stop(self) -> None:
         """Stop all tasks, and wait for publications that are under way."""

@@ -23,6 +23,7 @@ from voting_site.outbox import queue
 from voting_site.outbox.content import Content
 from voting_site.outbox.models import Mailing, Message, Priority, State
 from voting_site.page_context import overall_status, vote_status_of
+from voting_site.sending.due_work import is_mailing_due
 from voting_site.sign_in.requirements import signs_in_by_link
 from voting_site.suspended_contests import resumed_at
 from voting_site.time_formatting import from_timestamp
@@ -87,6 +88,8 @@ def order(mailing: Mailing) -> None:
 
 def start_due_mailings() -> None:
     """Queue the messages of every mailing that is due. After an interruption it goes on where it was."""
+    if not is_mailing_due():
+        return
     due = Mailing.objects.filter(stage=Mailing.Stage.SCHEDULED, start__lte=timezone.now())
     for mailing in due.order_by("start", "pk"):
         if not (vote := vote_with_key(mailing.vote)):

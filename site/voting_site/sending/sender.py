@@ -24,7 +24,8 @@ from voting_site.outbox.models import EMAIL, TEXT
 from voting_site.outbox.queue import POLL_SECONDS, attempt_ended, work_arrived
 from voting_site.outbox.reports import collect_bounces
 from voting_site.sending.delivery import release_database
-from voting_site.sending.dispatcher import Dispatcher
+from voting_site.sending.dispatcher import IDLE_SECONDS, Dispatcher
+from voting_site.sending.due_work import is_message_due
 
 SHUTDOWN_SECONDS: Final = 10
 _PERIODIC: Final = ((start_due_mailings, 2), (announce_proxy_changes, 5), (collect_bounces, 30))
@@ -69,11 +70,23 @@ def _lead(stopping: Event) -> None:
                     if (wait := dispatcher.step()) is not None and (wait or dispatcher.has_backlog):
                         waits.append(wait)
             release_database()
-            work_arrived.wait(min(waits))
+            if not work_arrived.wait(min(waits)) and len(waits) == 1:
+                with _surviving(stopping):
+                    _wait_for_work(dispatchers, stopping)
         while any(dispatcher.is_busy for dispatcher in dispatchers):
             time.sleep(0.05)
         for dispatcher in dispatchers:
             dispatcher.close_idle(0)
+
+
+def _wait_for_work(dispatchers: list[Dispatcher], stopping: Event) -> None:
+    """Poll as often as the dispatchers would, but with one query for all that they do."""
+    while not (stopping.is_set() or is_message_due()):
+        release_database()
+        for dispatcher in dispatchers:
+            dispatcher.close_idle(IDLE_SECONDS)
+        if work_arrived.wait(POLL_SECONDS):
+            return
 
 
 def run_job(job: Callable[[], bool | None]) -> bool | None:
@@ -90,8 +103,9 @@ def _repeat(task: Callable[[], None], seconds: float, stopping: Event) -> None:
     while not stopping.is_set():
         with _surviving(stopping):
             task()
-        connection.close()
+        release_database()
         stopping.wait(seconds)
+    connection.close()
 
 
 @contextmanager

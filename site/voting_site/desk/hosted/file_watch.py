@@ -11,8 +11,8 @@ from typing import Final
 
 _IGNORED: Final = (".lock", ".db", "-wal", "-shm", ".most")
 """Endings of the files that casts change. No step waits for those."""
-_GROWING: Final = frozenset({"ballots", "tile", "events"})
-"""Folders that only gain files. They are watched as a whole, so that a large vote costs no more than a small one."""
+_UNLISTED: Final = frozenset({"ballots", "tile", "events", "trees", "copies"})
+"""Folders whose files are only added, or only change with others. A large vote thus costs no more than a small one."""
 _MAX_DEPTH: Final = 6  # links are followed
 
 
@@ -44,7 +44,7 @@ def _tree(path: str, depth: int) -> Iterator[str]:
     yield path
     with suppress(OSError), os.scandir(path) as entries:  # its stamp changes when it becomes readable
         for entry in entries:
-            if depth and entry.name not in _GROWING and entry.is_dir():
+            if depth and entry.name not in _UNLISTED and entry.is_dir():
                 yield from _tree(entry.path, depth - 1)
             elif not entry.name.endswith(_IGNORED):
                 yield entry.path
