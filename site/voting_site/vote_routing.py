@@ -12,7 +12,7 @@ from django.conf import settings
 from django.contrib.auth.models import AnonymousUser
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
-from django.urls import get_script_prefix, set_script_prefix
+from django.urls import get_script_prefix, is_valid_path, set_script_prefix
 from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
@@ -125,7 +125,9 @@ def require_vote(get_response: Handler) -> Handler:
         request.user = SimpleLazyObject(lambda: _user_within(vote, request))  # type: ignore[assignment]
         is_site_page = request.path_info.startswith(SITE_PATHS)
         if not vote.folders:
-            return get_response(request) if is_site_page else vote_list(request)
+            # Old letters and receipts lead to a vote's pages at the root. Any other path gets Django's 404.
+            is_vote_page = not is_site_page and is_valid_path(request.path_info)
+            return vote_list(request) if is_vote_page else get_response(request)
         if request.path_info.startswith(_VOTER_DATA_PATHS) and all(map(is_voter_data_purged, vote.folders)):
             return render(request, "file-closed.html", status=410)
         if _can_be_served(vote, request):
