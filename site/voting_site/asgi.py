@@ -32,6 +32,7 @@ from voting_site.elections.ballot_publication_tasks import publishing_all_votes 
 from voting_site.elections.integrity_scheduler import scheduled_checks  # noqa: E402
 from voting_site.elections.mounts import election_mounts, web_api_of  # noqa: E402
 from voting_site.elections.registry import ServedElection, proof_pool  # noqa: E402
+from voting_site.health.worker import reporting_health  # noqa: E402
 from voting_site.overload.waiting_room import WaitingRoom  # noqa: E402
 from voting_site.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
 from voting_site.sending.sender import sending_messages  # noqa: E402
@@ -109,6 +110,7 @@ async def lifespan(_: Starlette) -> AsyncIterator[None]:
         await stack.enter_async_context(publishing_all_votes())
         await stack.enter_async_context(advancing_elections())
         await stack.enter_async_context(advancing(remove_old_rehearsals, every=3600))
+        await stack.enter_async_context(reporting_health())  # last, since it says that this worker is ready
         stack.callback(gc.set_threshold, *gc.get_threshold())
         gc.set_threshold(20_000)  # most of a request's objects are freed before a collection would visit them
         gc.freeze()  # or every full collection would walk through all imported modules
