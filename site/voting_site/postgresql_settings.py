@@ -20,7 +20,14 @@ def database_settings(service: str) -> dict[str, Any]:
             **POSTGRESQL_TIMEOUTS,
             **_service_options(service),
             "service": service,
-            "pool": {"min_size": 1, "max_size": postgresql_pool_size(), "timeout": 60},
+            "pool": {
+                "min_size": 1,
+                "max_size": postgresql_pool_size(),
+                "timeout": 60,
+                # Start afresh instead of doubling the pause, which would double the length of a failover.
+                "reconnect_timeout": 3,
+                "reconnect_failed": lambda pool: pool.check(),
+            },
         },
     }
 
