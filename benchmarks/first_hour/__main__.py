@@ -20,7 +20,7 @@ import statistics
 import tempfile
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
@@ -66,7 +66,9 @@ class Run:
         """Let the voters vote who are not measured."""
         await self._arrive(self._everybody[:WARM_UP], 2)
 
-    async def measure(self, seconds: float, *, failures: bool) -> str:
+    async def measure(
+        self, seconds: float, *, failures: bool, when_done: Callable[[], None] = lambda: None
+    ) -> str:
         """Let the voters arrive at random moments within some seconds, and return the report."""
         before, start = self._deployment.processor_seconds(), time.monotonic()
         async with asyncio.TaskGroup() as tasks:
@@ -79,6 +81,7 @@ class Run:
             f"{', a worker is killed and the database restarts' * failures}; "
             f"done after {time.monotonic() - start:.0f} s, at a load average of {os.getloadavg()[1]:.1f}."
         )
+        when_done()  # in a pair, the quicker side is charged for idling until the other has ended
         self.spent = self._deployment.processor_seconds() - before
         return "\n".join([heading, *self._waits(), *self._costs(self.spent)])
 
@@ -204,7 +207,7 @@ def main(arguments: list[str] | None = None) -> None:
     elif given.side:
         with _prepared_run(given) as run:
             meet()
-            report = asyncio.run(run.measure(given.seconds[0], failures=False))
+            report = asyncio.run(run.measure(given.seconds[0], failures=False, when_done=meet))
             meet({"report": report, "seconds": run.spent.total()})
     else:
         for number, seconds in enumerate(given.seconds, 1):

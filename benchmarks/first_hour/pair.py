@@ -23,7 +23,7 @@ class Side:
     options: list[str]
 
     def start(self) -> subprocess.Popen[str]:
-        """Start the process, which calls `meet` when it is warm, and again with its result."""
+        """Start the process, which calls `meet` when it is warm, when its voters are done, and with its result."""
         python = Path(sys.executable) if self.checkout == ROOT else self.checkout / ".venv/bin/python"
         if not python.exists():
             raise SystemExit(f"{self.checkout} has no .venv; run ./scripts/test.sh there.")
@@ -49,7 +49,8 @@ def run_together(*sides: Side) -> list[Any]:
     """Return the result of each side, once all have passed their checks."""
     with ExitStack() as stack:
         processes = [stack.enter_context(side.start()) for side in sides]
-        _release(processes)
+        _release(processes)  # warm
+        _release(processes)  # done
         results = _release(processes)
         if any(process.wait() for process in processes):
             raise SystemExit("One side failed its checks.")
