@@ -21,6 +21,7 @@ from site_catalogue import SITE, messages_of, source_files
 CLIENT = ROOT / "clients" / "js"
 STAFF_ONLY = (
     "accounts/contact_validation.py",
+    "backup/schedule.py",
     "command/*",
     "demo/*",
     "desk/*",

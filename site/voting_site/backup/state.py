@@ -38,6 +38,7 @@ class ScheduleState(BaseModel):
         failure: Why it failed, if it did.
         failures: How many attempts in a row have failed.
         mailed: When a failure was last emailed.
+        is_mail_due: Whether the mail server has yet to accept that email.
     """
 
     files: list[KeptFile] = []
@@ -48,6 +49,7 @@ class ScheduleState(BaseModel):
     failure: str = ""
     failures: int = 0
     mailed: int = 0
+    is_mail_due: bool = False
 
     @classmethod
     def read(cls, site: Path) -> ScheduleState:

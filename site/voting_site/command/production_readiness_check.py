@@ -18,6 +18,7 @@ from evote.software import software
 from voting_site import site_settings
 from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.models import voters_with_accounts
+from voting_site.command.backup_readiness_check import backup_advice, backup_problems
 from voting_site.command.provider_readiness_check import provider_problems
 from voting_site.elections.integrity_alert_emails import alert_recipients
 from voting_site.elections.registry import ELECTION_FAILURES
@@ -50,6 +51,7 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
     missing = [
         *(sentence for one in votes or [Vote()] for sentence in _vote_problems(one)),
         *_setting_problems(),
+        *backup_problems(),
         *openid_problems(),
         *_appearance_problems(),
         *_messaging_problems(email, phone),
@@ -58,6 +60,8 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
     for sentence in missing:
         click.echo(f"- {sentence}")
     for sentence in (sentence for one in votes for sentence in _volume(one)):
+        click.echo(sentence)
+    for sentence in backup_advice():
         click.echo(sentence)
     if not email:
         click.echo(

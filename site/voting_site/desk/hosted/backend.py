@@ -11,6 +11,7 @@ from django.conf import settings
 from django.http import HttpRequest
 
 from voting_site import site_settings
+from voting_site.backup.state import record_erasure
 from voting_site.desk.backend import DeskBackend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.encrypted_election_transfer import discard
@@ -57,6 +58,7 @@ class HostedBackend(DeskBackend):
             if vote := vote_of(desk_election.folder):
                 take_offline(vote)
             discard(desk_election.folder)
+        record_erasure()
 
     def announce(self, request: HttpRequest, notice: str) -> bool:
         """Add the notice to those that wait in the session."""

@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 
 from evote import BallotBox
 from evote.frontend.files import STORES_FILE, ElectionFolder, FileClosure, is_file, remove_file
+from voting_site.backup.state import record_erasure
 from voting_site.desk.election_folders import desk_file
 from voting_site.desk.hosted import trustee_mail
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
@@ -104,6 +105,7 @@ def _act(request: HttpRequest, status: ElectionStatus, closure: FileClosure) -> 
                 closure.close(
                     by=request.user.get_username(), keep=_KEPT, purge_elsewhere=partial(_purge_site, status)
                 )
+            record_erasure()
             trustee_mail.notify(status, closure.awaited, "destroy", "destroy")
         case "hold" if not closure.purged_at:
             closure.set_hold(
@@ -116,6 +118,7 @@ def _act(request: HttpRequest, status: ElectionStatus, closure: FileClosure) -> 
             trustee_mail.notify(status, closure.awaited, "destroy")
         case "erase-shares" if closure.is_requested:
             closure.erase_stored_shares()
+            record_erasure()
         case _:
             raise FormError(_("This is no longer possible."))
 
