@@ -14,6 +14,7 @@ from unittest.mock import Mock, patch
 import pytest
 import time_machine
 
+from desk.test_upgrade import upgraded
 from evote import KeyPolicy
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.errors import CouldNotCheck
@@ -146,6 +147,16 @@ def test_bureau_signs_amendment_counts_and_ends_log_without_secrets_of_server(
     on_laptop = b"".join(read_files(at.machine).values())
     assert not list(at.machine.rglob("private"))
     assert not [key for key in scheduled.folder.glob("private/*.key") if key.read_bytes() in on_laptop]
+
+
+@pytest.mark.e2e
+def test_bureau_accepts_an_upgrade_on_the_laptop_and_the_vote_opens(scheduled, tmp_path: Path) -> None:
+    with upgraded():
+        scheduled.office.accept_software(reason="An upgrade.")
+        with connected(scheduled, tmp_path / "laptop") as (at, _):
+            Room(at.go(PAGE), at.machine / "Downloads").sit(DUE)
+        scheduled.at(OPENS)
+        assert (scheduled.stage, scheduled.office.election.software.release) == ("voting", "9.0.0")
 
 
 @pytest.mark.e2e

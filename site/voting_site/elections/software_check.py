@@ -17,12 +17,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.box import AlertKind
-from evote.frontend.files import hold_lock
+from evote.frontend.files import hold_lock, read_bounded
 from evote.manifest import Software
+from evote.record import Amendment, SoftwareChange
 from evote.software import software
 from voting_site.desk.election_folders import DeskElection
 from voting_site.elections.integrity_alert_emails import file_report
-from voting_site.elections.registry import ServedElection
+from voting_site.elections.registry import ELECTION_FAILURES, ServedElection
 from voting_site.integrity_check_subprocess import Finding
 from voting_site.models import IntegrityReport
 
@@ -32,7 +33,12 @@ _QUIET_TIME: Final = timedelta(hours=1)
 
 def compare_software(served: ServedElection) -> None:
     """Alert the bureau and the organiser if the installed software is not the one that the election must run."""
-    if served.vote.rehearsal or served.ending or served.public.software == software():
+    if served.vote.rehearsal or served.ending:
+        return
+    if software() in (
+        _proposed_software(served),
+        served.public.software,
+    ):  # in this order: one becomes the other
         return
     if served.vote.desk_id:
         DeskElection(served.folder).exchange.retry()  # for the organiser's and the trustees' pages
@@ -43,6 +49,16 @@ def compare_software(served: ServedElection) -> None:
             if findings in recent.values_list("findings", flat=True):
                 return
         file_report(IntegrityReport(findings=findings, **subject))
+
+
+def _proposed_software(served: ServedElection) -> Software | None:
+    """Return the software that a pending amendment would accept, if the desk is there to have it signed."""
+    file = served.folder / "acts" / f"amend-{len(served.public.amendments) + 1}.json"
+    with suppress(*ELECTION_FAILURES):
+        change = Amendment.from_bytes(read_bounded(file, Amendment.max_bytes)).change
+        if served.vote.desk_id and isinstance(change, SoftwareChange):
+            return change.software
+    return None
 
 
 def software_finding(served: ServedElection) -> Finding:
