@@ -82,9 +82,8 @@ class Sandbox(ExitStack):
         super().__init__()
         self.folder = Path(tempfile.mkdtemp(prefix="evote-"))
         remove = [*_REAPER, "remove", self.folder]
-        self._remover = self.enter_context(
-            subprocess.Popen(remove, stdin=subprocess.PIPE, start_new_session=True)
-        )
+        self._remover = subprocess.Popen(remove, stdin=subprocess.PIPE, start_new_session=True)
+        self.callback(self._remover.communicate)  # unlike its `with`, this also waits after Ctrl-C
         self._programs: list[Program] = []
         self._account = _account()
         self._hand_over(self.folder)
