@@ -15,7 +15,7 @@ INDEX_FILE: Final = f"{WORK_FOLDER}/index.json"
 ROWS_FILE: Final = f"{WORK_FOLDER}/rows.jsonl"
 _Name = Annotated[str, AfterValidator(lambda name: name if name == "." else safe_name(name))]
 _Time = Annotated[int, Field(ge=0, lt=1 << 36)]
-PathSetting = Literal["DESK", "ELECTIONS", "PAGES", "EMBLEM", "SITE_DATABASE"]
+PathSetting = Literal["DESK", "ELECTIONS", "PAGES", "EMBLEM", "SITE_DATABASE", "BACKUP_TO"]
 
 
 class IndexedElection(BaseModel, frozen=True):
@@ -40,11 +40,13 @@ class Index(BaseModel, frozen=True):
     Attributes:
         site: The site's folder on the machine that made the backup.
         paths: The settings that name files, relative to the restored site's folder.
+        outside: The settings that name folders elsewhere, which stay where they are when the site moves.
         migrations: The last one of each application, which gives the shape of the rows.
     """
 
     time: _Time
     site: str
     paths: dict[PathSetting, _Name | list[_Name]]
+    outside: dict[Literal["SPARE", "BACKUP_TO"], str]
     migrations: list[tuple[str, str]]
     elections: list[IndexedElection]

@@ -9,7 +9,7 @@ from __future__ import annotations
 from contextlib import suppress
 from itertools import count
 from pathlib import Path
-from typing import Final
+from typing import Final, Literal
 
 from django.conf import settings
 
@@ -29,6 +29,7 @@ class Layout:
     Attributes:
         roots: The site's folder, and what its settings name outside it, each with its name in a backup.
         paths: The values that those settings have in a restored site.
+        outside: See `Index`.
     """
 
     def __init__(self, site: Path) -> None:
@@ -42,11 +43,17 @@ class Layout:
         self.paths["ELECTIONS"] = [self._place(path) for path in settings.ELECTIONS]
         database = config.path(config.text("SITE_DATABASE", "site.db")).resolve()
         self.paths["SITE_DATABASE"] = self.name_of(database) or database.name
+        self.outside: dict[Literal["SPARE", "BACKUP_TO"], str] = {}
+        if settings.SPARE:
+            self.outside["SPARE"] = str(settings.SPARE)
+        if settings.BACKUP_TO and (name := self.name_of(settings.BACKUP_TO)):
+            self.paths["BACKUP_TO"] = name
+        elif settings.BACKUP_TO:
+            self.outside["BACKUP_TO"] = str(settings.BACKUP_TO)
         self._left_out = {
             self.site / WORK_FOLDER,
             self.site / "first-run",
             *(Path(f"{database}{end}") for end in ("", "-wal", "-shm", "-journal")),
-            config.path(config.text("SPARE")).resolve(),
             *(settings.DESK.resolve() / ".desk" / name for name in _DESK_SCRATCH if settings.DESK),
         }
         self._followed: dict[Path, Path] = {}
@@ -65,7 +72,7 @@ class Layout:
         return self.name_of(real)
 
     def leaves_out(self, path: Path) -> bool:
-        """Tell whether a file or folder below one of the roots stays out of backups, or is copied under another name."""
+        """Tell whether a path below one of the roots stays out of backups, or is copied under another name."""
         if path in self._left_out or path in self.roots or path.name == "__pycache__":
             return True
         if path.parent == self.site and path.name.startswith("backups"):
@@ -86,5 +93,7 @@ class Layout:
         real = link.resolve()
         if is_file(real):
             return real.name.startswith("slot.key") or real.parent.name == "server-key"
+        if settings.SPARE and real.is_relative_to(settings.SPARE):
+            return True
         is_copied = self.name_of(real) or any(root.is_relative_to(real) for root in self.roots)
         return bool(is_copied) or self._followed.setdefault(real, link) != link

@@ -125,7 +125,9 @@ def _fit_to_folder(site: Path, index: Index) -> None:
     for election in index.elections:
         if election.problem and election.name != ".":
             remove_tree(site / election.name)
-    change_settings(site, {str(name): value for name, value in index.paths.items()})
+    change_settings(
+        site, {str(name): value for name, value in (*index.paths.items(), *index.outside.items())}
+    )
     if is_file(service := site / "evote-site.service"):
         old, new = (os.fsencode(f'{folder}"') for folder in (index.site, site))
         write_durably(service, read_bounded(service, _MAX_TEXT_BYTES).replace(old, new))

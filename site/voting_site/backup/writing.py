@@ -132,6 +132,7 @@ class _Copier:
             time=began,
             site=str(layout.site),
             paths=layout.paths,
+            outside=layout.outside,
             migrations=site_rows.last_migrations(),
             elections=elections,
         )
