@@ -39,7 +39,7 @@ _BATCH: Final = 500
 
 def last_migrations() -> list[tuple[str, str]]:
     """Return the last migration of each application of this release."""
-    return MigrationLoader(None).graph.leaf_nodes()
+    return list(MigrationLoader(None).graph.leaf_nodes())
 
 
 def dump_rows() -> Generator[bytes, None, None]:
