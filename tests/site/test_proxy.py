@@ -307,6 +307,23 @@ def test_nginx_rate_limits_tracking_code_lookups_but_not_voting(echoed: httpx.Cl
     assert (tmp_path / "error.log").read_text().count(" 429\n") == answers[429]
 
 
+@pytest.mark.parametrize("echoed", [proxy], indirect=True)
+def test_nginx_caches_only_sealed_files_and_the_emblem(echoed: httpx.Client) -> None:
+    def is_cached(path: str) -> bool:
+        answers = [echoed.get(path, headers={"Cookie": f"{path}={number}"}).text for number in range(5)]
+        assert all(answer.startswith(f"{path}=") for answer in answers)  # never another address's
+        return len(set(answers)) < len(answers)
+
+    for vote in ("", "/e/a", "/e/b"):
+        api = f"{vote}/vote/0123456789ab/v1"
+        assert all(
+            map(is_cached, [f"{vote}/emblem", f"{vote}/emblem?new", f"{api}/seal.json", f"{api}/keys.json"])
+        )
+        assert not any(
+            map(is_cached, [f"{vote}/", f"{api}/election", f"{api}/voter", f"{api}/record/checkpoint"])
+        )
+
+
 def test_nginx_limits_leave_room_for_3000_voters_in_a_minute() -> None:
     text = SHIPPED.read_text(encoding="utf-8")
     for zone, per_voter in {"pages": 60, "lookups": 2}.items():

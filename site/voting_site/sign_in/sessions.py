@@ -7,17 +7,12 @@ import asyncio
 import logging
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from typing import Any, cast
+from typing import Any
 
-from django.conf import settings
-from django.contrib import auth
-from django.contrib.auth.models import AnonymousUser, User
 from django.contrib.sessions.backends.base import UpdateError
 from django.contrib.sessions.backends.db import SessionStore as DatabaseSessions
 from django.db import connection
-from django.http import HttpRequest
 from django.utils import timezone
-from django.utils.crypto import constant_time_compare
 
 from voting_site import sql
 from voting_site.accounts.models import RateLimitCounter, SignInCode
@@ -73,17 +68,6 @@ class SessionStore(DatabaseSessions):
             with connection.cursor() as cursor:
                 cursor.execute("PRAGMA busy_timeout = 0")  # skip if busy; the next run retries
                 cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)")
-
-
-def signed_in_user(request: HttpRequest) -> User | AnonymousUser:
-    """Return what Django's `get_user` does, which is left every session but a plainly valid one."""
-    session = request.session
-    if session.get(auth.BACKEND_SESSION_KEY) in settings.AUTHENTICATION_BACKENDS:
-        key = int(session.get(auth.SESSION_KEY, 0))
-        for user in sql.select(User, "SELECT * FROM auth_user WHERE id = %s AND is_active", key):
-            if constant_time_compare(session.get(auth.HASH_SESSION_KEY, ""), user.get_session_auth_hash()):
-                return user
-    return cast("User | AnonymousUser", auth.get_user(request))
 
 
 @asynccontextmanager
