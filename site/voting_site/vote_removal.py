@@ -9,7 +9,7 @@ from django.db import connection, transaction
 
 from voting_site.accounts.models import Account, RateLimitCounter, SignInCode
 from voting_site.accounts.voter_usernames import voter_users
-from voting_site.backup.state import record_erasure
+from voting_site.backup_state import record_erasure
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
 from voting_site.outbox.models import CodeReports, Mailing, Message, Priority
 from voting_site.votes import Vote, stop_serving, using_vote

@@ -19,7 +19,7 @@ from support.waiting import wait_until
 from voting_site.backup.file import read_backup
 from voting_site.backup.key import backup_key
 from voting_site.backup.scheduled_process import attempt_backup
-from voting_site.backup.state import ScheduleState
+from voting_site.backup_state import ScheduleState
 
 
 @pytest.fixture

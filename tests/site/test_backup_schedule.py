@@ -19,7 +19,7 @@ from support.backed_up_site import make_site
 from support.django_in_process import configured
 from voting_site.backup.key import backup_key, record_dry_run
 from voting_site.backup.scheduled_process import Outcome
-from voting_site.backup.state import ScheduleState, last_backup_time, record_erasure
+from voting_site.backup_state import ScheduleState, last_backup_time, record_erasure
 from voting_site.configuration import SettingError
 
 START, DAY = 1_800_000_000, 86_400

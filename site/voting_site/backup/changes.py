@@ -16,7 +16,7 @@ from django.conf import settings
 from evote import RecordFolder
 from evote.errors import EvoteError
 from evote.frontend.files import read_bounded
-from voting_site.backup.state import ERASURE_FILE
+from voting_site.backup_state import ERASURE_FILE
 
 _LOG_STATE: Final = "private/log.json"
 _WATCHED: Final = (_LOG_STATE, "private/slot.key", "acts", "private/desk/accounts-loaded.json")

@@ -20,7 +20,7 @@ from evote.frontend.files import remove_file, try_lock
 from voting_site.backup.changes import SiteChanges, read_changes
 from voting_site.backup.file import SUFFIX
 from voting_site.backup.scheduled_process import back_up_in_subprocess
-from voting_site.backup.state import KeptFile, ScheduleState
+from voting_site.backup_state import KeptFile, ScheduleState
 from voting_site.configuration import site_folder
 from voting_site.health.staff_mail import email_staff
 

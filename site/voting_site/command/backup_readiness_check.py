@@ -14,7 +14,7 @@ from voting_site.backup.changes import read_changes
 from voting_site.backup.key import dry_run_passed
 from voting_site.backup.schedule import IDLE_SECONDS, VOTING_SECONDS
 from voting_site.backup.spare import attach_spares
-from voting_site.backup.state import ScheduleState
+from voting_site.backup_state import ScheduleState
 from voting_site.configuration import site_folder
 
 

@@ -16,7 +16,7 @@ from django.conf import settings
 from evote.errors import NotEligible
 from evote.manifest import Software
 from evote.software import software
-from voting_site.backup.state import last_backup_time
+from voting_site.backup_state import last_backup_time
 from voting_site.configuration import FOLDER
 from voting_site.elections.registry import ELECTION_FAILURES, log_failure, served_elections
 from voting_site.outbox.channels import health_of

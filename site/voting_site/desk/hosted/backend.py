@@ -11,7 +11,7 @@ from django.conf import settings
 from django.http import HttpRequest
 
 from voting_site import site_settings
-from voting_site.backup.state import record_erasure
+from voting_site.backup_state import record_erasure
 from voting_site.desk.backend import DeskBackend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.encrypted_election_transfer import discard

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from evote import BallotBox
 from evote.frontend.files import STORES_FILE, ElectionFolder, FileClosure, is_file, remove_file
-from voting_site.backup.state import record_erasure
+from voting_site.backup_state import record_erasure
 from voting_site.desk.election_folders import desk_file
 from voting_site.desk.hosted import trustee_mail
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
