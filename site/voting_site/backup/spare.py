@@ -7,9 +7,20 @@ import os
 
 from django.conf import settings
 
+from evote.errors import EvoteError
+from evote.frontend.files import attach_spare, is_file
+from voting_site.backup.changes import election_folders
+
 
 def attach_spares() -> list[str]:
-    """Return what keeps the spare folder from being used."""
+    """Bring the spare folder up to date for every election, and return what keeps it from being used."""
     if settings.SPARE and not os.access(f"{settings.SPARE}/.", os.W_OK):
         return [f"SPARE: {settings.SPARE} is not a folder that this user can write to."]
-    return []
+    problems = []
+    for folder in election_folders() if settings.SPARE else ():
+        try:
+            if is_file(folder / "private/log.key"):
+                attach_spare(folder, settings.SPARE)
+        except EvoteError as error:
+            problems.append(f"SPARE, for {folder.name}: {error}")
+    return problems

@@ -12,6 +12,7 @@ from __future__ import annotations
 import json
 from typing import Final
 
+from evote.board.restore_marker import verify_unrestricted
 from evote.errors import StateError
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded
@@ -36,7 +37,8 @@ def _is_away_in_desk_notes(notes: Location) -> bool:
 
 
 def verify_not_handed_over(private: Location) -> None:
-    """Raise `StateError` if the election was handed over to another machine (BRD-17)."""
+    """Raise `StateError` if the election was handed over to another machine (BRD-17), or is read-only (BAK-6)."""
+    verify_unrestricted(private.parent, "halted", "cancel-only")
     if is_handed_over(private):
         raise StateError(
             "This election was handed over to another machine, which alone writes its log now. Nothing was written.",

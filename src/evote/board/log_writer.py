@@ -20,6 +20,7 @@ from evote.board.handed_over_marker import verify_not_handed_over
 from evote.board.log_reader import read_checkpoint
 from evote.board.log_writer_state import LOG_KEY, STATE_FILE, LogState, writer_lock
 from evote.board.record_folder import ElectionFolder
+from evote.board.spare_folder import copy_log_head, verify_spare_not_ahead
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.signed_notes import NoteSigner
 from evote.errors import BoardInconsistency, ParameterError, StateError, WrongFile
@@ -180,6 +181,7 @@ class LogWriter:
             phase = phase_after(phase, entry.kind, failure=StateError)
         if new:
             verify_not_handed_over(self._state_path.parent)
+            verify_spare_not_ahead(self._state_path.parent)
             clean_at, self._clean_at = self._clean_at, None  # stays None if a write fails
             edge = self._write_bundles(new)
             self._set_state(edge, phase)
@@ -259,6 +261,7 @@ class LogWriter:
 
     def _publish(self) -> None:
         """Sign and publish the log's checkpoint, then remove the partial log files that it supersedes."""
+        copy_log_head(self._state_path.parent)  # so that no restore signs this size with another root
         if self._published != self.checkpoint:
             with checkpoint_lock(self._state_path.parent):  # somebody may be adding cosignatures
                 self._write(log_tiles.CHECKPOINT, self.signed_checkpoint())

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Final
 
 from evote.board.handed_over_marker import verify_not_handed_over
 from evote.board.record_folder import RecordFolder
+from evote.board.restore_marker import verify_may_record
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, concerning
 from evote.record import paths
 from evote.record.log_entry import Entry, Kind, LogPhase
@@ -141,6 +142,7 @@ class Journal:
         """
         with hold_lock(self._lock):
             verify_not_handed_over(self.folder.parent)
+            verify_may_record(self.folder.parent.parent, operation)
             remove_temporary_files(self.folder)
             for event in self.events() if once else ():
                 if (event.operation, event.detail) == (operation, detail):

@@ -11,6 +11,7 @@ from contextlib import suppress
 from typing import Final, cast
 
 from evote.board.handed_over_marker import verify_not_handed_over
+from evote.board.restore_marker import verify_unrestricted
 from evote.box import locks
 from evote.box.election_phase import Phase, is_past_grace
 from evote.box.integrity_problem_types import AlertKind, make_alert
@@ -66,6 +67,7 @@ def cast_ballot(
     except REFUSALS as error:
         raise invalid_ballot(error) from None
     verify_not_cancelled(context.election)
+    verify_unrestricted(context.directory, failure=NotOpen)
     # 2. Eligibility. 3. One ballot each: a ballot sent again gets its receipt, at any time.
     verify_may_act(context, voter, ballot.contest, holder)
     right = _settled_entitlement(context, voter, ballot.contest)
@@ -94,6 +96,7 @@ def connect_voter(context: BoxContext, voter: str, contest: str, holder: str | N
     Spec: BOX-8, BOX-16
     """
     verify_not_cancelled(context.election)
+    verify_unrestricted(context.directory, failure=NotOpen)
     if holder is None:  # even if refused below: the proxy may yet be revoked
         note_connection(context, voter, contest, in_person=True)
     verify_may_act(context, voter, contest, holder)

@@ -21,6 +21,7 @@ from evote.board.file_repair import (
 from evote.board.log_writer_state import STATE_FILE, LogState
 from evote.board.operations_journal import read_chain
 from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.spare_folder import copy_log_head
 from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.crypto.merkle import EMPTY_ROOT, leaf_hash, tree_root
 from evote.crypto.signed_notes import NoteSigner
@@ -75,6 +76,7 @@ def repair_tiles(record: Location, signer: NoteSigner) -> None:
             for name, data in files.items():
                 restore_signed_file(record, name, data)
             if head.size < state.size:
+                copy_log_head(private)
                 remove_file(record / log_tiles.CHECKPOINT)
                 note = Checkpoint(signer.name, state.size, state.root).sign(signer)
                 restore_signed_file(record, log_tiles.CHECKPOINT, note)

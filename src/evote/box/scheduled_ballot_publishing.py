@@ -13,6 +13,7 @@ from itertools import islice
 
 from evote.board import Checkpoint, Entry, Kind
 from evote.board.handed_over_marker import is_handed_over
+from evote.board.restore_marker import restriction
 from evote.box import locks
 from evote.box.election_phase import Phase
 from evote.box.shared_box_resources import BoxContext
@@ -66,6 +67,8 @@ def publish_due(context: BoxContext, *, forced: bool = False) -> int:
 
     Spec: BOX-9
     """
+    if restriction(context.directory) not in ("", "halted"):
+        return 0
     if not context.ballots.is_settled():
         context.settle()
     if not _is_due(context, forced=forced):

@@ -22,6 +22,8 @@ from evote.board.file_closure_markers import is_voter_data_purged
 from evote.board.file_repair import repair_acts
 from evote.board.log_writer_state import LOG_KEY
 from evote.board.operations_journal import SERVICE, Journal, publish_events
+from evote.board.restore_marker import restriction
+from evote.board.spare_folder import verify_spare_not_ahead
 from evote.board.witness.client import CosignResult, cosign_published, verify_no_rollback
 from evote.board.witness.quorum import count_cosignatures
 from evote.box import locks
@@ -196,7 +198,8 @@ class BoxContext:
         """
         while True:
             with locks.exclusive_lock(self.private), self.register.alone():
-                if self.record.is_cancelled():  # without the slot key, no cast can be settled
+                # Without the slot key, no cast can be settled.
+                if self.record.is_cancelled() or restriction(self.directory) not in ("", "halted"):
                     yield
                     return
                 self.register.wait_for_others()
@@ -263,10 +266,13 @@ class BoxContext:
             self.ask_witnesses()
 
     def verify_no_rollback(self) -> None:
-        """Raise `StateError` at start-up if a witness has cosigned a longer log than this one.
+        """Raise `StateError` at start-up if a witness or the spare folder knows a longer log than this one.
 
         Spec: BRD-18
         """
+        if restriction(self.directory) == "read-only":
+            return
+        verify_spare_not_ahead(self.private)
         if log_phase(self.private) in (LogPhase.VOTING, LogPhase.CLOSED):
             verify_no_rollback(self.record, self.election, self.private, seconds=_WITNESS_START_SECONDS)
 

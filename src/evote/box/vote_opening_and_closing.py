@@ -15,6 +15,7 @@ from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN
 from evote.board.operations_journal import SERVICE, election_detail
 from evote.board.record_folder import RecordFolder
+from evote.board.restore_marker import verify_unrestricted
 from evote.box import locks
 from evote.box.attendance_and_turnout import turnout_cells
 from evote.box.election_phase import log_phase, voters_finishing
@@ -141,6 +142,7 @@ def _verify_openable(context: BoxContext) -> PublicElection:
     """
     election = context.election
     verify_not_cancelled(election)
+    verify_unrestricted(context.directory)
     if log_phase(context.private) != LogPhase.SEALED:
         if context.acts.has(OPEN) and context.record.has(paths.OPEN):
             context.acts.clear(OPEN)
@@ -219,6 +221,7 @@ def _verify_closable(context: BoxContext) -> None:
     """Check that the vote was opened, then repair the log and publish pending operations."""
     if context.record.is_cancelled():
         verify_not_cancelled(context.election)
+    verify_unrestricted(context.directory)
     if log_phase(context.private) in (LogPhase.EMPTY, LogPhase.SEALED):
         raise NotOpen("The vote has not been opened.", check="ACT-3")
     with context.log() as log:

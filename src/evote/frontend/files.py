@@ -18,6 +18,9 @@ if TYPE_CHECKING:
         provisional_result_time,
         record_provisional_result,
     )
+    from evote.board.restore_marker import continuation, read_restored, restriction
+    from evote.office.restore import restore_election
+    from evote.office.spare import attach_spare, detach_spare
     from evote.office.election_snapshot import (
         ElectionSnapshot,
         load_snapshot,
@@ -42,9 +45,12 @@ __all__ = [
     "FileClosure",
     "PasswordBox",
     "PasswordCost",
+    "attach_spare",
     "client_folder",
+    "continuation",
     "decrypt_with_key",
     "decrypt_with_password",
+    "detach_spare",
     "encrypt_with_key",
     "encrypt_with_password",
     "exists",
@@ -61,10 +67,13 @@ __all__ = [
     "paths_in",
     "provisional_result_time",
     "read_bounded",
+    "read_restored",
     "record_provisional_result",
     "remove_file",
     "remove_tree",
     "require_posix",
+    "restore_election",
+    "restriction",
     "snapshot_election",
     "snapshot_files",
     "state_folder",

@@ -19,6 +19,7 @@ from evote.board.acts_awaiting_signatures import CLOSE, ActsFolder, amendment_na
 from evote.board.file_repair import repair_acts
 from evote.board.log_writer import LogWriter, open_log
 from evote.board.operations_journal import Journal, publish_events
+from evote.board.restore_marker import read_restored, restriction, verify_unrestricted
 from evote.board.witness.client import cosign_published
 from evote.box import locks
 from evote.box.election_phase import log_phase
@@ -76,6 +77,17 @@ def propose_reference_key(directory: Location, *, cause: Cause, reason: str, now
         return ReferenceKeyChange.make(key=load_key(path, NoteSigner).note_key.to_text(), cause=cause)
 
     return _propose(directory, make, reason, now)
+
+
+def propose_continuation(directory: Location, *, now: float) -> Amendment:
+    """Propose the amendment that lifts the halt after a restore; see `Office.continue_vote`.
+
+    Spec: BAK-7
+    """
+    verify_unrestricted(directory, "halted")
+    if not (restored := read_restored(directory)) or not restriction(directory):
+        raise StateError("The vote is not halted, so there is nothing to continue.", check="BAK-7")
+    return propose_reference_key(directory, cause="lost", reason=restored.reason, now=now)
 
 
 def propose_change(directory: Location, change: Change, *, reason: str, now: float) -> Amendment:
@@ -181,6 +193,8 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, act: Amendment
     record, change = folder.record, act.change
     if change.what == "cancel":
         endings.verify_cancellable(folder.directory, election, proposed=True)
+    else:
+        verify_unrestricted(folder.directory, "halted")
     if record.names_in("results"):
         raise StateError("The result is published; nothing more can be amended.", check="AMD-4")
     if change.what in BEFORE_CLOSING and record.has(paths.CLOSE):

@@ -14,6 +14,7 @@ from evote.board.handed_over_marker import HANDED_OVER_FILE
 from evote.board.log_writer_state import writer_lock
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.spare_folder import SPARE_FILE
 from evote.box import locks
 from evote.box.election_phase import log_phase
 from evote.box.service_keys import SECRETS_KEY, create_service_keys, secrets_key_path
@@ -55,21 +56,19 @@ def take_over(directory: Location, previous: Location | None, actor: str, clock:
         # Voters may hold identifiers derived there, and an earlier release changed that key at each resealing.
         if is_file(key := secrets_key_path(ElectionFolder(previous).private)):
             write_durably(folder.private / SECRETS_KEY, read_bounded(key, _MAX_KEY_BYTES), mode=0o600)
+    remove_file(folder.private / SPARE_FILE)  # the sender's
     take_back(directory)  # only now: a copy that is refused must stay unable to write a second history
     if folder.is_sealed and log_phase(folder.private) != LogPhase.ENDED:
-        _check_and_log_reception(directory, actor, clock)
+        with BoxContext.open(directory, clock=clock) as context:
+            check_and_log_reception(context, actor, _RECEIVED)
 
 
-def _check_and_log_reception(directory: Location, actor: str, clock: Clock) -> None:
+def check_and_log_reception(context: BoxContext, actor: str, reason: str) -> None:
     """Compare log, register and box, replace the slot key of an open vote, and log the reception."""
-    with (
-        BoxContext.open(directory, clock=clock) as context,
-        locks.sequencer_lock(context.private),
-        context.exclusive_lock(),
-    ):
+    with locks.sequencer_lock(context.private), context.exclusive_lock():
         verify_stores(context)
         # The format has no operation for a reception; the comparison above is an integrity check.
-        context.record_operation("integrity-checked", actor=actor, reason=_RECEIVED)
+        context.record_operation("integrity-checked", actor=actor, reason=reason)
         if log_phase(context.private) == LogPhase.VOTING and not context.election.cancellation:
             # The sender keeps the old key, which with a backup of the box would link voters to their ballots.
             state = context.ballots.store.state()

@@ -525,6 +525,13 @@ class Office(Generic[LocationT_co]):
         new = None if closes is None else _seconds(closes)
         return amendments.propose_early_closing(self.folder, new, reason=reason, now=self.clock())
 
+    def continue_vote(self) -> Amendment:
+        """Propose to continue a vote that a restore has halted; the bureau signs, and `amend` applies it (BAK-7).
+
+        The amendment replaces the key that signs receipts, and its reason says what was lost.
+        """
+        return amendments.propose_continuation(self.folder, now=self.clock())
+
     def cancel_vote(self, *, reason: str) -> Amendment:
         """Propose to cancel a sealed vote that nobody has decrypted; `amend` applies it, and that is final (CAN-1).
 

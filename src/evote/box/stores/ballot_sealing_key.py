@@ -18,6 +18,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Final, Self
 
+from evote.board.spare_folder import SPARE_MARK, configured_spare, writable_spare
 from evote.box.stores.interfaces import SealedBallot, SealedHead
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.password_encryption import decrypt_with_key, encrypt_with_key
@@ -38,7 +39,6 @@ from evote.storage.files import (
 
 FILE: Final = "slot.key"
 _NEXT: Final = "slot.key.next"
-SPARE_MARK: Final = "evote-spare"
 _KEY_BYTES: Final = 32
 _VERSION_2: Final = b"\x02"
 _FILE_BYTES: Final = len(_VERSION_2) + _KEY_BYTES
@@ -127,10 +127,11 @@ class SlotKeyFiles:
 
     @property
     def _folders(self) -> tuple[Location, ...]:
+        folders = [self._private, writable_spare(self._private)]
         with suppress(CouldNotCheck):  # vote on without the spare; the integrity check reports it
-            if self._spare is not None and not self.spare_is_away:
-                return self._private, self._spare
-        return (self._private,)
+            if self._spare is not None and is_file(self._spare / SPARE_MARK):
+                folders.append(self._spare)
+        return tuple(filter(None, folders))
 
     @property
     def spare_is_away(self) -> bool:
@@ -138,7 +139,8 @@ class SlotKeyFiles:
 
         It may still hold an old key.
         """
-        return self._spare is not None and not is_file(self._spare / SPARE_MARK)
+        spares = filter(None, (self._spare, configured_spare(self._private)))
+        return not all(is_file(spare / SPARE_MARK) for spare in spares)
 
     def current(self) -> SlotKey:
         """Return the key for unpublished ballots from `slot.key`, not checked against the box's state.
@@ -154,6 +156,8 @@ class SlotKeyFiles:
 
         After a crash, `settle` may still recover it.
         """
+        if key := _read(self._private / FILE):  # a cast must not wait for another disk
+            return key
         return next(filter(None, (_read(path) for path in _paths(self._folders, FILE))), None)
 
     def prepare(self, key: SlotKey | None = None) -> SlotKey:
@@ -192,6 +196,19 @@ class SlotKeyFiles:
         _erase_unfinished(self._folders)
         for path in _paths(self._folders, FILE, _NEXT):
             _remove(path)
+
+
+def slot_keys_in(folder: Location) -> dict[str, SlotKey]:
+    """Return the slot keys in a private or spare folder, by file name."""
+    return {name: key for name in (FILE, _NEXT) if (key := _read(folder / name))}
+
+
+def copy_slot_keys(private: Location, spare: Location) -> None:
+    """Make a spare folder hold the same slot keys as the private folder. The caller holds the exclusive lock."""
+    if (keys := slot_keys_in(private)) != slot_keys_in(spare):
+        SlotKeyFiles(spare).destroy()
+        for name, key in keys.items():
+            write_durably(spare / name, key.key, mode=0o600)
 
 
 def _paths(folders: Sequence[Location], *names: str) -> Iterator[Location]:

@@ -264,6 +264,10 @@ class Exchange:
         """Do `Office.cancel_vote`, and advance: a server that holds the key signs and applies the act at once."""
         return self._amend(lambda: self._office.cancel_vote(reason=reason))
 
+    def continue_vote(self) -> Amendment:
+        """Do `Office.continue_vote`, and advance: a server that holds the key signs and applies the act at once."""
+        return self._amend(self._office.continue_vote)
+
     def _amend(self, propose: Callable[[], Amendment]) -> Amendment:
         """Propose and advance under one lock, so that no slow step makes the act lapse, or decrypts in between."""
         with advance_lock(self._office.folder):

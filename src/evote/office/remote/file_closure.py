@@ -21,6 +21,7 @@ from evote.office.remote.server_key import erase_server_key
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_shares import erase_shares, stored_keys
 from evote.office.remote.stored_state import set_state, state_lock
+from evote.office.spare import detach_spare
 from evote.storage.files import remove_file, write_durably
 
 
@@ -91,6 +92,7 @@ class FileClosure:
                 if purge_elsewhere:
                     purge_elsewhere()
                 set_state(directory, remarks=(), failures=())  # unpublished ones may name voters
+                detach_spare(directory)
                 purge.delete_voter_data(directory, by=by, now=now, keep=keep)
 
     def set_hold(self, reason: str) -> None:

@@ -11,6 +11,8 @@ from __future__ import annotations
 
 from typing import Final
 
+from evote.board.record_folder import ElectionFolder
+from evote.board.spare_folder import writable_spare
 from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
 from evote.crypto.password_encryption import TOY_COST
 from evote.keys.activation_codes import random_code
@@ -26,14 +28,23 @@ from evote.office.remote.stored_shares import erase_files
 from evote.office.remote.stored_state import make_private_folder, server_key_folder, server_share_path
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import Need
-from evote.record.key_share import ShareDestruction
+from evote.record.key_share import KeyShareFile, ShareDestruction
 from evote.record.keys import KeyRecord
 from evote.storage.file_location_type import Location
-from evote.storage.files import is_file, is_folder, read_bounded, read_document, remove_tree, write_durably
+from evote.storage.files import (
+    entries_of,
+    is_file,
+    is_folder,
+    read_bounded,
+    read_document,
+    remove_tree,
+    write_durably,
+)
 
 WAIVED_NEEDS: Final[tuple[Need, ...]] = ("fingerprints", "voting-codes", "nobody-decrypted")
 """There is no other trustee, nobody brings the issuer's files, and the server would only be checking itself."""
 _MAX_CODE_BYTES: Final = 1024
+_FOLDER: Final = "exchange/server-key"  # in the private folder and in the spare
 
 
 def _read_code(directory: Location) -> str:
@@ -57,6 +68,8 @@ def deal_server_key(office: Office[Location], draft: Draft) -> None:
         # The lowest cost, since a slow hash cannot protect a code that lies beside the file.
         file = seal_key_share(dealt.record, SERVER, dealt.secrets[SERVER], _read_code(directory), TOY_COST)
         write_durably(server_share_path(directory, dealt.record), file.to_bytes(), mode=0o600)
+        if spare := writable_spare(private := ElectionFolder(directory).private):
+            copy_server_key(private, spare)
         save_deal(directory, dealt.record, actor=office.actor, clock=office.clock)
 
 
@@ -80,6 +93,7 @@ def destroy_server_key(office: Office[Location]) -> None:
             share = open_key_share(election.keys, file, _read_code(directory))
             statement = sign_destruction_statement(election, share, office.clock(), "overwritten")
             write_durably(staged, statement.to_bytes())
+        _erase_spare_copy(directory)
         erase_files(server_key_folder(directory), keep={DESTROYED})
         post(directory, SERVER, DESTROYED, read_document(staged, ShareDestruction))
     erase_server_key(directory)
@@ -87,5 +101,29 @@ def destroy_server_key(office: Office[Location]) -> None:
 
 def erase_server_key(directory: Location) -> None:
     """Erase every share and code that the server dealt for an election."""
-    erase_files(server_key_folder(directory))
-    remove_tree(server_key_folder(directory))
+    _erase_spare_copy(directory)
+    erase_server_key_in(ElectionFolder(directory).private)
+
+
+def _erase_spare_copy(directory: Location) -> None:
+    if spare := writable_spare(ElectionFolder(directory).private):
+        erase_server_key_in(spare)
+
+
+def erase_server_key_in(folder: Location) -> None:
+    """Erase the server's shares and code from one private or spare folder."""
+    erase_files(folder / _FOLDER)
+    remove_tree(folder / _FOLDER)
+
+
+def server_key_names(folder: Location) -> set[str]:
+    """Return the file names of the server's shares and code in a private or spare folder."""
+    return {entry.name for entry in entries_of(folder / _FOLDER)} - {DESTROYED}
+
+
+def copy_server_key(source: Location, target: Location) -> None:
+    """Copy the server's shares and code between a private and a spare folder."""
+    make_private_folder(target / _FOLDER)
+    for name in server_key_names(source):
+        data = read_bounded(source / _FOLDER / name, KeyShareFile.max_bytes)
+        write_durably(target / _FOLDER / name, data, mode=0o600)

@@ -18,6 +18,7 @@ from typing import Final
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, amendment_name
 from evote.board.file_closure_markers import is_destruction_requested
 from evote.board.manifest_draft_file import is_frozen, set_frozen
+from evote.board.restore_marker import restriction
 from evote.box import BallotBox, Phase
 from evote.box.election_phase import voters_finishing
 from evote.errors import StateError
@@ -54,6 +55,8 @@ class Steps:
     def due(self) -> Iterator[Step]:
         """Yield the name and function of each step that is due, most urgent first."""
         snapshot = self.snapshot
+        if restriction(snapshot.directory) == "read-only":
+            return
         if snapshot.stage is ElectionStage.ENDED:
             if snapshot.acts.has(MINUTES):  # interrupted after the log's last entry
                 yield "end", self._count
@@ -131,6 +134,8 @@ class Steps:
             snapshot.is_server_held or snapshot.has_quorum(snapshot.next_amendment)
         ):
             return  # the other steps may need a database that is lost
+        if restriction(snapshot.directory):
+            return
         if snapshot.phase == Phase.SEALED:
             yield from self._opening()
         elif snapshot.acts.has(OPEN) or not state.key_registered:

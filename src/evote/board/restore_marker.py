@@ -1,0 +1,98 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a restore decided about an election, and what the election may do since.
+
+Spec: BAK-6, BAK-7
+"""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+from typing import Final, Literal
+
+from evote.board.record_folder import ElectionFolder
+from evote.encoding import Count, Document, Time
+from evote.errors import StateError
+from evote.phrases import Phrase
+from evote.record.amendments import Amendment
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file, read_document
+
+RESTORED_FILE: Final = "restored.json"
+RestoreOutcome = Literal["ended", "away", "draft", "read-only", "closed", "cancel-only", "not-open", "halted"]
+"""The row of the restore table that applies to an election."""
+RESTRICTIONS: Final = {
+    "read-only": Phrase(
+        "This election was restored from a backup from which it cannot continue; it is read-only."
+    ),
+    "cancel-only": Phrase("This election was restored without its spare folder; it can only be cancelled."),
+    "halted": Phrase(
+        "The vote was restored from a backup, and is halted until the bureau decides to continue it."
+    ),
+}
+_WITHOUT_SPARE: Final = ("amended", "withdrawn", "abandoned")
+
+
+class Restored(Document):
+    """`private/restored.json`: an election's last restore.
+
+    Attributes:
+        outcome: What was decided.
+        backup_time: When the backup was made.
+        ballots: How many the restored box held.
+        amendments: How many were in force.
+    """
+
+    type: Literal["evote/restored"] = "evote/restored"
+    version: Literal[1] = 1
+    outcome: RestoreOutcome
+    backup_time: Time
+    ballots: Count
+    amendments: Count
+
+    @property
+    def reason(self) -> str:
+        """The reason of the amendment that lifts a halt. It is signed and compared, so no catalogue may change it."""
+        when = f"{datetime.fromtimestamp(self.backup_time, UTC):%Y-%m-%d %H:%M:%S} UTC"
+        return (
+            f"Sauvegarde du {when} restaurée. Bulletins conservés\u00a0: {self.ballots}\u202f; tout autre bulletin "
+            f"déposé depuis est perdu. / Backup of {when} restored. Ballots kept: {self.ballots}; any other cast "
+            "since is lost."
+        )
+
+
+def read_restored(directory: Location) -> Restored | None:
+    """Return an election's last restore, if it was ever restored."""
+    path = ElectionFolder(directory).private / RESTORED_FILE
+    return read_document(path, Restored) if is_file(path) else None
+
+
+def continuation(directory: Location, restored: Restored) -> Amendment | None:
+    """Return the amendment in force by which the bureau lifted this restore's halt."""
+    later = ElectionFolder(directory).election().amendments[restored.amendments :]
+    return next(
+        (act for act in later if act.change.what == "reference-key" and act.reason == restored.reason), None
+    )
+
+
+def restriction(directory: Location) -> str:
+    """Return what a restore still imposes on an election: `read-only`, `cancel-only`, `halted` or ""."""
+    restored = read_restored(directory)
+    if (
+        not restored
+        or restored.outcome not in RESTRICTIONS
+        or ElectionFolder(directory).record.is_cancelled()
+    ):
+        return ""
+    return "" if restored.outcome == "halted" and continuation(directory, restored) else restored.outcome
+
+
+def verify_unrestricted(directory: Location, *tolerated: str, failure: type[StateError] = StateError) -> None:
+    """Raise `failure` if a restore imposes anything but `tolerated` on an election."""
+    if (found := restriction(directory)) and found not in tolerated:
+        raise failure(RESTRICTIONS[found], check="BAK-6", subject=found)
+
+
+def verify_may_record(directory: Location, operation: str) -> None:
+    """Refuse routine events without the spare: the lost machine may have signed other entries in their place."""
+    if operation not in _WITHOUT_SPARE:
+        verify_unrestricted(directory, "halted")

@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finding an election's subfolder of the spare folder, and the copy of the log's state in it.
+
+Spec: BAK-1, BAK-2
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from contextlib import suppress
+from pathlib import Path
+from typing import Final, Literal
+
+from evote.board.log_writer_state import LOG_KEY, STATE_FILE, LogState
+from evote.encoding import Count, Digest, Document
+from evote.errors import CouldNotCheck, StateError
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file, read_bounded, read_document, write_durably
+
+SPARE_FILE: Final = "spare"
+"""The file in `private/` that holds the subfolder's path."""
+SPARE_MARK: Final = "evote-spare"
+_HEAD_FILE: Final = "log-head.json"
+_MAX_BYTES: Final = 4096
+
+
+class LogHead(Document):
+    """How far a log has been written. `log` is the digest of its key file, since a resealing starts another log."""
+
+    type: Literal["evote/log-head"] = "evote/log-head"
+    version: Literal[1] = 1
+    log: Digest
+    size: Count
+    root: Digest
+
+
+def configured_spare(private: Location) -> Path | None:
+    """Return an election's subfolder of the spare folder, whether or not it is mounted."""
+    path = private / SPARE_FILE
+    return Path(os.fsdecode(read_bounded(path, _MAX_BYTES))) if is_file(path) else None
+
+
+def _mounted_spare(private: Location) -> Path | None:
+    if spare := configured_spare(private):
+        with suppress(CouldNotCheck):  # the vote goes on without it; the integrity check reports that
+            if is_file(spare / SPARE_MARK):
+                return spare
+    return None
+
+
+def writable_spare(private: Location) -> Path | None:
+    """Return the subfolder, unless it is unmounted or a restored copy of the election has taken it over."""
+    spare = _mounted_spare(private)
+    return spare if spare and not _is_ahead(spare, private) else None
+
+
+def read_log_head(folder: Location) -> LogHead | None:
+    """Return what a spare subfolder, or an election's private folder, knows of the log."""
+    if is_file(folder / _HEAD_FILE):
+        return read_document(folder / _HEAD_FILE, LogHead)
+    if not (is_file(folder / STATE_FILE) and is_file(folder / LOG_KEY)):
+        return None
+    state = read_document(folder / STATE_FILE, LogState)
+    log = hashlib.sha256(read_bounded(folder / LOG_KEY, _MAX_BYTES)).digest()
+    return LogHead.make(log=log, size=state.size, root=state.root)
+
+
+def _is_ahead(spare: Path, private: Location) -> bool:
+    # The spare is written last, so it is read first: an append under way then never looks like a rollback.
+    known, own = read_log_head(spare), read_log_head(private)
+    return bool(known and own and known.log == own.log and known.size >= own.size and known != own)
+
+
+def verify_spare_not_ahead(private: Location) -> None:
+    """Raise `StateError` if the spare folder knows entries of the log that this folder lacks."""
+    if (spare := _mounted_spare(private)) and _is_ahead(spare, private):
+        raise StateError(
+            "The spare folder knows a later log than this one: the election has been restored elsewhere, or this "
+            "folder is an old copy. Nothing was written.",
+            check="BAK-2",
+        )
+
+
+def copy_log_head(private: Location) -> None:
+    """Bring the spare folder's copy of the log's state up to date. The caller holds the writer's lock."""
+    verify_spare_not_ahead(private)
+    if (spare := _mounted_spare(private)) and (own := read_log_head(private)) and own != read_log_head(spare):
+        write_durably(spare / _HEAD_FILE, own.to_bytes(), mode=0o600)

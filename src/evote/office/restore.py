@@ -1,0 +1,216 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The restore table: whether an election may continue from a backup, and making it do so.
+
+Spec: BAK-4, BAK-5
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import Final
+
+from evote._internal.clock import Clock, system_clock
+from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
+from evote.board.file_closure_markers import is_voter_data_purged
+from evote.board.handed_over_marker import is_handed_over
+from evote.board.log_writer_state import LOG_KEY
+from evote.board.manifest_draft_file import read_draft, set_frozen
+from evote.board.operations_journal import SERVICE
+from evote.board.record_folder import ElectionFolder
+from evote.board.restore_marker import RESTORED_FILE, Restored, RestoreOutcome, restriction
+from evote.board.spare_folder import SPARE_FILE, SPARE_MARK, configured_spare, read_log_head
+from evote.board.trustee_inbox import DESTROYED, inbox_folder
+from evote.board.witness.client import verify_no_rollback
+from evote.box.election_phase import Phase, phase_of
+from evote.box.service_keys import KEY_FILES, SECRETS_KEY, create_service_keys
+from evote.box.shared_box_resources import BoxContext
+from evote.box.stores.ballot_sealing_key import SlotKey, slot_keys_in
+from evote.box.stores.database_locations import STORES_FILE, StoresFile
+from evote.errors import StateError
+from evote.manifest.trustee_threshold_policy import SERVER
+from evote.office.move_between_machines import check_and_log_reception
+from evote.office.remote.server_key import copy_server_key, server_key_names
+from evote.office.remote.stored_state import read_state, server_share_path, set_state
+from evote.record.checkpoint import Checkpoint
+from evote.storage.file_location_type import Location
+from evote.storage.files import (
+    is_file,
+    move,
+    read_bounded,
+    read_document,
+    remove_file,
+    storing,
+    write_durably,
+)
+
+_RESTORED: Final = "The election was restored from a backup."
+_CONTINUING: Final = ("closed", "not-open", "halted")
+
+
+def restore_election(
+    directory: Location,
+    spares: Sequence[Path],
+    *,
+    backup_time: int,
+    dry_run: bool = False,
+    clock: Clock = system_clock,
+) -> RestoreOutcome:
+    """Decide what becomes of an election that `load_snapshot` has loaded, and apply that. Safe to repeat.
+
+    Switch the old machine off first, and take a new snapshot afterwards: the log is then longer than the old one's.
+
+    Args:
+        directory: The restored folder.
+        spares: Where else to look for the keys: a spare folder that has moved, or the election's old folder.
+        backup_time: The snapshot's time.
+        dry_run: Only decide.
+        clock: Returns POSIX seconds.
+    """
+    folder = ElectionFolder(directory)
+    sources = list(_sources(folder.private, spares))
+    outcome: RestoreOutcome
+    if is_handed_over(folder.private):
+        outcome = "away"
+    elif is_voter_data_purged(directory) or phase_of(directory) in (Phase.TALLIED, Phase.CANCELLED):
+        outcome = "ended"
+    elif phase_of(directory) == Phase.DRAFT:
+        outcome = "draft"
+    else:
+        with BoxContext.open(directory, clock=clock) as context:
+            outcome = _decide(context, sources)
+            if not dry_run:
+                _apply(context, outcome, sources, backup_time)
+        return outcome
+    if not dry_run:
+        # A draft leaves a subfolder with a log alone: a later backup of the same election may yet turn up.
+        _choose_spare(
+            folder.private, [one for one in sources if outcome == "ended" or not read_log_head(one)]
+        )
+        if outcome == "draft":
+            _mark(folder, outcome, backup_time, 0, 0)
+            _renew_draft(folder)
+    return outcome
+
+
+def _sources(private: Location, spares: Sequence[Path]) -> Iterator[Path]:
+    """Yield the election's spare subfolders and old private folders that can be reached."""
+    if known := configured_spare(private):
+        yield from (one for one in (*(s / known.name for s in spares), known) if is_file(one / SPARE_MARK))
+    if place := _place(private):
+        olds = (one / "private" for one in spares if _place(one / "private") == place)
+        # The restored folder must not vouch for itself.
+        yield from (old for old in olds if not (isinstance(private, Path) and old.samefile(private)))
+
+
+def _place(private: Location) -> bytes:
+    return read_bounded(private / "place", 64) if is_file(private / "place") else b""
+
+
+def _decide(context: BoxContext, sources: Sequence[Path]) -> RestoreOutcome:
+    earlier = restriction(context.directory)
+    if earlier == "read-only" or _is_outdated(context, sources) or _lacks_server_key(context, sources):
+        return "read-only"
+    if context.phase in (Phase.CLOSING, Phase.CLOSED) and not any(context.ballots.store.sealed_heads()):
+        return "closed"
+    lacks_key = context.ballots.store.state().slot_key and not _slot_key(context, sources)
+    if earlier == "cancel-only" or lacks_key or not any(map(read_log_head, sources)):
+        return "cancel-only"
+    return "not-open" if context.phase == Phase.SEALED else "halted"
+
+
+def _is_outdated(context: BoxContext, sources: Sequence[Path]) -> bool:
+    """Tell whether a spare, a surviving box or a witness knows log entries that the backup lacks."""
+    own, log = read_log_head(context.private), context.record.log(context.election)
+    log.verify_log()
+
+    def is_prefix(size: int, root: bytes) -> bool:
+        return not size or (size <= log.checkpoint.size and log.root_at(size) == root)
+
+    for head in filter(None, map(read_log_head, sources)):
+        if head != own and not (own and head.log == own.log and is_prefix(head.size, head.root)):
+            return True
+    state = context.ballots.store.state()
+    if not is_prefix(state.log_size, state.log_root) or any(map(is_handed_over, sources)):
+        return True
+    if context.phase == Phase.SEALED:  # a witness that saw this log could not follow a resealing
+        return False
+    try:
+        verify_no_rollback(context.record, context.election, context.private)
+    except StateError:
+        return True
+    return False
+
+
+def _lacks_server_key(context: BoxContext, sources: Sequence[Path]) -> bool:
+    is_spent = is_file(inbox_folder(context.directory, SERVER) / DESTROYED)
+    return (
+        context.manifest.policy.is_server_held and not is_spent and not _server_key_source(context, sources)
+    )
+
+
+def _server_key_source(context: BoxContext, sources: Sequence[Path]) -> Path | None:
+    needed = {"code", server_share_path(context.directory, context.election.keys).name}
+    return next((source for source in sources if needed <= server_key_names(source)), None)
+
+
+def _slot_key(context: BoxContext, sources: Sequence[Path]) -> SlotKey | None:
+    mark = context.ballots.store.state().slot_key
+    found = (key for folder in (context.private, *sources) for key in slot_keys_in(folder).values())
+    return next((key for key in found if key.mark == mark), None)
+
+
+def _apply(context: BoxContext, outcome: RestoreOutcome, sources: Sequence[Path], backup_time: int) -> None:
+    folder, ballots = ElectionFolder(context.directory), context.ballots
+    if restriction(folder.path) != outcome:  # a halt that was never lifted keeps the time of the first loss
+        _mark(folder, outcome, backup_time, ballots.store.count(), len(context.election.amendments))
+    if outcome == "read-only":  # the spare stays as it is, for a later backup
+        _choose_spare(folder.private, [])
+        _forget_stores_spare(folder.private)
+        return
+    if source := _server_key_source(context, sources):
+        copy_server_key(source, folder.private)
+    _choose_spare(folder.private, sources)
+    if outcome not in _CONTINUING:
+        return
+    state = ballots.store.state()
+    if key := _slot_key(context, sources):
+        ballots.keys.prepare(key)
+    elif state.slot_key:  # closed: no ballot is sealed, so any key will do
+        head = Checkpoint(context.manifest.origin, state.log_size, state.log_root)
+        ballots.rotate_key(frozenset(), state.published_until, head)
+    check_and_log_reception(context, SERVICE, _RESTORED)
+
+
+def _mark(folder: ElectionFolder, outcome: RestoreOutcome, time: int, ballots: int, amendments: int) -> None:
+    restored = Restored.make(outcome=outcome, backup_time=time, ballots=ballots, amendments=amendments)
+    write_durably(folder.private / RESTORED_FILE, restored.to_bytes(), mode=0o600)
+
+
+def _choose_spare(private: Location, sources: Sequence[Path]) -> None:
+    """Go on with the first spare subfolder, or with none until `attach_spare` makes one."""
+    if spare := next((source for source in sources if is_file(source / SPARE_MARK)), None):
+        write_durably(private / SPARE_FILE, os.fsencode(spare.absolute()), mode=0o600)
+    else:
+        remove_file(private / SPARE_FILE)
+
+
+def _forget_stores_spare(private: Location) -> None:
+    if is_file(path := private / STORES_FILE):
+        write_durably(path, read_document(path, StoresFile).replace(spare_folder="").to_bytes(), mode=0o600)
+
+
+def _renew_draft(folder: ElectionFolder) -> None:
+    """Replace the service's keys, which may have signed a log since the backup, and take the submission back."""
+    private = folder.private
+    if is_file(private / LOG_KEY) and not is_file(private / SECRETS_KEY):
+        with storing(private):  # letters may have been printed with secrets derived from it
+            move(private / LOG_KEY, private / SECRETS_KEY)
+    for file in KEY_FILES:
+        remove_file(private / file)
+    create_service_keys(private, read_draft(folder.path).origin)
+    ActsFolder(folder.path).clear(SEAL)
+    if read_state(folder.path).submission:
+        set_state(folder.path, submission="withdrawn")
+        set_frozen(folder.path, frozen=False)

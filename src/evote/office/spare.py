@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Giving an election a subfolder of the spare folder, which holds what backups must not.
+
+Spec: BAK-1, BAK-3
+"""
+
+from __future__ import annotations
+
+import os
+import secrets
+from contextlib import ExitStack
+from pathlib import Path
+
+from evote.board.file_closure_markers import is_destruction_requested, is_voter_data_purged
+from evote.board.handed_over_marker import is_handed_over
+from evote.board.log_writer_state import writer_lock
+from evote.board.restore_marker import restriction
+from evote.board.spare_folder import (
+    SPARE_FILE,
+    SPARE_MARK,
+    configured_spare,
+    copy_log_head,
+    read_log_head,
+    verify_spare_not_ahead,
+    writable_spare,
+)
+from evote.box import locks
+from evote.box.election_phase import Phase, phase_of
+from evote.box.stores.ballot_sealing_key import SlotKeyFiles, copy_slot_keys, mark_spare, slot_keys_in
+from evote.box.stores.database_locations import private_folder
+from evote.errors import StorageError
+from evote.office.remote.seat import advance_lock
+from evote.office.remote.server_key import copy_server_key, erase_server_key_in, server_key_names
+from evote.office.remote.stored_state import exchange_folder, make_private_folder
+from evote.phrases import printable
+from evote.storage.file_location_type import Location
+from evote.storage.files import is_file, is_folder, remove_file, remove_tree, write_durably
+
+
+def attach_spare(directory: Location, spare: Path) -> None:
+    """Keep an election's slot key, server-held key and log state in a subfolder of `spare` from now on.
+
+    It works at any stage. Call it before each backup: it repairs a spare folder that was unmounted, and takes no lock
+    if all is up to date. An election that is handed over, or cannot continue after a restore, is left alone.
+
+    Raises:
+        StorageError: The folder is not mounted, or cannot be written (BAK-1).
+        StateError: It knows a later log (BAK-2).
+    """
+    private, spare = private_folder(directory), Path(os.path.abspath(spare))  # noqa: PTH100 - keeps links
+    if (
+        is_handed_over(private)
+        or is_voter_data_purged(directory)
+        or restriction(directory) not in ("", "halted")
+    ):
+        return
+    own = writable_spare(private)
+    if own and own.parent == spare and _contents(own) == _contents(private):
+        return
+    with ExitStack() as held:
+        if is_folder(exchange_folder(directory)):
+            held.enter_context(advance_lock(directory))
+        held.enter_context(locks.all_locks(private))
+        held.enter_context(writer_lock(private))
+        verify_spare_not_ahead(private)
+        former, own = writable_spare(private), _subfolder(private, spare)
+        write_durably(private / SPARE_FILE, os.fsencode(own), mode=0o600)
+        copy_log_head(private)
+        _update_keys(directory, own)
+        if former and not former.samefile(own):
+            _erase(former)
+
+
+def _contents(folder: Location) -> object:
+    return read_log_head(folder), slot_keys_in(folder), server_key_names(folder)
+
+
+def _subfolder(private: Location, spare: Path) -> Path:
+    """Return the marked subfolder. One that has vanished is never made again: it would lie on an empty mount point."""
+    known = configured_spare(private)
+    own = spare / (known.name if known else secrets.token_hex(16))
+    if not is_folder(needed := own if own == known else spare):
+        raise StorageError(
+            "{folder} is missing: mount the spare folder or, if its disk is new, create that folder.",
+            folder=printable(needed),
+            check="BAK-1",
+        )
+    if not is_file(own / SPARE_MARK):
+        make_private_folder(own)
+        mark_spare(own)
+    return own
+
+
+def _update_keys(directory: Location, spare: Path) -> None:
+    """Copy both keys. Erase a copy only when its time is over, since it may be all that is left of the key."""
+    private, phase = private_folder(directory), phase_of(directory)
+    is_over = phase in (Phase.TALLIED, Phase.CANCELLED) or is_destruction_requested(directory)
+    if slot_keys_in(private):
+        copy_slot_keys(private, spare)
+    elif is_over or phase == Phase.CLOSED:
+        SlotKeyFiles(spare).destroy()
+    if server_key_names(private):
+        copy_server_key(private, spare)
+    elif is_over:
+        erase_server_key_in(spare)
+
+
+def detach_spare(directory: Location) -> None:
+    """Erase an election's subfolder of the spare folder, before the election is deleted or after it was handed over.
+
+    A subfolder that is unmounted, or that a restored copy has taken over, is left as it is.
+    """
+    private = private_folder(directory)
+    if spare := writable_spare(private):
+        _erase(spare)
+    remove_file(private / SPARE_FILE)
+
+
+def _erase(spare: Path) -> None:
+    SlotKeyFiles(spare).destroy()
+    erase_server_key_in(spare)
+    remove_tree(spare)

@@ -1,0 +1,188 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each row of the restore table through `evote-site restore`, and a restore on PostgreSQL (BAK-16, BAK-17)."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from unittest.mock import patch
+
+import pytest
+import time_machine
+
+from evote import verify_record
+from evote.errors import StateError
+from evote.frontend.files import attach_spare, load_snapshot, snapshot_election, write_durably
+from evote.manifest import KeyPolicy
+from support.hosted import HostedElection, hosted_draft
+from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
+from support.postgres import PASSWORDS, Cluster
+from support.site_commands import environment, evote_site
+from support.waiting import DEADLINE
+
+# ruff: noqa: F811 - that fixture
+
+pytestmark = pytest.mark.e2e
+KEY = "5" * 64
+
+
+@pytest.fixture(autouse=True)
+def _without_sync() -> Iterator[None]:
+    with patch("os.sync"):
+        yield
+
+
+class Machine:
+    """A site in `old` with one hosted election and a spare folder, which is restored into `new`."""
+
+    def __init__(self, root: Path, hosted: HostedElection, more: str = "") -> None:
+        self.old, self.new, self.spare, self.file = (root / name for name in ("old", "new", "spare", "file"))
+        self.spare.mkdir()
+        settings = 'HOST = "vote.example.org"\nDESK = "desk"\nSEND_TEXT = "none"\nSITE_DATABASE = "site.db"\n'
+        settings += f'SPARE = "../spare"\n{more}'
+        for name, text in {"settings.toml": settings, "secret": "s" * 64, "backup.key": KEY}.items():
+            write_durably(self.old / name, text.encode())
+        self.hosted = hosted.copy_to(self.old / "desk")
+        attach_spare(self.hosted.folder, self.spare)
+
+    def run(self, *words: object, status: int = 0) -> str:
+        with time_machine.travel(self.hosted.clock.now, tick=False):
+            return evote_site(*words, typed=KEY, status=status)
+
+    def back_up(self) -> Machine:
+        self.run("backup", self.old, self.file)
+        return self
+
+    def restore(self, outcome: str, *more: object) -> HostedElection:
+        """Lose the old folder, restore, and check what is said of the election."""
+        shutil.rmtree(self.old, ignore_errors=True)
+        assert f"desk/election: {outcome}" in self.run("restore", self.file, self.new, *more)
+        return HostedElection(self.new / "desk", self.hosted.clock.now)
+
+
+def verify_no_cast(hosted: HostedElection) -> None:
+    with pytest.raises(StateError):
+        hosted.cast(["together"], first=6)
+
+
+def test_ended_election_continues_without_a_spare(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("ended")).back_up()
+    shutil.rmtree(machine.spare)
+    verify_record(machine.restore("ended").office.record)
+
+
+def test_draft_gets_new_service_keys_and_is_submitted_again(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("seal")).back_up()
+    key, restored = machine.hosted.read("private/log.key"), machine.restore("a draft")
+    assert restored.stage == "ready"
+    assert restored.run_until("voting").read("private/log.key") != key
+
+
+def test_election_whose_log_went_on_is_read_only(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting")).back_up()
+    machine.hosted.run_until("decryption")
+    verify_no_cast(machine.restore("read-only"))
+
+
+@pytest.mark.parametrize("outcome", ["halted", "read-only"])
+def test_server_held_key_comes_only_from_the_spare(outcome, tmp_path) -> None:
+    hosted = HostedElection.create(tmp_path / "made", hosted_draft(KeyPolicy.server_held("The server")))
+    machine = Machine(tmp_path, hosted.run_until("voting")).back_up()
+    if outcome == "read-only":
+        shutil.rmtree(machine.spare)
+    assert (machine.restore(outcome).folder / "private/exchange/server-key/code").exists() == (
+        outcome == "halted"
+    )
+
+
+@pytest.mark.parametrize("stage", ["closing", "decryption"])
+def test_closed_vote_is_counted_without_a_spare(stage, hosted_at, tmp_path) -> None:
+    (hosted := hosted_at(stage)).exchange.advance()
+    machine = Machine(tmp_path, hosted).back_up()
+    shutil.rmtree(machine.spare)
+    verify_record(machine.restore("closed").run_until("ended").office.record)
+
+
+def test_open_vote_without_a_spare_can_only_be_cancelled(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting")).back_up()
+    shutil.rmtree(machine.spare)
+    verify_no_cast(machine.restore("can only be cancelled"))
+
+
+def test_election_not_open_yet_continues_with_a_spare_that_has_moved(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("scheduled")).back_up()
+    moved = machine.spare.rename(tmp_path / "moved")
+    restored = machine.restore("not open yet", "--spare", moved).run_until("voting")
+    assert str(moved) in (machine.new / "settings.toml").read_text()
+    assert [file.read_bytes() for file in moved.rglob("slot.key")] == [restored.read("private/slot.key")]
+    verify_record(restored.run_until("ended").office.record)
+
+
+def test_open_vote_is_halted_even_if_interrupted_and_only_the_new_backup_serves_again(
+    hosted_at, tmp_path
+) -> None:
+    machine = Machine(tmp_path, hosted_at("voting"))
+    machine.hosted.cast()
+    machine.back_up().hosted.cast(["renewal"], first=4)
+    key = machine.hosted.read("private/slot.key")
+    with patch("voting_site.command.backup_commands.record_dry_run", side_effect=KeyboardInterrupt):
+        machine.run("restore", machine.file, machine.new, status=1)
+    verify_no_cast(restored := machine.restore("halted"))
+    assert next(machine.spare.rglob("slot.key")).read_bytes() == restored.read("private/slot.key") != key
+    assert "read-only" in machine.run("restore", machine.file, tmp_path / "other", "--dry-run")
+    shutil.rmtree(machine.new)
+    (machine.file,) = tmp_path.glob("restored-*")
+    verify_no_cast(machine.restore("halted"))
+
+
+@pytest.mark.parametrize("survives", [False, True])
+def test_postgresql_is_filled_if_empty_and_kept_if_it_survived(
+    survives, hosted_at, postgres: Cluster, tmp_path
+) -> None:
+    def run(*words: object) -> str:
+        done = subprocess.run(
+            [sys.executable, "-m", "voting_site", *map(str, words)],
+            env=environment(PGSERVICEFILE=str(tmp_path / "services")),
+            input=KEY, capture_output=True, text=True, check=False, timeout=DEADLINE,
+        )  # fmt: skip
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    def keep(name: str, chunk: bytes) -> None:
+        if name.startswith("private/snapshot/"):
+            file = hosted.folder / name
+            write_durably(file, file.read_bytes() + chunk if file.exists() else chunk)
+
+    hosted, urls = hosted_at("voting"), postgres.fresh_urls()
+    snapshot_election(hosted.folder, keep)
+    load_snapshot(hosted.folder, register=urls[0], box=urls[1])
+    register, box, accounts = (re.search(r"@/(\w+)", url)[1] for url in (*urls, postgres.fresh_urls()[0]))
+    (tmp_path / "services").write_text(
+        f"[accounts]\nhost={postgres.address}\nport={postgres.port}\ndbname={accounts}\nuser=evote_register\n"
+        f"password={PASSWORDS['evote_register']}\n"
+    )
+    machine = Machine(tmp_path, hosted, 'SITE_POSTGRESQL = "accounts"')
+    run("make-officer", machine.old, "anne", "--role", "bureau")
+    users = postgres.sql("SELECT * FROM auth_user", database=accounts)
+    machine.hosted.cast()
+    run("backup", machine.old, machine.file)
+    machine.hosted.cast(["renewal"], first=4)
+    if not survives:
+        for database in (register, box, accounts):
+            for (table,) in postgres.sql(
+                "SELECT relid::regclass::text FROM pg_stat_user_tables", database=database
+            ):
+                postgres.sql(f"DROP TABLE {table} CASCADE", database=database)
+        assert "dry run passed" in machine.run("restore", machine.file, machine.old, "--dry-run")
+    shutil.rmtree(machine.old)
+
+    said = run("restore", machine.file, machine.new)
+    assert "halted" in said
+    assert said.count("survived") == 2 * survives
+    assert postgres.sql("SELECT count(*) FROM sealed", database=box) == [(3 + survives,)]
+    assert postgres.sql("SELECT * FROM auth_user", database=accounts) == users
+    assert postgres.sql("SELECT nextval('auth_user_id_seq')", database=accounts) == [(2,)]
