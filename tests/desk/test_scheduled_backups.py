@@ -53,6 +53,7 @@ def test_no_cast_causes_a_backup_and_closing_the_file_removes_voters_from_them(
 
     site.return_at(OPENS)
     opened = kept()
+    assert {"slot.key", "code"} <= {path.name for path in (tmp_path / "spare").rglob("*")}
     site.cast({voter: "avenir"})
     site.tick()
     assert kept() == opened
@@ -60,6 +61,7 @@ def test_no_cast_causes_a_backup_and_closing_the_file_removes_voters_from_them(
     assert [*kept().values()] == [True]  # one, since the server has destroyed its share
     site.look().follow("Close the file").fill(confirm=True).press(CLOSE)
     assert [*kept().values()] == [False]
+    assert not [*(tmp_path / "spare").iterdir()]
 
 
 @pytest.mark.e2e

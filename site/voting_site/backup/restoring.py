@@ -18,7 +18,6 @@ from django.core.management import call_command
 from evote.frontend.files import is_file, is_folder, load_snapshot, remove_file, restore_election
 from voting_site.backup import site_rows
 from voting_site.backup.index import ROWS_FILE, Index, IndexedElection
-from voting_site.backup.spare import attach_spares
 from voting_site.backup.unpacking import change_settings
 from voting_site.configuration import FILE
 from voting_site.vote_removal import take_offline
@@ -79,8 +78,6 @@ class Restoration:
             change_settings(self.site, {"SPARE": str(settings.SPARE)})
         for election in self.index.elections:
             self._restore(election, dry_run=False)
-        for problem in attach_spares():
-            self.say(problem)
 
     def _restore(self, election: IndexedElection, *, dry_run: bool) -> None:
         if election.problem:

@@ -45,10 +45,12 @@ def print_key(site: Path) -> None:
     click.echo(format_key(backup_key(site)))
 
 
-def write_backup(site: Path, file: Path) -> None:
+def write_backup(site: Path, file: Path, *, restoring: bool = False) -> None:
     """Back up the site that Django is set up for; fail if an election could not be copied."""
+    from voting_site.backup.spare import attach_spares
     from voting_site.backup.writing import back_up
 
+    problems = attach_spares()  # first, since the backup must name each election's subfolder
     made = back_up(file)
     click.echo(
         f"Wrote {made.file} ({made.size / 1e6:.1f} MB). Elections: {made.elections}. Ballots: {made.ballots}."
@@ -56,6 +58,10 @@ def write_backup(site: Path, file: Path) -> None:
     if not dry_run_passed(site):
         click.echo(f"Keep its key away from this machine: {_command('backup-key', site)}")
         click.echo(f"Then test both: {_command('restore', made.file, site, '--dry-run')}")
+    if problems and not restoring:
+        raise BackupError("\n".join([*problems, *made.problems]))
+    for problem in problems:
+        click.echo(problem)
     if made.problems:
         raise BackupError("\n".join(made.problems))
 
@@ -93,7 +99,9 @@ def restore_site(file: Path, site: Path, spare: Path | None, set_up: _SetUp) -> 
             record_dry_run(site, key)
         click.echo(f"\nThe site is restored. Start it with: {_command('serve', site)}")
         try:
-            write_backup(site, file.with_name(f"restored-{datetime.now(UTC):%Y%m%d-%H%M%S}{SUFFIX}"))
+            write_backup(
+                site, file.with_name(f"restored-{datetime.now(UTC):%Y%m%d-%H%M%S}{SUFFIX}"), restoring=True
+            )
         except EvoteError as error:
             again = _command("backup", site, "FILE")
             raise BackupError(f"{error}\nThe old file cannot serve a second time, so run: {again}") from None

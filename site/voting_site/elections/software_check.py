@@ -12,6 +12,7 @@ from typing import Final
 
 from django.conf import settings
 from django.db import DatabaseError
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import override
@@ -19,9 +20,9 @@ from django.utils.translation import override
 from evote.box import AlertKind
 from evote.frontend.files import hold_lock, read_bounded
 from evote.manifest import Software
+from evote.office import Exchange
 from evote.record import Amendment, SoftwareChange
 from evote.software import software
-from voting_site.desk.election_folders import DeskElection
 from voting_site.elections.integrity_alert_emails import file_report
 from voting_site.elections.registry import ELECTION_FAILURES, ServedElection
 from voting_site.integrity_check_subprocess import Finding
@@ -41,7 +42,7 @@ def compare_software(served: ServedElection) -> None:
     ):  # in this order: one becomes the other
         return
     if served.vote.desk_id:
-        DeskElection(served.folder).exchange.retry()  # for the organiser's and the trustees' pages
+        Exchange(served.folder).retry()  # for the organiser's and the trustees' pages
     findings, subject = [software_finding(served)], {"vote": served.vote.key, "election": served.name}
     with hold_lock(served.folder / "private" / "software-alert.lock"):
         recent = IntegrityReport.objects.filter(time__gt=timezone.now() - _QUIET_TIME, **subject)
@@ -68,7 +69,7 @@ def software_finding(served: ServedElection) -> Finding:
         with override(code):
             if served.vote.desk_id:
                 step = _("The organiser has it accepted on this page: %(address)s") % {
-                    "address": settings.SITE_ADDRESS + DeskElection(served.folder).url
+                    "address": settings.SITE_ADDRESS + reverse("desk:election", args=[served.folder.name])
                 }
             else:
                 step = _("The administrator has it accepted with this command: evote amend software")

@@ -21,9 +21,9 @@ from voting_site.mailings import control
 from voting_site.mailings.reach import channel_of, provider_of
 from voting_site.outbox import queue
 from voting_site.outbox.content import Content
+from voting_site.outbox.due_work import is_mailing_due
 from voting_site.outbox.models import Mailing, Message, Priority, State
 from voting_site.page_context import overall_status, vote_status_of
-from voting_site.sending.due_work import is_mailing_due
 from voting_site.sign_in.requirements import signs_in_by_link
 from voting_site.suspended_contests import resumed_at
 from voting_site.time_formatting import from_timestamp

@@ -20,12 +20,12 @@ from evote.box import log_for_operator
 from evote.frontend.files import make_folder, try_lock
 from voting_site.mailings.proxy_notices import announce_proxy_changes
 from voting_site.mailings.scheduling import start_due_mailings
+from voting_site.outbox.due_work import is_message_due
 from voting_site.outbox.models import EMAIL, TEXT
 from voting_site.outbox.queue import POLL_SECONDS, attempt_ended, work_arrived
 from voting_site.outbox.reports import collect_bounces
 from voting_site.sending.delivery import release_database
 from voting_site.sending.dispatcher import IDLE_SECONDS, Dispatcher
-from voting_site.sending.due_work import is_message_due
 
 SHUTDOWN_SECONDS: Final = 10
 _PERIODIC: Final = ((start_due_mailings, 2), (announce_proxy_changes, 5), (collect_bounces, 30))

@@ -14,6 +14,7 @@ from pathlib import Path
 from evote.board.file_closure_markers import is_destruction_requested, is_voter_data_purged
 from evote.board.handed_over_marker import is_handed_over
 from evote.board.log_writer_state import writer_lock
+from evote.board.record_folder import ElectionFolder
 from evote.board.restore_marker import restriction
 from evote.board.spare_folder import (
     SPARE_FILE,
@@ -110,7 +111,7 @@ def detach_spare(directory: Location) -> None:
 
     A subfolder that is unmounted, or that a restored copy has taken over, is left as it is.
     """
-    private = private_folder(directory)
+    private = ElectionFolder(directory).private
     if spare := writable_spare(private):
         _erase(spare)
     remove_file(private / SPARE_FILE)

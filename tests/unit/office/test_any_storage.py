@@ -276,6 +276,8 @@ def end_without_result(election: SignedElection) -> None:
     election.open_vote()
     office.close_early(reason="Everybody is done")
     office.withdraw("amend-1")
+    with pytest.raises(StateError, match="not halted"):
+        office.continue_vote()
     office.cancel_vote(reason="A wrong list")
     office.withdraw("amend-1")
     election.clock.now += 2 * HOUR

@@ -10,6 +10,7 @@ from typing import Any
 from django.conf import settings
 from django.http import HttpRequest
 
+from evote.frontend.files import detach_spare
 from voting_site import site_settings
 from voting_site.backup_state import record_erasure
 from voting_site.desk.backend import DeskBackend
@@ -57,6 +58,7 @@ class HostedBackend(DeskBackend):
         with jobs_paused(desk_election):  # or the scheduler could put it online again
             if vote := vote_of(desk_election.folder):
                 take_offline(vote)
+            detach_spare(desk_election.folder)
             discard(desk_election.folder)
         record_erasure()
 

@@ -56,7 +56,7 @@ def _rows_with(store: Database, table: sa.Table, keys: list[Any] | None) -> Iter
 
 
 def _encode_table(table: sa.Table, rows: _Rows) -> Iterator[bytes]:
-    yield b"".join(map(_encode, (len(table.columns), *table.columns.keys())))
+    yield _encode(len(table.columns)) + b"".join(map(_encode, table.columns.keys()))
     rest = iter(rows)
     while batch := list(islice(rest, _BATCH)):
         yield b"".join(map(_encode, chain.from_iterable(batch)))

@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The spare folder and the restore table in the library (BAK-1, BAK-2, BAK-3, BAK-4, BAK-5, BAK-6, BAK-7)."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from evote import verify_record
+from evote.errors import NotOpen, StateError, StorageError
+from evote.frontend.files import (
+    attach_spare,
+    continuation,
+    detach_spare,
+    load_snapshot,
+    read_restored,
+    restore_election,
+    restriction,
+    snapshot_election,
+    write_durably,
+)
+from evote.storage import read_files
+from support.hosted import HostedElection
+from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
+
+# ruff: noqa: F811 - that fixture
+
+
+@pytest.fixture
+def spare(tmp_path: Path) -> Path:
+    (folder := tmp_path / "spare").mkdir()
+    return folder
+
+
+@pytest.fixture
+def old(hosted_at, spare: Path) -> HostedElection:
+    attach_spare((hosted := hosted_at("voting")).folder, spare)
+    return hosted
+
+
+def back_up(hosted: HostedElection, root: Path) -> HostedElection:
+    def keep(name: str, chunk: bytes) -> None:
+        if not name.endswith("/"):
+            file = root / "election" / name
+            write_durably(file, file.read_bytes() + chunk if file.exists() else chunk, mode=0o600)
+
+    (root / "election").mkdir(parents=True)
+    (root / "election/private").mkdir(0o700)
+    snapshot_election(hosted.folder, keep)
+    load_snapshot(root / "election")
+    return HostedElection(root, hosted.clock.now)
+
+
+def restore(new: HostedElection, *spares: Path, **more) -> str:
+    return restore_election(new.folder, spares, backup_time=int(new.clock.now), clock=new.clock, **more)
+
+
+def test_halted_vote_continues_once_the_bureau_has_signed_and_the_old_folder_stops(
+    old, spare, tmp_path
+) -> None:
+    old.cast(["together"])
+    new = back_up(old, tmp_path / "new")
+    old.cast(["renewal"], first=4)
+    before = read_files(spare)
+    assert (restore(new, dry_run=True), read_files(spare)) == ("halted", before)
+    assert [restore(new), restore(new)] == ["halted"] * 2
+
+    taken_over = read_files(spare)
+    with pytest.raises(StateError, match="knows a later log"):
+        old.cast(["renewal"], first=5)
+    detach_spare(old.folder)
+    assert read_files(spare) == taken_over != before
+
+    with pytest.raises(NotOpen, match="halted"):
+        new.cast(["renewal"], first=4)
+    with pytest.raises(StateError, match="halted"):
+        new.office.close_vote()
+    assert "Ballots kept: 1;" in new.exchange.continue_vote().reason
+    assert restriction(new.folder) == "halted"
+    new.play("alice", "bruno", "chloe")
+    assert continuation(new.folder, read_restored(new.folder)).change.cause == "lost"
+    new.cast(["renewal"], first=4)
+    verify_record(new.run_until("ended").office.record)
+    assert not [*spare.rglob("slot.key*")]
+
+
+def test_outdated_backup_writes_nothing_and_leaves_the_spare_to_a_later_one(old, spare, tmp_path) -> None:
+    earlier = back_up(old, tmp_path / "earlier")
+    old.office.take_over()
+    attach_spare(old.folder, spare)
+    before = read_files(spare), read_files(earlier.office.record)
+    assert restore(earlier, old.folder) == restore(earlier) == "read-only"
+    attach_spare(earlier.folder, spare)
+    with pytest.raises(StateError, match="read-only"):
+        earlier.office.cancel_vote(reason="Lost")
+    assert earlier.at(earlier.clock.now + 10**7) == []
+    assert (read_files(spare), read_files(earlier.office.record)) == before
+
+
+def test_unmounted_spare_is_reported_and_leaves_only_cancelling(old, spare, tmp_path) -> None:
+    new = back_up(old, tmp_path / "new")
+    spare.rename(tmp_path / "unmounted")
+    spare.mkdir()
+    with pytest.raises(StorageError, match="mount the spare"):
+        attach_spare(old.folder, spare)
+    assert not [*spare.iterdir()]
+    assert restore(new, old.folder, dry_run=True) == "halted"
+    assert restore(new) == "cancel-only"
+    with pytest.raises(StateError, match="only be cancelled"):
+        new.office.continue_vote()
+    new.exchange.cancel_vote(reason="Lost")
+    new.play("alice", "bruno", "chloe")
+    assert new.stage == "cancelled"
