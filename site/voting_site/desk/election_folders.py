@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import secrets
 from collections.abc import Iterator
@@ -31,11 +30,12 @@ from evote.frontend.files import (
     read_bounded,
     write_durably,
 )
-from evote.frontend.text import plain_words, printable
+from evote.frontend.text import printable
 from evote.manifest import Draft, Election
 from evote.office import Exchange
 from evote.record import paths
 from voting_site.desk.backend import backend
+from voting_site.desk_names import desk_name, slug
 from voting_site.votes import all_votes, vote_of
 
 STEPS: Final = ("ballots", "hours", "electors", "bureau", "review")
@@ -144,9 +144,7 @@ class DeskElection:
     @property
     def name(self) -> str:
         """The name that identifies the election in the admin app's URLs."""
-        if self.folder.parent == settings.DESK and self.folder.name == slug(self.folder.name, 100):
-            return self.folder.name
-        return "_" + hashlib.sha256(bytes(self.folder)).hexdigest()[:12]
+        return desk_name(self.folder)
 
     @property
     def url(self) -> str:
@@ -275,11 +273,6 @@ class DeskElection:
     def exists(self) -> bool:
         """Whether the folder holds an election."""
         return is_file(self.folder / DRAFT_FILE) or self.is_sealed or self.is_station
-
-
-def slug(text: str, most: int = 40) -> str:
-    """Turn a title into an ASCII id or folder name; the result may be empty."""
-    return "-".join(filter(str.isascii, plain_words(text)))[:most].rstrip("-")
 
 
 def claim_unique_name(name: str, taken: set[str]) -> str:

@@ -16,8 +16,8 @@ from django.utils.translation import gettext_lazy as _
 from evote.frontend.drafts import QUESTION_TEMPLATES, small_list_election
 from evote.manifest import DEFAULT_PARAMETERS, Draft, Election
 from voting_site.desk.backend import backend
-from voting_site.desk.election_folders import slug
 from voting_site.desk.preference_limits import describe_limits
+from voting_site.desk_names import slug
 from voting_site.time_formatting import language
 
 if TYPE_CHECKING:

@@ -23,6 +23,7 @@ from evote.manifest import Software
 from evote.office import Exchange
 from evote.record import Amendment, SoftwareChange
 from evote.software import software
+from voting_site.desk_names import desk_name
 from voting_site.elections.integrity_alert_emails import file_report
 from voting_site.elections.registry import ELECTION_FAILURES, ServedElection
 from voting_site.integrity_check_subprocess import Finding
@@ -69,7 +70,8 @@ def software_finding(served: ServedElection) -> Finding:
         with override(code):
             if served.vote.desk_id:
                 step = _("The organiser has it accepted on this page: %(address)s") % {
-                    "address": settings.SITE_ADDRESS + reverse("desk:election", args=[served.folder.name])
+                    "address": settings.SITE_ADDRESS
+                    + reverse("desk:election", args=[desk_name(served.folder)])
                 }
             else:
                 step = _("The administrator has it accepted with this command: evote amend software")

@@ -59,7 +59,7 @@ def restore(new: HostedElection, *spares: Path, **more) -> str:
 def test_halted_vote_continues_once_the_bureau_has_signed_and_the_old_folder_stops(
     old, spare, tmp_path
 ) -> None:
-    old.cast(["together"])
+    old.cast(["together"], first=6)
     new = back_up(old, tmp_path / "new")
     old.cast(["renewal"], first=4)
     before = read_files(spare)

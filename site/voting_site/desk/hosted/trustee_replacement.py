@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.text import name_key
 from evote.manifest import Member
-from voting_site.desk.election_folders import claim_unique_name, slug
+from voting_site.desk.election_folders import claim_unique_name
 from voting_site.desk.hosted import trustee_mail
 from voting_site.desk.hosted.actions import Form, offered_actions, parse_reason
 from voting_site.desk.hosted.election import HostedElection
@@ -20,6 +20,7 @@ from voting_site.desk.hosted.scheduler import jobs_paused
 from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.status import ElectionStatus
+from voting_site.desk_names import slug
 from voting_site.form_validation import FormError, collect_errors, parse_text
 
 

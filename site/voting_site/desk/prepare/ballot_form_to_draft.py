@@ -26,7 +26,7 @@ from evote.manifest import (
     Question,
     Section,
 )
-from voting_site.desk.election_folders import claim_unique_name, slug
+from voting_site.desk.election_folders import claim_unique_name
 from voting_site.desk.prepare import majority_quorum_fields, preference_form
 from voting_site.desk.prepare.ballot_form import (
     FULL,
@@ -39,6 +39,7 @@ from voting_site.desk.prepare.ballot_form import (
 )
 from voting_site.desk.prepare.ballot_option_parsing import SpecialNames, make_options
 from voting_site.desk.prepare.draft_pdf_attachments import attachment_entry
+from voting_site.desk_names import slug
 from voting_site.form_validation import (
     FormError,
     as_sentence,

@@ -17,7 +17,7 @@ from evote.frontend.drafts import MAX_UNION_PARTS
 from evote.frontend.tables import contains_date, option_kind, whole_number
 from evote.frontend.text import plain_words
 from evote.manifest import Candidate, CandidateList, Option, Partner, Question
-from voting_site.desk.election_folders import claim_unique_name, slug
+from voting_site.desk.election_folders import claim_unique_name
 from voting_site.desk.prepare.ballot_form import (
     OLDEST,
     PROPOSALS,
@@ -29,6 +29,7 @@ from voting_site.desk.prepare.ballot_form import (
 )
 from voting_site.desk.prepare.birth_dates_to_age_ranks import CandidateAge, age_ranks, is_age
 from voting_site.desk.prepare.draft_pdf_attachments import attachment_entry
+from voting_site.desk_names import slug
 from voting_site.form_validation import FormError, clean_line, collect_errors, parse_text
 
 _BLANK: Final = frozenset({"blank", "blank vote", "blanc", "vote blanc", "bulletin blanc"})

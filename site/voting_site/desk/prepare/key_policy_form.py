@@ -14,7 +14,8 @@ from django.utils.translation import gettext as _
 from evote.frontend.drafts import MAX_GROUP_SIZE
 from evote.frontend.text import describe_quorum, name_key, role_name
 from evote.manifest import Group, KeyPolicy, Member
-from voting_site.desk.election_folders import claim_unique_name, slug
+from voting_site.desk.election_folders import claim_unique_name
+from voting_site.desk_names import slug
 from voting_site.form_validation import (
     FormError,
     clean_line,
