@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, KeyPolicy, encrypt_ballot
-from evote.frontend.files import record_provisional_result
+from evote.frontend.files import attach_spare, record_provisional_result
 from evote.manifest import Contest
 from evote.office import prepare_duty
 from evote.office.remote.file_closure import FileClosure
@@ -22,6 +22,7 @@ from support.hosted_real import real_election
 from support.second_verifier import second_report
 from support.site_browser import SPILLING, browser  # noqa: F401 - fixture
 from support.trustee_page_fixtures import Visitor, hosted, serve, stack, visitor  # noqa: F401 - fixtures
+from unit.office.test_restore import back_up, restore
 
 pytestmark = pytest.mark.e2e
 
@@ -196,6 +197,36 @@ def test_dropped_ballot_is_found_by_its_receipt_and_the_vote_cancelled_without_a
     alice.press("destroy")
     alice.reads("Your statement is recorded")
     assert real.read("inbox/alice/destroyed.json")
+
+
+def test_restore_is_signed_and_then_quoted_beside_the_receipt_that_it_lost(
+    open_vote: HostedElection, visitor: Visitor, axe: Path, tmp_path: Path, stack
+) -> None:
+    old = open_vote.copy_to(tmp_path / "old")
+    (tmp_path / "spare").mkdir()
+    attach_spare(old.folder, tmp_path / "spare")
+    new = old.copy_to(tmp_path / "new")
+    new.folder.rename(tmp_path / "lost")
+    back_up(old, new.root)
+    receipt = cast_last_ballot(old)
+    assert restore(new) == "halted"
+    new.exchange.continue_vote()
+    stack.enter_context(new.serve())
+    alice = visitor(new, "alice")
+    alice.unlock()
+    alice.reads("Ballots kept: 5;")
+    alice.reads("continues without the ballots that were lost")
+    examine(alice, axe)
+    alice.sign_amendment()
+    sign_as_bruno(new)
+    alice.set_clock(new.office.election.timetable.grace_ends)
+    sign_closing(new.run_until("closing", votes=()), alice)
+    alice.unfold("[name=receipts]")
+    alice.write("receipts", str(receipt.reference))
+    alice.attempt("decrypt-checked")
+    alice.reaches("missing-ballots")
+    assert "Ballots kept: 5;" in alice.text("#missing-ballots")
+    examine(alice, axe)
 
 
 def test_withdrawn_cancellation_binds_its_signer_and_abandonment_binds_nobody(

@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
+from desk.test_after_restore import backed_up
 from evote import BallotBox, Choice, Office, encrypt_ballot
 from support.accessibility import axe, axe_faults  # noqa: F401 - a fixture
 from support.browser_trustee import BrowserTrustee, ChromiumTab
@@ -83,6 +84,19 @@ def cast_ballot(site: BrowserSite) -> str:
 
 def wait_for_mail(address: str, words: str) -> None:
     wait_until(lambda: any(words in body for body in mails_to(address)))
+
+
+def test_restored_vote_is_continued_from_the_overview(site: BrowserSite, axe: Path, tmp_path: Path) -> None:
+    page = site.organiser.page
+    site.prepare(real=True).general_meeting(with_trustees=False)
+    wait_for_stage(page, "scheduled")
+    return_at(site, OPENS + HOUR, "voting")
+    cast_ballot(site)
+    assert backed_up(site.election, tmp_path)() == "halted"
+    page.reload()
+    examine(page, axe, "halted")
+    site.organiser.press(page.get_by_role("button", name="Poursuivre le vote"))
+    expect(page.locator("#heading")).to_contain_text("Vote ouvert")
 
 
 def test_silent_trustees_and_lost_codes_end_in_abandonment_or_a_result(

@@ -18,7 +18,7 @@ const LONGEST_GRACE = 1800;
  *
  * @typedef {object} InForce
  * @property {string[]} amendments How the log names them, in order.
- * @property {{ key: import("./notes.js").NoteKey, withdrawn: "" | "lost" | "stolen" }[]} referenceKeys The last one signs.
+ * @property {{ key: import("./notes.js").NoteKey, withdrawn: "" | "lost" | "stolen", reason?: string }[]} referenceKeys The last one signs.
  * @property {number} closes
  * @property {number} graceEnds
  * @property {number[]} publicationTimes
@@ -233,7 +233,7 @@ export async function applyAmendment(now, { version, change, time, reason }, man
     const others = [...noteKeys, ...now.referenceKeys.map((one) => one.key)];
     const fresh = !others.some((one) => equal(one.publicKey, key.publicKey) || equal(one.id, key.id));
     require(fresh && key.name === noteKeys[1].name, "ACT-7", "The new reference key is misnamed or has been used before.");
-    now.referenceKeys[now.referenceKeys.length - 1].withdrawn = change.cause;
+    Object.assign(now.referenceKeys[now.referenceKeys.length - 1], { withdrawn: change.cause, reason });
     now.referenceKeys.push({ key, withdrawn: "" });
   } else if (change.what === "hours" && version === 4) {
     const { closes, grace_ends: graceEnds } = change;

@@ -104,6 +104,16 @@ def reference_key(directory: Path, cause: Cause, reason: str) -> None:
     _say_proposed(directory, Office(directory).replace_reference_key(cause, reason=reason))
 
 
+@amend.command(name="continue", short_help="Continue a vote that a restore has halted.")
+@folder_argument
+def continue_(directory: Path) -> None:
+    """Propose the act that lifts the halt after a restore. Its reason says which ballots are lost.
+
+    Example: evote amend continue election
+    """
+    _say_proposed(directory, Office(directory).continue_vote())
+
+
 @amend.command(short_help="Postpone the closing.")
 @folder_argument
 @click.option(

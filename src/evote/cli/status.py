@@ -15,6 +15,7 @@ from evote.board.log_writer_state import STATE_FILE
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.operations_journal import Journal, publish_events
 from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.restore_marker import RESTRICTIONS, read_restored, restriction
 from evote.board.unsealed_key_record_reader import is_dealt_anew, is_key_dealt
 from evote.board.witness.quorum import count_cosignatures
 from evote.box import BallotBox, Phase, locks
@@ -59,6 +60,8 @@ _LABELS = {
     "next publication": Phrase("next publication"),
     "witnesses": Phrase("witnesses"),
     "shares": Phrase("key shares"),
+    "backup": Phrase("restored backup"),
+    "ballots kept": Phrase("ballots kept"),
     "reason": Phrase("reason"),
     "abandoned": Phrase("abandoned by the organiser"),
     "suspended": Phrase("suspended"),
@@ -172,6 +175,9 @@ def _state(folder: ElectionFolder[Path], agenda: Agenda) -> dict[str, Any]:
         return _set_up_state(folder.path, agenda)
     if agenda.phase == Phase.CANCELLED and (act := folder.election().cancellation):  # the stores may be lost
         return _public_state(folder.record, agenda.phase) | {"reason": act.reason}
+    if (imposed := restriction(folder.path)) and (restored := read_restored(folder.path)):
+        kept = {"restriction": imposed, "backup": restored.backup_time, "ballots kept": f"{restored.ballots}"}
+        return _public_state(folder.record, agenda.phase) | kept
     if lacks_log_state(folder):
         return _public_state(folder.record, agenda.phase)
     with BallotBox.open(folder.path) as box:
@@ -188,7 +194,7 @@ def _recover_log(folder: ElectionFolder) -> None:
 
 def _say_state(state: dict[str, Any]) -> None:
     say_mode(state["mode"])
-    tell(_PHASE_TEXTS[Phase(state["phase"])])
+    tell(RESTRICTIONS.get(state.get("restriction", "")) or _PHASE_TEXTS[Phase(state["phase"])])
     for name, value in state.items():
         if name == "closes" and ("closed" in state or "reason" in state):
             continue
@@ -201,6 +207,14 @@ def _say_state(state: dict[str, Any]) -> None:
 def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
     for wait in agenda.waits:
         tell("Still missing: {what}", what=wait.text)
+    if agenda.step == "continue_vote":
+        tell("Officers must repeat the corrections and revocations made since the backup.")
+        tell(
+            "If voters need more time to vote again, first run: evote amend hours"
+            if time.time() < state["closes"]
+            else "The closing time has passed, so nobody can vote again. Continue only to count the ballots that were "
+            "kept; otherwise run: evote cancel"
+        )
     voting = agenda.step == "vote"
     tell("At the closing ({time}):", time=format_time(state["closes"])) if voting else tell("Next:")
     if agenda.session and agenda.session is not agenda.command:

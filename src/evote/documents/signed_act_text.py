@@ -355,6 +355,10 @@ def _describe_change(before: EffectiveTerms, after: EffectiveTerms, change: Chan
                     "References signed by the old key are no longer evidence unless their ballots are in "
                     "the published log."
                 )
+            else:
+                yield Phrase(
+                    "If a restore has halted the vote, it continues without the ballots that were lost."
+                )
         case HoursChange():
             if change.closes < before.timetable.closes:
                 yield Phrase("This act lapses unless it is in force before the new closing time.")

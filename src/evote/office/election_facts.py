@@ -25,6 +25,7 @@ from evote.board.acts_awaiting_signatures import (
 from evote.board.log_writer_state import STATE_FILE
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
+from evote.board.restore_marker import restriction
 from evote.board.trustee_inbox import CHECKED, DESTROYED, inbox_folder
 from evote.board.unsealed_key_record_reader import (
     DRILL_FILE,
@@ -248,10 +249,18 @@ class ElectionFacts:
         return self.acts.read(self.next_amendment, Amendment).change.what == "cancel"
 
     @cached_property
+    def restriction(self) -> str:
+        """What a restore still imposes: `read-only`, `cancel-only`, `halted` or "" (BAK-6)."""
+        return restriction(self.directory)
+
+    @cached_property
     def pending_acts(self) -> list[str]:
         """The acts that trustees may sign now, in the order in which they would take effect."""
-        if self.phase == Phase.CANCELLED:
+        if self.phase == Phase.CANCELLED or self.restriction == "read-only":
             return []
+        if self.restriction:
+            may_apply = self.restriction == "halted" or self.is_cancellation_proposed
+            return [self.next_amendment] if may_apply and self.is_proposed(self.next_amendment) else []
         if not self.is_hosted:  # one that names another key was proposed before this one was dealt
             return [name for name in self.acts.proposed() if self.acts.election_of(name).keys == self.keys]
         if self.is_sealed:

@@ -30,7 +30,8 @@ ExchangeStage = Literal[
 ]  # fmt: skip
 NextStep = Literal[
     "import_roll", "import_lists", "deal_keys", "drill", "draw", "seal", "sign", "open_vote", "vote", "amend",
-    "close_vote", "start_count", "decrypt", "count", "remarks", "write_minutes", "verify",
+    "close_vote", "start_count", "decrypt", "count", "remarks", "write_minutes", "verify", "continue_vote",
+    "cancel_vote",
 ]  # fmt: skip
 Milestone = Literal[
     "roll", "order", "key", "contributions", "drill", "seal", "opening", "closing", "witnesses", "decryption", "end"
@@ -172,7 +173,7 @@ def _stage_of_count(facts: ElectionFacts) -> ElectionStage:
 
 def trustee_duties(facts: ElectionFacts, trustee: str) -> Iterator[tuple[DutyStep, str]]:
     """Yield each step for which a trustee's share is needed now, with the name of the act if it is to `sign`."""
-    if facts.is_hosted and facts.has_destroyed(trustee):
+    if facts.restriction == "read-only" or (facts.is_hosted and facts.has_destroyed(trustee)):
         return
     if is_destruction_requested(facts.directory):  # even if the vote was only abandoned (ARC-6)
         yield "destroy", ""
@@ -183,6 +184,8 @@ def trustee_duties(facts: ElectionFacts, trustee: str) -> Iterator[tuple[DutySte
     if stage is ElectionStage.DRILL and _owes_drill(facts, trustee):
         yield "drill", ""
     yield from (("sign", name) for name in facts.pending_acts if _owes_signature(facts, trustee, name))
+    if facts.restriction:
+        return
     if stage is ElectionStage.SCHEDULED and _owes_share_check(facts, trustee):
         yield "check", ""
     if takes_decryptions(facts) and trustee not in facts.decrypted:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The agenda: an election's stage as its next command, with the inputs that this still waits for.
 
-Spec: BOX-18
+Spec: BOX-18, BAK-22
 """
 
 from __future__ import annotations
@@ -90,8 +90,8 @@ class Agenda:
     Attributes:
         step: What comes next: `import_roll`, `deal_keys`, `drill`, `import_lists`, `draw`, `seal`, `sign`,
             `open_vote`, `vote`, `amend`, `close_vote`, `start_count`, `decrypt`, `count`, `remarks` (unfinished in a
-            guided session), and finally `verify`; or `write_minutes` if the log cannot be ended. Most are names of
-            methods.
+            guided session), and finally `verify`; or `write_minutes` if the log cannot be ended. After a restore,
+            `continue_vote` or `cancel_vote`. Most are names of methods.
         command: The command that does it.
         waits: What is missing, in the order in which it is needed.
         done: Milestones reached, among `roll`, `order` (of the lists), `key`, `contributions` (to the drill),
@@ -130,10 +130,26 @@ def read_agenda(directory: Location, *, signed: bool = False, clock: Clock = sys
     if phase in (Phase.DRAFT, Phase.SEALED):
         session = Phrase("evote ceremony {directory}", directory=directory)
     found = _next_step(facts)
+    if facts.restriction:
+        return _after_restore(facts, found.done, signed=signed)
     guided = found.step not in ("verify", "write_minutes", "amend")
     command = found.command if found.command.values else found.command.filled(directory=directory)
     found = replace(found, command=command, phase=phase, session=session if guided else None)
     return found if phase == Phase.CANCELLED else _with_pending_acts(directory, found, signed=signed)
+
+
+def _after_restore(facts: ElectionFacts, done: frozenset[Milestone], *, signed: bool) -> Agenda:
+    """Return the next step that a restore leaves possible; no guided session includes it."""
+    if facts.pending_acts:
+        wait, command = _pending_act_step(facts.acts, facts.next_amendment, signed=signed)
+        return Agenda(_STEP_BY_WAIT.get(wait.kind, "amend"), command, (wait,), done, facts.phase)
+    if facts.restriction == "halted":
+        command = Phrase("evote amend continue {directory}", directory=facts.directory)
+        return Agenda("continue_vote", command, (), done, facts.phase)
+    if facts.restriction == "cancel-only":
+        command = Phrase('evote cancel {directory} --reason "why"', directory=facts.directory)
+        return Agenda("cancel_vote", command, (), done, facts.phase)
+    return Agenda("verify", _step_on_copy(facts).command, (), done, facts.phase)
 
 
 def _reached(last: Milestone) -> frozenset[Milestone]:

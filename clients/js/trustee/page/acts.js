@@ -275,7 +275,7 @@ function describeChange(change, { manifest, inForce }) {
       effect:
         change.cause === "stolen"
           ? t("You would declare the present key stolen. Receipts that it signed would no longer prove that a ballot was dropped.", "Vous déclareriez la clé actuelle volée. Les accusés qu'elle a signés ne prouveraient plus qu'un bulletin a été écarté.")
-          : t("You would declare the present key lost. Receipts that it signed stay valid.", "Vous déclareriez la clé actuelle perdue. Les accusés qu'elle a signés restent valables."),
+          : t("You would declare the present key lost. Receipts that it signed stay valid. If a restore has halted the vote, it continues without the ballots that were lost.", "Vous déclareriez la clé actuelle perdue. Les accusés qu'elle a signés restent valables. Si une restauration a interrompu le vote, il se poursuit sans les bulletins perdus."),
       rows: [[t("New key", "Nouvelle clé"), change.key]],
     };
   }

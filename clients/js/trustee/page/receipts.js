@@ -106,6 +106,7 @@ export class ReceiptCheck {
 
   #showMissing() {
     const { missing } = this.duty;
+    const lost = this.duty.subject.election.inForce.referenceKeys.filter(({ withdrawn }) => withdrawn === "lost"); // BAK-23
     this.#warning.hidden = !missing.length;
     fill(this.#warning, missing.length > 0 && [
       notice(
@@ -114,6 +115,7 @@ export class ReceiptCheck {
         t("Receipts without a ballot: {count}. Send them to the other trustees, who can check them too.", "Accusés sans bulletin : {count}. Envoyez-les aux autres détenteurs, qui pourront les vérifier à leur tour.", { count: missing.length }),
         small(t("For an expert: rule {rule}", "Pour un expert : règle {rule}", { rule: "CKP-3" })),
       ),
+      ...lost.map(({ reason = "" }) => quoted(t("A signed amendment may explain a missing ballot: {reason}", "Un acte modificatif signé peut expliquer un bulletin manquant : {reason}", { reason }))),
       copyButton(missing.join("\n"), t("Copy these receipts", "Copier ces accusés")),
     ]); // prettier-ignore
   }

@@ -29,6 +29,12 @@ from voting_site.votes import using_vote
 
 Form = Mapping[str, Any]
 _AFTER_ENDING: Final = {"link", "contact", "withdraw"}
+_WHILE_CANCELLABLE: Final = {*_AFTER_ENDING, "remind", "cancel", "abandon"}
+_AFTER_RESTORE: Final = {
+    "read-only": {"contact"},
+    "cancel-only": _WHILE_CANCELLABLE,
+    "halted": {*_WHILE_CANCELLABLE, "continue", "extend", "suspend", "resume", "software", "languages"},
+}
 
 
 def offered_actions(status: ElectionStatus) -> set[str]:
@@ -63,6 +69,7 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         "invite": stage in INVITING_STAGES,
         "sealed-roll": has_trustees and is_before and stage in INVITING_STAGES,
         "extend": terms and time.time() < terms.timetable.closes,
+        "continue": progress.restriction == "halted" and not progress.act,
         "suspend": terms and contests - terms.suspended,
         "resume": terms and terms.suspended,
         "software": stage in (*INVITING_STAGES, "closing", "decryption")
@@ -82,6 +89,7 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         and not (progress.can_end or shows_provisional_result(desk_election.folder)),
     }
     offered = {action for action, holds in conditions.items() if holds}
+    offered &= _AFTER_RESTORE.get(progress.restriction, offered)
     return offered & _AFTER_ENDING if status.ending else offered
 
 
@@ -228,6 +236,7 @@ ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
     "contact": contact_form.save,
     "languages": language_form.save,
     "invite": _invite,
+    "continue": lambda status, _form: status.desk_election.exchange.continue_vote(),
     "extend": _extend,
     "close-early": _close_early,
     "cancel": _cancel,

@@ -16,17 +16,21 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from evote.errors import EvoteError
+from evote.frontend.files import read_restored
 from evote.software import software
 from voting_site import site_settings
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
+from voting_site.desk.hosted.after_restore import describe_backup
 from voting_site.desk.hosted.status import alert_text, tie_notice
 from voting_site.elections.software_check import describe_software_change
 from voting_site.form_validation import FormError
+from voting_site.office.organisers.accounts import organisers
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.messaging import send_alert
 
 _FILE: Final = "alerts-mailed.json"
 _SOFTWARE: Final = "software RMT-15"
+_RESTRICTED: Final = "restricted"
 _QUIET_SECONDS: Final = 3600
 """A problem that goes and comes back within this time of its email is not reported again."""
 
@@ -34,13 +38,17 @@ _QUIET_SECONDS: Final = 3600
 def send_due_alerts(desk_election: DeskElection, failed_jobs: Iterable[str]) -> None:
     """Email each problem once while it lasts. Raise `FormError` unless the mail server accepts the message."""
     recipients = site_settings.current().alerts_to
-    if not recipients:
+    if not recipients and not read_restored(desk_election.folder):
         return
     with translation.override(desk_election.notes.language or settings.LANGUAGE_CODE):
         event, problems = _problems(desk_election, failed_jobs)
         before, now = read_json(desk_election.desk_path(_FILE)) or {}, time.time()
         mailed = {key: when for key, when in before.items() if key in problems or now < when + _QUIET_SECONDS}
-        if new := {key: text for key, text in problems.items() if key not in mailed}:
+        new = {key: text for key, text in problems.items() if key not in mailed}
+        if any(key.startswith(_RESTRICTED) for key in new):  # they must decide before the closing time
+            staff = [*(one.email for one in organisers()), *desk_election.notes.trustee_emails.values()]
+            recipients = tuple(dict.fromkeys(filter(None, [*recipients, *staff])))
+        if new and recipients:
             subject = _("An election needs attention: %(event)s") % {"event": event}
             lines = (event, *dict.fromkeys(new.values()), f"{settings.SITE_ADDRESS}{desk_election.url}")
             letterhead = Letterhead.of_folders([desk_election.folder])
@@ -69,6 +77,10 @@ def _problems(desk_election: DeskElection, failed_jobs: Iterable[str]) -> tuple[
     if progress.abandoned:  # the organiser has given up on what was wrong
         return progress.event, problems
     problems |= {f"{alert.kind} {alert.check}": alert_text(alert, progress) for alert in progress.alerts}
+    if progress.restriction and (restored := read_restored(desk_election.folder)):
+        text = problems.pop(f"{progress.restriction} BAK-20")
+        # A backup may remember the email about an earlier restore.
+        problems[f"{_RESTRICTED} {restored.backup_time}"] = f"{text} {describe_backup(desk_election)}"
     if _SOFTWARE in problems and (approved := desk_election.office.election.software) != software():
         problems[_SOFTWARE] += f" {describe_software_change(approved, software())}"
     if progress.stage == "tie":

@@ -14,7 +14,9 @@ from django.conf import settings
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
+from evote.frontend.files import read_restored
 from evote.office import Alert
+from voting_site.desk.hosted.after_restore import describe_backup
 from voting_site.desk.hosted.scheduler import failures_of
 from voting_site.desk.hosted.status import alert_text
 from voting_site.desk.roll import voter_import
@@ -25,7 +27,7 @@ from voting_site.time_formatting import language
 
 
 class Remedy(NamedTuple):
-    """What to do about an alert. The button posts an `action`, or else leads to `link`."""
+    """What to do about an alert. The button, if any, posts an `action`, or else leads to `link`."""
 
     text: str
     button: str
@@ -58,6 +60,13 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
         text = f"{failing} {detail}" if detail else alert_text(alert, progress)
         if not (is_missed and alert.kind == "late"):
             yield DeskAlert(text, _remedy_for(alert, status, offered))
+    goes_on = (
+        "invite" in offered
+        and (restored := read_restored(desk_election.folder))
+        and restored.outcome != "draft"
+    )
+    if goes_on:
+        yield DeskAlert(describe_backup(desk_election), Remedy("", ""), is_grave=False)
     for text in outbox.problems():
         yield DeskAlert(text, _mail_remedy())
     for text in failures_of(desk_election):
@@ -71,6 +80,8 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
 
 
 def _remedy_for(alert: Alert, status: ElectionStatus, offered: set[str]) -> Remedy:
+    if alert.check == "BAK-20":  # the next step gives the choices
+        return Remedy(describe_backup(status.desk_election), "")
     match alert.kind:
         case "late" if "hours" in offered or status.may_change:
             return _later_hours(status)

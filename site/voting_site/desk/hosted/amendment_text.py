@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from evote.frontend.files import is_file, read_bounded
+from evote.frontend.files import is_file, read_bounded, read_restored
 from evote.record import Amendment, CancelChange, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.status import ElectionStatus
@@ -25,6 +25,8 @@ def describe_pending_amendment(status: ElectionStatus) -> str:
     amendment = pending_amendment(status)
     if amendment is None:
         return ""
+    if (restored := read_restored(status.desk_election.folder)) and amendment.reason == restored.reason:
+        return _("Continue the vote without the ballots that the restore has lost.")
     titles = titles_of(status.election)
     match change := amendment.change:
         case HoursChange() if (

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 from evote.office import Alert, ElectionStage, ExchangeStatus
 from voting_site.counting_notices import period_in_words
 from voting_site.desk.election_folders import LAPTOP, STEPS
+from voting_site.desk.hosted.after_restore import next_after_restore
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus, NextStep, add_missing_keys
 from voting_site.form_validation import translated
@@ -80,6 +81,8 @@ class HostedStatus(ElectionStatus):
         """A short label for the election's current stage."""
         if self.ending or self.desk_election.is_copy:
             return super().state
+        if self.progress.restriction:
+            return _("Vote halted")
         if is_checking(self.progress):
             return _("Checking period")
         return _("Submitted") if self.stage is DeskStage.SEALING else super().state
@@ -108,6 +111,8 @@ class HostedStatus(ElectionStatus):
             return NextStep(
                 _("Voters cannot see this election yet."), _("Put it online"), action="put-online"
             )
+        if self.progress.restriction:
+            return next_after_restore(self)
         if self.progress.stage == "ended" and is_published(self.desk_election.folder):
             return NextStep(_("The results and the minutes are published."))
         return NextStep(_waiting_for(self) % self.hours)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The status of a hosted election, for the organiser's pages and the trustees' polling: stage, duties and alerts.
 
-Spec: RMT-15, RMT-17
+Spec: RMT-15, RMT-17, BAK-20
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from typing import Final, Literal
 
 from evote.board.operations_journal import Journal
+from evote.board.restore_marker import read_restored
 from evote.errors import StateError
 from evote.languages import Language
 from evote.office import endings
@@ -30,6 +31,21 @@ DIFFERENCES: Final = {
     "key": Phrase("The election's key differs from the sealed one. Seal again."),
     "roll": Phrase("The electoral roll differs from the sealed one. Seal again."),
 }
+_RESTORED: Final = {
+    "halted": Phrase(
+        "The server was restored from a backup, and ballots cast since then may be lost. Nobody can vote until it is "
+        "decided to continue."
+    ),
+    "cancel-only": Phrase(
+        "The server was restored from a backup, without its spare folder. This vote can only be cancelled."
+    ),
+    "read-only": Phrase(
+        "The server was restored from a backup from which this vote cannot continue. It can only be read."
+    ),
+    "restored-draft": Phrase(
+        "This election was restored from a backup, as a draft. Any later change, submission or ballot is lost."
+    ),
+}
 _STEP_FAILED: Final = Phrase(
     "The server could not take the next step. It keeps trying; the organiser can see why."
 )
@@ -41,7 +57,8 @@ class Alert:
 
     Attributes:
         kind: `software`, `draft`, `key` or `roll` differs from the seal; the opening is `late`; the key `meeting` is
-            for other trustees than the draft's; or an automatic step ended in `failure`.
+            for other trustees than the draft's; or an automatic step ended in `failure`. A restore has left the vote
+            `halted`, `cancel-only` or `read-only`, or a `restored-draft`.
         text: A sentence for the organiser and the trustees.
         check: The rule concerned, if any.
     """
@@ -89,6 +106,7 @@ class ExchangeStatus:
         abandoned: The organiser's reason for declaring the vote abandoned, or "". Stage and duties do not change.
         checking_until: In stage `decryption`, the earliest end of the checking period, in POSIX seconds; otherwise 0.
             It only times reminders: the deadline is in the trustees' list.
+        restriction: What a restore still imposes: `halted`, `cancel-only`, `read-only` or "".
     """
 
     stage: ExchangeStage
@@ -116,6 +134,7 @@ class ExchangeStatus:
     can_abandon: bool = False
     abandoned: str = ""
     checking_until: int = 0
+    restriction: str = ""
 
 
 def read_status(snapshot: Snapshot) -> ExchangeStatus:
@@ -127,6 +146,8 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
     # Voters know of a vote that was sealed once, even while it awaits another key or seal.
     may_abandon = may_end or (not snapshot.is_sealed and snapshot.record.has(paths.SEAL))
     abandonment = endings.read_abandonment(snapshot.directory) if may_abandon else None
+    if snapshot.restriction == "read-only":
+        may_end = may_abandon = False
     people = tuple(person for person in everybody if person.role != "station")
     duties = {person.id: tuple(snapshot.duties_of(person)) for person in everybody}
     if snapshot.meeting == "online":
@@ -134,6 +155,8 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
     else:
         awaited = [person.id for person in people if duties[person.id] and not is_over]
     act = next(iter(snapshot.pending_acts), "")
+    if snapshot.restriction == "cancel-only" and snapshot.is_proposed(snapshot.next_amendment):
+        act = snapshot.next_amendment  # any other than a cancellation must be shown, to be withdrawn
     return ExchangeStatus(
         stage=stage,
         event=snapshot.plan.event,
@@ -163,6 +186,7 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
         and _passes(lambda: endings.verify_abandonable(snapshot.directory, snapshot.election, snapshot.now)),
         abandoned=abandonment.reason if abandonment else "",
         checking_until=_checking_until(snapshot) if snapshot.stage is ElectionStage.DECRYPTION else 0,
+        restriction=snapshot.restriction,
     )
 
 
@@ -178,6 +202,7 @@ def _can_close_early(snapshot: Snapshot) -> bool:
     election, hours = snapshot.election, snapshot.election.timetable
     return (
         bool(election.manifest.early_closing)
+        and not snapshot.restriction
         and hours.opens < soonest_closing(election, snapshot.now) < hours.closes
     )
 
@@ -190,8 +215,10 @@ def _checking_until(snapshot: Snapshot) -> int:
 
 
 def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
-    """Yield what needs attention: a difference from the seal, a late opening, an outdated meeting, failed steps."""
+    """Yield what needs attention: a restore, a difference from the seal, lateness, an outdated meeting, failures."""
     state = snapshot.state
+    if kind := snapshot.restriction or ("restored-draft" if _is_restored_draft(snapshot) else ""):
+        yield Alert(kind, _RESTORED[kind], "BAK-20")
     if state.difference and snapshot.is_sealed and not snapshot.stage.has_reached(ElectionStage.ENDED):
         yield Alert(state.difference, DIFFERENCES[state.difference], "RMT-15")
     if _is_late(snapshot):
@@ -212,9 +239,14 @@ def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
         yield Alert("failure", text, failure.check, {"en": failure.english, "fr": failure.french})
 
 
+def _is_restored_draft(snapshot: Snapshot) -> bool:
+    is_draft = not (snapshot.is_submitted or snapshot.record.has(paths.SEAL))
+    return is_draft and read_restored(snapshot.directory) is not None
+
+
 def _is_late(snapshot: Snapshot) -> bool:
     """Tell whether a vote that was submitted in time should be open, and waits for a key, a seal or signatures."""
     state = snapshot.state
-    if snapshot.stage.has_reached(ElectionStage.SCHEDULED) or state.hold:
+    if snapshot.stage.has_reached(ElectionStage.SCHEDULED) or state.hold or snapshot.restriction:
         return False
     return 0 < (state.submitted_at or state.sealed_at) < snapshot.plan.timetable.opens <= snapshot.now

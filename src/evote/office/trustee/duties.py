@@ -4,7 +4,7 @@
 Every front end reaches them through `prepare_duty`, and `Trustee` makes them again before it uses the share. They come
 after the verification of the record and of the act (`proposal.py`), and are cheap.
 
-Spec: RMT-10, RMT-11, RMT-22, SHR-5, CKP-3, CKP-5, CAN-3, ELG-5, ELG-11
+Spec: RMT-10, RMT-11, RMT-22, SHR-5, CKP-3, CKP-5, CAN-3, ELG-5, ELG-11, BAK-23
 """
 
 from __future__ import annotations
@@ -161,9 +161,17 @@ def _no_other_box_was_shown(facts: DutyFacts) -> None:
         )
 
 
+def describe_losses(election: PublicElection) -> Iterator[Phrase]:
+    """Quote the signed amendments that may explain a missing ballot. They lift no check."""
+    for act in election.amendments:
+        if act.change.what == "reference-key" and act.change.cause == "lost":
+            yield Phrase("A signed amendment may explain a missing ballot: {reason}", reason=act.reason)
+
+
 def _no_ballot_is_missing(facts: DutyFacts) -> Findings:
     """5. A server that replaces all ballots but one learns that vote from the result."""
     if facts.name == DECRYPT and facts.missing_receipts() - facts.accepted:
+        yield from describe_losses(facts.election)
         yield OpenNeed("missing-ballots", "CKP-3", MISSING_BALLOT)
     elif facts.name == MINUTES and (missing := facts.missing_receipts()):  # the others may have decrypted
         yield Phrase(

@@ -26,6 +26,7 @@ from evote.office.trustee.duties import (
     DutyFacts,
     Need,
     OpenNeed,
+    describe_losses,
     run_checks,
     verify_ready,
 )
@@ -126,7 +127,8 @@ class Task:
         missing = [receipt.reference for receipt in checked if receipt.verdict == "missing"]
         self._facts.memory.add_missing(missing)
         task = replace(self, receipts=(*self.receipts, *(receipt.verdict for receipt in checked)))
-        return updated(task, [*describe_receipts(checked), *([MISSING_BALLOT] if missing else [])])
+        warnings = [*describe_losses(self.election), MISSING_BALLOT] if missing else []
+        return updated(task, [*describe_receipts(checked), *warnings])
 
     def with_fingerprints(self, received: str | bytes | Iterable[str | bytes]) -> Task:
         """Compare the box with the first fingerprint that each other trustee has sent; [] states that none has come.

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the desk tells the organiser and the committee about a vote that was restored from a backup.
+
+Spec: BAK-21
+"""
+
+from __future__ import annotations
+
+import time
+
+from django.utils.translation import gettext as _
+
+from evote.frontend.files import read_restored
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.hosted.amendment_text import pending_amendment
+from voting_site.desk.status import ElectionStatus, NextStep
+from voting_site.time_formatting import day_and_time, from_timestamp
+
+
+def describe_backup(desk_election: DeskElection) -> str:
+    """Say what a restored election was taken back to, and what officers must do again; "" for any other."""
+    restored = read_restored(desk_election.folder)
+    if not restored:
+        return ""
+    sentences = [
+        _("Backup restored: %(time)s.") % {"time": day_and_time(from_timestamp(restored.backup_time))}
+    ]
+    if restored.outcome == "halted":
+        sentences.append(_("Ballots kept: %(count)s.") % {"count": restored.ballots})
+    if restored.outcome in ("halted", "not-open"):
+        sentences.append(_("Officers must repeat the corrections and revocations made since the backup."))
+    return " ".join(sentences)
+
+
+def next_after_restore(status: ElectionStatus) -> NextStep:
+    """Return the organiser's choices for a vote that is halted, can only be cancelled, or is read-only."""
+    progress = status.progress
+    if progress.restriction == "read-only":
+        text = _(
+            "Ask the site’s administrator for a later backup and the spare folder. Failing that, trustees who have a "
+            "copy of the closed ballot box can count it. Otherwise, hold the vote again."
+        )
+        return NextStep(text, _("Hold it again"), page="copy")
+    if amendment := pending_amendment(status):
+        if progress.restriction == "cancel-only" and amendment.change.what != "cancel":
+            return NextStep(_("Withdraw the pending proposal, then cancel this vote."))
+        return NextStep(
+            _("The server is putting your change into force.")
+            if progress.server_held
+            else _("The trustees must first sign the pending proposal.")
+        )
+    if progress.restriction == "cancel-only":
+        return NextStep(
+            _(
+                "Ask the site’s administrator whether the backup can be restored with the spare folder. If not, cancel "
+                "this vote, and hold it again."
+            )
+        )
+    if time.time() < status.desk_election.office.election.timetable.closes:
+        button = _("Continue the vote")
+        text = (
+            _(
+                "Continue the vote, or cancel it. Voters whose ballot was lost can vote again until %(closes)s. "
+                "If that is too soon, extend the vote first."
+            )
+            % status.hours
+        )
+    else:
+        button = _("Count the ballots that were kept")
+        text = _(
+            "The closing time has passed, so nobody can vote again. If the lost ballots could change the result, "
+            "cancel the vote."
+        )
+    sentences = [text, _("The minutes will mention the restore.")]
+    if not progress.server_held:
+        sentences.append(_("Your choice takes effect once the trustees have signed it."))
+    return NextStep(" ".join(sentences), button, action="continue")

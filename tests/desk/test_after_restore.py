@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the organiser and the committee see and do after a restore (BAK-20, BAK-21, BAK-24)."""
+
+from __future__ import annotations
+
+import shutil
+import time
+from collections.abc import Callable
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from desk.test_endings import mails_with, scheduled  # noqa: F401
+from desk.test_hosted_election import SUBMIT, next_step, prepare_meeting, sealed, site  # noqa: F401
+from evote.frontend.files import attach_spare, restore_election
+from support.desk_data import text_of_pdf
+from support.hosted_desk import CLOSES, HOUR, OPENS, Site
+from support.second_verifier import second_report
+from unit.office.test_restore import back_up
+
+# ruff: noqa: F811
+
+CHOICE = "comptes=yes comite=ada-roy"
+
+
+def backed_up(folder: Path, root: Path) -> Callable[[], str]:
+    """Back an election up; return the function that loses its folder and restores it."""
+    (root / "spare").mkdir()
+    attach_spare(folder, root / "spare")
+    now = int(time.time())
+    copy = back_up(SimpleNamespace(folder=folder, clock=SimpleNamespace(now=now)), root / "backup").folder
+
+    def restore() -> str:
+        outcome = restore_election(copy, [], backup_time=now)
+        folder.rename(root / "lost")
+        copy.rename(folder)
+        return outcome
+
+    return restore
+
+
+def test_server_held_vote_stays_halted_until_the_organiser_continues(sealed: Site, tmp_path: Path) -> None:
+    desk = sealed.return_at(OPENS)
+    assert backed_up(desk.office.folder, tmp_path)() == "halted"
+    assert "Ballots kept: 0. Officers must repeat" in sealed.look().alert
+    assert "Vote halted" in desk.text
+    assert "closes by itself" in next_step(desk.press("Continue the vote"))
+    assert "Officers must repeat" in desk.text
+    assert "no longer possible" in desk.post("do/continue/").alert
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("holder", ["trustees", "server"])
+def test_voter_whose_ballot_was_lost_votes_again_and_is_counted(holder, request, tmp_path: Path) -> None:
+    fixture = request.getfixturevalue
+    site, bureau = fixture("scheduled") if holder == "trustees" else (fixture("sealed"), None)
+
+    def play(step: str) -> None:
+        if bureau:
+            bureau.play("anne", "paul", "claire", steps=(step,))
+        site.look()
+
+    desk = site.return_at(OPENS)
+    site.cast(dict.fromkeys("12345", CHOICE))
+    restore = backed_up(desk.office.folder, tmp_path)
+    site.cast(dict.fromkeys("67", CHOICE))
+    assert restore() == "halted"
+    site.look().fill({"closes_hour": "19:00", "extend-reason": "Outage"})
+    desk.press("Propose the extension" if bureau else "Extend the vote")
+    play("sign")
+    desk.press("Continue the vote")
+    if bureau:
+        assert "not yet in force: Continue the vote" in next_step(site.look())
+        assert mails_with("Ballots kept: 5.", "anne@home.example") == 1
+    play("sign")
+    assert not desk.alert
+    site.cast({"6": CHOICE})
+    for hours, step in enumerate(("sign", "decrypt", "sign"), 2):
+        site.return_at(CLOSES + 24 * hours * HOUR)
+        play(step)
+    assert "are published" in next_step(desk)
+    office = desk.office
+    assert office.verify().verified
+    assert not second_report(office.record).findings
+    assert '"ballots":6' in (office.record / "close.json").read_text()
+    office.write_minutes(tmp_path / "minutes")
+    minutes = " ".join(text_of_pdf(file.read_bytes()) for file in (tmp_path / "minutes").rglob("*.pdf"))
+    assert "Ballots kept: 5;" in " ".join(minutes.split())
+
+
+@pytest.mark.e2e
+def test_halt_past_the_closing_time_counts_nothing_unasked(sealed: Site, tmp_path: Path) -> None:
+    backed_up(sealed.return_at(OPENS).office.folder, tmp_path)()
+    desk = sealed.return_at(CLOSES + HOUR)
+    assert "nobody can vote again" in next_step(desk)
+    desk.press("Count the ballots that were kept")
+    assert "are published" in next_step(sealed.look())
+
+
+@pytest.mark.e2e
+def test_without_the_spare_trustees_can_only_cancel(scheduled, tmp_path: Path) -> None:
+    site, bureau = scheduled
+    site.return_at(OPENS).press("Propose the closing")
+    restore = backed_up(bureau.folder, tmp_path)
+    shutil.rmtree(tmp_path / "spare")
+    assert restore() == "cancel-only"
+    assert not bureau.exchange.status().awaited
+    desk = site.look().press("Withdraw the proposal")
+    assert "Extend the vote" not in desk.text
+    desk.fill({"cancel-reason": "Disk lost"}).press("Propose the cancellation")
+    bureau.sign_all()
+    assert "Vote cancelled" in site.look().text
+    assert not desk.alert
+
+
+@pytest.mark.e2e
+def test_read_only_vote_can_only_be_held_again(sealed: Site, tmp_path: Path) -> None:
+    restore = backed_up(sealed.return_at(OPENS).office.folder, tmp_path)
+    shutil.rmtree(tmp_path / "spare")
+    assert restore() == "read-only"
+    desk = sealed.look()
+    assert "Cancel this vote" not in desk.text
+    assert "keeps trying" not in desk.text
+    assert desk.follow("Hold it again").path.endswith("/copy/")
+
+
+@pytest.mark.e2e
+def test_restored_draft_is_submitted_again(site: Site, tmp_path: Path) -> None:
+    assert backed_up(prepare_meeting(site.desk).press(SUBMIT).office.folder, tmp_path)() == "draft"
+    assert "as a draft" in site.look().alert
+    site.desk.follow("Review and submit").press(SUBMIT)
+    assert "opens by itself" in next_step(site.look())
+    assert "backup" not in site.desk.alert
