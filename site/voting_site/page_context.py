@@ -34,6 +34,7 @@ from voting_site.endings import Ending, early_closing_reason, ending_of
 from voting_site.middleware import TEXT_SIZES
 from voting_site.page_memo import once_per_page
 from voting_site.question_text import Subject, subject_of
+from voting_site.restore_notices import RestoreState, restore_notice, restore_state
 from voting_site.result_publishing import shows_provisional_result
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
 from voting_site.support import support_for
@@ -54,10 +55,11 @@ class VoteStatus:
 
     Attributes:
         held: Whether the organiser keeps it from opening.
-        suspended: Whether it would take ballots, but all its contests are suspended.
+        suspended: Whether it would take ballots, but all its contests are suspended, or a restore has halted it.
         ending: How it ended without a result; the phase is then "closed".
         closed_early: The published reason for which its closing was brought forward.
         provisional: Whether it is "counted", but its minutes are not signed.
+        restore: What a restore means for its voters. If "stopped", the phase is "closed".
     """
 
     phase: str
@@ -69,6 +71,22 @@ class VoteStatus:
     ending: Ending | None = None
     closed_early: str = ""
     provisional: bool = False
+    restore: RestoreState = ""
+
+    @property
+    def interrupted(self) -> bool:
+        """Whether a restore keeps it from going on."""
+        return self.restore in ("halted", "stopped")
+
+    @property
+    def restore_notice(self) -> str:
+        """What anybody is told about a restore, or ""."""
+        return restore_notice(self.restore, is_open=self.phase == "open")
+
+    @property
+    def signed_in_restore_notice(self) -> str:
+        """The same for a voter who has signed in."""
+        return restore_notice(self.restore, is_open=self.phase == "open", is_signed_in=True)
 
     @property
     def until(self) -> datetime | None:
@@ -94,6 +112,8 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
     opens, closes, grace_ends = map(from_timestamp, (hours.opens, hours.closes, hours.grace_ends))
     if ending := ending_of(served.folder, public):
         return VoteStatus("closed", opens, closes, grace_ends, ending=ending)
+    if (restore := restore_state(served.folder, public)) == "stopped":
+        return VoteStatus("closed", opens, closes, grace_ends, restore=restore)
     phase = {
         Phase.DRAFT: "before",
         Phase.SEALED: "before",
@@ -106,9 +126,18 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
     if provisional := phase == "closed" and shows_provisional_result(served.folder):
         phase = "counted"
     held = phase == "before" and served.is_opening_held
-    suspended = phase in _VOTING_PHASES and is_wholly_suspended(public)
+    suspended = phase in _VOTING_PHASES and (restore == "halted" or is_wholly_suspended(public))
     return VoteStatus(
-        phase, opens, closes, grace_ends, held, suspended, None, early_closing_reason(public), provisional
+        phase,
+        opens,
+        closes,
+        grace_ends,
+        held,
+        suspended,
+        None,
+        early_closing_reason(public),
+        provisional,
+        restore,
     )
 
 
@@ -208,6 +237,8 @@ class VoterContest:
     @property
     def open(self) -> bool:
         """Whether this voter can cast a ballot in the contest now."""
+        if self.vote_status.interrupted:
+            return False
         late = self.vote_status.phase == "grace" and self.state == "in progress"
         return self.state != "voted" and not self.suspended and (self.vote_status.phase == "open" or late)
 
@@ -319,7 +350,9 @@ def _event_context() -> dict[str, Any]:
         "suspensions": event_suspensions,  # likewise
         "phase": vote_status.phase,
         "counting_notices": counting_notices(
-            () if vote_status.ending or vote_status.phase == "counted" else manifests,
+            ()
+            if vote_status.ending or vote_status.interrupted or vote_status.phase == "counted"
+            else manifests,
             is_closed=bool(vote_status.closed_early) or vote_status.phase not in ("before", "open"),
         ),
         "vote_status": vote_status,

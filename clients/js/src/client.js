@@ -48,6 +48,7 @@ const MOVED = "The service changed the voter, counting unit or weight of this vo
  * @property {number} publishBy
  * @property {number} index Position in the log, or -1.
  * @property {true} [cancelled] A signed cancellation is in force: there is no result, and no further ballot is published.
+ * @property {true} [keyLost] The key that signed was replaced as lost, as it is after a restore from a backup (BAK-28).
  * @property {string} [section] Where the ballot is counted, in the service's words; only if it was asked, and names one.
  */
 

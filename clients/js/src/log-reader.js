@@ -80,7 +80,8 @@ export class LogReader {
     const { contest, leafHash } = named ?? /** @type {Prepared} */ (given);
     const { text = "", publishBy = 0 } = named ?? {};
     const cancelled = election.inForce.cancelled !== undefined;
-    const known = { contest, publishBy, ...(cancelled && { cancelled }) };
+    const keyLost = named?.withdrawn === "lost";
+    const known = { contest, publishBy, ...(cancelled && { cancelled }), ...(keyLost && { keyLost }) };
     const late = Date.now() / 1000 > publishBy; // before the log is read, which may still grow
     const note = await this.#head(service);
     /** @type {() => Promise<Record<string, any>>} */

@@ -128,6 +128,10 @@ const VERDICTS = {
     "The server accepted your ballot, but now says that it is not in the ballot box. Keep your reference and contact the election officials.",
     "Le serveur a accepté votre bulletin, mais indique à présent qu’il n’est pas dans l’urne. Conservez votre référence et contactez le bureau de vote.",
   ],
+  voteAgain: [
+    "If voting is still open, sign in. If you are not shown as having voted, vote again.",
+    "Si le vote est encore ouvert, connectez-vous. S’il n’est pas indiqué que vous avez voté, votez à nouveau.",
+  ],
   pending: [
     "Your reference is valid. Your ballot has not been published yet.",
     "Votre référence est valable. Votre bulletin n’est pas encore publié.",
@@ -192,7 +196,9 @@ export function explainError(error, step, language = "en") {
  * @returns {string}
  */
 export function explainVerdict(verdict, language = "en") {
-  return sentencesOf(verdict).map((name) => inLanguage(VERDICTS[name], language)).join(" ");
+  const { keyLost, cancelled, presence, waiting } = verdict;
+  const mayBeLost = keyLost && !cancelled && ["pending", "missing"].includes(presence) && waiting !== "found";
+  return [...sentencesOf(verdict), ...(mayBeLost ? ["voteAgain"] : [])].map((name) => inLanguage(VERDICTS[name], language)).join(" ");
 }
 
 /** @param {import("./client.js").Verdict} verdict */

@@ -156,6 +156,7 @@ test("each kind of error and verdict has its own text in both languages", () => 
   const verdicts = ["found", "pending", "missing", "unknown", "unread"].map((presence) => ({ presence }));
   verdicts.push({ presence: "pending", overdue: true }, { presence: "pending", by: "service" }, { presence: "pending", waiting: "absent" });
   verdicts.push({ presence: "pending", waiting: "found", closingSigner: "server" }, { presence: "found", closingUnread: true });
+  verdicts.push({ presence: "pending", waiting: "absent", keyLost: true }, { presence: "missing", keyLost: true });
   for (const closingSigner of ["trustees", "server", "nobody"]) verdicts.push({ presence: "found", confirmed: true, closingSigner });
   const texts = ["en", "fr-CA"].flatMap((language) => [
     ...cases.map((one) => explainError(...one, language)),

@@ -25,6 +25,7 @@ export { ServiceError };
  * @property {number} publishBy
  * @property {number} index Position in the log, or -1.
  * @property {true} [cancelled] A signed cancellation is in force: there is no result, and no further ballot is published.
+ * @property {true} [keyLost] The key that signed was replaced as lost, as it is after a restore from a backup (BAK-28).
  * @property {string} [section] Where the ballot is counted, in the service's words; only if it was asked, and names one.
  */
 /** @typedef {import("./ballot.js").Prepared} Prepared */
@@ -292,6 +293,10 @@ export type Verdict = {
      * A signed cancellation is in force: there is no result, and no further ballot is published.
      */
     cancelled?: true | undefined;
+    /**
+     * The key that signed was replaced as lost, as it is after a restore from a backup (BAK-28).
+     */
+    keyLost?: true | undefined;
     /**
      * Where the ballot is counted, in the service's words; only if it was asked, and names one.
      */

@@ -32,9 +32,16 @@ def current_hours(*, closing_only: bool = False) -> str:
     return "\n".join(lines)
 
 
+def continued_phases() -> set[str]:
+    """Return the phases of the current vote's elections that have continued after a restore."""
+    return {one.phase for one in map(vote_status_of, served_elections()) if one.restore == "continued"}
+
+
 def _hours_of(status: VoteStatus, *, closing_only: bool = False) -> str:
     """Return one election's hours; with `closing_only`, leave out an opening that has passed."""
     closing = {"time": time_with_zone(status.closes)}
+    if status.interrupted:
+        return status.restore_notice
     if status.phase not in ("before", "open"):
         return _("Voting is over.")
     if status.suspended:

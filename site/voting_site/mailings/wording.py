@@ -21,11 +21,12 @@ from voting_site.counting_notices import counting_notices
 from voting_site.elections.registry import served_elections
 from voting_site.languages import if_offered
 from voting_site.letters import Letter, joined_pdf, letters_pdf
-from voting_site.mailings.voting_hours import current_hours, planned_hours
+from voting_site.mailings.voting_hours import continued_phases, current_hours, planned_hours
 from voting_site.outbox.content import Route
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import Mailing
 from voting_site.page_context import has_voting_codes, overall_phase, overall_status, topics_of
+from voting_site.restore_notices import restore_notice
 from voting_site.setting_dependent_phrases import link_warning, support_contact
 from voting_site.sign_in.codes import letter_password
 from voting_site.sign_in.links import example_link, issue_link, issued_link
@@ -75,7 +76,10 @@ def routes_for(mailing: Mailing, account: Account, *, is_personal: bool = True) 
             wording = _Wording(_("Results: %(event)s") % {"event": letterhead.event}, [text], text)
         else:
             link = issued_link(account) if is_personal else current_vote().url
-            wording = _reminder(mailing, account, elections, link)
+            if mailing.kind == Mailing.Kind.RESTORE:
+                wording = _after_restore(letterhead.event, account, link)
+            else:
+                wording = _reminder(mailing, account, elections, link)
         return _routes(mailing, account, letterhead, wording)
 
 
@@ -124,6 +128,16 @@ def _early_closing(event: str) -> _Wording:
     news, hours = _("The closing was brought forward."), current_hours(closing_only=True)
     reason, link = _("Reason: %(reason)s") % {"reason": overall_status().closed_early}, current_vote().url
     return _Wording(f"{event} – {news}", [f"{news} {reason}", hours, link], _lines(news, hours, link))
+
+
+def _after_restore(event: str, account: Account, link: str) -> _Wording:
+    is_open = "open" in continued_phases()
+    if signs_in_by_link() and link != current_vote().url:
+        link = _lines(link, link_warning())
+    hours = _lines(current_hours(closing_only=True), _proxies_given(account)) if is_open else ""
+    paragraphs = [restore_notice("continued", is_open=is_open), hours, link]
+    subject = _("Check that your vote is recorded: %(event)s") % {"event": event}
+    return _Wording(subject, paragraphs, _lines(*paragraphs))
 
 
 def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election], link: str) -> _Wording:

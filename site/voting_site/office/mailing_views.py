@@ -59,6 +59,7 @@ def mailings(request: HttpRequest) -> HttpResponse:
         "reminders": [*map(_describe, control.vote_mailings(Mailing.Kind.REMINDER))],
         "resumptions": [*map(_describe, control.vote_mailings(Mailing.Kind.RESUMPTION))],
         "offers_resumption": scheduling.is_resumption_unannounced(),
+        "restores": [*map(_describe, control.vote_mailings(Mailing.Kind.RESTORE))],
         "closings": [*map(_describe, control.vote_mailings(Mailing.Kind.CLOSING))],
         "endings": [*map(_describe, control.vote_mailings(Mailing.Kind.NO_RESULT))],
         "announcements": [*map(_describe, control.vote_mailings(Mailing.Kind.RESULTS))],

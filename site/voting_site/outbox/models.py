@@ -61,6 +61,7 @@ class Mailing(models.Model):
         is_update: Whether that has happened.
         gives_number: Whether the desk assigned the voters' numbers, which nobody is then asked for.
         letters_need_number: Whether a letter's password needs that number all the same, as in earlier releases.
+        amendment: After a restore, the digest of the amendment that it announces.
         cursor: How far a reminder or an announcement has been put into the outbox.
         addressed: How many voters a reminder or an announcement has concerned so far, reachable or not.
         unconfirmed: For how many of them the provider did not say that it accepted the message.
@@ -75,6 +76,7 @@ class Mailing(models.Model):
         RESUMPTION = "resumption"
         NO_RESULT = "no-result"
         CLOSING = "closing"
+        RESTORE = "restore"
 
     class Stage(models.TextChoices):
         """A STARTED mailing has all its messages in the outbox, or had them."""
@@ -96,6 +98,7 @@ class Mailing(models.Model):
     is_update = models.BooleanField(default=False)
     gives_number = models.BooleanField(default=False)
     letters_need_number = models.BooleanField(default=False)
+    amendment = models.CharField(max_length=64, blank=True)
     cursor = models.CharField(max_length=64, blank=True)
     addressed = models.PositiveIntegerField(default=0)
     unconfirmed = models.PositiveIntegerField(default=0)

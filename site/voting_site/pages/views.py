@@ -55,6 +55,7 @@ def dashboard(request: HttpRequest) -> HttpResponse:
         "proxies": list(proxy_notices(request)),
     }
     has_more_to_say = len(own) != 1 or not own[0].open or context["without_candidates"] or context["proxies"]
+    has_more_to_say = has_more_to_say or own[0].vote_status.restore
     is_skipped = request.session.pop(JUST_SIGNED_IN_KEY, False) and not (has_more_to_say or own[0].holder)
     # Opening a ballot marks it "in progress", which a program that only signs in has not asked for.
     is_browser = "text/html" in request.headers.get("Accept", "")

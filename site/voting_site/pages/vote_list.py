@@ -10,6 +10,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.translation import gettext as _
 
+from evote.frontend.files import restriction
 from evote.record import paths
 from voting_site.elections.registry import ELECTION_FAILURES, served_elections
 from voting_site.suspended_contests import is_wholly_suspended
@@ -43,6 +44,7 @@ def _listed(vote: Vote) -> ListedVote:
         public, finished, record = served.public, served.is_finished, served.record
         opened, closed = record.has(paths.OPEN), record.has(paths.CLOSE)
         ending = served.ending
+        is_interrupted = not finished and restriction(served.folder)
     except ELECTION_FAILURES:
         return ListedVote(vote, vote.path, _("This vote cannot be shown at the moment"))
     hours, now = public.timetable, time.time()
@@ -53,6 +55,8 @@ def _listed(vote: Vote) -> ListedVote:
         state = ending.label
     elif finished:
         state = _("The results are in")
+    elif is_interrupted:
+        state = _("Voting is interrupted")
     elif is_past:
         state = _("Voting is closed")
     elif opened and is_wholly_suspended(public):

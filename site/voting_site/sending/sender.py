@@ -19,6 +19,7 @@ from django.db import connection
 from evote.box import log_for_operator
 from evote.frontend.files import make_folder, try_lock
 from voting_site.mailings.proxy_notices import announce_proxy_changes
+from voting_site.mailings.restore_announcement import announce_restores
 from voting_site.mailings.scheduling import start_due_mailings
 from voting_site.outbox.due_work import is_message_due
 from voting_site.outbox.models import EMAIL, TEXT
@@ -28,7 +29,12 @@ from voting_site.sending.delivery import release_database
 from voting_site.sending.dispatcher import IDLE_SECONDS, Dispatcher
 
 SHUTDOWN_SECONDS: Final = 10
-_PERIODIC: Final = ((start_due_mailings, 2), (announce_proxy_changes, 5), (collect_bounces, 30))
+_PERIODIC: Final = (
+    (start_due_mailings, 2),
+    (announce_proxy_changes, 5),
+    (announce_restores, 5),
+    (collect_bounces, 30),
+)
 
 
 @asynccontextmanager

@@ -66,12 +66,13 @@ async function factsOf(one, ballot) {
 }
 
 /** Of what a verdict can say, keep what holds for a ballot. Without its contest, that is what holds for the election. */
-function keepTrue(said, { counted, withheld }, { contest, closingSigner, waiting, due }) {
+function keepTrue(said, { counted, withheld }, { contest, closingSigner, waiting, due, keyLost }) {
   const states = {
     counted: !withheld ? "unknown" : withheld.includes(contest) ? "withheld" : counted,
     signer: closingSigner,
     waiting: waiting === "found",
     due,
+    lost: Boolean(keyLost),
   };
   for (const [name, state] of Object.entries(states))
     for (const one of said.querySelectorAll(`[data-${name}]:not([data-${name}="${state}"])`)) one.remove();
@@ -85,6 +86,9 @@ function kindOf(one, verdict) {
   const { presence, overdue, confirmed, waiting } = verdict;
   if (verdict.cancelled && presence !== "missing") return "cancelled"; // a missing ballot may be why, and is evidence
   if (presence === "pending" && waiting === "absent") return "absent";
+  // A receipt from before a restore does not show that the ballot was kept.
+  const restored = find(verdict.keyLost ? '[data-for="restored"]' : "[data-interrupted]", find("#texts").content);
+  if (restored && (presence === "pending" || presence === "unread") && waiting !== "found") return "restored";
   if ((presence === "found" || presence === "pending" || waiting === "found") && lacksClosing(one, verdict)) return "unconfirmed";
   const doubt = overdue && doubtOf(verdict);
   if (doubt === "overdue" || (doubt && waiting !== "found")) return doubt; // a fast clock does not hide a ballot that was found

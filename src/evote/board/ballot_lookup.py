@@ -62,6 +62,9 @@ _OVERDUE: Final = Phrase(
 _ABSENT: Final = Phrase(
     "The server accepted this ballot, but now says that it is NOT in the box. Keep this reference, and tell the bureau."
 )
+_VOTE_AGAIN: Final = Phrase(
+    "If voting is still open, sign in. If you are not shown as having voted, vote again."
+)
 _STOLEN: Final = Phrase(
     "The ballot was not found, and this reference is no evidence that it was accepted: its key was stolen, and the "
     "bureau has withdrawn it. If you kept the ballot, request its receipt again while the vote is open."
@@ -147,6 +150,9 @@ class ReferenceVerdict:
     def presence_phrase(self) -> Phrase:
         """The verdict on whether the ballot is in the log, as a translatable text."""
         if not self.cancelled:
+            # Under a stolen key it would be "unknown", so this one was lost, as after a restore (BAK-28).
+            if self.withdrawn and self.presence in ("pending", "missing") and self.waiting != "found":
+                return Phrase("{first} {second}", first=self._presence_phrase(), second=_VOTE_AGAIN)
             return self._presence_phrase()
         if self.presence == "missing" or self.confirmed:
             return Phrase("{first} {second}", first=CANCELLED, second=self._presence_phrase())

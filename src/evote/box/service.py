@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Self
 from evote._internal.clock import Clock, system_clock
 from evote.board.ballot_lookup import FoundBallot, ReferenceVerdict, find_code_in
 from evote.board.file_closure_markers import is_voter_data_purged
+from evote.board.restore_marker import restriction
 from evote.board.verified_log_cache import LogCache
 from evote.board.witness.client import CosignResult
 from evote.box import (
@@ -143,6 +144,11 @@ class BallotBox:
     def phase(self) -> Phase:
         """The current phase of the election."""
         return self._opened.phase
+
+    @property
+    def is_interrupted(self) -> bool:
+        """Whether a restore from a backup keeps the box from taking ballots (BAK-6)."""
+        return bool(restriction(self._opened.directory))
 
     @property
     def cosigned(self) -> CosignResult | None:

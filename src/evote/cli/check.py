@@ -174,7 +174,7 @@ def _check_reference(folder: RecordFolder, election: PublicElection, text: str) 
                 now=format_time(int(time.time())),
             )
         )
-    elif verdict.presence == "pending":
+    elif verdict.presence == "pending" and not verdict.withdrawn:  # a restore may have lost it
         lines.append(Phrase("It will be published by {time}.", time=format_time(verdict.publish_by)))
     known = (
         Phrase("Event: {value}", value=verdict.event),

@@ -139,7 +139,8 @@ def receipt_answer(receipt: Receipt, host: str) -> schemas.ReceiptAnswer:
 @public_router.get("/election", responses=schemas.error_responses())
 async def election(service: CurrentService) -> schemas.ElectionAnswer:
     """Return the election's phase, current timetable and suspended contests."""
-    public, phase = await service.call(lambda: (service.box.public, service.box.phase))
+    box = service.box
+    public, phase, is_interrupted = await service.call(lambda: (box.public, box.phase, box.is_interrupted))
     manifest, hours = public.manifest, public.timetable
     return schemas.ElectionAnswer.make(
         id=encode_base64url(public.id),
@@ -152,7 +153,9 @@ async def election(service: CurrentService) -> schemas.ElectionAnswer:
         closes=hours.closes,
         grace_ends=hours.grace_ends,
         amendments=len(public.amendments),
-        suspended=tuple(contest.id for contest in manifest.contests if public.is_suspended(contest.id)),
+        suspended=tuple(
+            contest.id for contest in manifest.contests if is_interrupted or public.is_suspended(contest.id)
+        ),
     )
 
 

@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What voters are told about a vote that was restored from a backup.
+
+Spec: BAK-25, BAK-26
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Literal
+
+from django.utils.translation import gettext as _
+
+from evote import PublicElection
+from evote.frontend.files import restriction
+from evote.record import Amendment
+
+RestoreState = Literal["", "halted", "stopped", "continued"]
+"""To voters, a vote that is read-only and one that can only be cancelled are both "stopped"."""
+
+
+def last_continuation(public: PublicElection) -> Amendment | None:
+    """Return the last amendment that lifted a halt (BAK-7). Unlike `restored.json`, it outlasts a further restore."""
+    acts = (act for act in reversed(public.amendments) if act.change.what == "reference-key")
+    return next((act for act in acts if " restored. Ballots kept: " in act.reason), None)
+
+
+def restore_state(folder: Path, public: PublicElection) -> RestoreState:
+    """Return what a restore means for an election's voters. If there was none, this looks for one file."""
+    if imposed := restriction(folder):
+        return "halted" if imposed == "halted" else "stopped"
+    return "continued" if last_continuation(public) else ""
+
+
+def restore_notice(state: RestoreState, *, is_open: bool, is_signed_in: bool = False) -> str:
+    """Return what happened, and what a voter is to do."""
+    if not state:
+        return ""
+    if state == "halted":
+        advice = _("Voting is interrupted until it is decided whether it continues. Come back later.")
+    elif state == "stopped":
+        advice = _("Voting cannot continue on this site. Keep your receipt, if you have one.")
+    elif not is_open:
+        advice = _(
+            "The closing time has passed. If you voted, but are not shown as having voted when you sign in, "
+            "keep your receipt and tell the organiser."
+        )
+    elif is_signed_in:
+        advice = _("If you are not shown as having voted, vote again.")
+    else:
+        advice = _("Sign in. If you are not shown as having voted, vote again.")
+    return _("This site was restored from a backup, and some ballots may have been lost.") + " " + advice
