@@ -8,13 +8,15 @@ from __future__ import annotations
 
 import hashlib
 import os
+import re
+import secrets
 from contextlib import suppress
 from pathlib import Path
 from typing import Final, Literal
 
 from evote.board.log_writer_state import LOG_KEY, STATE_FILE, LogState
 from evote.encoding import Count, Digest, Document
-from evote.errors import CouldNotCheck, StateError
+from evote.errors import REFUSALS, CouldNotCheck, StateError
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, read_document, write_durably
 
@@ -22,6 +24,7 @@ SPARE_FILE: Final = "spare"
 """The file in `private/` that holds the subfolder's path."""
 SPARE_MARK: Final = "evote-spare"
 _HEAD_FILE: Final = "log-head.json"
+RESTORE_ID_FILE: Final = "restore-id"
 _MAX_BYTES: Final = 4096
 
 
@@ -58,7 +61,8 @@ def writable_spare(private: Location) -> Path | None:
 def read_log_head(folder: Location) -> LogHead | None:
     """Return what a spare subfolder, or an election's private folder, knows of the log."""
     if is_file(folder / _HEAD_FILE):
-        return read_document(folder / _HEAD_FILE, LogHead)
+        with suppress(*REFUSALS):  # a damaged copy knows nothing, and the log's writer replaces it
+            return read_document(folder / _HEAD_FILE, LogHead)
     if not (is_file(folder / STATE_FILE) and is_file(folder / LOG_KEY)):
         return None
     state = read_document(folder / STATE_FILE, LogState)
@@ -66,7 +70,38 @@ def read_log_head(folder: Location) -> LogHead | None:
     return LogHead.make(log=log, size=state.size, root=state.root)
 
 
+def claim_spares(private: Location, *spares: Path) -> None:
+    """Shut every other copy of the election out of these subfolders, whatever the length of its log."""
+    restore_id = secrets.token_hex(16).encode()
+    for folder in (private, *spares):
+        write_durably(folder / RESTORE_ID_FILE, restore_id, mode=0o600)
+
+
+def _restore_id(folder: Location) -> bytes:
+    path = folder / RESTORE_ID_FILE
+    with suppress(*REFUSALS):
+        if is_file(path) and re.fullmatch(rb"[0-9a-f]{32}", found := read_bounded(path, _MAX_BYTES)):
+            return found
+    return b""
+
+
+def is_restored_elsewhere(private: Location) -> bool:
+    """Tell whether a restore has claimed the election's subfolder for another folder."""
+    with suppress(CouldNotCheck):
+        if (spare := configured_spare(private)) and (claimed := _restore_id(spare)):
+            return claimed != _restore_id(private)
+    return False
+
+
+def verify_not_restored_elsewhere(private: Location) -> None:
+    """Raise `StateError` if so. Unlike `verify_spare_not_ahead`, it is cheap enough for every cast."""
+    if is_restored_elsewhere(private):
+        verify_spare_not_ahead(private)
+
+
 def _is_ahead(spare: Path, private: Location) -> bool:
+    if is_restored_elsewhere(private):
+        return True
     # The spare is written last, so it is read first: an append under way then never looks like a rollback.
     known, own = read_log_head(spare), read_log_head(private)
     return bool(known and own and known.log == own.log and known.size >= own.size and known != own)

@@ -12,6 +12,7 @@ from typing import Final, cast
 
 from evote.board.handed_over_marker import verify_not_handed_over
 from evote.board.restore_marker import verify_unrestricted
+from evote.board.spare_folder import verify_not_restored_elsewhere
 from evote.box import locks
 from evote.box.election_phase import Phase, is_past_grace
 from evote.box.integrity_problem_types import AlertKind, make_alert
@@ -80,6 +81,7 @@ def cast_ballot(
     _verify_place(context, ballot, right.slot)
     verify_cast_signature(context, voter, right.slot, signature)
     square = _verify_ballot(context, data)
+    verify_not_restored_elsewhere(context.private)  # outside the lock, since it reads another disk
     # Store the mark and the ballot.
     for _ in range(_ATTEMPTS):
         with suppress(_Unsettled):

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     )
     from evote.board.restore_marker import continuation, read_restored, restriction
     from evote.office.restore import restore_election
-    from evote.office.spare import attach_spare, detach_spare
+    from evote.office.spare import attach_spare, detach_spare, unused_spares
     from evote.office.election_snapshot import (
         ElectionSnapshot,
         load_snapshot,
@@ -78,6 +78,7 @@ __all__ = [
     "snapshot_files",
     "state_folder",
     "try_lock",
+    "unused_spares",
     "write_durably",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

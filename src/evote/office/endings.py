@@ -16,6 +16,7 @@ from evote.board.acts_awaiting_signatures import CLOSE, OPEN, ActsFolder
 from evote.board.file_closure_markers import FILE_CLOSED, is_destruction_requested
 from evote.board.log_writer import open_log
 from evote.board.operations_journal import Journal, election_detail, publish_events
+from evote.board.restore_marker import read_restored
 from evote.box import locks
 from evote.box.stores.ballot_sealing_key import SlotKeyFiles
 from evote.box.stores.database_locations import STORES_FILE, StoresFile, private_folder
@@ -76,11 +77,16 @@ def settle_record(folder: ElectionFolder, election: PublicElection, log: LogWrit
         remove_tree(record.path / "sums")
 
 
-def stop_box(folder: ElectionFolder) -> None:
-    """Destroy the slot key of a cancelled vote, and drop its other proposals. The caller holds the exclusive lock."""
+def erase_slot_keys(folder: ElectionFolder) -> None:
+    """Erase the slot key and its spare copies."""
     stores = folder.private / STORES_FILE
     spare = read_document(stores, StoresFile).spare_folder if is_file(stores) else ""
     SlotKeyFiles(folder.private, Path(spare) if spare else None).destroy()
+
+
+def stop_box(folder: ElectionFolder) -> None:
+    """Destroy the slot key of a cancelled vote, and drop its other proposals. The caller holds the exclusive lock."""
+    erase_slot_keys(folder)
     for name in (OPEN, CLOSE):
         ActsFolder(folder.path).clear(name)
 
@@ -122,6 +128,14 @@ def read_abandonment(directory: Location) -> Event | None:
     return None if is_overtaken or event.detail != election_detail(election.id) else event
 
 
+def read_only_end(directory: Location) -> int:
+    """Return when a vote that a restore left read-only counts as ended, since it can log no ending; else 0."""
+    restored = read_restored(directory)
+    if not restored or restored.outcome != "read-only":
+        return 0
+    return max(restored.backup_time, ElectionFolder(directory).election().timetable.grace_ends)
+
+
 def end_of_voting(directory: Location) -> int:
     """Return the time of the closing or, for a vote that never closed, of its cancellation or abandonment (ARC-5)."""
     record = ElectionFolder(directory).record
@@ -129,4 +143,6 @@ def end_of_voting(directory: Location) -> int:
         ending = record.election().cancellation if record.is_cancelled() else read_abandonment(directory)
         if ending:
             return ending.time
+        if ended := read_only_end(directory):
+            return ended
     return record.read(paths.CLOSE, Closing).time

@@ -15,12 +15,13 @@ from evote._internal.clock import Clock, system_clock
 from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.board.file_closure_markers import is_voter_data_purged
 from evote.board.handed_over_marker import is_handed_over
+from evote.board.log_writer import open_log
 from evote.board.log_writer_state import LOG_KEY
 from evote.board.manifest_draft_file import read_draft, set_frozen
 from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import ElectionFolder
 from evote.board.restore_marker import RESTORED_FILE, Restored, RestoreOutcome, restriction
-from evote.board.spare_folder import SPARE_FILE, SPARE_MARK, configured_spare, read_log_head
+from evote.board.spare_folder import SPARE_FILE, SPARE_MARK, claim_spares, configured_spare, read_log_head
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.board.witness.client import verify_no_rollback
 from evote.box.election_phase import Phase, phase_of
@@ -28,12 +29,14 @@ from evote.box.service_keys import KEY_FILES, SECRETS_KEY, create_service_keys
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.ballot_sealing_key import SlotKey, slot_keys_in
 from evote.box.stores.database_locations import STORES_FILE, StoresFile
+from evote.crypto.merkle import tree_root
 from evote.errors import StateError
 from evote.manifest.trustee_threshold_policy import SERVER
 from evote.office.move_between_machines import check_and_log_reception
-from evote.office.remote.server_key import copy_server_key, server_key_names
-from evote.office.remote.stored_state import read_state, server_share_path, set_state
+from evote.office.remote.server_key import copy_server_key, holds_server_key
+from evote.office.remote.stored_state import read_state, set_state
 from evote.record.checkpoint import Checkpoint
+from evote.record.log_tiles import TILE_BYTES, tile_nodes
 from evote.storage.file_location_type import Location
 from evote.storage.files import (
     is_file,
@@ -86,7 +89,8 @@ def restore_election(
     if not dry_run:
         # A draft leaves a subfolder with a log alone: a later backup of the same election may yet turn up.
         _choose_spare(
-            folder.private, [one for one in sources if outcome == "ended" or not read_log_head(one)]
+            folder.private,
+            [one for one in sources if outcome == "ended" or not (read_log_head(one) or slot_keys_in(one))],
         )
         if outcome == "draft":
             _mark(folder, outcome, backup_time, 0, 0)
@@ -122,12 +126,17 @@ def _decide(context: BoxContext, sources: Sequence[Path]) -> RestoreOutcome:
 
 def _is_outdated(context: BoxContext, sources: Sequence[Path]) -> bool:
     """Tell whether a spare, a surviving box or a witness knows log entries that the backup lacks."""
-    own, log = read_log_head(context.private), context.record.log(context.election)
-    log.verify_log()
+    own, record = read_log_head(context.private), context.record
 
     def is_prefix(size: int, root: bytes) -> bool:
-        return not size or (size <= log.checkpoint.size and log.root_at(size) == root)
+        # By the writer's state: the checkpoint lags behind it if a full disk interrupted an append.
+        if not own or not 0 < size <= own.size:
+            return not size
+        nodes = tile_nodes(own.size, lambda name: read_bounded(record.path / name, TILE_BYTES))
+        return tree_root(size, nodes) == root
 
+    if own and record.log(context.election).checkpoint.size > own.size:
+        return True
     for head in filter(None, map(read_log_head, sources)):
         if head != own and not (own and head.log == own.log and is_prefix(head.size, head.root)):
             return True
@@ -151,8 +160,7 @@ def _lacks_server_key(context: BoxContext, sources: Sequence[Path]) -> bool:
 
 
 def _server_key_source(context: BoxContext, sources: Sequence[Path]) -> Path | None:
-    needed = {"code", server_share_path(context.directory, context.election.keys).name}
-    return next((source for source in sources if needed <= server_key_names(source)), None)
+    return next((source for source in sources if holds_server_key(source, context.election.keys)), None)
 
 
 def _slot_key(context: BoxContext, sources: Sequence[Path]) -> SlotKey | None:
@@ -166,12 +174,13 @@ def _apply(context: BoxContext, outcome: RestoreOutcome, sources: Sequence[Path]
     if restriction(folder.path) != outcome:  # a halt that was never lifted keeps the time of the first loss
         _mark(folder, outcome, backup_time, ballots.store.count(), len(context.election.amendments))
     if outcome == "read-only":  # the spare stays as it is, for a later backup
-        _choose_spare(folder.private, [])
+        sources = []
         _forget_stores_spare(folder.private)
-        return
     if source := _server_key_source(context, sources):
         copy_server_key(source, folder.private)
     _choose_spare(folder.private, sources)
+    with open_log(folder.path):  # finishes or undoes an interrupted append
+        folder.record.log(context.election).verify_log()
     if outcome not in _CONTINUING:
         return
     state = ballots.store.state()
@@ -190,8 +199,9 @@ def _mark(folder: ElectionFolder, outcome: RestoreOutcome, time: int, ballots: i
 
 def _choose_spare(private: Location, sources: Sequence[Path]) -> None:
     """Go on with the first spare subfolder, or with none until `attach_spare` makes one."""
-    if spare := next((source for source in sources if is_file(source / SPARE_MARK)), None):
-        write_durably(private / SPARE_FILE, os.fsencode(spare.absolute()), mode=0o600)
+    if spares := [source for source in sources if is_file(source / SPARE_MARK)]:
+        write_durably(private / SPARE_FILE, os.fsencode(spares[0].absolute()), mode=0o600)
+        claim_spares(private, *spares)
     else:
         remove_file(private / SPARE_FILE)
 

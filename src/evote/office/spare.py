@@ -7,7 +7,9 @@ Spec: BAK-1, BAK-3
 from __future__ import annotations
 
 import os
+import re
 import secrets
+from collections.abc import Iterable
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -27,15 +29,23 @@ from evote.board.spare_folder import (
 )
 from evote.box import locks
 from evote.box.election_phase import Phase, phase_of
-from evote.box.stores.ballot_sealing_key import SlotKeyFiles, copy_slot_keys, mark_spare, slot_keys_in
+from evote.box.shared_box_resources import BoxContext
+from evote.box.stores.ballot_sealing_key import SlotKeyFiles, mark_spare, slot_keys_in
 from evote.box.stores.database_locations import private_folder
 from evote.errors import StorageError
 from evote.office.remote.seat import advance_lock
-from evote.office.remote.server_key import copy_server_key, erase_server_key_in, server_key_names
+from evote.office.remote.server_key import (
+    copy_server_key,
+    erase_server_key_in,
+    holds_server_key,
+    server_key_files,
+    server_key_names,
+)
 from evote.office.remote.stored_state import exchange_folder, make_private_folder
 from evote.phrases import printable
 from evote.storage.file_location_type import Location
-from evote.storage.files import is_file, is_folder, remove_file, remove_tree, write_durably
+from evote.storage.files import is_file, is_folder, paths_in, remove_file, remove_tree, write_durably
+from evote.storage.inherit_folder_owner import give_to_owner_of
 
 
 def attach_spare(directory: Location, spare: Path) -> None:
@@ -56,7 +66,7 @@ def attach_spare(directory: Location, spare: Path) -> None:
     ):
         return
     own = writable_spare(private)
-    if own and own.parent == spare and _contents(own) == _contents(private):
+    if own and own.parent == spare and _is_up_to_date(own, private):
         return
     with ExitStack() as held:
         if is_folder(exchange_folder(directory)):
@@ -72,8 +82,8 @@ def attach_spare(directory: Location, spare: Path) -> None:
             _erase(former)
 
 
-def _contents(folder: Location) -> object:
-    return read_log_head(folder), slot_keys_in(folder), server_key_names(folder)
+def _is_up_to_date(spare: Path, private: Location) -> bool:
+    return all(read(spare) == read(private) for read in (read_log_head, slot_keys_in, server_key_files))
 
 
 def _subfolder(private: Location, spare: Path) -> Path:
@@ -88,6 +98,8 @@ def _subfolder(private: Location, spare: Path) -> Path:
         )
     if not is_file(own / SPARE_MARK):
         make_private_folder(own)
+        if isinstance(private, Path):
+            give_to_owner_of(private, own)
         mark_spare(own)
     return own
 
@@ -96,12 +108,16 @@ def _update_keys(directory: Location, spare: Path) -> None:
     """Copy both keys. Erase a copy only when its time is over, since it may be all that is left of the key."""
     private, phase = private_folder(directory), phase_of(directory)
     is_over = phase in (Phase.TALLIED, Phase.CANCELLED) or is_destruction_requested(directory)
-    if slot_keys_in(private):
-        copy_slot_keys(private, spare)
+    if keys := slot_keys_in(private):
+        if keys != slot_keys_in(spare):
+            with BoxContext.open(directory) as context:  # only the box knows which copy is the damaged one
+                context.ballots.settle()
     elif is_over or phase == Phase.CLOSED:
         SlotKeyFiles(spare).destroy()
     if server_key_names(private):
-        copy_server_key(private, spare)
+        folder = ElectionFolder(directory)
+        if not folder.is_sealed or holds_server_key(private, folder.election().keys):
+            copy_server_key(private, spare)
     elif is_over:
         erase_server_key_in(spare)
 
@@ -115,6 +131,18 @@ def detach_spare(directory: Location) -> None:
     if spare := writable_spare(private):
         _erase(spare)
     remove_file(private / SPARE_FILE)
+
+
+def unused_spares(spare: Path, directories: Iterable[Location]) -> list[Path]:
+    """Return the subfolders of `spare` that hold a key and serve none of these elections.
+
+    Nothing will erase them, and with the backups they link voters to ballots. But a later backup may need them.
+    """
+    used = {own.name for one in directories if (own := configured_spare(ElectionFolder(one).private))}
+    others = (
+        one for one in paths_in(spare) if re.fullmatch("[0-9a-f]{32}", one.name) and one.name not in used
+    )
+    return [one for one in others if slot_keys_in(one) or server_key_names(one)]
 
 
 def _erase(spare: Path) -> None:

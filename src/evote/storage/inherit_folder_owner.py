@@ -92,3 +92,10 @@ def make_owned_folder(path: Path, mode: int) -> None:
             _set_owner(path, descriptor, mode, owner)
         finally:
             os.close(descriptor)
+
+
+def give_to_owner_of(model: Path, folder: Path) -> None:
+    """Give a private folder that root made outside an election to the owner of `model`, which is inside it."""
+    if owner := other_owner(model):
+        with if_supported(folder):
+            os.lchown(folder, owner.st_uid, owner.st_gid)

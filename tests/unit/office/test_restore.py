@@ -13,16 +13,13 @@ from evote.frontend.files import (
     attach_spare,
     continuation,
     detach_spare,
-    load_snapshot,
     read_restored,
-    restore_election,
     restriction,
-    snapshot_election,
-    write_durably,
 )
 from evote.storage import read_files
 from support.hosted import HostedElection
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
+from support.restores import back_up, restore
 
 # ruff: noqa: F811 - that fixture
 
@@ -37,23 +34,6 @@ def spare(tmp_path: Path) -> Path:
 def old(hosted_at, spare: Path) -> HostedElection:
     attach_spare((hosted := hosted_at("voting")).folder, spare)
     return hosted
-
-
-def back_up(hosted: HostedElection, root: Path) -> HostedElection:
-    def keep(name: str, chunk: bytes) -> None:
-        if not name.endswith("/"):
-            file = root / "election" / name
-            write_durably(file, file.read_bytes() + chunk if file.exists() else chunk, mode=0o600)
-
-    (root / "election").mkdir(parents=True)
-    (root / "election/private").mkdir(0o700)
-    snapshot_election(hosted.folder, keep)
-    load_snapshot(root / "election")
-    return HostedElection(root, hosted.clock.now)
-
-
-def restore(new: HostedElection, *spares: Path, **more) -> str:
-    return restore_election(new.folder, spares, backup_time=int(new.clock.now), clock=new.clock, **more)
 
 
 def test_halted_vote_continues_once_the_bureau_has_signed_and_the_old_folder_stops(

@@ -18,7 +18,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Final, Self
 
-from evote.board.spare_folder import SPARE_MARK, configured_spare, writable_spare
+from evote.board.spare_folder import SPARE_MARK, configured_spare, is_restored_elsewhere, writable_spare
 from evote.box.stores.interfaces import SealedBallot, SealedHead
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.password_encryption import decrypt_with_key, encrypt_with_key
@@ -129,7 +129,11 @@ class SlotKeyFiles:
     def _folders(self) -> tuple[Location, ...]:
         folders = [self._private, writable_spare(self._private)]
         with suppress(CouldNotCheck):  # vote on without the spare; the integrity check reports it
-            if self._spare is not None and is_file(self._spare / SPARE_MARK):
+            if (
+                self._spare is not None
+                and is_file(self._spare / SPARE_MARK)
+                and not is_restored_elsewhere(self._private)
+            ):
                 folders.append(self._spare)
         return tuple(filter(None, folders))
 
@@ -203,14 +207,6 @@ def slot_keys_in(folder: Location) -> dict[str, SlotKey]:
     return {name: key for name in (FILE, _NEXT) if (key := _read(folder / name))}
 
 
-def copy_slot_keys(private: Location, spare: Location) -> None:
-    """Make a spare folder hold the same slot keys as the private folder. The caller holds the exclusive lock."""
-    if (keys := slot_keys_in(private)) != slot_keys_in(spare):
-        SlotKeyFiles(spare).destroy()
-        for name, key in keys.items():
-            write_durably(spare / name, key.key, mode=0o600)
-
-
 def _paths(folders: Sequence[Location], *names: str) -> Iterator[Location]:
     yield from (folder / name for name in names for folder in folders)
 
@@ -254,7 +250,10 @@ def _read(path: Location) -> SlotKey | None:
     """Read the key for unpublished ballots from a file; return None if the file is missing, truncated or erased."""
     if not is_file(path):
         return None
-    data = read_bounded(path, _FILE_BYTES)
+    try:
+        data = read_bounded(path, _FILE_BYTES)
+    except WrongFile:  # too long for a key; another copy may be whole
+        return None
     return SlotKey(data) if len(data) >= _KEY_BYTES and any(data) else None
 
 

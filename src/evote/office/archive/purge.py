@@ -20,12 +20,19 @@ from evote.board.log_writer_state import STATE_FILE
 from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.operations_journal import Journal
 from evote.board.record_folder import ElectionFolder
+from evote.board.restore_marker import RESTORED_FILE
 from evote.box.service_keys import KEY_FILES
 from evote.box.stores.database_locations import STORES_FILE
 from evote.errors import ParameterError, StateError
 from evote.manifest.trustee_threshold_policy import is_civil_service
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
-from evote.office.endings import ABANDONED_FILE, end_of_voting, read_abandonment
+from evote.office.endings import (
+    ABANDONED_FILE,
+    end_of_voting,
+    erase_slot_keys,
+    read_abandonment,
+    read_only_end,
+)
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 from evote.phrases import Phrase, printable
 from evote.record import MinutesAct, Seal, paths
@@ -52,7 +59,7 @@ VOTER_DATA: Final = "voter-data"
 # Listing what stays, and not what goes, also purges files that a front end adds.
 _WITHOUT_VOTER_DATA: Final = (
     "*.lock", STATE_FILE, *KEY_FILES, STORES_FILE, "frozen", "events/*", "copies/*", "exchange/*",
-    "works-council.json", "electorate.json", "distrusted-witnesses", ABANDONED_FILE,
+    "works-council.json", "electorate.json", "distrusted-witnesses", ABANDONED_FILE, RESTORED_FILE,
 )  # fmt: skip
 _CERTIFICATES: Final = "certificates"
 _KEPT: Final = (
@@ -170,7 +177,12 @@ def read_purge(folder: Location) -> Purge:
         election, closed = archive.election, archive.closed
     else:
         record = ElectionFolder(folder).record
-        if not (record.has(paths.CLOSE) or record.is_cancelled() or read_abandonment(folder)):
+        if not (
+            record.has(paths.CLOSE)
+            or record.is_cancelled()
+            or read_abandonment(folder)
+            or read_only_end(folder)
+        ):
             raise StateError(
                 "{folder} is neither an archive bundle nor an election whose vote is closed.",
                 folder=printable(folder),
@@ -254,6 +266,7 @@ def delete_due(folder: Location, *, by: str, now: float) -> Purge:
     Spec: ARC-5
     """
     purge = _save(folder, verify_due(folder, now))  # save the dates before the closing is deleted
+    erase_slot_keys(ElectionFolder(folder))  # an abandoned vote still has one
     for item in _LOCAL_ITEMS:
         if not any(_item_files(folder, item, purge)):
             continue
@@ -279,7 +292,9 @@ def closure_times(folder: Location) -> tuple[int, int] | None:
             "tally-finished" if minutes else "amended" if election.cancellation else "abandoned"
         )
         ended = max(ending.time, logged.time if logged else 0)
-    elif not (record.has(paths.CLOSE) and (ended := provisional_result_time(folder))):
+    elif not (
+        ended := (record.has(paths.CLOSE) and provisional_result_time(folder)) or read_only_end(folder)
+    ):
         return None
     if election.manifest.mode == "TEST":
         return 0, 0
@@ -312,6 +327,7 @@ def delete_voter_data(folder: Location, *, by: str, now: float, keep: Collection
     entry = PurgeEntry.make(item=VOTER_DATA, time=int(now), by=by, how="deleted", remark="")
     markers = (folder / VOTER_DATA_PURGED, folder / DESTRUCTION_REQUESTED)
     write_durably(markers[0], b"", mode=0o600)  # first, or a missing database would pass for a fault
+    erase_slot_keys(ElectionFolder(folder))
     with storing(folder):
         for path in [
             found.path for found in walk_files(private, leftovers=True) if found.path not in markers

@@ -9,12 +9,14 @@ Spec: RMT-21
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Final
 
 from evote.board.record_folder import ElectionFolder
 from evote.board.spare_folder import writable_spare
 from evote.board.trustee_inbox import DESTROYED, inbox_folder, post
 from evote.crypto.password_encryption import TOY_COST
+from evote.errors import REFUSALS
 from evote.keys.activation_codes import random_code
 from evote.keys.dealer import deal_keys
 from evote.keys.share_encryption import open_key_share, seal_key_share
@@ -121,9 +123,26 @@ def server_key_names(folder: Location) -> set[str]:
     return {entry.name for entry in entries_of(folder / _FOLDER)} - {DESTROYED}
 
 
+def holds_server_key(folder: Location, keys: KeyRecord) -> bool:
+    """Tell whether a private or spare folder has the server's share of this key, and a code that opens it."""
+    with suppress(*REFUSALS, UnicodeDecodeError):
+        file = read_share_file(folder / _FOLDER / server_share_path(folder, keys).name)
+        open_key_share(keys, file, read_bounded(folder / _FOLDER / "code", _MAX_CODE_BYTES).decode())
+        return True
+    return False
+
+
+def server_key_files(folder: Location) -> dict[str, bytes]:
+    """Return the server's shares and code in a private or spare folder, by file name."""
+    files = {}
+    for name in server_key_names(folder):
+        with suppress(*REFUSALS):
+            files[name] = read_bounded(folder / _FOLDER / name, KeyShareFile.max_bytes)
+    return files
+
+
 def copy_server_key(source: Location, target: Location) -> None:
     """Copy the server's shares and code between a private and a spare folder."""
     make_private_folder(target / _FOLDER)
-    for name in server_key_names(source):
-        data = read_bounded(source / _FOLDER / name, KeyShareFile.max_bytes)
+    for name, data in server_key_files(source).items():
         write_durably(target / _FOLDER / name, data, mode=0o600)
