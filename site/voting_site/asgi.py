@@ -17,8 +17,10 @@ from starlette.routing import Mount
 from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
+from voting_site.http_limits import limit_default_connections
 from voting_site.page_threads import PageThreads
 
+limit_default_connections()
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "voting_site.settings")
 pages = PageThreads(get_wsgi_application(), threads=16)
 

@@ -55,3 +55,15 @@ class LimitedConnection(HttpToolsProtocol):
         """End the request."""
         self._unfinished, self._is_past_headers = 0, False
         super().on_message_complete()
+
+
+def limit_default_connections() -> None:
+    """Give these limits to a site started by `uvicorn voting_site.asgi:application`, as earlier manuals said.
+
+    uvicorn prefers `httptools` once it is installed, and has chosen the class before it imports the application.
+    """
+
+    def new(cls: type, *_args: object, **_kwargs: object) -> object:
+        return object.__new__(LimitedConnection if cls is HttpToolsProtocol else cls)
+
+    HttpToolsProtocol.__new__ = staticmethod(new)  # type: ignore[assignment]

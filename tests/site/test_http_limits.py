@@ -11,9 +11,11 @@ import pytest
 import uvicorn
 from starlette.requests import Request
 from starlette.responses import Response
+from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 from uvicorn.server import ServerState
 
 from evote.web.app import BodyLimits
+from support.django_in_process import site_application
 from voting_site.graceful_shutdown import GracefulConnection
 from voting_site.page_threads import PageThreads
 
@@ -32,13 +34,13 @@ def in_own_loop(coroutine) -> None:
         pool.submit(asyncio.run, coroutine).result()
 
 
-def exchange(*pieces: bytes, app=echo, **options: object) -> tuple[bytes, Mock]:
+def exchange(*pieces: bytes, app=echo, protocol=GracefulConnection, **options: object) -> tuple[bytes, Mock]:
     """Deliver some pieces one by one; return what was answered, and the transport."""
     transport = Mock(get_extra_info=lambda *_: None, is_closing=lambda: transport.close.called)
 
     async def deliver() -> None:
         config = uvicorn.Config(app, log_config=None, ws="none", interface="asgi3", **options)
-        connection = GracefulConnection(config, ServerState(), {})
+        connection = protocol(config, ServerState(), {})
         connection.connection_made(transport)
         for piece in pieces:
             if not transport.is_closing():
@@ -122,3 +124,9 @@ def test_download_is_read_only_as_fast_as_it_is_sent() -> None:
     in_own_loop(pages(scope | {"headers": []}, Mock(), send))
     assert events == ["read", "head", b"a", "read", b"b", b""]
     response.close.assert_called_once()
+
+
+def test_site_started_by_plain_uvicorn_limits_headers_too(django_alone: None) -> None:
+    site_application()  # a worker has chosen its protocol before it imports this
+    assert exchange(GET + b"\r\n", protocol=HttpToolsProtocol)[0][:12] == b"HTTP/1.1 200"
+    assert exchange(*REFUSED["long header"], protocol=HttpToolsProtocol)[0][:12] == b"HTTP/1.1 400"
