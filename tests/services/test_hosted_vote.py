@@ -8,12 +8,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from io import StringIO
 from pathlib import Path
-from unittest.mock import patch
 
 import pytest
 from django.core import mail
 from django.core.management import call_command
-from django.db import connection, connections
+from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
 
 from desk.test_hosted_election import SUBMIT, prepare_meeting
@@ -21,6 +20,7 @@ from support.django_in_process import messages_sent
 from support.form_client import Tab
 from support.hosted_desk import CLOSES, OPENS, hosting, mails_to
 from support.outbox import refusing
+from support.site_on_postgresql import create_service, using_service
 
 EARLIER = [(app, "0005_standard_model_names") for app in ("accounts", "voting_site")]
 
@@ -28,37 +28,21 @@ EARLIER = [(app, "0005_standard_model_names") for app in ("accounts", "voting_si
 @contextmanager
 def upgraded_database() -> Iterator[None]:
     """Point Django at a new database, in which voter 5 had an account before accounts belonged to votes."""
-    from voting_site.postgresql_settings import database_settings
-
-    connections.close_all()
-    sqlite = connections["default"]
-    with patch.dict(connections.settings["default"], database_settings("site"), NAME="site"):
-        del connections["default"]
-        try:
-            call_command("migrate", "auth", verbosity=0)
-            models = MigrationExecutor(connection).migrate(EARLIER).apps
-            user = models.get_model("auth", "User").objects.create(username="5")
-            account = models.get_model("accounts", "Account").objects.create(user=user, identifier="EARLIER")
-            models.get_model("voting_site", "HelpDeskAction").objects.create(officer=user, account=account)
-            call_command("migrate", verbosity=0)
-            yield
-        finally:
-            connection.close()
-            connection.close_pool()
-            connections["default"] = sqlite
+    with using_service():
+        call_command("migrate", "auth", verbosity=0)
+        models = MigrationExecutor(connection).migrate(EARLIER).apps
+        user = models.get_model("auth", "User").objects.create(username="5")
+        account = models.get_model("accounts", "Account").objects.create(user=user, identifier="EARLIER")
+        models.get_model("voting_site", "HelpDeskAction").objects.create(officer=user, account=account)
+        call_command("migrate", verbosity=0)
+        yield
 
 
 @pytest.mark.resilience
 def test_upgraded_site_on_postgresql_holds_a_vote_and_forgets_only_its_voters(
     tmp_path: Path, servers, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    cluster = servers.new("site")
-    cluster.sql("CREATE ROLE site LOGIN PASSWORD 'its own'")
-    cluster.sql("CREATE DATABASE site OWNER site")
-    (services := tmp_path / "services").write_text(
-        f"[site]\nhost={cluster.address}\nport={cluster.port}\nuser=site\npassword=its own\ndbname=site\n"
-    )
-    monkeypatch.setenv("PGSERVICEFILE", str(services))
+    cluster = create_service(servers, tmp_path, monkeypatch)
     monkeypatch.setattr("support.django_in_process._database", lambda _file: upgraded_database())
     with hosting(tmp_path / "site") as site:
         desk = prepare_meeting(site.desk).press(SUBMIT)

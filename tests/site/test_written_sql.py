@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The site's written SQL on both kinds of database: times to the microsecond, booleans, and simultaneous requests."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+from datetime import UTC, datetime, timedelta
+from itertools import product
+from pathlib import Path
+
+import pytest
+import time_machine
+from django.core.management import call_command
+from django.db import connection
+from django.forms import model_to_dict
+from django.test import RequestFactory
+from django.utils import timezone
+
+from support.site_on_postgresql import create_service, using_service
+
+pytestmark = pytest.mark.resilience
+NOW, INSTANT = datetime(2030, 7, 1, 23, 30, tzinfo=UTC), timedelta(microseconds=1)
+AROUND = (NOW - INSTANT, NOW, NOW + INSTANT)  # SQLite compares texts, and writes a whole second shorter
+
+
+@pytest.fixture(params=["sqlite", "postgresql"], autouse=True)
+def database(request, django_alone: None, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    with ExitStack() as stack:
+        if request.param == "postgresql":
+            create_service(request.getfixturevalue("servers"), tmp_path, monkeypatch)
+            stack.enter_context(using_service())
+            call_command("migrate", verbosity=0)
+        assert connection.vendor == request.param
+        with time_machine.travel(NOW, tick=False), timezone.override("Indian/Reunion"):
+            yield
+
+
+def together(call: Callable[[], object], times: int) -> list:
+    def run(_: int) -> object:
+        try:
+            return call()
+        finally:
+            connection.close()
+
+    connection.close()
+    with ThreadPoolExecutor(times) as pool:
+        return list(pool.map(run, range(times)))
+
+
+def test_outbox_finds_exactly_the_work_that_is_due() -> None:
+    from voting_site.outbox import channels, due_work, outcomes
+    from voting_site.outbox.models import PENDING, Channel, Mailing, Message, State
+    from voting_site.sending import dispatcher
+
+    for state, due, expires in product(State, AROUND, (None, *AROUND)):
+        message = Message.objects.create(channel="email", priority=1, state=state, due=due, expires=expires)
+        is_queued, has_expired = state == State.QUEUED, expires == NOW - INSTANT
+        assert due_work.is_message_due() == (
+            state == State.SENDING or has_expired or (is_queued and due <= NOW)
+        )
+        found = dispatcher._if_queued(message.pk)
+        assert (found and model_to_dict(found)) == (model_to_dict(message) if is_queued else None)
+        assert outcomes._delete_pending(message) == (state in PENDING)
+        message.delete()
+    for stage, start in product(Mailing.Stage, AROUND):
+        mailing = Mailing.objects.create(stage=stage, start=start)
+        assert due_work.is_mailing_due() == (stage == Mailing.Stage.SCHEDULED and start <= NOW)
+        mailing.delete()
+    channels.stop("email", "535")
+    assert model_to_dict(channels.health_of("email")) == model_to_dict(Channel.objects.get())
+
+
+def test_sign_in_codes_expire_on_time_and_simultaneous_attempts_all_count() -> None:
+    from django.contrib.auth.models import User
+
+    from voting_site.accounts.models import Account, RateLimitCounter, SignInCode, known_kinds
+    from voting_site.accounts.rate_limits import within_limit
+    from voting_site.outbox.models import Message
+    from voting_site.sign_in import codes
+
+    user, request = User.objects.create(username="5", email="a@example.org"), RequestFactory().get("/")
+    account = Account.objects.create(user=user, rpps="1", professional_number="2", imported={"a": "é"})
+    for made in AROUND:
+        code, digits = codes.new_code(request, account, long=False)
+        SignInCode.objects.update(made=made - codes.CODE_LIFETIME)
+        Message.objects.create(channel="email", priority=1, reference=code.reference)
+        is_valid = made > NOW
+        assert codes.is_code_queued(request, account) == is_valid
+        assert codes.last_valid_code(request) == (code if is_valid else None)
+        assert bool(used := codes.use_code(request, digits)) == is_valid
+        SignInCode.objects.all().delete()
+    assert (model_to_dict(used.account), used.account.user) == (model_to_dict(account), user)
+    assert used.long is False
+
+    _, digits = codes.new_code(request, account, long=False)
+    assert not any(together(lambda: codes.use_code(request, "wrong"), codes.MAX_ATTEMPTS - 1))
+    assert codes.use_code(request, digits)
+    assert SignInCode.objects.get().made == NOW - codes.CODE_LIFETIME + codes.REPLAY_WINDOW
+    assert not any(together(lambda: codes.use_code(request, digits), 8))
+
+    assert sum(together(lambda: within_limit("key", 5), 12)) <= 5
+    assert RateLimitCounter.objects.get().count == 12
+    assert [within_limit("key", limit, count=0) for limit in (11, 12)] == [False, True]
+
+    assert known_kinds() == ["rpps", "professional_number"]
+    Account.objects.update(needs_ordre_number=True)
+    assert known_kinds() == ["professional_number"]
