@@ -23,6 +23,7 @@ missing_packages() { # Debian's names, for the tiers $1: `default` or `all`
     has etcd || echo etcd-server
     has haproxy || echo haproxy
     has patroni || echo patroni python3-etcd python3-idna
+    has promtool || echo prometheus
     has nginx || echo nginx-light
     [ -d /usr/share/lemonldap-ng/portal ] || echo liblemonldap-ng-portal-perl # with nginx, it pulls in no server
     perl -MStarlet -MIO::String -MString::Random -e1 2>/dev/null || echo starlet libio-string-perl libstring-random-perl # for that portal

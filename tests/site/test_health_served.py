@@ -153,7 +153,9 @@ def test_full_disk_is_emailed_once_and_hides_no_finding_and_voting_resumes(
             device.cast(device.encrypt("csn"))
 
 
-@pytest.mark.skipif(not shutil.which("promtool"), reason="needs promtool, of Debian's prometheus")
+@pytest.mark.skipif(
+    not (shutil.which("promtool") or os.environ.get("CI")), reason="needs promtool, of Debian's prometheus"
+)
 def test_promtool_accepts_metrics_and_alert_rules() -> None:
     text = render(gauges_of(dict.fromkeys(_MEANINGS, 1)))
     subprocess.run(["promtool", "check", "metrics"], input=text.encode(), check=True)
