@@ -47,7 +47,17 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "Emails or text messages do not leave."}
       - alert: EvoteBackupOld
-        expr: time() - evote_last_backup_timestamp_seconds > 25 * 3600
-        for: 15m
+        expr: evote_backup_overdue == 1
+        for: 5m
         labels: {severity: warning}
-        annotations: {summary: "There has been no backup for a day."}
+        annotations: {summary: "A scheduled backup is overdue."}
+      - alert: EvoteBackupDiskLow
+        expr: evote_backup_disk_low == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The backups' folder is nearly full, or missing."}
+      - alert: EvoteSpareUnavailable
+        expr: evote_spare_unavailable == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "The spare folder is missing, read-only or full."}

@@ -6,20 +6,24 @@ from __future__ import annotations
 import errno
 import os
 import re
+import shutil
 import socket
 import time
+from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
 from threading import Event
 from unittest.mock import Mock, patch
 
 import pytest
+from django.conf import settings
 from django.core import mail
 from django.db import connection
 from django.test import override_settings
 from prometheus_client.parser import text_string_to_metric_families
 
 from evote.errors import CouldNotCheck
+from evote.frontend.files import attach_spare
 from support.many_votes import ManyVotes
 from support.ports import listening_socket, reserved_port
 from support.scripted_mail import scripted_smtp
@@ -50,7 +54,7 @@ def measured() -> str:
     health, disks = Health(), Disks()
     with patch("voting_site.health.disks.LOW_BYTES", 1):
         disks.measure()
-    health.reports = {probe: (float("inf"), gauges_of(probe())) for probe in (disks.values, *PROBES)}
+        health.reports = {probe: (float("inf"), gauges_of(probe())) for probe in (disks.values, *PROBES)}
     return metrics_of(health)
 
 
@@ -92,12 +96,47 @@ def test_each_fault_sets_its_own_metric_and_leaves_the_site_ready(votes: ManyVot
     assert faults() == set()
 
 
-def test_every_metric_is_in_the_guide_and_has_an_alert_rule(votes: ManyVotes) -> None:
-    with override_settings(BACKUP_TO=votes.desk), patch.dict(os.environ, {FOLDER: str(votes.desk)}):
-        assert "\nevote_last_backup_timestamp_seconds 0\n" in measured()
-        with patch("voting_site.health.probes.last_backup_time", return_value=1_800_000_001):
-            found = {sample.name: sample.value for sample in samples(measured())}
-    assert found["evote_last_backup_timestamp_seconds"] == 1_800_000_001
+@pytest.fixture
+def backed_up(votes: ManyVotes, tmp_path: Path) -> Iterator[Mock]:
+    """Give the site both folders of its backups; yield what returns the time of the last one."""
+    folders = {name: tmp_path / name for name in ("SPARE", "BACKUP_TO")}
+    for folder in folders.values():
+        folder.mkdir()
+    with (
+        override_settings(**folders),
+        patch.dict(os.environ, {FOLDER: str(votes.desk)}),
+        patch("voting_site.health.probes.last_backup_time", return_value=time.time()) as last,
+    ):
+        yield last
+
+
+def test_backup_metric_tells_only_whether_one_is_overdue(votes: ManyVotes, backed_up: Mock) -> None:
+    before = measured()
+    backed_up.return_value -= 20  # as after a publication of fewer ballots
+    assert measured() == before
+    backed_up.return_value -= 1800
+    assert faults() == set()
+    votes.add("a")
+    assert faults() == {"backup_overdue"}
+    backed_up.return_value = None
+    assert faults() == {"backup_overdue"}
+
+
+def test_full_or_missing_spare_and_backup_disks_have_their_own_metrics(
+    votes: ManyVotes, backed_up: Mock
+) -> None:
+    attach_spare(votes.add("a").folders[0], settings.SPARE)
+    assert faults() == set()
+    real, full = os.statvfs, Mock(f_bavail=0, f_frsize=4096)
+    for folder, fault in ((settings.SPARE, "spare_unavailable"), (settings.BACKUP_TO, "backup_disk_low")):
+        with patch("os.statvfs", lambda path, folder=folder: full if path == folder else real(path)):
+            assert faults() == {fault}
+    shutil.rmtree(*settings.SPARE.iterdir())  # leaves an empty mount point
+    assert faults() == {"spare_unavailable"}
+
+
+def test_every_metric_is_in_the_guide_and_has_an_alert_rule(backed_up: Mock) -> None:
+    found = {sample.name: sample.value for sample in samples(measured())}
     for file in ("docs/how-to/monitoring.md", "examples/monitoring/alerts.yml"):
         assert found.keys() <= set(re.findall(r"evote_\w+", (ROOT / file).read_text(encoding="utf-8")))
 

@@ -50,7 +50,7 @@ class Disks:
         writable, low = True, False
         for folder in self.folders:
             try:
-                if _is_low(folder):
+                if is_low(folder):
                     low = True
                     log_for_operator(f"The disk of {folder} is nearly full.")
                 _test_write(folder)
@@ -82,9 +82,12 @@ class Disks:
             email_staff(_low_mail, told=self._told_low)
 
 
-def _is_low(folder: Path) -> bool:
+def is_low(folder: Path, least_bytes: int = 0) -> bool:
+    """Tell whether a folder's disk is short of inodes, or has less than `least_bytes` left, by default `LOW_BYTES`."""
     disk = os.statvfs(folder)
-    return disk.f_bavail * disk.f_frsize < LOW_BYTES or (disk.f_files > 0 and disk.f_favail < LOW_FILES)
+    if disk.f_bavail * disk.f_frsize < (least_bytes or LOW_BYTES):
+        return True
+    return disk.f_files > 0 and disk.f_favail < LOW_FILES
 
 
 def _test_write(folder: Path) -> None:

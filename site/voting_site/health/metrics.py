@@ -21,7 +21,9 @@ _MEANINGS: Final = {
     "publication_overdue": "1 if any open election has missed a publication time.",
     "software_differs": "1 if the installed software is not the approved one of every unfinished election.",
     "outbox_stopped": "1 if a provider of emails or text messages refuses the site or keeps failing.",
-    "last_backup_timestamp_seconds": "The time of the last scheduled backup, or 0 before the first.",
+    "backup_overdue": "1 if the last scheduled backup is too old, or there is none.",
+    "backup_disk_low": "1 if the backups' folder is nearly full, or missing.",
+    "spare_unavailable": "1 if the spare folder is missing, read-only or full.",
 }
 
 

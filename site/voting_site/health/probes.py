@@ -8,17 +8,24 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 from functools import lru_cache
-from pathlib import Path
 from typing import Final
 
 from django.conf import settings
 
 from evote.errors import NotEligible
+from evote.frontend.files import configured_spare, writable_spare
 from evote.manifest import Software
+from evote.record import paths
 from evote.software import software
 from voting_site.backup_state import last_backup_time
-from voting_site.configuration import FOLDER
-from voting_site.elections.registry import ELECTION_FAILURES, log_failure, served_elections
+from voting_site.configuration import site_folder
+from voting_site.elections.registry import (
+    ELECTION_FAILURES,
+    log_failure,
+    served_elections,
+    unfinished_elections,
+)
+from voting_site.health.disks import is_low
 from voting_site.outbox.channels import health_of
 from voting_site.outbox.models import EMAIL, TEXT
 from voting_site.votes import all_votes
@@ -26,6 +33,9 @@ from voting_site.votes import all_votes
 Values = dict[str, float]
 _PROVIDER_FAILURES: Final = 3
 _SOFTWARE_SECONDS: Final = 300
+_VOTING_BACKUP_SECONDS: Final = 1800
+_IDLE_BACKUP_SECONDS: Final = 25 * 3600
+_SPARE_BYTES: Final = 1_000_000  # it holds only a few keys
 
 
 def _site_database() -> Values:
@@ -58,14 +68,38 @@ def _installed(_period: float) -> Software:
 
 
 def _backups() -> Values:
-    if not (settings.BACKUP_TO and (site := os.environ.get(FOLDER))):
+    """The time itself is left out: a backup follows each publication, which lasts longer with more ballots."""
+    if not (settings.BACKUP_TO and (site := site_folder())):
         return {}
-    return {"last_backup_timestamp_seconds": last_backup_time(Path(site)) or 0}
+    is_voting = any(
+        served.record.has(paths.OPEN)
+        and not (served.record.has(paths.CLOSE) or served.vote.rehearsal or served.ending)
+        for served in unfinished_elections()
+    )
+    age = time.time() - (last_backup_time(site) or 0)
+    return {"backup_overdue": age > (_VOTING_BACKUP_SECONDS if is_voting else _IDLE_BACKUP_SECONDS)}
+
+
+def _backup_disk() -> Values:
+    return {"backup_disk_low": is_low(settings.BACKUP_TO)} if settings.BACKUP_TO else {}
+
+
+def _spare() -> Values:
+    if not settings.SPARE:
+        return {}
+    privates = (served.folder / "private" for served in unfinished_elections())
+    return {
+        "spare_unavailable": not os.access(settings.SPARE, os.W_OK)
+        or is_low(settings.SPARE, _SPARE_BYTES)
+        or any(configured_spare(private) and not writable_spare(private) for private in privates)
+    }
 
 
 PROBES: Final[dict[Callable[[], Values], Values]] = {
     _site_database: {"site_database_unreachable": True},
     _elections: {"election_unavailable": True},
-    _backups: {"last_backup_timestamp_seconds": 0},
+    _backups: {"backup_overdue": True},
+    _backup_disk: {"backup_disk_low": True},
+    _spare: {"spare_unavailable": True},
 }
 """Each probe, and what is reported if it fails or hangs."""

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
         record_provisional_result,
     )
     from evote.board.restore_marker import continuation, read_restored, restriction
+    from evote.board.spare_folder import configured_spare, writable_spare
     from evote.office.restore import restore_election
     from evote.office.spare import attach_spare, detach_spare, unused_spares
     from evote.office.election_snapshot import (
@@ -47,6 +48,7 @@ __all__ = [
     "PasswordCost",
     "attach_spare",
     "client_folder",
+    "configured_spare",
     "continuation",
     "decrypt_with_key",
     "decrypt_with_password",
@@ -79,6 +81,7 @@ __all__ = [
     "state_folder",
     "try_lock",
     "unused_spares",
+    "writable_spare",
     "write_durably",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)
