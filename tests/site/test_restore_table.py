@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import shutil
 import subprocess
@@ -137,6 +138,41 @@ def test_open_vote_is_halted_even_if_interrupted_and_only_the_new_backup_serves_
     shutil.rmtree(machine.new)
     (machine.file,) = tmp_path.glob("restored-*")
     verify_no_cast(machine.restore("halted"))
+
+
+def test_mistyped_spare_gets_no_keys_and_a_broken_election_can_be_left_out(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting"))
+    broken = hosted_at("voting").folder.rename(machine.old / "desk/broken")
+    next(broken.glob("record/tile/entries/*/*")).write_bytes(b"damaged")
+    command = ("restore", machine.back_up().file, machine.new)
+    (wrong := tmp_path / "wrong").mkdir()
+    assert "Correct --spare" in machine.run(*command, "--spare", wrong, status=1)
+    assert not [*wrong.iterdir()]
+    assert "desk/broken: " in machine.run(*command, "--dry-run", status=1)
+    assert "desk/election: halted" in machine.run(*command, status=1)
+    (machine.new / "desk/broken").rename(tmp_path / "broken")
+    said = machine.run(*command, "--spare", machine.old)
+    assert f"{(broken / 'private/spare').read_text()} holds keys" in said
+    assert f"erase {machine.old}" in said
+
+
+def test_outdated_backup_is_refused_while_a_newer_one_lies_beside_it(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting")).back_up()
+    machine.hosted.run_until("decryption")
+    machine.run("backup", machine.old, newer := tmp_path / "later.evote-backup")
+    assert f"{newer} is newer" in machine.run("restore", machine.file, machine.new, status=1)
+    newer.unlink()
+    machine.restore("read-only")
+
+
+def test_backup_warns_without_a_spare_and_refuses_root_in_the_site_of_another(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting"))
+    settings = machine.old / "settings.toml"
+    settings.write_text(settings.read_text().replace("SPARE", "# SPARE"))
+    assert "SPARE is not set" in machine.run("backup", machine.old, machine.file)
+    os.chown(settings, os.geteuid() or 12345, -1)
+    with patch("os.geteuid", return_value=0):
+        assert "not as root" in machine.run("backup-key", machine.old, status=1)
 
 
 @pytest.mark.parametrize("survives", [False, True])

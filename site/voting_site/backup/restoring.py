@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
@@ -15,9 +16,12 @@ from typing import Final
 from django.conf import settings
 from django.core.management import call_command
 
-from evote.frontend.files import is_file, is_folder, load_snapshot, remove_file, restore_election
+from evote.errors import EvoteError
+from evote.frontend.files import is_file, is_folder, load_snapshot, paths_in, remove_file, restore_election
 from voting_site.backup import site_rows
+from voting_site.backup.file import SUFFIX, BackupError
 from voting_site.backup.index import ROWS_FILE, Index, IndexedElection
+from voting_site.backup.spare import leftover_key_warnings
 from voting_site.backup.unpacking import change_settings
 from voting_site.configuration import FILE
 from voting_site.vote_removal import take_offline
@@ -52,6 +56,7 @@ class Restoration:
 
     def load_databases(self, stores: TargetStores = lambda _folder: (None, None)) -> None:
         """Fill the site's database and every election's stores; keep those that have survived."""
+        self._verify_spare()
         if is_file(rows := self.site / ROWS_FILE):
             if not site_rows.load_rows(rows, self.index.migrations):
                 self.say("The site's database has survived, and is kept as it is.")
@@ -61,34 +66,89 @@ class Restoration:
         for vote in all_votes():
             if vote.rehearsal:  # its folder is in no backup
                 take_offline(vote)
-        for election in self.index.elections:
-            if not election.problem:
+
+        def load(election: IndexedElection) -> None:
+            if self._has(election):
                 register, box = stores(folder := self.site / election.name)
                 self._ballots[election.name] = load_snapshot(folder, register=register, box=box)
 
+        self._for_each(load)
+
+    def verify_latest(self, file: Path) -> None:
+        """Refuse an outdated backup while a newer one lies beside it, which restoring this one would outdate too."""
+        newer = [
+            one for one in paths_in(file.parent, f"*{SUFFIX}") if one.stat().st_mtime > file.stat().st_mtime
+        ]
+        for election in filter(self._has, self.index.elections if newer else ()):
+            outcome = ""
+            with suppress(EvoteError):  # reported when it is restored
+                outcome = self._outcome(election, dry_run=True)
+            if outcome == "read-only":
+                raise BackupError(
+                    f"{election.name} would be read-only, and {newer[-1]} is newer: restore that into an empty "
+                    "folder. If it cannot be used, move it elsewhere and repeat this command."
+                )
+
     def preview_elections(self) -> None:
         """Say what would become of each election."""
-        for election in self.index.elections:
-            self._restore(election, dry_run=True)
+        self._for_each(lambda election: self._restore(election, dry_run=True))
 
     def resume_elections(self) -> None:
         """Apply the restore table to each election, and say what became of it."""
         if self.spare and is_folder(self.spare) and not is_file(self.spare / FILE):
             settings.SPARE = self.spare.absolute()
             change_settings(self.site, {"SPARE": str(settings.SPARE)})
+        self._for_each(lambda election: self._restore(election, dry_run=False))
+        for warning in leftover_key_warnings():
+            self.say(warning)
+        old = self.spare if self.spare and is_file(self.spare / FILE) else "the old machine's disk"
+        self.say(
+            f"Never start the old site again. Once this one works, erase {old}, which holds secret keys."
+        )
+
+    def _verify_spare(self) -> None:
+        """Refuse a mistyped folder, which would become SPARE and receive the keys."""
+        spare = self.spare
+        if not spare or spare.resolve() == settings.SPARE or is_file(spare / FILE):
+            return
+        if not any(spare.glob("*/evote-spare")):
+            raise BackupError(
+                f"{spare} is neither a spare folder nor a site's folder. Correct --spare or leave it out, and "
+                "repeat the command."
+            )
+
+    def _has(self, election: IndexedElection) -> bool:
+        return not election.problem and is_folder(self.site / election.name)
+
+    def _for_each(self, step: Callable[[IndexedElection], None]) -> None:
+        """Take a step for every election, then fail if any did: a half-restored election must not be served."""
+        failures = []
         for election in self.index.elections:
-            self._restore(election, dry_run=False)
+            try:
+                step(election)
+            except EvoteError as error:
+                failures.append(f"{election.name}: {error}")
+        if failures:
+            advice = (
+                "Correct this and repeat the command. A real restore goes on without an election once you move its "
+                "folder out of the new site, and out of the setting ELECTIONS if it is there."
+            )
+            raise BackupError("\n".join([*failures, advice]))
+
+    def _outcome(self, election: IndexedElection, *, dry_run: bool) -> str:
+        spares = [self.spare, self.spare / election.name] if self.spare else []
+        if self.spare and is_file(self.spare / FILE):  # the old site, whose election may have lain outside it
+            spares.append(Path(election.original))
+        return restore_election(self.site / election.name, spares, backup_time=election.time, dry_run=dry_run)
 
     def _restore(self, election: IndexedElection, *, dry_run: bool) -> None:
         if election.problem:
             self.say(f"{election.name}: not in this backup. {election.problem}")
             return
-        spares = [self.spare, self.spare / election.name] if self.spare else []
-        if self.spare and is_file(self.spare / FILE):  # the old site, whose election may have lain outside it
-            spares.append(Path(election.original))
-        outcome = restore_election(
-            self.site / election.name, spares, backup_time=election.time, dry_run=dry_run
-        )
+        if not self._has(election):
+            self.say(f"{election.name}: left out, since its folder was removed.")
+            return
+        outcome = self._outcome(election, dry_run=dry_run)
         ballots = self._ballots[election.name]
         self.say(f"{election.name}: {_OUTCOMES[outcome].format(ballots=ballots)}")
         if ballots > election.ballots:

@@ -8,7 +8,7 @@ import os
 from django.conf import settings
 
 from evote.errors import EvoteError
-from evote.frontend.files import attach_spare, is_file
+from evote.frontend.files import attach_spare, is_file, unused_spares
 from voting_site.backup.changes import election_folders
 
 
@@ -24,3 +24,16 @@ def attach_spares() -> list[str]:
         except EvoteError as error:
             problems.append(f"SPARE, for {folder.name}: {error}")
     return problems
+
+
+def leftover_key_warnings() -> list[str]:
+    """Return a sentence for each subfolder whose keys the site will never erase."""
+    try:
+        unused = unused_spares(settings.SPARE, election_folders()) if settings.SPARE else []
+    except EvoteError as error:
+        return [f"SPARE: {error}"]
+    return [
+        f"{folder} holds keys that no election of this site uses. With the backups they endanger the secrecy of "
+        "ballots: erase it, unless you will restore a later backup."
+        for folder in unused
+    ]

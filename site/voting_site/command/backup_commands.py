@@ -16,7 +16,7 @@ from typing import IO
 import click
 
 from evote.errors import EvoteError
-from evote.frontend.files import is_file, open_plain
+from evote.frontend.files import exists, is_file, open_plain
 from evote.frontend.text import decode_text
 from voting_site.backup.file import SUFFIX, BackupError, read_header
 from voting_site.backup.index import Index
@@ -38,23 +38,38 @@ def _command(*words: object) -> str:
     return shlex.join(["evote-site", *map(str, words)])
 
 
+def _verify_user(site: Path) -> None:
+    """Refuse root in another user's site, which could not read the key and the lock that root creates."""
+    owned = site / FILE if is_file(site / FILE) else site
+    if not os.geteuid() and exists(owned) and (owner := owned.stat().st_uid):
+        raise BackupError(f"Run this as the owner of {site}, not as root: sudo -u '#{owner}' evote-site ...")
+
+
 def print_key(site: Path) -> None:
     """Print the key alone, so that it can be piped into a password manager."""
     if not is_file(site / FILE):
         raise BackupError(f"{site} is not a site: it has no {FILE}.")
+    _verify_user(site)
     click.echo(format_key(backup_key(site)))
 
 
 def write_backup(site: Path, file: Path, *, restoring: bool = False) -> None:
     """Back up the site that Django is set up for; fail if an election could not be copied."""
+    from django.conf import settings
+
     from voting_site.backup.spare import attach_spares
     from voting_site.backup.writing import back_up
 
+    _verify_user(site)
     problems = attach_spares()  # first, since the backup must name each election's subfolder
     made = back_up(file)
     click.echo(
         f"Wrote {made.file} ({made.size / 1e6:.1f} MB). Elections: {made.elections}. Ballots: {made.ballots}."
     )
+    if not settings.SPARE:
+        click.echo(
+            "SPARE is not set: if this machine is lost, this file cannot restore a vote that has not closed."
+        )
     if not dry_run_passed(site):
         click.echo(f"Keep its key away from this machine: {_command('backup-key', site)}")
         click.echo(f"Then test both: {_command('restore', made.file, site, '--dry-run')}")
@@ -86,6 +101,7 @@ def restore_site(file: Path, site: Path, spare: Path | None, set_up: _SetUp) -> 
 
     Spec: BAK-17
     """
+    _verify_user(site)
     verify_restorable(site)
     with open_plain(file) as backup, ExitStack() as django:
         with unpacked(backup, key := _ask_key(backup), site) as index:
@@ -95,6 +111,7 @@ def restore_site(file: Path, site: Path, spare: Path | None, set_up: _SetUp) -> 
 
             restoration = Restoration(site, index, spare, click.echo)
             restoration.load_databases()
+            restoration.verify_latest(file)
             restoration.resume_elections()
             record_dry_run(site, key)
         click.echo(f"\nThe site is restored. Start it with: {_command('serve', site)}")
@@ -112,6 +129,7 @@ def try_backup(file: Path, site: Path, spare: Path | None, set_up: _SetUp) -> No
 
     Spec: BAK-19
     """
+    _verify_user(site)
     is_site = is_file(site / FILE)
     with open_plain(file) as backup:
         key = _ask_key(backup)

@@ -13,7 +13,7 @@ from django.conf import settings
 from voting_site.backup.changes import read_changes
 from voting_site.backup.key import dry_run_passed
 from voting_site.backup.schedule import IDLE_SECONDS, VOTING_SECONDS
-from voting_site.backup.spare import attach_spares
+from voting_site.backup.spare import attach_spares, leftover_key_warnings
 from voting_site.backup_state import ScheduleState
 from voting_site.configuration import site_folder
 
@@ -46,6 +46,7 @@ def backup_advice() -> Iterator[str]:
     """Yield warnings that do not fail the check."""
     if not (settings.SPARE or settings.BACKUP_TO):
         yield "If this machine is lost, so are its votes. Set BACKUP_TO and SPARE: see docs/how-to/backup.md."
+    yield from leftover_key_warnings()
     for name, folder in (("BACKUP_TO", settings.BACKUP_TO), ("SPARE", settings.SPARE)):
         with suppress(OSError):
             if folder and (site := site_folder()) and folder.stat().st_dev == site.stat().st_dev:

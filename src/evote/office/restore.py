@@ -30,7 +30,7 @@ from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.ballot_sealing_key import SlotKey, slot_keys_in
 from evote.box.stores.database_locations import STORES_FILE, StoresFile
 from evote.crypto.merkle import tree_root
-from evote.errors import StateError
+from evote.errors import BoardInconsistency, StateError
 from evote.manifest.trustee_threshold_policy import SERVER
 from evote.office.move_between_machines import check_and_log_reception
 from evote.office.remote.server_key import copy_server_key, holds_server_key
@@ -135,7 +135,13 @@ def _is_outdated(context: BoxContext, sources: Sequence[Path]) -> bool:
         nodes = tile_nodes(own.size, lambda name: read_bounded(record.path / name, TILE_BYTES))
         return tree_root(size, nodes) == root
 
-    if own and record.log(context.election).checkpoint.size > own.size:
+    log = record.log(context.election)
+    try:
+        log.verify_log()
+    except BoardInconsistency as error:
+        if error.check != "BRD-14" or not is_file(record.path / error.subject):  # such an append's extra file
+            raise
+    if own and log.checkpoint.size > own.size:
         return True
     for head in filter(None, map(read_log_head, sources)):
         if head != own and not (own and head.log == own.log and is_prefix(head.size, head.root)):
