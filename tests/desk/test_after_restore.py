@@ -10,8 +10,9 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from django.core import mail
 
-from desk.test_endings import mails_with, scheduled  # noqa: F401
+from desk.test_endings import scheduled  # noqa: F401
 from desk.test_hosted_election import SUBMIT, next_step, prepare_meeting, sealed, site  # noqa: F401
 from evote.frontend.files import attach_spare, restore_election
 from support.desk_data import text_of_pdf
@@ -72,7 +73,8 @@ def test_voter_whose_ballot_was_lost_votes_again_and_is_counted(holder, request,
     desk.press("Continue the vote")
     if bureau:
         assert "not yet in force: Continue the vote" in next_step(site.look())
-        assert mails_with("Ballots kept: 5.", "anne@home.example") == 1
+        (alert,) = (message for message in mail.outbox if "Ballots kept: 5." in message.body)
+        assert "anne@home.example" in alert.recipients()
     play("sign")
     assert not desk.alert
     site.cast({"6": CHOICE})
@@ -83,9 +85,9 @@ def test_voter_whose_ballot_was_lost_votes_again_and_is_counted(holder, request,
     office = desk.office
     assert office.verify().verified
     assert not second_report(office.record).findings
-    assert '"ballots":6' in (office.record / "close.json").read_text()
-    office.write_minutes(tmp_path / "minutes")
-    minutes = " ".join(text_of_pdf(file.read_bytes()) for file in (tmp_path / "minutes").rglob("*.pdf"))
+    assert '"voters":6' in (office.record / "close.json").read_text()
+    office.write_minutes(tmp_path / "minutes.pdf")
+    minutes = text_of_pdf((tmp_path / "minutes.pdf").read_bytes())
     assert "Ballots kept: 5;" in " ".join(minutes.split())
 
 

@@ -23,7 +23,7 @@ export function applyAmendment(now: InForce, { version, change, time, reason }: 
  *
  * @typedef {object} InForce
  * @property {string[]} amendments How the log names them, in order.
- * @property {{ key: import("./notes.js").NoteKey, withdrawn: "" | "lost" | "stolen" }[]} referenceKeys The last one signs.
+ * @property {{ key: import("./notes.js").NoteKey, withdrawn: "" | "lost" | "stolen", reason?: string }[]} referenceKeys The last one signs.
  * @property {number} closes
  * @property {number} graceEnds
  * @property {number[]} publicationTimes
@@ -117,6 +117,7 @@ export type InForce = {
     referenceKeys: {
         key: import("./notes.js").NoteKey;
         withdrawn: "" | "lost" | "stolen";
+        reason?: string;
     }[];
     closes: number;
     graceEnds: number;

@@ -106,7 +106,9 @@ export class ReceiptCheck {
 
   #showMissing() {
     const { missing } = this.duty;
-    const lost = this.duty.subject.election.inForce.referenceKeys.filter(({ withdrawn }) => withdrawn === "lost"); // BAK-23
+    /** @type {import("../verify/index.js").ElectionFacts} */
+    const { inForce } = this.duty.subject.election;
+    const lost = inForce.referenceKeys.filter(({ withdrawn }) => withdrawn === "lost"); // BAK-23
     this.#warning.hidden = !missing.length;
     fill(this.#warning, missing.length > 0 && [
       notice(
