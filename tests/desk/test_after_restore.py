@@ -108,7 +108,7 @@ def test_without_the_spare_trustees_can_only_cancel(scheduled, tmp_path: Path) -
     shutil.rmtree(tmp_path / "spare")
     assert restore() == "cancel-only"
     assert not bureau.exchange.status().awaited
-    desk = site.look().press("Withdraw the proposal")
+    desk = site.look()  # the server withdraws the early closing
     assert "Extend the vote" not in desk.text
     desk.fill({"cancel-reason": "Disk lost"}).press("Propose the cancellation")
     bureau.sign_all()
@@ -124,6 +124,7 @@ def test_read_only_vote_can_only_be_held_again(sealed: Site, tmp_path: Path) -> 
     desk = sealed.look()
     assert "Cancel this vote" not in desk.text
     assert "keeps trying" not in desk.text
+    assert "Close the file" in desk.text
     assert desk.follow("Hold it again").path.endswith("/copy/")
 
 

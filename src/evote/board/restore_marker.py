@@ -29,7 +29,7 @@ RESTRICTIONS: Final = {
         "The vote was restored from a backup, and is halted until the bureau decides to continue it."
     ),
 }
-_WITHOUT_SPARE: Final = ("amended", "withdrawn", "abandoned")
+_WITHOUT_SPARE: Final = ("amended", "act-withdrawn", "abandoned")
 
 
 class Restored(Document):

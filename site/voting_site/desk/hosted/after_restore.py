@@ -41,9 +41,7 @@ def next_after_restore(status: ElectionStatus) -> NextStep:
             "copy of the closed ballot box can count it. Otherwise, hold the vote again."
         )
         return NextStep(text, _("Hold it again"), page="copy")
-    if amendment := pending_amendment(status):
-        if progress.restriction == "cancel-only" and amendment.change.what != "cancel":
-            return NextStep(_("Withdraw the pending proposal, then cancel this vote."))
+    if pending_amendment(status):
         return NextStep(
             _("The server is putting your change into force.")
             if progress.server_held

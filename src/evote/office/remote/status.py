@@ -155,8 +155,6 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
     else:
         awaited = [person.id for person in people if duties[person.id] and not is_over]
     act = next(iter(snapshot.pending_acts), "")
-    if snapshot.restriction == "cancel-only" and snapshot.is_proposed(snapshot.next_amendment):
-        act = snapshot.next_amendment  # any other than a cancellation must be shown, to be withdrawn
     return ExchangeStatus(
         stage=stage,
         event=snapshot.plan.event,
