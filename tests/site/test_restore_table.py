@@ -105,7 +105,8 @@ def test_closed_vote_is_counted_without_a_spare(stage, hosted_at, tmp_path) -> N
     (hosted := hosted_at(stage)).exchange.advance()
     machine = Machine(tmp_path, hosted).back_up()
     shutil.rmtree(machine.spare)
-    verify_record(machine.restore("closed").run_until("ended").office.record)
+    said = "closed, with every ballot. The count goes on.\n  It has no spare folder."
+    verify_record(machine.restore(said).run_until("ended").office.record)
 
 
 def test_open_vote_without_a_spare_can_only_be_cancelled(hosted_at, tmp_path) -> None:

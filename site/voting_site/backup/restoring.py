@@ -32,12 +32,13 @@ TargetStores = Callable[[Path], tuple[str | None, str | None]]
 _OUTCOMES: Final = {
     "ended": "ended. Nothing to do.",
     "away": "handed over to another machine. Nothing to do.",
-    "draft": "a draft, with new service keys. The organiser submits it again.",
+    "draft": "a draft, with new service keys. The organiser submits it again. If it had been sealed since, look "
+    "for a later backup.",
     "read-only": "read-only: its log went on after this backup, or its server-held key is gone. Try a later backup, "
     "with the spare folder. Failing that, count a copy of the record that has the closing, or vote again.",
     "closed": "closed, with every ballot. The count goes on.",
-    "cancel-only": "can only be cancelled: the spare folder is missing, or lacks its slot key. If you find that "
-    "folder, restore again with --spare.",
+    "cancel-only": "can only be cancelled: the spare folder is missing or outdated, or lacks its slot key. "
+    "If you find that folder, restore again with --spare.",
     "not-open": "not open yet. It opens as planned.",
     "halted": "halted. Ballots kept: {ballots}; any other cast since the backup is lost. The organiser and the "
     "committee decide whether to continue.",
@@ -151,5 +152,9 @@ class Restoration:
         outcome = self._outcome(election, dry_run=dry_run)
         ballots = self._ballots[election.name]
         self.say(f"{election.name}: {_OUTCOMES[outcome].format(ballots=ballots)}")
+        if outcome == "closed" and not is_file(self.site / election.name / "private/spare"):
+            self.say(
+                "  It has no spare folder. If the count had gone further, use a trustee's copy of the record."
+            )
         if ballots > election.ballots:
             self.say("  Its box has survived, with the ballots cast since the backup.")

@@ -119,9 +119,15 @@ def _decide(context: BoxContext, sources: Sequence[Path]) -> RestoreOutcome:
     if context.phase in (Phase.CLOSING, Phase.CLOSED) and not any(context.ballots.store.sealed_heads()):
         return "closed"
     lacks_key = context.ballots.store.state().slot_key and not _slot_key(context, sources)
-    if earlier == "cancel-only" or lacks_key or not any(map(read_log_head, sources)):
+    if earlier == "cancel-only" or lacks_key or not any(_followed_log(context, one) for one in sources):
         return "cancel-only"
     return "not-open" if context.phase == Phase.SEALED else "halted"
+
+
+def _followed_log(context: BoxContext, source: Path) -> bool:
+    """A spare that lags behind the backup was disconnected, so it cannot show that nothing was signed later."""
+    head, signed = read_log_head(source), context.record.log(context.election).checkpoint
+    return head is not None and (head.size >= signed.size or not is_file(source / SPARE_MARK))
 
 
 def _is_outdated(context: BoxContext, sources: Sequence[Path]) -> bool:

@@ -168,3 +168,21 @@ def test_restore_can_be_repeated_after_a_crash_at_any_step(stage, outcome, hoste
             assert not check(again).alerts, where
             keys = {file.read_bytes() for file in root.rglob("*slot.key*")}
             assert keys == {again.read("private/slot.key")} != {old.read("private/slot.key")}, where
+
+
+def test_spare_that_was_disconnected_before_the_backup_proves_nothing(old, spare, tmp_path) -> None:
+    away = spare.rename(tmp_path / "unmounted")
+    check(old)
+    assert restore(back_up(old, tmp_path / "new"), away) == "cancel-only"
+
+
+@pytest.mark.e2e
+def test_read_only_vote_is_counted_beside_its_record(hosted_at, spare, tmp_path) -> None:
+    attach_spare((old := hosted_at("decryption")).folder, spare)
+    new = back_up(old, tmp_path / "new")
+    shutil.copytree(old.run_until("minutes").folder / "inbox", new.folder / "inbox", dirs_exist_ok=True)
+    before = read_files(new.office.record)
+    assert restore(new) == "read-only"
+    new.office.count()
+    assert read_files(new.office.record) == before
+    assert read_files(new.folder / "opened")
