@@ -7,10 +7,8 @@ A backup never opens a sealed ballot, so random bytes stand in for them. The sit
 from __future__ import annotations
 
 import argparse
-import os
 import sys
 import time
-from collections.abc import Iterator
 from concurrent.futures import ProcessPoolExecutor
 from contextlib import ExitStack, closing
 from multiprocessing import get_context
@@ -22,14 +20,12 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests"))
 
 from benchmarks.report import format_number, markdown_table
 
-from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.interfaces import SealedBallot
 from support.backed_up_site import make_site
-from support.filled_box import FilledBox
+from support.filled_box import RandomBox
 from support.postgres import Servers, require_programs
 from voting_site.command import django_for
 
-BALLOT_BYTES, BATCH, REPEATS = 4000, 2000, 3
+REPEATS = 3
 MAX_PAUSE_SECONDS, MAX_RATIO = 1, 12
 
 
@@ -40,14 +36,6 @@ class Measured(NamedTuple):
     elapsed: float
     processor: float
     megabytes: float
-
-
-class _RandomBox(FilledBox):
-    def _sealed(self, context: BoxContext, slot: int, _workers: int) -> Iterator[list[SealedBallot]]:
-        key = context.ballots.keys.current()
-        for start in range(0, self.ballots, BATCH):
-            count = min(BATCH, self.ballots - start)
-            yield [key.seal(os.urandom(BALLOT_BYTES), os.urandom(32), slot) for _ in range(count)]
 
 
 def _back_up(site: Path, ballots: int) -> Measured:
@@ -74,7 +62,7 @@ def measure(engine: str, ballots: int) -> Measured:
             servers = stack.enter_context(closing(Servers(require_programs())))
             stores = servers.new("backup", segments=16).fresh_urls()
         make_site(site.parent, ELECTIONS=["election"])
-        _RandomBox(site / "election", ballots, 0, stores)
+        RandomBox(site / "election", ballots, 0, stores)
         with ProcessPoolExecutor(1, mp_context=get_context("spawn")) as process:
             return process.submit(_back_up, site, ballots).result()
 

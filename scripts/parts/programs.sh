@@ -1,4 +1,4 @@
-# The programs that tests drive: PostgreSQL and Chromium for the default tier, more for the others. Sourced by test.sh.
+# The programs that tests drive: PostgreSQL and Chromium for the default tier, more for the others. Sourced by scripts.
 has() { PATH=$PATH:/usr/sbin command -v "$1" >/dev/null 2>&1; }
 has_chromium() { has chromium || has google-chrome; }
 has_postgres() {
@@ -9,8 +9,14 @@ has_postgres() {
     return 1
 }
 
-missing_packages() { # Debian's names, for the tiers $1: `default` or `all`
+missing_packages() { # Debian's names, for the tiers $1: `default` or `all`; or for `standby`
     has_postgres || echo postgresql
+    if [ "$1" != default ]; then
+        has etcd || echo etcd-server
+        has haproxy || echo haproxy
+        has patroni || echo patroni python3-etcd python3-idna
+    fi
+    [ "$1" != standby ] || return 0
     has_chromium || has chromium-headless-shell || echo chromium-headless-shell
     [ "$1" = all ] || return 0
     has_chromium || echo chromium
@@ -20,9 +26,6 @@ missing_packages() { # Debian's names, for the tiers $1: `default` or `all`
     has systemd-analyze || echo systemd
     has mcopy || echo mtools
     has caddy || echo caddy
-    has etcd || echo etcd-server
-    has haproxy || echo haproxy
-    has patroni || echo patroni python3-etcd python3-idna
     has promtool || echo prometheus
     has nginx || echo nginx-light
     [ -d /usr/share/lemonldap-ng/portal ] || echo liblemonldap-ng-portal-perl # with nginx, it pulls in no server

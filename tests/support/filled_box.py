@@ -110,3 +110,13 @@ def _vacuum_and_sync(engine: Engine) -> None:
         with engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
             connection.exec_driver_sql("VACUUM ANALYZE")
     os.sync()
+
+
+class RandomBox(FilledBox):
+    """Holds 4 kB of random bytes in place of each ballot, for work that never reads one."""
+
+    def _sealed(self, context: BoxContext, slot: int, _workers: int) -> Iterator[list[SealedBallot]]:
+        key = context.ballots.keys.current()
+        for start in range(0, self.ballots, 2000):
+            count = min(2000, self.ballots - start)
+            yield [key.seal(os.urandom(4000), os.urandom(32), slot) for _ in range(count)]
