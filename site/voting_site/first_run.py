@@ -12,7 +12,7 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.urls import reverse
 
-from evote.frontend.files import write_durably
+from evote.frontend.files import remove_file, write_durably
 
 
 def is_pending() -> bool:
@@ -38,7 +38,7 @@ def is_valid(token: str) -> bool:
 
 def revoke_token() -> None:
     """Delete the token, so that it opens nothing even if all organisers are removed later."""
-    _token_file().unlink(missing_ok=True)
+    remove_file(_token_file())
 
 
 def _token_file() -> Path:

@@ -309,5 +309,5 @@ def discard(folder: Path) -> None:
     """Remove an election's folder, renaming it first so that a half-deleted one is never listed."""
     gone = desk_file("discarded")
     make_folder(gone, mode=0o700)
-    folder.rename(gone / secrets.token_hex(8))
+    move(folder, gone / secrets.token_hex(8))
     remove_tree(gone)

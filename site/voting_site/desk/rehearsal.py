@@ -17,7 +17,7 @@ from evote.box import Phase
 from evote.demo import VotingPlan, cast_all, hold_ceremony, hold_tally, invent_candidates, plan_answers
 from evote.errors import ParameterError
 from evote.frontend.drafts import SECOND_ROUND_SUFFIX, check_capacity, is_second_round
-from evote.frontend.files import make_folder, remove_tree
+from evote.frontend.files import make_folder, move, remove_tree
 from evote.manifest import AnyContest, Draft, Timetable
 from evote.verify import Engine, Progress
 from voting_site.desk.election_folders import DeskElection, desk_file
@@ -61,7 +61,7 @@ def rehearse(real: DeskElection, working: Working) -> DeskElection:
     make_folder(rehearsal.folder.parent, mode=0o700)
     build_rehearsal(real, rehearsal, working, parameters_for_tests())
     discard_rehearsal(real)
-    rehearsal.folder.rename(real.rehearsal.folder)
+    move(rehearsal.folder, real.rehearsal.folder)
     return real.rehearsal
 
 
