@@ -12,17 +12,10 @@ from typing import Literal
 from django.utils.translation import gettext as _
 
 from evote import PublicElection
-from evote.frontend.files import restriction
-from evote.record import Amendment
+from evote.frontend.files import last_continuation, restriction
 
 RestoreState = Literal["", "halted", "stopped", "continued"]
 """To voters, a vote that is read-only and one that can only be cancelled are both "stopped"."""
-
-
-def last_continuation(public: PublicElection) -> Amendment | None:
-    """Return the last amendment that lifted a halt (BAK-7). Unlike `restored.json`, it outlasts a further restore."""
-    acts = (act for act in reversed(public.amendments) if act.change.what == "reference-key")
-    return next((act for act in acts if " restored. Ballots kept: " in act.reason), None)
 
 
 def restore_state(folder: Path, public: PublicElection) -> RestoreState:

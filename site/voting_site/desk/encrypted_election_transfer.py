@@ -31,7 +31,6 @@ from evote.frontend.files import (
     ElectionFolder,
     PasswordBox,
     decrypt_with_password,
-    detach_spare,
     encrypt_with_password,
     file_names,
     is_file,
@@ -88,7 +87,6 @@ def mark_transferred(desk_election: DeskElection) -> None:
     notes = desk_election.notes
     desk_election.update_notes(id=notes.id or secrets.token_hex(16), journey=notes.journey + 1, away=True)
     desk_election.office.hand_over()
-    detach_spare(desk_election.folder)
 
 
 def undo_transfer(desk_election: DeskElection) -> None:

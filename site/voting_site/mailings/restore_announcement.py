@@ -9,11 +9,10 @@ from __future__ import annotations
 from functools import cache
 from pathlib import Path
 
-from evote.frontend.files import read_restored
+from evote.frontend.files import last_continuation, read_restored
 from voting_site.elections.registry import ELECTION_FAILURES, ServedElection, log_failure, served_elections
 from voting_site.mailings import control
 from voting_site.outbox.models import Mailing
-from voting_site.restore_notices import last_continuation
 from voting_site.votes import all_votes, using_vote
 
 

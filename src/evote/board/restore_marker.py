@@ -14,6 +14,7 @@ from evote.encoding import Count, Document, Time
 from evote.errors import StateError
 from evote.phrases import Phrase
 from evote.record.amendments import Amendment
+from evote.record.sealed_election_data import PublicElection
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
 
@@ -58,6 +59,12 @@ class Restored(Document):
             f"déposé depuis est perdu. / Backup of {when} restored. Ballots kept: {self.ballots}; any other cast "
             "since is lost."
         )
+
+
+def last_continuation(public: PublicElection) -> Amendment | None:
+    """Return the last amendment that lifted a halt (BAK-7). Unlike `restored.json`, it outlasts a further restore."""
+    acts = (act for act in reversed(public.amendments) if act.change.what == "reference-key")
+    return next((act for act in acts if " restored. Ballots kept: " in act.reason), None)
 
 
 def read_restored(directory: Location) -> Restored | None:

@@ -18,10 +18,11 @@ if TYPE_CHECKING:
         provisional_result_time,
         record_provisional_result,
     )
-    from evote.board.restore_marker import continuation, read_restored, restriction
+    from evote.board.restore_marker import continuation, last_continuation, read_restored, restriction
     from evote.board.spare_folder import configured_spare, writable_spare
     from evote.office.restore import restore_election
-    from evote.office.spare import attach_spare, detach_spare, unused_spares
+    from evote.office.spare import attach_spare, unused_spares
+    from evote.office.spare_erasure import detach_spare
     from evote.office.election_snapshot import (
         ElectionSnapshot,
         load_snapshot,
@@ -62,6 +63,7 @@ __all__ = [
     "is_file",
     "is_folder",
     "is_voter_data_purged",
+    "last_continuation",
     "load_snapshot",
     "make_folder",
     "move",

@@ -14,7 +14,7 @@ from evote.board.handed_over_marker import HANDED_OVER_FILE
 from evote.board.log_writer_state import writer_lock
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder, RecordFolder
-from evote.board.spare_folder import SPARE_FILE
+from evote.board.spare_folder import SPARE_FILE, read_log_head, writable_spare
 from evote.box import locks
 from evote.box.election_phase import log_phase
 from evote.box.service_keys import SECRETS_KEY, create_service_keys, secrets_key_path
@@ -22,6 +22,7 @@ from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import BallotScan, verify_stores
 from evote.box.stores.database_locations import private_folder
 from evote.errors import BoardInconsistency, StateError
+from evote.office.spare_erasure import detach_spare
 from evote.record import paths
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_entry import LogPhase
@@ -37,6 +38,7 @@ def hand_over(directory: Location) -> None:
     private = private_folder(directory)
     with locks.all_locks(private, handed_over_too=True), writer_lock(private):
         write_durably(private / HANDED_OVER_FILE, b"Another machine writes this log.\n", mode=0o600)
+        detach_spare(directory)  # it would keep the keys, and vouch for a backup whose log goes on elsewhere
 
 
 def take_back(directory: Location) -> None:
@@ -56,7 +58,9 @@ def take_over(directory: Location, previous: Location | None, actor: str, clock:
         # Voters may hold identifiers derived there, and an earlier release changed that key at each resealing.
         if is_file(key := secrets_key_path(ElectionFolder(previous).private)):
             write_durably(folder.private / SECRETS_KEY, read_bounded(key, _MAX_KEY_BYTES), mode=0o600)
-    remove_file(folder.private / SPARE_FILE)  # the sender's
+    spare, head = writable_spare(folder.private), read_log_head(folder.private)
+    if not (spare and head and read_log_head(spare) == head):
+        remove_file(folder.private / SPARE_FILE)  # the sender's
     take_back(directory)  # only now: a copy that is refused must stay unable to write a second history
     if folder.is_sealed and log_phase(folder.private) != LogPhase.ENDED:
         with BoxContext.open(directory, clock=clock) as context:

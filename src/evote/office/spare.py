@@ -42,9 +42,10 @@ from evote.office.remote.server_key import (
     server_key_names,
 )
 from evote.office.remote.stored_state import exchange_folder, make_private_folder
+from evote.office.spare_erasure import erase_spare
 from evote.phrases import printable
 from evote.storage.file_location_type import Location
-from evote.storage.files import is_file, is_folder, paths_in, remove_file, remove_tree, write_durably
+from evote.storage.files import is_file, is_folder, paths_in, write_durably
 from evote.storage.inherit_folder_owner import give_to_owner_of
 
 
@@ -79,7 +80,7 @@ def attach_spare(directory: Location, spare: Path) -> None:
         copy_log_head(private)
         _update_keys(directory, own)
         if former and not former.samefile(own):
-            _erase(former)
+            erase_spare(former)
 
 
 def _is_up_to_date(spare: Path, private: Location) -> bool:
@@ -122,17 +123,6 @@ def _update_keys(directory: Location, spare: Path) -> None:
         erase_server_key_in(spare)
 
 
-def detach_spare(directory: Location) -> None:
-    """Erase an election's subfolder of the spare folder, before the election is deleted or after it was handed over.
-
-    A subfolder that is unmounted, or that a restored copy has taken over, is left as it is.
-    """
-    private = ElectionFolder(directory).private
-    if spare := writable_spare(private):
-        _erase(spare)
-    remove_file(private / SPARE_FILE)
-
-
 def unused_spares(spare: Path, directories: Iterable[Location]) -> list[Path]:
     """Return the subfolders of `spare` that hold a key and serve none of these elections.
 
@@ -143,9 +133,3 @@ def unused_spares(spare: Path, directories: Iterable[Location]) -> list[Path]:
         one for one in paths_in(spare) if re.fullmatch("[0-9a-f]{32}", one.name) and one.name not in used
     )
     return [one for one in others if slot_keys_in(one) or server_key_names(one)]
-
-
-def _erase(spare: Path) -> None:
-    SlotKeyFiles(spare).destroy()
-    erase_server_key_in(spare)
-    remove_tree(spare)

@@ -13,6 +13,7 @@ from evote.frontend.files import (
     attach_spare,
     continuation,
     detach_spare,
+    last_continuation,
     read_restored,
     restriction,
 )
@@ -60,6 +61,7 @@ def test_halted_vote_continues_once_the_bureau_has_signed_and_the_old_folder_sto
     assert restriction(new.folder) == "halted"
     new.play("alice", "bruno", "chloe")
     assert continuation(new.folder, read_restored(new.folder)).change.cause == "lost"
+    assert last_continuation(new.office.election) == new.office.election.amendments[-1]
     new.cast(["renewal"], first=4)
     verify_record(new.run_until("ended").office.record)
     assert not [*spare.rglob("slot.key*")]

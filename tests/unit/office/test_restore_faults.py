@@ -186,3 +186,10 @@ def test_read_only_vote_is_counted_beside_its_record(hosted_at, spare, tmp_path)
     new.office.count()
     assert read_files(new.office.record) == before
     assert read_files(new.folder / "opened")
+
+
+def test_spare_is_kept_by_a_take_over_in_place_and_erased_by_a_hand_over(old, spare) -> None:
+    old.office.take_over()
+    assert next(spare.rglob("slot.key")).read_bytes() == old.read("private/slot.key")
+    old.office.hand_over()
+    assert not [*spare.iterdir()]

@@ -21,7 +21,7 @@ from evote.office.remote.server_key import erase_server_key
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_shares import erase_shares, stored_keys
 from evote.office.remote.stored_state import set_state, state_lock
-from evote.office.spare import detach_spare
+from evote.office.spare_erasure import detach_spare
 from evote.storage.files import remove_file, write_durably
 
 
