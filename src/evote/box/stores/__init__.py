@@ -25,7 +25,8 @@ from evote.box.stores.interfaces import (
 from evote.record.roll import RegisteredVoter, Roll
 
 if TYPE_CHECKING:
-    from evote.box.stores.postgresql import POSTGRESQL_TIMEOUTS, postgresql_pool_size
+    from evote.box.stores.postgresql import postgresql_pool_size
+    from evote.storage.postgresql_failover import POSTGRESQL_TIMEOUTS
 
 Places = StoreLocations
 """The former name of `StoreLocations`."""

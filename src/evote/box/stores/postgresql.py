@@ -18,6 +18,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from evote.box.stores.throttled_problem_logging import log_if_slow
 from evote.errors import ParameterError
+from evote.storage.postgresql_failover import SYNCHRONOUS_COMMIT, add_failover_options, note_answer
 
 POOL_SIZE_VARIABLE: Final = "EVOTE_CONNECTIONS"
 _CONNECTIONS: Final = 4
@@ -27,8 +28,7 @@ _TIMEOUT: Final = 60  # seconds
 _POLL_SECONDS: Final = 0.005
 _ROWS_AT_ONCE: Final = 512
 SESSION: Final = (
-    """SELECT set_config('synchronous_commit', 'on', false)
-        WHERE current_setting('synchronous_commit') NOT IN ('on', 'remote_apply')""",
+    SYNCHRONOUS_COMMIT,
     f"SET lock_timeout = '{_TIMEOUT}s'",
     "SET max_parallel_workers_per_gather = 0",  # a count leaves the other cores to the casts
     "SET plan_cache_mode = force_custom_plan",  # a plan made for an empty table would read all of a full one
@@ -37,21 +37,10 @@ SESSION: Final = (
         WHERE name = 'backend_flush_after'""",  # flush pages steadily, not all at once before a commit
 )
 """Settings for every new connection."""
-POSTGRESQL_TIMEOUTS: Final = {  # in seconds, except tcp_user_timeout (milliseconds)
-    "connect_timeout": 5,
-    "keepalives": 1,
-    "keepalives_idle": 3,
-    "keepalives_interval": 2,
-    "keepalives_count": 2,
-    "tcp_user_timeout": 6000,
-}
-"""libpq options that detect an unreachable server within seconds."""
 _CONNECTION_LIMIT: Final = re.compile(
     "too many (clients|connections)|connection slots|trop de (clients|connexions)|emplacements de connexion"
 )
 _WARNINGS: Final = "evote_warnings"
-# When each host and port last answered, across all databases of this process.
-_answered: Final[dict[tuple[str, str], float]] = {}
 
 
 def postgresql_pool_size() -> int:
@@ -85,16 +74,11 @@ def configure_failover(engine: sa.Engine) -> None:
 
     @sa.event.listens_for(engine, "do_connect")
     def prepare(_: object, __: object, ___: object, options: dict[str, Any]) -> None:
-        for name, value in POSTGRESQL_TIMEOUTS.items():
-            options.setdefault(name, value)
-        hosts, ports = (str(options.get(name, "")).split(",") for name in ("host", "port"))
-        if len(hosts) == len(ports) > 1:  # try the last host that answered first: the others may be down
-            order = sorted(zip(hosts, ports, strict=True), key=lambda address: -_answered.get(address, 0.0))
-            options["host"], options["port"] = (",".join(part) for part in zip(*order, strict=True))
+        add_failover_options(options)
 
     @sa.event.listens_for(engine, "connect")
     def listen(connection: Any, record: Any) -> None:
-        _answered[connection.info.host, str(connection.info.port)] = time.monotonic()
+        note_answer(connection)
         warnings = record.info[_WARNINGS] = []
         connection.add_notice_handler(lambda notice: warnings.append(notice.severity_nonlocalized))
 

@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Connection options with which a client gives up a dead PostgreSQL server and finds its standby.
+
+Spec: BOX-2
+"""
+
+from __future__ import annotations
+
+import time
+from typing import Any, Final
+
+SYNCHRONOUS_COMMIT: Final = """SELECT set_config('synchronous_commit', 'on', false)
+        WHERE current_setting('synchronous_commit') NOT IN ('on', 'remote_apply')"""
+POSTGRESQL_TIMEOUTS: Final = {  # in seconds, except tcp_user_timeout (milliseconds)
+    "connect_timeout": 5,
+    "keepalives": 1,
+    "keepalives_idle": 3,
+    "keepalives_interval": 2,
+    "keepalives_count": 2,
+    "tcp_user_timeout": 6000,
+}
+"""libpq options that detect an unreachable server within seconds."""
+# When each host and port last answered, across all databases of this process.
+_answered: Final[dict[tuple[str, str], float]] = {}
+
+
+def add_failover_options(options: dict[str, Any]) -> None:
+    """Add the timeouts that libpq options lack, and reorder their hosts."""
+    for name, value in POSTGRESQL_TIMEOUTS.items():
+        options.setdefault(name, value)
+    hosts, ports = (str(options.get(name, "")).split(",") for name in ("host", "port"))
+    if len(hosts) == len(ports) > 1:  # try the last host that answered first: the others may be down
+        order = sorted(zip(hosts, ports, strict=True), key=lambda address: -_answered.get(address, 0.0))
+        options["host"], options["port"] = (",".join(part) for part in zip(*order, strict=True))
+
+
+def note_answer(connection: Any) -> None:
+    """Remember which host accepted a psycopg connection."""
+    _answered[connection.info.host, str(connection.info.port)] = time.monotonic()

@@ -1,0 +1,200 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Connections to a shared folder's databases: fenced, limited in time, and strict about the database's standby.
+
+This module needs psycopg, so others import it only when they connect.
+
+Spec: SRV-15, SRV-16
+"""
+
+from __future__ import annotations
+
+import os
+import threading
+import time
+from collections.abc import Generator, Iterator
+from contextlib import contextmanager
+from typing import Any, Final
+
+import psycopg
+from psycopg.conninfo import conninfo_to_dict
+
+from evote.errors import CouldNotCheck
+from evote.storage.postgresql_failover import (
+    POSTGRESQL_TIMEOUTS,
+    SYNCHRONOUS_COMMIT,
+    add_failover_options,
+    note_answer,
+)
+from evote.storage.shared_folder import SharedFolder, Term, not_active
+
+FENCE_LOCK: Final = 0x65766F74  # "evot"
+_TIMEOUT: Final = 70  # seconds; longer than the wait for a lock, and than a database's failover
+_ADDRESS: Final = ("service", "host", "port", "dbname", "user", "password")
+_ENVIRONMENT_LOCK: Final = threading.Lock()
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(
+        before=_ENVIRONMENT_LOCK.acquire,
+        after_in_parent=_ENVIRONMENT_LOCK.release,
+        after_in_child=_ENVIRONMENT_LOCK.release,
+    )
+
+
+class SharedConnection(psycopg.Connection[Any]):
+    """A connection that fails and closes if an answer is late, or a commit may have missed the standby.
+
+    Attributes:
+        timeout: Seconds to wait for each answer.
+    """
+
+    timeout: float = _TIMEOUT
+
+    def __init__(self, *arguments: Any, **options: Any) -> None:
+        super().__init__(*arguments, **options)
+        cancelled: list[bool] = []
+        self._cancelled_waits = cancelled
+
+        def note(notice: psycopg.errors.Diagnostic) -> None:
+            # The warning has no code of its own, and its text depends on the server's language.
+            if notice.severity_nonlocalized == "WARNING" and notice.source_file == "syncrep.c":
+                cancelled.append(True)
+
+        self.add_notice_handler(note)
+
+    def wait(self, gen: Any, *arguments: Any, **options: Any) -> Any:
+        """Run one exchange with the server. Every statement and commit comes here, in autocommit mode too."""
+        try:
+            result = super().wait(_within(self.timeout, gen), *arguments, **options)
+        except _Late:
+            self.pgconn.finish()
+            raise psycopg.OperationalError(f"no answer within {self.timeout:g} s") from None
+        if self._cancelled_waits:
+            self.pgconn.finish()
+            raise psycopg.OperationalError(
+                "the wait for the standby was cancelled, so it may not have the data"
+            )
+        return result
+
+
+class _Late(Exception):
+    """The server did not answer in time."""
+
+
+def _within(seconds: float, steps: Generator[Any, Any, Any]) -> Generator[Any, Any, Any]:
+    """Limit one of psycopg's exchanges in time; psycopg resumes it several times a second even without news.
+
+    TCP's timeouts miss a frozen server, and `statement_timeout` misses a commit that waits for its standby.
+    """
+    end = time.monotonic() + seconds
+    try:
+        awaited = next(steps)
+        while True:
+            ready = yield awaited
+            if not ready and time.monotonic() > end:
+                raise _Late
+            awaited = steps.send(ready)
+    except StopIteration as done:
+        return done.value
+
+
+@contextmanager
+def database_errors(database: str) -> Iterator[None]:
+    """Convert psycopg's errors into `CouldNotCheck`, leaving out the server's messages that could quote data."""
+    try:
+        yield
+    except psycopg.Error as error:
+        is_connection = isinstance(error, psycopg.OperationalError) and not error.sqlstate
+        reason = str(error).strip().partition("\n")[0].rstrip(".") if is_connection else type(error).__name__
+        raise CouldNotCheck(
+            "Could not use the shared database {name} ({reason}).",
+            name=database,
+            reason=reason,
+            check="SRV-16",
+        ) from None
+
+
+def connect(
+    folder: SharedFolder, database: str, *, fenced: bool = True, timeout: float = _TIMEOUT, **options: Any
+) -> SharedConnection:
+    """Connect to one of a shared folder's databases.
+
+    Args:
+        folder: Gives the address, and this process's term.
+        database: "site", "register", "box" or "files".
+        fenced: False only for what a standby does too.
+        timeout: Seconds to wait for each answer.
+        options: For `psycopg.connect`; `autocommit` is on by default.
+
+    Raises:
+        NotActive: This process has no term, or not the one that the database was last fenced for.
+        CouldNotCheck: The database failed.
+    """
+    term = folder.term() if fenced else None
+    autocommit = options.pop("autocommit", True)
+    with database_errors(database):
+        options |= connection_options(folder, database)
+        connection = SharedConnection.connect(autocommit=True, **options)
+        try:
+            note_answer(connection)
+            connection.timeout = timeout
+            connection.execute(f"{SYNCHRONOUS_COMMIT}; SET lock_timeout = '60s'")
+            if term is not None and not _passes_fence(connection, term):
+                raise not_active(folder)
+            connection.autocommit = autocommit
+        except BaseException:
+            connection.close()
+            raise
+    return connection
+
+
+def _passes_fence(connection: SharedConnection, term: Term) -> bool:
+    # Two transactions, in this order: either a takeover sees the lock, or this connection sees its token.
+    connection.execute("SELECT pg_advisory_lock_shared(%s::int, %s::int)", (FENCE_LOCK, term.number))
+    row = connection.execute("SELECT token FROM fence WHERE NOT pg_is_in_recovery()").fetchone()
+    if row is None:
+        raise psycopg.OperationalError("the server is not the primary")
+    return bool(row[0] == term.token)
+
+
+def connection_class(folder: SharedFolder, database: str) -> type[psycopg.Connection[Any]]:
+    """Return a `connection_class` with which a psycopg pool, such as Django's, makes fenced connections."""
+
+    class Fenced(SharedConnection):
+        @classmethod
+        def connect(cls, conninfo: str = "", **options: Any) -> Any:  # noqa: ARG003 - the folder has the address
+            kept = {name: value for name, value in options.items() if name not in _ADDRESS}
+            return connect(folder, database, **{"autocommit": False, **kept})
+
+    return Fenced
+
+
+def wait_for_standby(connection: psycopg.Connection[Any]) -> None:
+    """Write only to the write-ahead log, so that the commit waits until the database's standby has all earlier data."""
+    connection.execute("SELECT pg_logical_emit_message(true, 'evote', '')")
+
+
+def connection_options(folder: SharedFolder, database: str) -> dict[str, Any]:
+    """Return the libpq options for one of the databases; they may contain a password."""
+    options: dict[str, Any] = conninfo_to_dict(folder.conninfo(database))
+    if "service" in options:
+        options = service_options(options["service"]) | options
+    options.setdefault("target_session_attrs", "read-write")
+    add_failover_options(options)
+    return options
+
+
+def service_options(service: str) -> dict[str, str]:
+    """Return the user, hosts, ports and timeouts of a service in `pg_service.conf`.
+
+    psycopg needs them explicitly in order to try the next host.
+    """
+    with _ENVIRONMENT_LOCK:  # libpq has no other way to look a service up
+        before = os.environ.get("PGSERVICE")
+        os.environ["PGSERVICE"] = service
+        try:
+            defaults = psycopg.pq.Conninfo.get_defaults()
+        finally:
+            del os.environ["PGSERVICE"]
+            if before is not None:
+                os.environ["PGSERVICE"] = before
+    found = {option.keyword.decode(): option.val.decode() for option in defaults if option.val}
+    return {name: found[name] for name in ("user", "host", "port", *POSTGRESQL_TIMEOUTS) if name in found}
