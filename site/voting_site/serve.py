@@ -45,12 +45,11 @@ def raise_open_file_limit() -> None:
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, allowed))
 
 
-def main(when_listening: Callable[[], None] = lambda: None) -> None:
-    """Run the site under uvicorn until SIGTERM; requests under way are finished."""
-    config = Configuration()
-    raise_open_file_limit()
-    options = uvicorn.Config(
-        "voting_site.asgi:application",
+def server_options(config: Configuration, application: str, *, factory: bool = False) -> uvicorn.Config:
+    """Return uvicorn's options for an application, or for a function that returns one."""
+    return uvicorn.Config(
+        application,
+        factory=factory,
         host=config.text("ADDRESS", "127.0.0.1"),
         port=config.number("PORT", 8000),
         workers=config.number("WORKERS", 2),
@@ -62,6 +61,13 @@ def main(when_listening: Callable[[], None] = lambda: None) -> None:
         timeout_keep_alive=KEEP_ALIVE_SECONDS,
         timeout_worker_healthcheck=WORKER_START_SECONDS,
     )
+
+
+def main(when_listening: Callable[[], None] = lambda: None) -> None:
+    """Run the site under uvicorn until SIGTERM; requests under way are finished."""
+    config = Configuration()
+    raise_open_file_limit()
+    options = server_options(config, "voting_site.asgi:application")
     with options.bind_socket() as listener, health_port(config), suppress(KeyboardInterrupt):
         listener.listen(options.backlog)  # from now on, a visitor waits for a worker instead of being refused
         when_listening()
