@@ -8,6 +8,7 @@ from evote._internal.lazy_imports import lazy_exports
 if TYPE_CHECKING:
     from evote.board import DRAFT_FILE, ElectionFolder
     from evote.box.stores import STORES_FILE
+    from evote.box.stores.shared_locations import drop_shared_stores, has_own_databases
     from evote.crypto import (
         STANDARD_COST, TOY_COST, PasswordBox, PasswordCost, decrypt_with_key, decrypt_with_password,
         encrypt_with_key, encrypt_with_password,
@@ -54,10 +55,12 @@ __all__ = [
     "decrypt_with_key",
     "decrypt_with_password",
     "detach_spare",
+    "drop_shared_stores",
     "encrypt_with_key",
     "encrypt_with_password",
     "exists",
     "file_names",
+    "has_own_databases",
     "hold_lock",
     "is_destruction_requested",
     "is_file",

@@ -23,6 +23,7 @@ from evote.box.stores import row_dump
 from evote.box.stores.connect import open_stores, read_url, resolve_locations, save_locations
 from evote.box.stores.database import Database
 from evote.box.stores.database_locations import STORES_FILE, StoreLocations, StoresFile, private_folder
+from evote.box.stores.shared_locations import assign_schema, other_stores_refused, shared_schema
 from evote.encoding import Document
 from evote.errors import CouldNotCheck, StateError, WrongFile
 from evote.office.remote.seat import advance_lock
@@ -42,6 +43,7 @@ from evote.storage.files import (
     remove_tree,
     storing,
 )
+from evote.storage.shared_folder import SharedFolder
 
 _ROWS: Final = "snapshot"  # the folder in `private/` that holds the rows until they are loaded
 _COUNTS: Final = "counts.json"
@@ -180,6 +182,7 @@ def load_snapshot(directory: Location, *, register: str | None = None, box: str 
     """Load the rows that `snapshot_election` left in a folder into empty stores. Safe to repeat.
 
     A database of this election that has survived is kept as it is, with any ballots cast since the snapshot.
+    In a shared folder the rows go into the shared databases, and no URL may be given (SRV-17).
 
     Args:
         directory: The folder with the snapshot's files.
@@ -220,6 +223,18 @@ def _choose_stores(private: Location, register: str | None, box: str | None) -> 
             return given
         return former if former and read_url(former).get_backend_name() != "sqlite" else ""
 
+    if SharedFolder.find(private):
+        if register or box:
+            raise other_stores_refused()
+        if (
+            is_file(private / _ROWS / _COUNTS)
+            or not is_file(private / "place")
+            or is_voter_data_purged(private.parent)
+        ):
+            assign_schema(private)
+        return
+    if shared_schema(private):  # back on one machine
+        remove_file(private / STORES_FILE)
     if is_file(private / STORES_FILE):
         old = read_document(private / STORES_FILE, StoresFile)
         save_locations(

@@ -48,7 +48,7 @@ _END_OLD_CONNECTIONS: Final = """
 
 
 class WrongClock(CouldNotCheck):
-    """This server's clock differs from the database's, so it might open or close a vote at the wrong time.
+    """The server's clock differs from the database's, so it might open or close a vote at the wrong time.
 
     Spec: SRV-12
     """

@@ -31,7 +31,7 @@ _File = TypeVar("_File", bound=Document)
 
 
 class NotActive(CouldNotCheck):
-    """This server is the standby, or another has taken over since this process started.
+    """The server is the standby, or another has taken over since this process started.
 
     Spec: SRV-14
     """

@@ -13,7 +13,7 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
 from evote import BallotBox
-from evote.frontend.files import STORES_FILE, ElectionFolder, FileClosure, is_file, remove_file
+from evote.frontend.files import ElectionFolder, FileClosure, has_own_databases, remove_file
 from voting_site.backup_state import record_erasure
 from voting_site.desk.election_folders import desk_file
 from voting_site.desk.hosted import trustee_mail
@@ -78,7 +78,7 @@ def close_file_page(request: HttpRequest, status: ElectionStatus) -> HttpRespons
             (member, contacts.get(member.id, trustee_mail.Contact()).notice_state)
             for _group, member in members
         ],
-        has_database_server=is_file(ElectionFolder(desk_election.folder).private / STORES_FILE),
+        has_database_server=has_own_databases(ElectionFolder(desk_election.folder).private),
     )
 
 

@@ -22,6 +22,8 @@ from evote.box.stores import postgresql
 from evote.box.stores.database import Database
 from evote.box.stores.database_locations import STORES_FILE, StoreLocations, StoresFile, database_owner_id
 from evote.box.stores.interfaces import BoxStore, RegisterStore
+from evote.box.stores.shared_locations import shared_locations
+from evote.box.stores.shared_pools import SharedSchema
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import CouldNotCheck, ParameterError
@@ -59,7 +61,7 @@ def save_locations(private: Location, register: str, box: str, spare: str) -> No
 def resolve_locations(private: Location, given: StoreLocations) -> StoreLocations:
     """Fill in the missing locations of the voter register and the ballot store from `stores.json`.
 
-    The default is SQLite files in the private folder.
+    The default is SQLite files in the private folder; a shared folder has its own databases (SRV-17).
 
     In a `MemoryStorage` they stay empty, which `open_stores` takes for a database in memory.
 
@@ -67,6 +69,8 @@ def resolve_locations(private: Location, given: StoreLocations) -> StoreLocation
         ParameterError: A URL is unsupported or, for another storage, missing; or both are one database (BOX-2).
         EncodingError: `stores.json` is damaged (ENC-5).
     """
+    if shared := shared_locations(private, given):
+        return shared
     register, box, spare = given.register, given.box, given.spare
     if is_file(path := private / STORES_FILE):
         found = read_document(path, StoresFile)
@@ -120,6 +124,10 @@ def open_stores(
     owner = database_owner_id(private, create=create)
 
     def open_store(kind: type[_Sql], where: str | sa.Engine | _Adapter) -> _Sql | _Adapter:
+        if locations.shared:
+            folder, name = locations.shared
+            schema = SharedSchema(folder, "register" if kind is SqlRegister else "box", name)
+            return kind(schema.engine, owner, create=create, schema=schema)
         if not isinstance(where, str | sa.Engine):
             return where
         if where:

@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from pathlib import Path
 from typing import Any, ClassVar, Final, LiteralString
+from weakref import WeakSet
 
 import sqlalchemy as sa
 from sqlalchemy.dialects.postgresql import TEXT
@@ -21,6 +22,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 
 from evote.box.stores import postgresql, sqlite_replacement_check
+from evote.box.stores.shared_pools import SharedSchema
 from evote.errors import CouldNotCheck, StorageError, WrongFile, storage_error
 from evote.phrases import printable
 from evote.storage.files import hold_lock, is_file, make_folder
@@ -49,7 +51,13 @@ class Database:
     _counted: ClassVar[sa.Executable]  # selects the number of marks or ballots, which never falls
 
     def __init__(
-        self, engine: sa.Engine, owner: str = "", *, create: bool = True, in_memory: bool = False
+        self,
+        engine: sa.Engine,
+        owner: str = "",
+        *,
+        create: bool = True,
+        in_memory: bool = False,
+        schema: SharedSchema | None = None,
     ) -> None:
         """Open the database, and create its tables if they are missing.
 
@@ -58,12 +66,15 @@ class Database:
             owner: Identifies the election folder. It is stored with the tables, and must match from then on.
             create: Whether an empty database is acceptable.
             in_memory: The engine comes from `memory_database`: it has no file, and only this object writes to it.
+            schema: In a shared folder, the election's schema. The engine is then its own, and already configured.
 
         Raises:
             StorageError: It cannot be opened, is another kind of store, or is empty when it must not be (BOX-2).
         """
         self.engine = engine
         self._owner = owner
+        self._schema = schema
+        self._advisory_lock = schema.lock if schema else _LOCK
         self._counted_in = ""  # the server and database that the guard last counted
         self._is_postgresql = engine.dialect.name == _POSTGRESQL
         self._in_memory = in_memory
@@ -73,12 +84,13 @@ class Database:
             engine.execution_options(isolation_level="AUTOCOMMIT") if self._is_postgresql else engine
         )
         self._guard: Callable[[Callable[[], int]], None] | None = None
-        if self._is_postgresql:
+        if self._is_postgresql and not schema:
             postgresql.configure_failover(engine)
         elif self._path is not None:
             sqlite_replacement_check.reconnect_on_replacement(engine, self._path)
             self._fingerprint = sqlite_replacement_check.FileFingerprint(self._path, self._lock)
-        sa.event.listen(engine, "connect", self._configure)
+        if not schema:
+            sa.event.listen(engine, "connect", self._configure)
         try:
             with self._converting_errors():
                 self._prepare(create=create)
@@ -101,13 +113,23 @@ class Database:
             connection.close()  # it is not in the pool yet
             raise
 
+    def _connect(self, engine: sa.Engine) -> sa.Connection:
+        connection = engine.connect()
+        if self._schema:
+            try:
+                self._schema.select(connection)
+            except BaseException:
+                connection.close()
+                raise
+        return connection
+
     def _prepare(self, *, create: bool) -> None:
         """Check that the database is this election's register or ballot store, as expected; if empty, create tables."""
         if self._path is not None:
             self._make_file(self._path, create=create)
         with self.transaction() as connection:
             if self._is_postgresql:  # two processes may start at once
-                connection.execute(sa.text(f"SELECT pg_advisory_xact_lock({_LOCK + 1})"))
+                connection.execute(sa.text(f"SELECT pg_advisory_xact_lock({self._advisory_lock + 1})"))
             if sa.inspect(connection).has_table(_KIND.name):
                 found = [tuple(row) for row in connection.execute(sa.select(_KIND)).all()]
                 if [kind for kind, _ in found] != [self._kind]:
@@ -122,6 +144,8 @@ class Database:
                 raise self._wrong_database(
                     "{name}: is empty, but the election is sealed and needs its store: restore it."
                 )
+            if self._schema:
+                self._schema.create(connection)
             _KIND.create(connection)
             connection.execute(sa.insert(_KIND).values(kind=self._kind, owner=self._owner))
             self._tables.create_all(connection)
@@ -203,7 +227,7 @@ class Database:
 
         Raises `StorageError` on failure or after a minute's wait for a lock. A failed commit may have taken effect.
         """
-        with self._converting_errors(), self._write_lock(), self.engine.connect() as connection:
+        with self._converting_errors(), self._write_lock(), self._connect(self.engine) as connection:
             if not self._is_postgresql:
                 connection.exec_driver_sql("BEGIN IMMEDIATE")
             is_verified = self._verify_no_rollback(connection)
@@ -217,13 +241,16 @@ class Database:
 
         A new connection may reach a different server, or one restarted from a backup.
         """
-        is_verified = self._fingerprint.is_current() if self._path else _VERIFIED in connection.info
+        is_verified = (
+            self._fingerprint.is_current() if self._path else self in connection.info.get(_VERIFIED, ())
+        )
         if not is_verified and self._guard is not None:
             where = postgresql.server_identity(connection) if self._is_postgresql else ""
             if not where or where != self._counted_in:
                 self._guard(lambda: int(connection.execute(self._counted).scalar_one()))
                 self._counted_in = where
-            connection.info[_VERIFIED] = is_verified = True
+            connection.info.setdefault(_VERIFIED, WeakSet()).add(self)  # it may serve several elections
+            is_verified = True
         return is_verified
 
     def _commit(self, connection: sa.Connection) -> None:
@@ -261,7 +288,7 @@ class Database:
             number = self.count()
             yield lambda: number
             return
-        with self._converting_errors(), self.engine.connect() as connection:
+        with self._converting_errors(), self._connect(self.engine) as connection:
             connection.execute(sa.text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY"))
             connection.execute(sa.select(1))  # the first query takes the snapshot
             yield self._converting_errors()(lambda: int(connection.execute(self._counted).scalar_one()))
@@ -273,12 +300,12 @@ class Database:
 
     def rows(self, statement: sa.Executable, **values: object) -> Sequence[sa.Row[Any]]:
         """Return all rows of a query, given the values of its bound parameters."""
-        with self._converting_errors(), self._readers.connect() as connection:
+        with self._converting_errors(), self._connect(self._readers) as connection:
             return connection.execute(statement, values).all()
 
     def first_row(self, statement: sa.Executable) -> sa.Row[Any] | None:
         """Return the first row of a query, or None."""
-        with self._converting_errors(), self._readers.connect() as connection:
+        with self._converting_errors(), self._connect(self._readers) as connection:
             return connection.execute(statement).first()
 
     @contextmanager
@@ -288,13 +315,13 @@ class Database:
             yield
             return
         with self._converting_errors():
-            connection = self._readers.connect()
+            connection = (self._schema.lock_engine if self._schema else self._readers).connect()
         try:
             with self._converting_errors():
-                connection.execute(sa.text(f"SELECT pg_advisory_lock({_LOCK})"))
+                connection.execute(sa.text(f"SELECT pg_advisory_lock({self._advisory_lock})"))
             yield
         finally:
-            postgresql.release_advisory_lock(connection, _LOCK)
+            postgresql.release_advisory_lock(connection, self._advisory_lock)
 
     def wait_for_others(self) -> None:
         """Wait until every transaction that wrote to one of the tables is committed or rolled back.
@@ -327,15 +354,20 @@ class Database:
         Spec: BOX-10
         """
         if self._is_postgresql:
-            with self.transaction() as connection:
+            with (
+                self.transaction() as connection,
+                self._schema.allowing_slow_statements(connection) if self._schema else nullcontext(),
+            ):
                 for table in self._tables.sorted_tables:
                     postgresql.rewrite(connection, table)
             return
-        with self._converting_errors(), self._write_lock(), self.engine.connect() as connection:
+        with self._converting_errors(), self._write_lock(), self._connect(self.engine) as connection:
             connection.exec_driver_sql(f"PRAGMA temp_store={'FILE' if on_disk and self._path else 'MEMORY'}")
             connection.exec_driver_sql("VACUUM")
 
     def close(self) -> None:
         """Close all connections. A database in memory stays open for its other users."""
-        if not self._in_memory:
+        if self._schema:
+            self._schema.close()
+        elif not self._in_memory:
             self.engine.dispose()

@@ -25,6 +25,7 @@ from evote.phrases import printable
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, is_file, is_folder, read_bounded, write_durably
 from evote.storage.private_folder_permissions import protect
+from evote.storage.shared_folder import SharedFolder
 
 if TYPE_CHECKING:  # commands that open no database need not load SQLAlchemy
     from sqlalchemy import Engine
@@ -43,7 +44,7 @@ class StoresFile(Document):
     """`private/stores.json`: the secret locations of the voter register and ballot store, if not the default files."""
 
     type: Literal["evote/stores"] = "evote/stores"
-    version: Literal[1] = 1
+    version: Literal[1, 2] = 1  # 2 names a schema of the shared databases (SRV-17)
     register_url: Annotated[str, Field(max_length=_MAX_URL)]
     box_url: Annotated[str, Field(max_length=_MAX_URL)]
     spare_folder: Annotated[str, Field(max_length=_MAX_URL)]
@@ -57,11 +58,13 @@ class StoreLocations:
         register: Database URL, an engine for this database alone, or an adapter; "" for the configured one.
         box: The same for the ballots.
         spare: A folder on another disk for a second copy of the slot key; "" for none.
+        shared: Instead of these, a shared folder and the election's schema there. The library sets it.
     """
 
     register: str | Engine | RegisterStore = ""
     box: str | Engine | BoxStore = ""
     spare: str = ""
+    shared: tuple[SharedFolder, str] | None = None
 
 
 def has_stores_file(private: Location) -> bool:
@@ -86,6 +89,11 @@ def private_folder(directory: Location) -> Location:
     protect(private)
     warn_if_remote(private)
     return private
+
+
+def has_database_owner(private: Location) -> bool:
+    """Tell whether databases may have been created for this election."""
+    return exists(private / _OWNER_FILE)
 
 
 def database_owner_id(private: Location, *, create: bool) -> str:

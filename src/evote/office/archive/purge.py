@@ -23,6 +23,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.board.restore_marker import RESTORED_FILE
 from evote.box.service_keys import KEY_FILES
 from evote.box.stores.database_locations import STORES_FILE
+from evote.box.stores.shared_locations import drop_shared_stores
 from evote.errors import ParameterError, StateError
 from evote.manifest.trustee_threshold_policy import is_civil_service
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
@@ -267,6 +268,7 @@ def delete_due(folder: Location, *, by: str, now: float) -> Purge:
     """
     purge = _save(folder, verify_due(folder, now))  # save the dates before the closing is deleted
     erase_slot_keys(ElectionFolder(folder))  # an abandoned vote still has one
+    drop_shared_stores(folder)
     for item in _LOCAL_ITEMS:
         if not any(_item_files(folder, item, purge)):
             continue
@@ -328,6 +330,7 @@ def delete_voter_data(folder: Location, *, by: str, now: float, keep: Collection
     markers = (folder / VOTER_DATA_PURGED, folder / DESTRUCTION_REQUESTED)
     write_durably(markers[0], b"", mode=0o600)  # first, or a missing database would pass for a fault
     erase_slot_keys(ElectionFolder(folder))
+    drop_shared_stores(folder)
     with storing(folder):
         for path in [
             found.path for found in walk_files(private, leftovers=True) if found.path not in markers

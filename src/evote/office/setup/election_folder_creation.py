@@ -19,6 +19,7 @@ from evote.box.election_phase import Phase, log_phase, phase_of
 from evote.box.service_keys import create_service_keys
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.database_locations import StoreLocations, has_stores_file, warn_if_remote
+from evote.box.stores.shared_locations import other_stores_refused, prepare_shared_stores
 from evote.credentials.files import VoterKeys
 from evote.errors import StateError
 from evote.manifest import DEFAULT_PARAMETERS, Draft, RollCommitment, verify_election
@@ -39,6 +40,7 @@ from evote.record.roll import RegisteredVoter, Roll
 from evote.storage.file_location_type import Location, LocationLike, as_location, locate
 from evote.storage.files import exists, is_file, make_folder, read_bounded, storing, write_durably
 from evote.storage.memory import MemoryStorage
+from evote.storage.shared_folder import SharedFolder
 
 _SALT_BYTES: Final = 32
 
@@ -66,6 +68,7 @@ def create_election_folder(
         make_folder(ElectionFolder(directory).private, mode=0o700)
     warn_if_remote(directory)
     create_service_keys(ElectionFolder(directory).private, draft.origin)
+    prepare_shared_stores(ElectionFolder(directory).private)
     for name, data in (professions or {}).items():
         write_durably(ElectionFolder(directory).professions / name, data)
     write_draft(directory, draft)  # last, because it marks the folder as an election
@@ -94,6 +97,8 @@ def configure_stores(directory: LocationLike, register: str, box: str, spare: st
     private = ElectionFolder(directory).private
     if log_phase(private) != LogPhase.EMPTY:
         raise StateError("The election is sealed; its stores cannot be moved.", check="ACT-1")
+    if SharedFolder.find(private):
+        raise other_stores_refused()
     places = StoreLocations(register, box, spare)
     with BoxContext.open(directory, places) as context:
         verify_separate_database_users(context)
