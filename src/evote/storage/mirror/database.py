@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The mirror's connections and transactions.
+
+Spec: SRV-3
+"""
+
+from __future__ import annotations
+
+import os
+from collections import defaultdict
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import Any
+
+from evote.errors import CouldNotCheck
+from evote.storage.mirror.rows import Tables
+from evote.storage.shared_folder import SharedFolder, require_driver
+
+
+class Database:
+    """A shared folder's database "files", for any thread. It connects on first use."""
+
+    def __init__(self, root: Path, *, fenced: bool = True) -> None:
+        self._folder, self._fenced = SharedFolder(root), fenced
+        self._idle: dict[int, list[Any]] = defaultdict(list)  # by process: a fork must not use its parent's
+
+    @contextmanager
+    def transaction(self) -> Iterator[Tables]:
+        """Commit when the block ends. After a `CouldNotCheck`, the commit may or may not have happened."""
+        if self._fenced:
+            self._folder.term()  # a server that gave up stops at once, though nobody has fenced it yet
+        require_driver()
+        from evote.storage.shared_connections import database_errors
+
+        with database_errors("files"):
+            connection = self._connection()
+            try:
+                yield Tables(connection, self._folder.site_key())
+                connection.commit()
+            except BaseException:
+                connection.close()
+                raise
+        self._idle[os.getpid()].append(connection)
+
+    def _connection(self) -> Any:
+        """Return a connection whose transaction has begun. An idle one may have died in a failover."""
+        from evote.storage.shared_connections import connect, database_errors
+
+        begin = "BEGIN ISOLATION LEVEL READ COMMITTED"
+        with suppress(IndexError):
+            connection = self._idle[os.getpid()].pop()
+            with suppress(CouldNotCheck), database_errors("files"):
+                usual, connection.timeout = connection.timeout, 5
+                connection.execute(begin)
+                connection.timeout = usual
+                return connection
+            connection.close()
+            self.close()
+        connection = connect(self._folder, "files", fenced=self._fenced)
+        connection.execute(begin)
+        return connection
+
+    def close(self) -> None:
+        """Close the idle connections."""
+        with suppress(IndexError):
+            while True:
+                self._idle[os.getpid()].pop().close()

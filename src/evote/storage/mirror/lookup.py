@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""This machine's file system as a `Storage`, which hands every change in a shared folder to its mirror.
+
+Spec: SRV-1
+"""
+# ruff: noqa: PTH - strings are several times faster, and every write comes here
+
+from __future__ import annotations
+
+import os
+import stat
+from contextlib import AbstractContextManager, suppress
+from errno import EXDEV
+from functools import lru_cache
+from typing import TYPE_CHECKING, Final
+
+from evote.storage.folder import FolderStorage
+from evote.storage.interface import AcquireLock
+
+if TYPE_CHECKING:
+    from evote.storage.mirror.storage import MirroredStorage
+
+_MARK: Final = "/.server/shared.json"
+_PLAIN: Final = FolderStorage("")  # an empty root leaves paths as they are, relative or absolute
+_storages: Final[dict[str, MirroredStorage]] = {}
+
+
+class FileSystem(FolderStorage):
+    """All paths of this machine. Reading is the same in every folder, and so costs no lookup."""
+
+    def __init__(self) -> None:
+        super().__init__("")
+
+    def write(self, name: str, data: bytes, *, mode: int = 0o644) -> None:
+        """Replace a file atomically."""
+        storage, name = _route(name)
+        storage.write(name, data, mode=mode)
+
+    def make_folder(self, name: str, *, mode: int = 0o755) -> None:
+        """Create the missing folders."""
+        storage, name = _route(name)
+        storage.make_folder(name, mode=mode)
+
+    def move(self, source: str, target: str) -> None:
+        """Rename a file or folder, also into or out of a shared folder."""
+        old, new = shared_name(source), shared_name(target)
+        if old and new and old[0] != new[0]:
+            raise OSError(EXDEV, "Not in the same shared folder")
+        if found := old or new:
+            _storage_of(found[0]).move(old[1] if old else _absolute(source), new[1] if new else _absolute(target))
+        else:
+            _PLAIN.move(source, target)
+
+    def remove(self, name: str) -> None:
+        """Remove a file or a link."""
+        storage, name = _route(name)
+        storage.remove(name)
+
+    def remove_folder(self, name: str, *, recursive: bool = False) -> None:
+        """Remove a folder, with its contents if `recursive` is set."""
+        storage, name = _route(name)
+        storage.remove_folder(name, recursive=recursive)
+
+    def lock(self, name: str) -> AbstractContextManager[AcquireLock]:
+        """Return a context manager for locking a file against the other threads and processes of this machine."""
+        found = _remembered_name(_absolute(name))  # a cast takes several locks
+        return _storage_of(found[0]).lock(_absolute(name)) if found else _PLAIN.lock(name)
+
+    def overwrite(self, name: str, data: bytes, *, sync: bool) -> None:
+        """Overwrite a secret file in place."""
+        # Every cast writes this counter, which is never mirrored.
+        storage, name = (_PLAIN, name) if name.endswith("/ballots.most") else _route(name)
+        storage.overwrite(name, data, sync=sync)
+
+
+def shared_name(path: str) -> tuple[str, str] | None:
+    """Return the shared folder in which a path lies, and its name there; None if there is none."""
+    if os.name != "posix":
+        return None
+    parent, _, last = _absolute(path).rpartition("/")
+    if last in ("", ".", ".."):
+        parent, _, last = os.path.realpath(path).rpartition("/")
+    if not _may_be_shared(parent):
+        return None
+    root = parent = os.path.realpath(parent)
+    while root:
+        if _is_shared(root):
+            return root, f"{parent}/{last}"[len(root) + 1 :]
+        root = root.rpartition("/")[0]
+    return None
+
+
+_remembered_name: Final = lru_cache(maxsize=4096)(shared_name)
+
+
+def forget_lookups() -> None:
+    """Forget which folders are shared, with their terms and connections, as a new process would."""
+    _remembered_name.cache_clear()
+    while _storages:
+        _storages.popitem()[1].close()
+
+
+def _absolute(path: str) -> str:
+    return path if os.path.isabs(path) else os.path.join(os.getcwd(), path)
+
+
+def _may_be_shared(folder: str) -> bool:
+    """Tell, more cheaply than by resolving it, whether a path leads through a shared folder or a link."""
+    while folder:
+        if os.access(folder + _MARK, os.F_OK):
+            return True
+        with suppress(OSError):
+            return bool(os.readlink(folder))
+        folder = folder.rpartition("/")[0]
+    return False
+
+
+def _is_shared(folder: str) -> bool:
+    """Tell whether a folder has its owner's mark. One that a stranger put into /tmp must not receive our files."""
+    if not os.access(folder + _MARK, os.F_OK):
+        return False
+    found = os.lstat(f"{folder}/.server")
+    return stat.S_ISDIR(found.st_mode) and found.st_uid in (os.stat(folder).st_uid, os.geteuid(), 0)
+
+
+def _route(path: str) -> tuple[FolderStorage, str]:
+    found = shared_name(path)
+    return (_storage_of(found[0]), found[1]) if found else (_PLAIN, path)
+
+
+def _storage_of(root: str) -> MirroredStorage:
+    if root not in _storages:
+        from evote.storage.mirror.storage import MirroredStorage
+
+        _storages.setdefault(root, MirroredStorage(root))
+    return _storages[root]

@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which files of a shared folder are mirrored, and which of those are secrets.
+
+Spec: SRV-1, SRV-6
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+_FLAGS: Final = re.VERBOSE | re.DOTALL
+_LOCAL_TREE: Final = re.compile(
+    r"""( \.server | backups | \.cache | \.local | \.?venv
+        | (.*/)? ( \.[^/]*\.tmp | __pycache__ | lost\+found )
+        | (.*/)? \.desk/ (rehearsals | rehearsing | arriving | discarded)
+        ) (/.*)?""",
+    _FLAGS,
+)
+_LOCAL_FILE: Final = re.compile(
+    r"""settings\.toml | secret | backups?[.-][^/]* | \.pgpass | \.pg_service\.conf
+    | (.*/)? ( lock | ballots\.most | \.nfs[^/]* )
+    | .*\. ( lock | evote-backup | db(-wal|-shm|-journal)? )""",
+    _FLAGS,
+)
+_SECRET: Final = re.compile(
+    r""".*slot\.key[^/]* | (.*/)? exchange/(server-key|shares)/.* | .*\.share(\.[^/]*)? | .*\.evote""", _FLAGS
+)
+
+
+def is_mirrored(name: str, *, is_folder: bool = False) -> bool:
+    """Tell whether a file or folder reaches the other servers, given its name relative to the shared folder."""
+    return bool(name) and not _LOCAL_TREE.fullmatch(name) and (is_folder or not _LOCAL_FILE.fullmatch(name))
+
+
+def is_secret(name: str) -> bool:
+    """Tell whether a file's old versions must become unreadable, even with the site key."""
+    return bool(_SECRET.fullmatch(name)) or is_guessable(name)
+
+
+def is_guessable(name: str) -> bool:
+    """Tell whether a secret has so few possible contents that its digest would reveal it."""
+    return name.endswith("proxy-connections.json")  # its versions give the order in which voters came
