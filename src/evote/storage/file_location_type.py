@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
-from typing import Final, overload
+from typing import Final, TypeGuard, overload
 
 from typing_extensions import TypeVar
 
@@ -19,8 +19,9 @@ from evote.errors import ParameterError, verify_type
 from evote.storage.folder import FolderStorage
 from evote.storage.interface import Storage
 from evote.storage.memory import MemoryStorage
+from evote.storage.mirror.lookup import FileSystem, shared_name
 
-_FILE_SYSTEM: Final = FolderStorage("")  # an empty root leaves paths as they are, relative or absolute
+_FILE_SYSTEM: Final = FileSystem()
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -99,6 +100,11 @@ def locate(path: Location) -> tuple[Storage, str]:
     if path.key.is_absolute() or ".." in path.key.parts:
         raise ValueError(path.key)
     return path.storage, "/".join(path.key.parts)
+
+
+def is_on_plain_disk(path: Location) -> TypeGuard[Path]:
+    """Tell whether a path may be written directly: it is on this machine, and in no shared folder (SRV-1)."""
+    return isinstance(path, Path) and not shared_name(os.fspath(path))
 
 
 def name_below(folder: Location, file: Location) -> str:

@@ -18,7 +18,7 @@ from typing import Final
 from evote.errors import storage_error
 from evote.phrases import printable
 
-_MARKS: Final = ("private/log.key", "private/place", "witness.key", "evote-spare")
+_MARKS: Final = ("private/log.key", "private/place", "witness.key", "evote-spare", ".server/shared.json")
 _READ_WRITE: Final = os.O_RDWR | getattr(os, "O_BINARY", 0)  # Windows opens files as text by default
 _UNSUPPORTED: Final = (EINVAL, ENOSYS, ENOTSUP, EPERM, EROFS)
 

@@ -7,6 +7,7 @@ Spec: SRV-3
 from __future__ import annotations
 
 import os
+import weakref
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -24,6 +25,7 @@ class Database:
     def __init__(self, root: Path, *, fenced: bool = True) -> None:
         self._folder, self._fenced = SharedFolder(root), fenced
         self._idle: dict[int, list[Any]] = defaultdict(list)  # by process: a fork must not use its parent's
+        weakref.finalize(self, _close, self._idle)
 
     @contextmanager
     def transaction(self) -> Iterator[Tables]:
@@ -63,6 +65,10 @@ class Database:
 
     def close(self) -> None:
         """Close the idle connections."""
-        with suppress(IndexError):
-            while True:
-                self._idle[os.getpid()].pop().close()
+        _close(self._idle)
+
+
+def _close(idle: dict[int, list[Any]]) -> None:
+    with suppress(IndexError):
+        while True:
+            idle[os.getpid()].pop().close()

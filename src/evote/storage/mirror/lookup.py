@@ -1,14 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""This machine's file system as a `Storage`, which hands every change in a shared folder to its mirror.
+"""The local file system as a `Storage`, which hands every change in a shared folder to its mirror.
 
 Spec: SRV-1
 """
-# ruff: noqa: PTH - strings are several times faster, and every write comes here
+# ruff: noqa: PTH109, PTH115, PTH117, PTH118 - strings are several times faster, and every write comes here
 
 from __future__ import annotations
 
 import os
-import stat
 from contextlib import AbstractContextManager, suppress
 from errno import EXDEV
 from functools import lru_cache
@@ -47,7 +46,9 @@ class FileSystem(FolderStorage):
         if old and new and old[0] != new[0]:
             raise OSError(EXDEV, "Not in the same shared folder")
         if found := old or new:
-            _storage_of(found[0]).move(old[1] if old else _absolute(source), new[1] if new else _absolute(target))
+            _storage_of(found[0]).move(
+                old[1] if old else _absolute(source), new[1] if new else _absolute(target)
+            )
         else:
             _PLAIN.move(source, target)
 
@@ -82,19 +83,18 @@ def shared_name(path: str) -> tuple[str, str] | None:
         parent, _, last = os.path.realpath(path).rpartition("/")
     if not _may_be_shared(parent):
         return None
-    root = parent = os.path.realpath(parent)
-    while root:
-        if _is_shared(root):
-            return root, f"{parent}/{last}"[len(root) + 1 :]
-        root = root.rpartition("/")[0]
-    return None
+    from evote.storage.shared_folder import SharedFolder
+
+    if (folder := SharedFolder.find(parent := os.path.realpath(parent))) is None:
+        return None
+    return str(folder.root), os.path.relpath(f"{parent}/{last}", folder.root)
 
 
 _remembered_name: Final = lru_cache(maxsize=4096)(shared_name)
 
 
 def forget_lookups() -> None:
-    """Forget which folders are shared, with their terms and connections, as a new process would."""
+    """Forget which folders are shared, and close their idle connections."""
     _remembered_name.cache_clear()
     while _storages:
         _storages.popitem()[1].close()
@@ -113,14 +113,6 @@ def _may_be_shared(folder: str) -> bool:
             return bool(os.readlink(folder))
         folder = folder.rpartition("/")[0]
     return False
-
-
-def _is_shared(folder: str) -> bool:
-    """Tell whether a folder has its owner's mark. One that a stranger put into /tmp must not receive our files."""
-    if not os.access(folder + _MARK, os.F_OK):
-        return False
-    found = os.lstat(f"{folder}/.server")
-    return stat.S_ISDIR(found.st_mode) and found.st_uid in (os.stat(folder).st_uid, os.geteuid(), 0)
 
 
 def _route(path: str) -> tuple[FolderStorage, str]:

@@ -12,7 +12,7 @@ from typing import Final
 _FLAGS: Final = re.VERBOSE | re.DOTALL
 _LOCAL_TREE: Final = re.compile(
     r"""( \.server | backups | \.cache | \.local | \.?venv
-        | (.*/)? ( \.[^/]*\.tmp | __pycache__ | lost\+found )
+        | (.*/)? ( \.[^/]*\.(tmp|part) | __pycache__ | lost\+found )
         | (.*/)? \.desk/ (rehearsals | rehearsing | arriving | discarded)
         ) (/.*)?""",
     _FLAGS,

@@ -25,8 +25,10 @@ _CHUNK_BYTES: Final = 1 << 20
 _PADDING_BYTES: Final = 4096
 _DELIVERY_SECONDS: Final = 3600
 _TABLES: Final = (
-    "head (one boolean PRIMARY KEY DEFAULT true CHECK (one), version bigint NOT NULL, id text NOT NULL,"
-    " erased bigint NOT NULL DEFAULT 0)",
+    (
+        "head (one boolean PRIMARY KEY DEFAULT true CHECK (one), version bigint NOT NULL, id text NOT NULL,"
+        " erased bigint NOT NULL DEFAULT 0)"
+    ),
     "history (version bigint PRIMARY KEY, id text NOT NULL)",
     "files (name bytea PRIMARY KEY, version bigint NOT NULL, entry bytea NOT NULL)",
     "chunks (name bytea, number integer, content bytea NOT NULL, PRIMARY KEY (name, number))",
@@ -192,7 +194,9 @@ class Tables:
         if not row.is_secret:
             return replace(row, key=key.hex())
         sender, context = EncryptionKey(secrets.token_bytes(32)), _context("delivery", row.name, row.version)
-        deliveries = {public.hex(): sender.encrypt(public, key, context, public).hex() for public in recipients}
+        deliveries = {
+            public.hex(): sender.encrypt(public, key, context, public).hex() for public in recipients
+        }
         return replace(row, key=sender.public.hex(), deliveries=deliveries)
 
     def contents(self, row: Row, key: bytes) -> Iterator[bytes]:

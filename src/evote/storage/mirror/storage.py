@@ -17,7 +17,7 @@ from typing import Final
 
 from evote.errors import CouldNotCheck
 from evote.storage.folder import FolderStorage, sync_folder
-from evote.storage.interface import AcquireLock
+from evote.storage.interface import AcquireLock, FileKind
 from evote.storage.mirror.catch_up import catch_up, is_committed
 from evote.storage.mirror.database import Database
 from evote.storage.mirror.disk import Disk, Rename, State, mode_of, walk
@@ -60,7 +60,7 @@ def _error(number: int) -> OSError:
 
 
 class MirroredStorage(FolderStorage):
-    """A shared folder. Whatever the disk would refuse is refused before the commit, since every server must apply it."""
+    """A shared folder. What the disk would refuse is refused before the commit, since every server must apply it."""
 
     def __init__(self, root: Path | str, database: Database | None = None) -> None:
         super().__init__(Path(root).resolve())
@@ -69,6 +69,10 @@ class MirroredStorage(FolderStorage):
     def close(self) -> None:
         """Close the idle connections."""
         self._database.close()
+
+    def list(self, name: str) -> Iterator[tuple[str, FileKind]]:
+        """Yield a folder's entries, without the server's own."""
+        return (entry for entry in super().list(name) if name or entry[0] != ".server")
 
     def write(self, name: str, data: bytes, *, mode: int = 0o644) -> None:
         """Replace a file atomically, on every server."""
@@ -174,7 +178,7 @@ class MirroredStorage(FolderStorage):
         with disk.write_lock():
             state = catch_up(disk, self._database) if disk.is_flagged() else disk.state()
             change, head = plan(), state.head.next()
-            if not change.written and not change.removed:
+            if not (change.written or change.removed or change.on_disk):
                 return
             try:
                 rows = self._commit(change, state.head, head)
