@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tells operator and committees about takeovers, and about what endangers a vote on two servers.
+
+Each function adds the addresses that it has reached to `told`, and skips those that are there.
+
+Spec: SRV-24, SRV-25, SRV-26, SRV-27
+"""
+
+from __future__ import annotations
+
+import time
+from contextlib import suppress
+from pathlib import Path
+
+from django.conf import settings
+from django.utils.translation import gettext as _
+
+from evote import RecordFolder
+from evote.record import paths
+from evote.standby import ServerStatus
+from voting_site.health.staff_mail import email_staff
+from voting_site.standby.supervisor import FAILURES
+from voting_site.votes import all_votes, vote_of
+
+
+def open_elections() -> list[Path]:
+    """Return the folders of the votes that are open, except rehearsals."""
+    folders = (folder for vote in all_votes() if not vote.rehearsal for folder in vote.folders)
+    return [one for one in folders if (one / "record" / paths.OPEN).exists() and not _is_over(one)]
+
+
+def _is_over(folder: Path) -> bool:
+    with suppress(*FAILURES):  # one damaged vote must not stop a takeover
+        record = RecordFolder(folder / "record")
+        return record.has(paths.CLOSE) or record.is_cancelled()
+    return False
+
+
+def _committees(folders: list[Path]) -> list[str]:
+    return [address for vote in map(vote_of, folders) if vote for address in vote.alerts_to]
+
+
+def email_takeover(elections: list[Path], seconds: int, told: set[str]) -> bool:
+    """Report an outage during these elections. Return False if that must be tried again."""
+
+    def write() -> tuple[str, str]:
+        return _("The voting site was interrupted"), _(
+            "A server has taken over the voting site, after an interruption of up to about %(seconds)s s. Voters who "
+            "got no receipt should sign in and try again. The site’s administrator should check that both servers "
+            "are running."
+        ) % {"seconds": seconds}
+
+    return email_staff(write, also=_committees(elections), told=told)
+
+
+def email_lost_ballots(election: Path, told: set[str]) -> None:
+    """Report that a box holds fewer ballots than this server once saw in it."""
+
+    def write() -> tuple[str, str]:
+        return _("Ballots are missing"), _(
+            "The ballot box of %(vote)s holds fewer ballots than before the change of server. The committee must "
+            "treat this as an incident. The site’s administrator should keep the disks of all servers and databases "
+            "as they are."
+        ) % {"vote": vote.url if (vote := vote_of(election)) else election.name}
+
+    email_staff(write, also=_committees([election]), told=told)
+
+
+def email_lone_database(told: set[str]) -> None:
+    """Report that commits no longer wait for a second database node."""
+
+    def write() -> tuple[str, str]:
+        return _("The database has no standby"), _(
+            "Voting goes on, but ballots are now stored on one machine only, and would be lost with it. The site’s "
+            "administrator should start the other database server."
+        )
+
+    email_staff(write, also=_committees(open_elections()), told=told)
+
+
+def email_no_standby(told: set[str]) -> None:
+    """Report that no other server could take over."""
+
+    def write() -> tuple[str, str]:
+        return _("The voting site has no standby"), _(
+            "A vote is open, and no other server could take over now. The site’s administrator should start the "
+            "second server, or read its log."
+        )
+
+    email_staff(write, told=told)
+
+
+def email_stale_disk(server: ServerStatus, told: set[str]) -> None:
+    """Report that an absent server still has the key of a vote that has closed, if any has."""
+    last_seen = time.clock_gettime(time.CLOCK_REALTIME) - server.silent_seconds - settings.LEASE_SECONDS
+    closed = [
+        folder
+        for vote in all_votes()
+        for folder in vote.folders
+        if not vote.rehearsal and _is_over(folder) and (folder / "record" / paths.CHECKPOINT).stat().st_mtime > last_seen
+    ]
+
+    def write() -> tuple[str, str]:
+        return _("A stopped server still holds a secret key"), _(
+            "The server %(server)s was away when the vote closed, so its disk still holds a key that could link "
+            "ballots to voters. Start it, or destroy its disk."
+        ) % {"server": server.label or server.id}
+
+    if closed:
+        email_staff(write, also=_committees(closed), told=told)

@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The supervisor's metrics, and the emails that it sends.
+
+Spec: SRV-25, SRV-26, SRV-27, SRV-28
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator
+from functools import partial
+from pathlib import Path
+
+from evote.box import AlertKind, log_for_operator
+from evote.standby import has_lost_ballots
+from voting_site.health.metrics import Gauge, gauges_of
+from voting_site.standby import emails
+from voting_site.standby.server import ThisServer
+from voting_site.standby.supervisor import FAILURES, Role, Supervisor
+
+_Email = Callable[[set[str]], None]
+
+
+class Monitor:
+    """Reports what a server knows. A problem is emailed once, when it has lasted for three leases."""
+
+    def __init__(self, server: ThisServer, supervisor: Supervisor, clock: Callable[[], float] = time.monotonic) -> None:
+        self._server, self._supervisor, self._clock = server, supervisor, clock
+        self._problems: dict[str, tuple[float, set[str]]] = {}  # since when, and who was told
+        self._was_synchronous = set[str]()
+        self._uncompared: list[Path] | None = None
+        self._lost: dict[Path, set[str]] = {}
+
+    def gauges(self) -> Iterator[Gauge]:
+        """Return the metrics, from memory."""
+        server, is_active = self._server, self._supervisor.role is Role.ACTIVE
+        values = server.disks.values() | {
+            "active": is_active and self._supervisor.holds_lease(),
+            "term": server.latest_term,
+            "can_take_over": server.can_take_over,
+            "ballot_lost": bool(self._lost),
+        }
+        if is_active:
+            present = [one for one in server.others if one.silent_seconds < server.seconds]
+            values["standby_missing"] = not server.has_standby()
+            values["standby_software_differs"] = any(one.software not in ("", server.software) for one in present)
+            values["erased_key_on_absent_server"] = any(
+                one.holds_erased_secret for one in server.others if one not in present
+            )
+            if server.others:  # in whole leases: finer, it would show how long a publication takes to copy
+                silence = min(one.silent_seconds for one in server.others)
+                values["standby_lag_seconds"] = max(silence, 0) // server.seconds * server.seconds
+        yield from gauges_of(values)
+        for name, status in server.databases.items():
+            values = {"database_reachable": status.is_reachable}
+            values |= {"database_synchronous": status.is_synchronous} if status.is_reachable else {}
+            yield from gauges_of(values, database=name)
+
+    def compare_ballots(self) -> None:
+        """Compare each open box with the most ballots that this server saw in it, once after each of its terms."""
+        if self._supervisor.role is not Role.STANDBY:
+            self._uncompared = None
+            return
+        if self._uncompared is None:
+            self._uncompared = emails.open_elections()
+        for folder in list(self._uncompared):
+            try:
+                if has_lost_ballots(folder):
+                    log_for_operator(f"Alert {AlertKind.BALLOT_LOST.value} in {folder}.")
+                    self._lost.setdefault(folder, set())
+                self._uncompared.remove(folder)
+            except FAILURES as error:
+                log_for_operator(f"The ballots of {folder} could not be counted. {error}")
+
+    def send_emails(self) -> None:
+        """Tell whoever has not been told yet."""
+        for folder, told in self._lost.copy().items():
+            emails.email_lost_ballots(folder, told)
+        self._was_synchronous.update(name for name, one in self._server.databases.items() if one.is_synchronous)
+        found = dict(self._current_problems()) if self._supervisor.role is Role.ACTIVE else {}
+        self._problems = {name: self._problems.get(name, (self._clock(), set())) for name in found}
+        for name, (since, told) in self._problems.items():
+            if self._clock() - since >= 3 * self._server.seconds:
+                found[name](told)
+
+    def _current_problems(self) -> Iterator[tuple[str, _Email]]:
+        server = self._server
+        # A managed database may replicate beneath PostgreSQL, and never look synchronous.
+        watched = (server.databases[name] for name in self._was_synchronous)
+        if any(one.is_reachable and not one.is_synchronous for one in watched):
+            yield "database", emails.email_lone_database
+        if not server.has_standby() and emails.open_elections():
+            yield "standby", emails.email_no_standby
+        for other in server.others:
+            if other.holds_erased_secret:
+                yield other.id, partial(emails.email_stale_disk, other)

@@ -1,0 +1,189 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""This machine, as its supervisor sees it: lease, mirror, databases, disk and workers.
+
+Spec: SRV-20, SRV-21, SRV-22, SRV-23
+"""
+
+from __future__ import annotations
+
+import math
+import socket
+import time
+from collections.abc import Callable
+from concurrent.futures import Future
+from threading import Thread
+from typing import Final
+
+from evote.box import log_for_operator
+from evote.errors import CouldNotCheck
+from evote.software import software
+from evote.standby import (
+    DatabaseStatus,
+    DatabaseWatch,
+    Lease,
+    Mirror,
+    MirrorConflict,
+    ServerStatus,
+    SharedFolder,
+    Term,
+)
+from voting_site.health.disks import Disks
+from voting_site.standby.supervisor import FAILURES
+from voting_site.standby.takeover_note import TakeoverNote
+from voting_site.standby.worker_group import WorkerGroup
+
+_MAX_CLOCK_OFFSET: Final = 2
+_INCOMPLETE: Final = (
+    "This server lacks a secret key, and waits for the active server to deliver it. If that one is lost for good, "
+    "see --force in: evote-site serve --help"
+)
+
+
+class ThisServer:
+    """Implements `supervisor.Server`. `follow` and the two checks are repeated, each in a thread of its own.
+
+    Attributes:
+        term: This server's, while it holds the lease.
+        latest_term: The number of the last term that it knows of.
+        others: The other servers, as last read.
+        conflict: Why this server must stop, if it must.
+    """
+
+    def __init__(self, folder: SharedFolder, seconds: int, is_serving: Callable[[], bool], *, force: bool) -> None:
+        self.folder, self.seconds, self.is_serving, self._force = folder, seconds, is_serving, force
+        self.mirror, self.disks, self.software = Mirror(folder.root), Disks(), software().digest.hex()
+        self._lease, self._watch = Lease(folder, seconds), DatabaseWatch(folder)
+        self.term: Term | None = None
+        self._serving_term: Term | None = None
+        self._shut_out: Term | None = None
+        self.latest_term, self._is_clock_right, self._has_offered = 0, True, False
+        self.databases: dict[str, DatabaseStatus] = {}
+        self.others: list[ServerStatus] = []
+        self.conflict: MirrorConflict | None = None
+        self._followed = self._disk_checked = -math.inf
+        self._stopped = 0.0
+        folder.clear_term()
+        self.workers, self._loaded = WorkerGroup(), time.monotonic()
+
+    @property
+    def can_take_over(self) -> bool:
+        """What this server has lately told the others."""
+        return self._has_offered and not self.term and time.monotonic() - self._followed < self.seconds
+
+    def is_prepared(self) -> bool:
+        """Tell whether the folder was compared and is complete, the disk works, and the workers are loaded."""
+        is_complete = self._followed > -math.inf and (self._force or self.mirror.is_complete)
+        return is_complete and self.disks.writable and self.workers.is_loaded()
+
+    def acquire(self) -> bool:
+        """Take the lease if it has expired."""
+        status = self._lease.status()
+        self.latest_term, self._is_clock_right = status.term, abs(status.clock_offset) < _MAX_CLOCK_OFFSET
+        if status.seconds_left < 0 or not self._is_clock_right:  # a wrong clock is reported before it matters
+            self._stopped = time.time() + status.seconds_left - self.seconds
+            self.term = self._lease.acquire(force=self._force)
+        return self.term is not None
+
+    def renew(self) -> bool:
+        """Extend the lease, unless a database has lost this term's fence: only a new term repairs that."""
+        return self.term is not None and self.term != self._shut_out and self._lease.renew(self.term)
+
+    def fence(self) -> Future[None]:
+        """Fence and catch up in a thread, so that the lease is renewed meanwhile."""
+        done = Future[None]()
+
+        def run(term: Term) -> None:
+            try:
+                self._lease.fence(term)
+                self.mirror.catch_up()
+            except Exception as error:  # noqa: BLE001 - the supervisor raises it
+                done.set_exception(error)
+            else:
+                done.set_result(None)
+
+        Thread(target=run, args=(self.term,), name="fence", daemon=True).start()
+        return done
+
+    def start_workers(self) -> None:
+        """Write the term, and let the workers serve."""
+        if not (self.term and (self._force or self.mirror.is_complete)):
+            raise CouldNotCheck("{text}", text=_INCOMPLETE, check="SRV-20")
+        TakeoverNote(stopped=int(self._stopped)).write(self.folder)
+        self.folder.write_term(self.term)
+        self.workers.start()
+        self._serving_term, self.latest_term = self.term, self.term.number
+        self._force = False  # the operator judged this takeover, not later ones
+
+    def fault(self) -> str:
+        """Name the database or disk that fails, if any."""
+        if not self.disks.writable or time.monotonic() - self._disk_checked > 12 * self.seconds:
+            return "Its disk cannot be written."
+        away = [name for name, status in self.databases.items() if not status.is_reachable]
+        return f"It cannot use the database {away[0]}." if away else ""
+
+    def has_standby(self) -> bool:
+        """Tell whether another server has lately said that it could take over."""
+        age = time.monotonic() - self._followed
+        return any(one.can_take_over and one.silent_seconds + age < self.seconds for one in self.others)
+
+    def resign(self) -> None:
+        """Kill the workers, forget the term, and release the lease if possible."""
+        self.workers.kill()
+        term, self.term, self._serving_term = self.term, None, None
+        try:
+            if term:
+                self._lease.release(term)
+        except FAILURES as error:
+            log_for_operator(f"The lease could not be released, and will expire. {error}")
+
+    def keep_workers(self) -> None:
+        """Load new workers if the last ones have ended, at most once in a lease."""
+        if self.workers.has_ended():
+            self.workers.kill()
+            if time.monotonic() - self._loaded >= self.seconds:
+                self.workers, self._loaded = WorkerGroup(), time.monotonic()
+                if self._serving_term:
+                    self.workers.start()
+
+    def reload(self) -> None:
+        """Replace the workers, as after a change of settings."""
+        if self.is_serving():
+            self.workers.reload()
+        elif not self.term:
+            self.workers.kill()
+
+    def follow(self, *, can_take_over: bool) -> None:
+        """Catch up or, when active, deliver missing secrets; then exchange states with the other servers."""
+        try:
+            if term := self._serving_term:
+                self._redeliver(term)
+            else:
+                self.mirror.catch_up(compare=self._followed == -math.inf)
+        except MirrorConflict as error:
+            self.conflict = error
+            return
+        if not (term or self._force or self.mirror.is_complete):
+            log_for_operator(_INCOMPLETE)
+        self._has_offered = can_take_over and self._is_clock_right
+        self.mirror.report(socket.gethostname(), self.software, can_take_over=self._has_offered)
+        self.others = [one for one in self.mirror.servers() if not one.is_self]
+        self._followed = time.monotonic()
+
+    def _redeliver(self, term: Term) -> None:
+        try:
+            self.mirror.redeliver(term)
+        except FAILURES as error:  # with a failed disk, it must still learn whether it can hand over
+            log_for_operator(f"Secrets could not be delivered to the standby. {error}")
+
+    def check_databases(self) -> None:
+        """Ask each database for its state."""
+        term = self._serving_term  # first: a later term may not be fenced yet when a database answers
+        self.databases = self._watch.statuses()
+        if term and any(one.is_reachable and one.token != term.token for one in self.databases.values()):
+            self._shut_out = term
+
+    def check_disk(self) -> None:
+        """Try a write; less often on a standby whose disk works."""
+        if self.term or not self.disks.writable or time.monotonic() - self._disk_checked >= 6 * self.seconds:
+            self.disks.measure()
+            self._disk_checked = time.monotonic()
