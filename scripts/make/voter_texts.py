@@ -28,6 +28,7 @@ STAFF_ONLY = (
     "elections/*",
     "form_validation.py",
     "health/*",
+    "standby/*",
     "integrity_check_subprocess.py",
     "mailings/control.py",
     "mailings/forms.py",

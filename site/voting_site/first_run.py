@@ -8,6 +8,7 @@ import hmac
 import secrets
 from pathlib import Path
 
+import click
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.urls import reverse
@@ -26,6 +27,15 @@ def new_address() -> str:
     token = secrets.token_urlsafe(24)
     write_durably(_token_file(), _digest(token), mode=0o600)
     return f"{settings.SITE_ADDRESS}{reverse('first-run', args=(token,))}"
+
+
+def announce(folder: Path, *, needs_set_up: bool) -> None:
+    """Print where organisers begin."""
+    if needs_set_up:
+        click.echo(f"To set up the site in {folder}, open this address. It works once, so keep it to yourself:")
+        click.echo(f"\n  {new_address()}\n")
+    elif settings.DESK:
+        click.echo(f"Organisers sign in at {settings.SITE_ADDRESS}/office/")
 
 
 def is_valid(token: str) -> bool:

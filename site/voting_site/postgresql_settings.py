@@ -9,18 +9,25 @@ from typing import Any
 from psycopg import pq
 
 from evote.box.stores import POSTGRESQL_TIMEOUTS, postgresql_pool_size
+from evote.standby import SharedFolder, fenced_connection_class
 
 
-def database_settings(service: str) -> dict[str, Any]:
-    """Return Django's `DATABASES` entry for a PostgreSQL service, with a connection pool."""
+def database_settings(service: str | SharedFolder) -> dict[str, Any]:
+    """Return Django's `DATABASES` entry for a PostgreSQL service or a shared folder, with a connection pool."""
+    if isinstance(service, SharedFolder):
+        # The class has the address, so that a connection made without the pool fails instead of missing the fence.
+        return _pooled({"service": "evote-fenced-only"}, connection_class=fenced_connection_class(service))
+    return _pooled({**POSTGRESQL_TIMEOUTS, **_service_options(service), "service": service})
+
+
+def _pooled(options: dict[str, Any], **pool: Any) -> dict[str, Any]:
     return {
         "ENGINE": "django.db.backends.postgresql",
         "CONN_HEALTH_CHECKS": True,  # a standby may have taken over
         "OPTIONS": {
-            **POSTGRESQL_TIMEOUTS,
-            **_service_options(service),
-            "service": service,
+            **options,
             "pool": {
+                **pool,
                 "min_size": 1,
                 "max_size": postgresql_pool_size(),
                 "timeout": 60,

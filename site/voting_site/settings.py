@@ -9,6 +9,7 @@ from pathlib import Path
 
 from evote.errors import ParameterError
 from evote.frontend.text import zone_by_name
+from evote.standby import SharedFolder
 from voting_site import theme_colour_contrast
 from voting_site.backup.folders import backup_folders
 from voting_site.configuration import PAGE_SETTINGS_FILE, Configuration, SettingError
@@ -22,6 +23,8 @@ config = Configuration()
 WITHOUT_TLS = config.switch("WITHOUT_TLS")
 page_settings = config.path(PAGE_SETTINGS_FILE)
 SITE_SETTINGS_FILE = page_settings if config.folder and page_settings.exists() else None
+SHARED = SharedFolder.find(config.folder)
+LEASE_SECONDS = config.number("LEASE_SECONDS", 10)
 
 # Elections, host and support contacts
 DESK = config.path(config.text("DESK")).absolute() if config.text("DESK") else None
@@ -121,10 +124,10 @@ TEMPLATES = [
     }
 ]
 FORM_RENDERER = "voting_site.sign_in.forms.Renderer"
-if config.text("SITE_POSTGRESQL"):  # a service of pg_service.conf
+if SHARED or config.text("SITE_POSTGRESQL"):  # a service of pg_service.conf
     from voting_site.postgresql_settings import database_settings
 
-    database = database_settings(config.text("SITE_POSTGRESQL"))
+    database = database_settings(SHARED or config.text("SITE_POSTGRESQL"))
 else:
     file = config.path(config.required("SITE_DATABASE"))
     try:

@@ -26,9 +26,13 @@ existing_file = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 
 @contextmanager
-def django_for(folder: Path, *, restoring: bool = False) -> Iterator[None]:
-    """Set up Django for a site's folder and apply pending migrations, which a restore does itself."""
+def django_for(folder: Path, *, restoring: bool = False, serving: bool = False) -> Iterator[None]:
+    """Set up Django for a site's folder and apply pending migrations, which a restore does itself.
+
+    If the site is shared, only `serving` is allowed on the standby, and leaves the database to the workers.
+    """
     import django
+    from django.conf import settings
     from django.core.management import call_command
 
     from voting_site.backup.unpacking import is_unfinished
@@ -38,9 +42,10 @@ def django_for(folder: Path, *, restoring: bool = False) -> Iterator[None]:
         if not restoring and is_unfinished(folder):
             raise click.ClickException(f"The restore into {folder} is unfinished: repeat evote-site restore.")
         django.setup()
-        _reach_postgresql()
-        if not restoring:
-            call_command("migrate", verbosity=0, skip_checks=True)
+        if not (serving and settings.SHARED):
+            _reach_postgresql()
+            if not restoring:
+                call_command("migrate", verbosity=0, skip_checks=True)
         yield
 
 
@@ -73,7 +78,8 @@ def _reach_postgresql() -> None:
         import psycopg
 
         with connection.wrap_database_errors:
-            psycopg.connect(**connection.get_connection_params()).close()
+            pool = connection.settings_dict["OPTIONS"].get("pool", {})
+            pool.get("connection_class", psycopg.Connection).connect(**connection.get_connection_params()).close()
 
 
 def manage(folder: Path, command: str, *args: object, **options: object) -> None:
@@ -197,7 +203,11 @@ def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
     "--host", default="",
     help="For a new site: its name, such as vote.example.org. Without it, a trial at http://localhost:8000/.",
 )  # fmt: skip
-def serve(folder: Path, host: str) -> None:
+@click.option(
+    "--force", is_flag=True,
+    help="Let a standby take over once, although it lacks a secret key or its clock is wrong.",
+)  # fmt: skip
+def serve(folder: Path, force: bool, host: str) -> None:
     """Serve the site in FOLDER, by default on 127.0.0.1:8000 for a proxy.
 
     A new or empty FOLDER becomes a site on SQLite. The command then prints a one-time address, where the first
@@ -212,7 +222,7 @@ def serve(folder: Path, host: str) -> None:
     wanted = SetupOptions.for_address(host)
     with as_click_errors():
         is_new = is_empty(folder)
-    with new_site(folder, wanted) if is_new else nullcontext(), django_for(folder):
+    with new_site(folder, wanted) if is_new else nullcontext(), django_for(folder, serving=True):
         from voting_site import first_run
 
         if host and (wanted.host, wanted.without_tls) != (settings.HOST, settings.WITHOUT_TLS):
@@ -220,6 +230,13 @@ def serve(folder: Path, host: str) -> None:
                 f"The site in {folder} is at {settings.SITE_ADDRESS}. To move it, change HOST and WITHOUT_TLS in "
                 f"its settings.toml."
             )
+        if settings.SHARED:
+            from voting_site.standby.serving import supervise
+
+            supervise(settings.SHARED, force=force)
+            return
+        if force:
+            raise click.UsageError("--force is only for a site with a standby.")
         needs_set_up = first_run.is_pending()
         for election in settings.ELECTIONS:
             verify_sealed(election)
@@ -227,17 +244,7 @@ def serve(folder: Path, host: str) -> None:
         if connection.vendor == "postgresql":
             connection.close_pool()  # type: ignore[attr-defined]
 
-    @as_click_errors()
-    def announce_address() -> None:
-        if needs_set_up:
-            click.echo(
-                f"To set up the site in {folder}, open this address. It works once, so keep it to yourself:"
-            )
-            click.echo(f"\n  {first_run.new_address()}\n")
-        elif settings.DESK:
-            click.echo(f"Organisers sign in at {settings.SITE_ADDRESS}/office/")
-
-    serve.main(announce_address)
+    serve.main(as_click_errors()(partial(first_run.announce, folder, needs_set_up=needs_set_up)))
 
 
 @main.command()

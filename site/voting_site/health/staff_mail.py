@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
 
@@ -52,18 +52,19 @@ def _is_running(vote: Vote) -> bool:
 
 
 def email_staff(
-    write: Callable[[], tuple[str, str]], *, committees: bool = False, told: set[str] | None = None
+    write: Callable[[], tuple[str, str]], *, committees: bool = False, also: Iterable[str] = (), told: set[str] | None = None
 ) -> bool:
     """Email the site's alert addresses, each on its own. Return False if the caller should try again later.
 
     Args:
         write: Returns the subject and the text. It is called in French and in English, and the email has both.
         committees: Also email the alert addresses of every unfinished vote.
+        also: Further addresses.
         told: Addresses to skip. Those that the mail server accepts are added, so that a retry repeats no email.
     """
     remember_contacts()
     site, told = _contacts.site or site_settings.configured(), set() if told is None else told
-    server, recipients = _contacts.server or site.mail, set(site.alerts_to)
+    server, recipients = _contacts.server or site.mail, {*site.alerts_to, *also}
     recipients.update(_contacts.committees if committees else ())
     subjects, texts = zip(*(override(code)(write)() for code, _name in settings.LANGUAGES), strict=True)
     body = "\n\n".join((*dict.fromkeys(texts), settings.SITE_ADDRESS))

@@ -23,7 +23,7 @@ def report_outage(request: HttpRequest, **_: object) -> None:
     """Mark a request if the exception that is being handled comes from a database that is away."""
     error = sys.exception()
     is_outage = isinstance(error, DATABASE_OUTAGES) or (
-        isinstance(error, CouldNotCheck) and error.check == "BOX-2"
+        isinstance(error, CouldNotCheck) and error.check in ("BOX-2", "SRV-14", "SRV-16")
     )
     if is_outage and (event := request.META.get("asgi.scope", {}).get(OUTAGE_KEY)):
         event.set()

@@ -36,6 +36,12 @@ def _is_over(folder: Path) -> bool:
     return False
 
 
+def _end_time(folder: Path) -> float:
+    """Return when the closing or the cancellation, which is the last amendment, reached this disk."""
+    closing = folder / "record" / paths.CLOSE
+    return (closing if closing.exists() else folder / "record" / paths.AMENDMENTS).stat().st_mtime
+
+
 def _committees(folders: list[Path]) -> list[str]:
     return [address for vote in map(vote_of, folders) if vote for address in vote.alerts_to]
 
@@ -97,7 +103,7 @@ def email_stale_disk(server: ServerStatus, told: set[str]) -> None:
         folder
         for vote in all_votes()
         for folder in vote.folders
-        if not vote.rehearsal and _is_over(folder) and (folder / "record" / paths.CHECKPOINT).stat().st_mtime > last_seen
+        if not vote.rehearsal and _is_over(folder) and _end_time(folder) > last_seen
     ]
 
     def write() -> tuple[str, str]:

@@ -156,7 +156,7 @@ class ThisServer:
         """Catch up or, when active, deliver missing secrets; then exchange states with the other servers."""
         try:
             if term := self._serving_term:
-                self._redeliver(term)
+                self._redeliver()
             else:
                 self.mirror.catch_up(compare=self._followed == -math.inf)
         except MirrorConflict as error:
@@ -169,9 +169,9 @@ class ThisServer:
         self.others = [one for one in self.mirror.servers() if not one.is_self]
         self._followed = time.monotonic()
 
-    def _redeliver(self, term: Term) -> None:
+    def _redeliver(self) -> None:
         try:
-            self.mirror.redeliver(term)
+            self.mirror.redeliver()
         except FAILURES as error:  # with a failed disk, it must still learn whether it can hand over
             log_for_operator(f"Secrets could not be delivered to the standby. {error}")
 

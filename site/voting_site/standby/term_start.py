@@ -54,7 +54,8 @@ def begin_term() -> None:
         note = TakeoverNote.read(settings.SHARED)
         if note and not note.resumed:
             call_command("migrate", verbosity=0, skip_checks=True)
-            first_run.announce(first_run.is_pending())
+            with suppress(*FAILURES):  # a full log must not keep voters out
+                first_run.announce(settings.SHARED.root, needs_set_up=first_run.is_pending())
             connection.close()
             note.resumed, note.elections = int(time.time()), open_elections()
             note.write(settings.SHARED)

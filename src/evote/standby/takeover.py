@@ -6,8 +6,11 @@ Spec: SRV-24, SRV-25
 
 from __future__ import annotations
 
+from contextlib import closing
 from datetime import UTC, datetime
 from pathlib import Path
+
+from evote.storage.shared_folder import SharedFolder
 
 
 def record_takeover(directory: Path, term: int, seconds: int, resumed: int) -> None:
@@ -37,3 +40,24 @@ def record_takeover(directory: Path, term: int, seconds: int, resumed: int) -> N
             verify_stores(context, during_casts=True)
             detail = f"Takeover {term}: service interrupted for up to about {seconds} s, until {until}."
             context.record_operation("integrity-checked", detail=detail, once=True)
+
+
+def has_lost_ballots(directory: Path) -> bool:
+    """Tell whether an open vote's box holds fewer ballots than this server saw in it. A standby may ask.
+
+    Only the server that stored the ballots has counted them, and later ballots hide a loss.
+
+    Spec: SRV-25
+    """
+    from evote.box.rollback_detection import HighWaterMark
+    from evote.box.stores.shared_locations import shared_schema
+
+    folder, private = SharedFolder.find(directory), directory / "private"
+    if not (folder and (schema := shared_schema(private)) and (most := HighWaterMark(private).read())):
+        return False
+    from evote.storage.shared_connections import connect, database_errors
+
+    with database_errors("box"), closing(connect(folder, "box", fenced=False)) as connection:
+        connection.execute("SELECT set_config('search_path', %s, false)", (schema,))
+        ((count,),) = connection.execute("SELECT (SELECT count(*) FROM sealed) + (SELECT count(*) FROM ballots)")
+    return bool(count < most)

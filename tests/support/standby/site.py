@@ -4,13 +4,16 @@
 from __future__ import annotations
 
 import base64
+import os
 import re
 import sys
 import time
 from contextlib import suppress
 from pathlib import Path
+from unittest.mock import patch
 
 import httpx
+import psutil
 from django_otp.oath import TOTP
 
 from support.desk_client import Desk
@@ -21,6 +24,7 @@ from support.site_commands import environment
 from support.standby.balancer import Balancer
 from support.standby.databases import Databases
 from support.standby.sandbox import Program, Sandbox
+from voting_site.command.sharing.joining import write_join_file
 from voting_site.command.site_folder_creation import SetupOptions, new_site
 
 
@@ -87,6 +91,41 @@ class Site:
             f"{self._root.name}-{name}", *command, environment=self.environment(name) | settings
         )
         return self.servers[name]
+
+    def serve_pair(self) -> None:
+        """Start a shared site as an operator does. Return once `a` is active and set up, and `b` can take over."""
+        self.sandbox.enter_context(patch.dict(os.environ, PGSERVICEFILE=self.settings["PGSERVICEFILE"]))
+        self.serve("a", "--postgresql", "evote", "--host", self.url)
+        self.sandbox.wait_until(lambda: self.metrics("a"))
+        write_join_file(self.folder("a"), self._root / "join")
+        self.sandbox.wait_until(lambda: self.metrics("a").get("evote_term"))
+        self.serve("b", "--join", self._root / "join")
+        self.set_up()
+        self.wait_for_standby()
+        (self._root / "join").unlink()
+
+    def metrics(self, name: str) -> dict[str, float]:
+        """Return a server's metrics; none if it does not answer."""
+        with suppress(httpx.TransportError):
+            url = f"http://127.0.0.1:{self.balancer.health_ports[name]}/metrics"
+            found = re.findall(r"(?m)^(evote\S+) (\S+)$", self.desk.http.get(url, timeout=2).text)
+            return {series: float(value) for series, value in found}
+        return {}
+
+    def wait_for_standby(self) -> str:
+        """Wait until a server could take over, and return its name."""
+        return self.sandbox.wait_until(
+            lambda: next((name for name in self.servers if self.metrics(name).get("evote_can_take_over")), "")
+        )
+
+    def workers(self, name: str) -> list[psutil.Process]:
+        """Return the processes of a shared site's server that answer voters, or wait to."""
+        found = []
+        for process in self.servers[name].processes():
+            with suppress(psutil.Error):
+                if "voting_site.standby.worker" in process.cmdline():
+                    found += [one for one in process.children() if "--multiprocessing-fork" in one.cmdline()]
+        return found
 
     def is_ready(self, name: str) -> bool:
         with suppress(httpx.TransportError):
