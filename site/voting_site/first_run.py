@@ -32,7 +32,9 @@ def new_address() -> str:
 def announce(folder: Path, *, needs_set_up: bool) -> None:
     """Print where organisers begin."""
     if needs_set_up:
-        click.echo(f"To set up the site in {folder}, open this address. It works once, so keep it to yourself:")
+        click.echo(
+            f"To set up the site in {folder}, open this address. It works once, so keep it to yourself:"
+        )
         click.echo(f"\n  {new_address()}\n")
     elif settings.DESK:
         click.echo(f"Organisers sign in at {settings.SITE_ADDRESS}/office/")

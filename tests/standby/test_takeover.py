@@ -28,12 +28,16 @@ def test_vote_survives_the_death_of_the_active_server_and_a_handover(sandbox: Sa
 
     def refusal(command: str, server: str) -> str:
         arguments = [sys.executable, "-m", "voting_site", command, site.folder(server)]
-        done = subprocess.run(arguments, env=site.environment(server), capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            arguments, env=site.environment(server), capture_output=True, text=True, check=False
+        )
         assert (done.returncode, done.stderr.count("\n")) == (1, 1), done.stderr
         return done.stderr
 
     def wait_for_emails(text: str, count: int) -> None:
-        sandbox.wait_until(lambda: sum(text in " ".join(mail.split()) for _, mail in site.mails.delivered) >= count)
+        sandbox.wait_until(
+            lambda: sum(text in " ".join(mail.split()) for _, mail in site.mails.delivered) >= count
+        )
 
     assert "Try again on the active server." in refusal("remind", "b")
     assert "is being served already" in refusal("serve", "a")

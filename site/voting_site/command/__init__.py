@@ -79,7 +79,9 @@ def _reach_postgresql() -> None:
 
         with connection.wrap_database_errors:
             pool = connection.settings_dict["OPTIONS"].get("pool", {})
-            pool.get("connection_class", psycopg.Connection).connect(**connection.get_connection_params()).close()
+            pool.get("connection_class", psycopg.Connection).connect(
+                **connection.get_connection_params()
+            ).close()
 
 
 def manage(folder: Path, command: str, *args: object, **options: object) -> None:

@@ -52,7 +52,11 @@ def _is_running(vote: Vote) -> bool:
 
 
 def email_staff(
-    write: Callable[[], tuple[str, str]], *, committees: bool = False, also: Iterable[str] = (), told: set[str] | None = None
+    write: Callable[[], tuple[str, str]],
+    *,
+    committees: bool = False,
+    also: Iterable[str] = (),
+    told: set[str] | None = None,
 ) -> bool:
     """Email the site's alert addresses, each on its own. Return False if the caller should try again later.
 

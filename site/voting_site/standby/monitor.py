@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
+from typing import Final
 
 from evote.box import AlertKind, log_for_operator
 from evote.standby import has_lost_ballots
@@ -19,12 +20,30 @@ from voting_site.standby.server import ThisServer
 from voting_site.standby.supervisor import FAILURES, Role, Supervisor
 
 _Email = Callable[[set[str]], None]
+_MEANINGS: Final = {
+    "active": "1 on the active server.",
+    "term": "The number of the latest term, which rises with each takeover.",
+    "can_take_over": "1 on a standby that has all that it needs to serve.",
+    "ballot_lost": "1 if a box held fewer ballots than when this server was active.",
+    "standby_missing": "1 on the active server if no other could take over.",
+    "standby_lag_seconds": "Since the standby last caught up, rounded down to whole leases.",
+    "standby_software_differs": "1 if the standby runs another release.",
+    "erased_key_on_absent_server": "1 if an absent server's disk holds a key that was erased here.",
+    "database_reachable": "1 if the database answers, and is not read-only.",
+    "database_synchronous": "1 if the database's commits wait for its standby.",
+}
+
+
+def _gauges(values: dict[str, float], **labels: str) -> list[Gauge]:
+    return [Gauge(f"evote_{name}", _MEANINGS[name], value, labels) for name, value in values.items()]
 
 
 class Monitor:
     """Reports what a server knows. A problem is emailed once, when it has lasted for three leases."""
 
-    def __init__(self, server: ThisServer, supervisor: Supervisor, clock: Callable[[], float] = time.monotonic) -> None:
+    def __init__(
+        self, server: ThisServer, supervisor: Supervisor, clock: Callable[[], float] = time.monotonic
+    ) -> None:
         self._server, self._supervisor, self._clock = server, supervisor, clock
         self._problems: dict[str, tuple[float, set[str]]] = {}  # since when, and who was told
         self._was_synchronous = set[str]()
@@ -34,7 +53,8 @@ class Monitor:
     def gauges(self) -> Iterator[Gauge]:
         """Return the metrics, from memory."""
         server, is_active = self._server, self._supervisor.role is Role.ACTIVE
-        values = server.disks.values() | {
+        yield from gauges_of(server.disks.values())
+        values: dict[str, float] = {
             "active": is_active and self._supervisor.holds_lease(),
             "term": server.latest_term,
             "can_take_over": server.can_take_over,
@@ -43,18 +63,20 @@ class Monitor:
         if is_active:
             present = [one for one in server.others if one.silent_seconds < server.seconds]
             values["standby_missing"] = not server.has_standby()
-            values["standby_software_differs"] = any(one.software not in ("", server.software) for one in present)
+            values["standby_software_differs"] = any(
+                one.software not in ("", server.software) for one in present
+            )
             values["erased_key_on_absent_server"] = any(
                 one.holds_erased_secret for one in server.others if one not in present
             )
             if server.others:  # in whole leases: finer, it would show how long a publication takes to copy
                 silence = min(one.silent_seconds for one in server.others)
                 values["standby_lag_seconds"] = max(silence, 0) // server.seconds * server.seconds
-        yield from gauges_of(values)
+        yield from _gauges(values)
         for name, status in server.databases.items():
             values = {"database_reachable": status.is_reachable}
             values |= {"database_synchronous": status.is_synchronous} if status.is_reachable else {}
-            yield from gauges_of(values, database=name)
+            yield from _gauges(values, database=name)
 
     def compare_ballots(self) -> None:
         """Compare each open box with the most ballots that this server saw in it, once after each of its terms."""
@@ -76,7 +98,9 @@ class Monitor:
         """Tell whoever has not been told yet."""
         for folder, told in self._lost.copy().items():
             emails.email_lost_ballots(folder, told)
-        self._was_synchronous.update(name for name, one in self._server.databases.items() if one.is_synchronous)
+        self._was_synchronous.update(
+            name for name, one in self._server.databases.items() if one.is_synchronous
+        )
         found = dict(self._current_problems()) if self._supervisor.role is Role.ACTIVE else {}
         self._problems = {name: self._problems.get(name, (self._clock(), set())) for name in found}
         for name, (since, told) in self._problems.items():

@@ -49,7 +49,9 @@ class ThisServer:
         conflict: Why this server must stop, if it must.
     """
 
-    def __init__(self, folder: SharedFolder, seconds: int, is_serving: Callable[[], bool], *, force: bool) -> None:
+    def __init__(
+        self, folder: SharedFolder, seconds: int, is_serving: Callable[[], bool], *, force: bool
+    ) -> None:
         self.folder, self.seconds, self.is_serving, self._force = folder, seconds, is_serving, force
         self.mirror, self.disks, self.software = Mirror(folder.root), Disks(), software().digest.hex()
         self._lease, self._watch = Lease(folder, seconds), DatabaseWatch(folder)

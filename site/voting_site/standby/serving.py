@@ -77,7 +77,9 @@ def _repeat(task: Callable[[], None], pause: float, pause_after_failure: float, 
         try:
             task()
         except Exception as error:  # noqa: BLE001 - it must run again; an unknown error's text may hold anything
-            log_for_operator(error if isinstance(error, FAILURES) else f"{task.__name__}: {type(error).__name__}")
+            log_for_operator(
+                error if isinstance(error, FAILURES) else f"{task.__name__}: {type(error).__name__}"
+            )
             stopping.wait(pause_after_failure)
         else:
             stopping.wait(pause)

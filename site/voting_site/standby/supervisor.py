@@ -66,7 +66,9 @@ class Server(Protocol):
 class Supervisor:
     """The state machine. Call `step` every `pause` seconds."""
 
-    def __init__(self, server: Server, lease_seconds: float, clock: Callable[[], float] = time.monotonic) -> None:
+    def __init__(
+        self, server: Server, lease_seconds: float, clock: Callable[[], float] = time.monotonic
+    ) -> None:
         self.role = Role.STANDBY
         self._server, self._lease_seconds, self._clock = server, lease_seconds, clock
         self._fencing = Future[None]()

@@ -60,5 +60,7 @@ class WorkerGroup:
             with suppress(ProcessLookupError, PermissionError):
                 os.killpg(self._leader.pid, signal.SIGKILL)
             self._channel.close()
-            with suppress(subprocess.TimeoutExpired):  # a disk that hangs must not delay the release of the lease
+            with suppress(
+                subprocess.TimeoutExpired
+            ):  # a disk that hangs must not delay the release of the lease
                 self._leader.wait(1)

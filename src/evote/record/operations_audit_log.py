@@ -134,10 +134,12 @@ _TRANSLATIONS: Final[dict[str, _Translator]] = {
     r"(\d+) ballots, before the sealed time \(mode TEST\)\.": lambda found, _: Phrase(
         "{ballots}, before the sealed time (mode TEST).", ballots=ballots_in_words(int(found[1]))
     ),
-    rf"Takeover (\d+): service interrupted for up to about (\d+) s, until ({_TIME})\.": lambda found, hour: Phrase(
-        "A server took over after an interruption of up to about {seconds} s. Resumed: {time}.",
-        time=_format_time(found[3], hour),
-        seconds=found[2],
+    rf"Takeover (\d+): service interrupted for up to about (\d+) s, until ({_TIME})\.": lambda found, hour: (
+        Phrase(
+            "A server took over after an interruption of up to about {seconds} s. Resumed: {time}.",
+            time=_format_time(found[3], hour),
+            seconds=found[2],
+        )
     ),
     r"Proxies in force: (\d+)\.": lambda found, _: Phrase("Proxies in force: {count}.", count=found[1]),
     r"Election ([0-9a-f]{16})\.": lambda found, _: Phrase("Election {id}.", id=found[1]),

@@ -4,13 +4,17 @@
 Spec: SRV
 """
 
+from evote.standby.databases import DatabaseStatus, DatabaseWatch, fenced_connection_class
 from evote.standby.lease import Lease, LeaseStatus, WrongClock
 from evote.standby.mirror import Mirror, ServerStatus
+from evote.standby.takeover import has_lost_ballots, record_takeover
 from evote.storage.mirror.catch_up import MirrorConflict
 from evote.storage.mirror.names import is_mirrored
 from evote.storage.shared_folder import NotActive, SharedFolder, Term
 
 __all__ = [
+    "DatabaseStatus",
+    "DatabaseWatch",
     "Lease",
     "LeaseStatus",
     "Mirror",
@@ -20,5 +24,8 @@ __all__ = [
     "SharedFolder",
     "Term",
     "WrongClock",
+    "fenced_connection_class",
+    "has_lost_ballots",
     "is_mirrored",
+    "record_takeover",
 ]

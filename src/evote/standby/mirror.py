@@ -35,6 +35,7 @@ class ServerStatus:
         lag: How many changes its disk lacked.
         is_complete: Whether it had every secret.
         holds_erased_secret: Whether a secret was removed since. If that lasts, start the server or destroy its disk.
+        can_take_over: Whether it stood by, with all that it needs to serve.
     """
 
     id: str
@@ -45,6 +46,7 @@ class ServerStatus:
     lag: int
     is_complete: bool
     holds_erased_secret: bool
+    can_take_over: bool = False
 
 
 class Mirror:
@@ -121,12 +123,12 @@ class Mirror:
                 catch_up(disk, self._database)
                 disk.retire_delivery_key()
 
-    def report(self, label: str = "", software: str = "") -> None:
+    def report(self, label: str = "", software: str = "", *, can_take_over: bool = False) -> None:
         """Tell the other servers what this disk shows and which secrets it lacks; see `ServerStatus`."""
         with self._disk_errors(), self._database.transaction() as tables:
             head, missing = self._disk.state()
             values = {"label": label, "software": software, "version": head.version, "missing": missing}
-            tables.announce("reports", self._folder.server_id(), **values)
+            tables.announce("reports", self._folder.server_id(), can_take_over=can_take_over, **values)
 
     def servers(self) -> list[ServerStatus]:
         """Return the status of every server that has reported."""
@@ -142,6 +144,7 @@ class Mirror:
                 lag=max(0, head.version - report["version"]),
                 is_complete=0 < report["version"] <= head.version and not report["missing"],
                 holds_erased_secret=report["version"] < erased,
+                can_take_over=report["can_take_over"],
             )
             for server, report in reports.items()
         ]

@@ -59,5 +59,7 @@ def has_lost_ballots(directory: Path) -> bool:
 
     with database_errors("box"), closing(connect(folder, "box", fenced=False)) as connection:
         connection.execute("SELECT set_config('search_path', %s, false)", (schema,))
-        ((count,),) = connection.execute("SELECT (SELECT count(*) FROM sealed) + (SELECT count(*) FROM ballots)")
+        ((count,),) = connection.execute(
+            "SELECT (SELECT count(*) FROM sealed) + (SELECT count(*) FROM ballots)"
+        )
     return bool(count < most)

@@ -24,7 +24,6 @@ from support.site_commands import environment
 from support.standby.balancer import Balancer
 from support.standby.databases import Databases
 from support.standby.sandbox import Program, Sandbox
-from voting_site.command.sharing.joining import write_join_file
 from voting_site.command.site_folder_creation import SetupOptions, new_site
 
 
@@ -83,22 +82,29 @@ class Site:
         """Start a server, without waiting for it. Without options, a missing folder becomes a new site."""
         if not options and not self.folder(name).exists():
             with new_site(self.folder(name), SetupOptions.for_address(self.url)):
-                file = self.folder(name) / "settings.toml"  # it would override the environment
-                given = "|".join(["PORT", *self.settings])
-                file.write_text(re.sub(rf"(?m)^({given}) =.*", "", file.read_text("utf-8")), "utf-8")
+                self._remove_given_settings(name)
         command = (sys.executable, "-m", "voting_site", "serve", self.folder(name), *options)
         self.servers[name] = self.sandbox.start(
             f"{self._root.name}-{name}", *command, environment=self.environment(name) | settings
         )
         return self.servers[name]
 
+    def _remove_given_settings(self, name: str) -> None:
+        file = self.folder(name) / "settings.toml"  # it would override the environment
+        given = "|".join(["PORT", *self.settings])
+        file.write_text(re.sub(rf"(?m)^({given}) =.*", "", file.read_text("utf-8")), "utf-8")
+
     def serve_pair(self) -> None:
-        """Start a shared site as an operator does. Return once `a` is active and set up, and `b` can take over."""
+        """Start a shared site. Return once `a` is active and set up, and `b` can take over."""
+        from voting_site.command.sharing.creation import create_shared_site
+        from voting_site.command.sharing.joining import write_join_file
+
         self.sandbox.enter_context(patch.dict(os.environ, PGSERVICEFILE=self.settings["PGSERVICEFILE"]))
-        self.serve("a", "--postgresql", "evote", "--host", self.url)
-        self.sandbox.wait_until(lambda: self.metrics("a"))
-        write_join_file(self.folder("a"), self._root / "join")
+        create_shared_site(self.folder("a"), SetupOptions.for_address(self.url), "evote")
+        self._remove_given_settings("a")
+        self.serve("a")
         self.sandbox.wait_until(lambda: self.metrics("a").get("evote_term"))
+        write_join_file(self.folder("a"), self._root / "join")
         self.serve("b", "--join", self._root / "join")
         self.set_up()
         self.wait_for_standby()
