@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""This machine, as its supervisor sees it: lease, mirror, databases, disk and workers.
+"""A machine, as its supervisor sees it: lease, mirror, databases, disk and workers.
 
 Spec: SRV-20, SRV-21, SRV-22, SRV-23
 """
