@@ -4,19 +4,22 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable
+from collections.abc import Sequence
 from pathlib import Path
 
+from evote.standby import SharedFolder
 from voting_site.configuration import Configuration, SettingError
 
 
 def backup_folders(
-    config: Configuration, elections: Iterable[Path | None]
+    config: Configuration, elections: Sequence[Path | None]
 ) -> tuple[Path | None, Path | None]:
     """Return the spare folder and that of the backups. Neither need exist: a missing disk must not stop a vote."""
     spare, backups = (
         _real(config.path(config.text(name))) if config.has(name) else None for name in ("SPARE", "BACKUP_TO")
     )
+    if shared := SharedFolder.find(config.folder):
+        _verify_shareable(config, shared.root, elections)
     if backups and not config.folder:
         raise SettingError("The setting BACKUP_TO needs a site with a folder: see evote-site setup --help.")
     if spare and backups and _overlap(spare, backups):
@@ -30,6 +33,23 @@ def backup_folders(
                 f"The setting SPARE must name a folder apart from {folder}, which it has to outlive."
             )
     return spare, backups
+
+
+def _verify_shareable(config: Configuration, root: Path, elections: Sequence[Path | None]) -> None:
+    """Refuse what the other server would not have, or could not erase.
+
+    Spec: SRV-34
+    """
+    if config.has("SPARE"):
+        raise SettingError(
+            "The setting SPARE must be empty on a shared site: the other server takes its place."
+        )
+    for folder in filter(None, (*elections, config.path(config.text("PAGES")))):
+        if not _real(folder).is_relative_to(root):
+            raise SettingError(
+                f"{folder} would not reach the other server: the settings ELECTIONS, DESK and PAGES of a shared "
+                f"site must name folders inside {root}."
+            )
 
 
 def _real(path: Path) -> Path:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which files belong to a site, and their names in a backup, which are relative to the restored site's folder.
 
-Spec: BAK-12, BAK-18
+Spec: BAK-12, BAK-18, SRV-35
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from django.conf import settings
 
 from evote.errors import WrongFile
 from evote.frontend.files import exists, is_file
+from evote.standby import SharedFolder
 from voting_site.backup.file import ANY_VERSION, begins_with
 from voting_site.backup.index import WORK_FOLDER, PathSetting
 from voting_site.configuration import Configuration
@@ -53,6 +54,7 @@ class Layout:
         self._left_out = {
             self.site / WORK_FOLDER,
             self.site / "first-run",
+            SharedFolder(self.site).server,
             *(Path(f"{database}{end}") for end in ("", "-wal", "-shm", "-journal")),
             *(settings.DESK.resolve() / ".desk" / name for name in _DESK_SCRATCH if settings.DESK),
         }
@@ -91,6 +93,8 @@ class Layout:
         if not link.exists():
             return True
         real = link.resolve()
+        if real.is_relative_to(SharedFolder(self.site).server):
+            return True
         if is_file(real):
             return real.name.startswith("slot.key") or real.parent.name == "server-key"
         if settings.SPARE and real.is_relative_to(settings.SPARE):

@@ -56,21 +56,25 @@ def _contents(site: Path) -> list[Path]:
 
 
 @contextmanager
-def unpacked(file: IO[bytes], key: bytes, site: Path) -> Iterator[Index]:
-    """Unpack a backup, unless an interrupted restore did. The folder is a site only once the block has succeeded."""
+def unpacked(file: IO[bytes], key: bytes, site: Path, service: str = "") -> Iterator[Index]:
+    """Unpack a backup, unless an interrupted restore did. The folder is a site only once the block has succeeded.
+
+    With `service`, it is prepared for the four databases of a shared site.
+    """
     file.seek(0)
-    header = read_header(file, key)
+    header = read_header(file, key) + service.encode()
     verify_restorable(site)
     make_folder(site / WORK_FOLDER, mode=0o700)
     with try_lock(site / WORK_FOLDER / "lock") as is_alone:
         if not is_alone:
             raise BackupError(f"Another restore into {site} is running.")
         if not is_file(site / _UNPACKED):
-            _unpack_or_empty(file, key, site)
+            _unpack_or_empty(file, key, site, service)
             write_durably(site / _UNPACKED, header)
-        elif read_bounded(site / _UNPACKED, len(header)) != header:
+        elif read_bounded(site / _UNPACKED, _MAX_TEXT_BYTES) != header:
             raise BackupError(
-                f"{site} holds the unfinished restore of another backup: repeat that one, or name a new folder."
+                f"{site} holds the unfinished restore of another backup, or into other databases: "
+                "repeat that one, or name a new folder."
             )
         yield _read_index(site)
         # In one step: a folder that had lost only its mark would be emptied by a repeated command.
@@ -78,12 +82,14 @@ def unpacked(file: IO[bytes], key: bytes, site: Path) -> Iterator[Index]:
         remove_tree(finished)
 
 
-def _unpack_or_empty(file: IO[bytes], key: bytes, site: Path) -> None:
+def _unpack_or_empty(file: IO[bytes], key: bytes, site: Path, service: str) -> None:
     try:
         _empty(site)
         file.seek(0)
         _write_files(file, key, site)
-        _fit_to_folder(site, _read_index(site))
+        _fit_to_folder(site, index := _read_index(site))
+        if service or index.is_shared:
+            _forget_databases(site, index, service)
         os.sync()
     except BaseException as error:
         _empty(site)
@@ -104,7 +110,7 @@ def _empty(site: Path) -> None:
 def _write_files(file: IO[bytes], key: bytes, site: Path) -> None:
     for name, chunks in groupby(read_backup(file, key), lambda named: named[0]):
         parts = name.split("/")
-        if parts[0] == WORK_FOLDER and name not in (INDEX_FILE, ROWS_FILE):
+        if parts[0] in (WORK_FOLDER, ".server") and name not in (INDEX_FILE, ROWS_FILE):
             raise BackupError(DAMAGED)
         is_private = bool({"private", ".desk"} & set(parts))
         site.joinpath(*parts[:-1]).mkdir(0o700 if is_private else 0o755, parents=True, exist_ok=True)
@@ -128,14 +134,34 @@ def _fit_to_folder(site: Path, index: Index) -> None:
     change_settings(
         site, {str(name): value for name, value in (*index.paths.items(), *index.outside.items())}
     )
+    fit_service_file(site, index.site)
+
+
+def _forget_databases(site: Path, index: Index, service: str) -> None:
+    """Keep the restored site away from the old one's databases, and a shared one from its spare folder.
+
+    Spec: SRV-31, SRV-35
+    """
+    change_settings(site, {"SITE_POSTGRESQL": service and f"{service}_site", "SPARE": ""})
+    for election in index.elections:
+        remove_file(site / election.name / "private/stores.json")
+
+
+def fit_service_file(site: Path, former: str) -> None:
+    """Name this folder in the systemd unit that was written for another."""
     if is_file(service := site / "evote-site.service"):
-        old, new = (os.fsencode(f'{folder}"') for folder in (index.site, site))
+        old, new = (os.fsencode(f'{folder}"') for folder in (former, site))
         write_durably(service, read_bounded(service, _MAX_TEXT_BYTES).replace(old, new))
 
 
 def change_settings(site: Path, changes: Mapping[str, str | list[str]]) -> None:
     """Change values in `settings.toml`, and keep its other lines."""
-    text = decode_text(read_bounded(site / FILE, _MAX_TEXT_BYTES))
+    write_durably(site / FILE, with_settings(read_bounded(site / FILE, _MAX_TEXT_BYTES), changes), mode=0o600)
+
+
+def with_settings(file: bytes, changes: Mapping[str, str | list[str]]) -> bytes:
+    """Return the content of a `settings.toml` with some values changed."""
+    text = decode_text(file)
     rest, lines, statement = dict(changes), [], ""
     for line in text.removesuffix("\n").split("\n"):
         statement += f"{line}\n"
@@ -146,7 +172,7 @@ def change_settings(site: Path, changes: Mapping[str, str | list[str]]) -> None:
             lines.append(statement)
             statement = ""
     lines += [statement, *(_assignment(name, value) for name, value in rest.items() if value)]
-    write_durably(site / FILE, "".join(lines).encode(), mode=0o600)
+    return "".join(lines).encode()
 
 
 def _assignment(name: str, value: object) -> str:

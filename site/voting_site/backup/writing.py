@@ -27,6 +27,7 @@ from evote.frontend.files import (
     snapshot_election,
     snapshot_files,
 )
+from evote.standby import SharedFolder
 from evote.storage import Location
 from voting_site.backup import site_rows
 from voting_site.backup.file import ANY_VERSION, BackupError, BackupWriter, begins_with
@@ -135,6 +136,7 @@ class _Copier:
             outside=layout.outside,
             migrations=site_rows.last_migrations(),
             elections=elections,
+            is_shared=bool(SharedFolder.find(layout.site)),
         )
         self._writer.write(INDEX_FILE, index.model_dump_json().encode())
         self._writer.finish()

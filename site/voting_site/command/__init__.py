@@ -22,6 +22,11 @@ folder_argument = click.argument("folder", type=click.Path(file_okay=False, path
 vote_option = click.option(
     "--vote", default="", metavar="NAME", help="The vote at /e/NAME/; needed if the site has several."
 )
+shared_option = click.option(
+    "--postgresql", default="", metavar="SERVICE",
+    help="Make a site that can have a standby, in the empty databases of the services SERVICE_site, "
+    "SERVICE_register, SERVICE_box and SERVICE_files.",
+)  # fmt: skip
 existing_file = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 
@@ -209,7 +214,12 @@ def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
     "--force", is_flag=True,
     help="Let a standby take over once, although it lacks a secret key or its clock is wrong.",
 )  # fmt: skip
-def serve(folder: Path, force: bool, host: str) -> None:
+@shared_option
+@click.option(
+    "--join", type=click.Path(dir_okay=False, path_type=Path),
+    help="Make a new FOLDER the standby of the site that wrote this file with `share`.",
+)  # fmt: skip
+def serve(folder: Path, host: str, force: bool, postgresql: str, join: Path | None) -> None:
     """Serve the site in FOLDER, by default on 127.0.0.1:8000 for a proxy.
 
     A new or empty FOLDER becomes a site on SQLite. The command then prints a one-time address, where the first
@@ -219,10 +229,12 @@ def serve(folder: Path, force: bool, host: str) -> None:
     from django.db import connection
 
     from voting_site import serve
+    from voting_site.command.sharing.joining import prepare_folder
     from voting_site.command.site_folder_creation import SetupOptions, is_empty, new_site, verify_sealed
 
     wanted = SetupOptions.for_address(host)
     with as_click_errors():
+        prepare_folder(folder, wanted, postgresql, join)
         is_new = is_empty(folder)
     with new_site(folder, wanted) if is_new else nullcontext(), django_for(folder, serving=True):
         from voting_site import first_run
@@ -256,6 +268,14 @@ def serve(folder: Path, force: bool, host: str) -> None:
 @click.option("--vote", default="", metavar="NAME", help="Check only the vote at /e/NAME/.")
 def check(folder: Path, email: str, phone: str, vote: str) -> None:
     """List what is missing before a real election; exit with 1 if anything is."""
+    from voting_site.command.sharing.creation import shared_site
+    from voting_site.command.sharing.joining import verify_finished
+    from voting_site.command.sharing.readiness import is_active, report_on_standby
+
+    with as_click_errors():
+        verify_finished(folder)
+        if not (email or phone or vote) and (shared := shared_site(folder)) and not is_active(shared):
+            raise SystemExit(0 if report_on_standby(shared) else 1)
     with django_for(folder):
         from voting_site.command.production_readiness_check import report
 
@@ -426,7 +446,8 @@ def backup_key(folder: Path) -> None:
 @click.option(
     "--dry-run", is_flag=True, help="Only test the backup and your key; FOLDER may be the running site."
 )
-def restore(file: Path, folder: Path, spare: Path | None, dry_run: bool) -> None:
+@shared_option
+def restore(file: Path, folder: Path, spare: Path | None, dry_run: bool, postgresql: str) -> None:
     """Restore the backup FILE into an empty FOLDER. Switch the old machine off first.
 
     Asks for the backup key, or reads it from standard input. If it is interrupted, repeat it.
@@ -435,7 +456,41 @@ def restore(file: Path, folder: Path, spare: Path | None, dry_run: bool) -> None
 
     with as_click_errors():
         run = try_backup if dry_run else restore_site
-        run(file, folder.absolute(), spare and spare.absolute(), partial(django_for, restoring=True))
+        run(
+            file,
+            folder.absolute(),
+            spare and spare.absolute(),
+            partial(django_for, restoring=True),
+            postgresql,
+        )
+
+
+@main.command()
+@folder_argument
+@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+def share(folder: Path, file: Path) -> None:
+    """Write the secret FILE with which a standby joins the site in FOLDER."""
+    from voting_site.command.sharing.joining import write_join_file
+
+    with as_click_errors():
+        write_join_file(folder, file)
+    join = shlex.join(["evote-site", "serve", str(folder), "--join", file.name])
+    click.echo(
+        f"Wrote {file}, which holds the site's keys. Copy it to the other server over SSH, and run there:"
+    )
+    click.echo(f"\n  {join}\n\nThen delete both copies.")
+
+
+@main.command()
+@folder_argument
+@click.argument("server")
+def forget_server(folder: Path, server: str) -> None:
+    """Stop the warnings about a SERVER whose disk you have destroyed. `check` prints its id."""
+    from voting_site.command.sharing import creation, readiness
+
+    with as_click_errors():
+        readiness.forget_server(creation.require_shared_site(folder), server)
+    click.echo(f"The server {server} is no longer listed.")
 
 
 @main.command()

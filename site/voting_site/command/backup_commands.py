@@ -29,6 +29,8 @@ from voting_site.backup.key import (
     record_dry_run,
 )
 from voting_site.backup.unpacking import change_settings, unpacked, verify_restorable
+from voting_site.command.sharing.creation import as_first_server, shared_site
+from voting_site.command.sharing.databases import verify_empty_databases
 from voting_site.configuration import FILE
 
 _SetUp = Callable[[Path], AbstractContextManager[None]]
@@ -66,7 +68,7 @@ def write_backup(site: Path, file: Path, *, restoring: bool = False) -> None:
     click.echo(
         f"Wrote {made.file} ({made.size / 1e6:.1f} MB). Elections: {made.elections}. Ballots: {made.ballots}."
     )
-    if not settings.SPARE:
+    if not (settings.SPARE or shared_site(site)):
         click.echo(
             "SPARE is not set: if this machine is lost, this file cannot restore a vote that has not closed."
         )
@@ -96,25 +98,34 @@ def _introduce(index: Index) -> None:
     click.echo(f"Backup of {index.site}, made {datetime.fromtimestamp(index.time, UTC):%Y-%m-%d %H:%M} UTC.")
 
 
-def restore_site(file: Path, site: Path, spare: Path | None, set_up: _SetUp) -> None:
+def restore_site(file: Path, site: Path, spare: Path | None, set_up: _SetUp, service: str = "") -> None:
     """Restore a backup, say what becomes of each election, and back up again.
 
-    Spec: BAK-17
+    With `service`, it becomes a shared site.
+
+    Spec: BAK-17, SRV-31
     """
     _verify_user(site)
     verify_restorable(site)
+    if not shared_site(site) and service:
+        verify_empty_databases(service)
     with open_plain(file) as backup, ExitStack() as django:
-        with unpacked(backup, key := _ask_key(backup), site) as index:
+        with unpacked(backup, key := _ask_key(backup), site, service) as index:
             _introduce(index)
+            if service:
+                django.enter_context(as_first_server(site, service))
             django.enter_context(set_up(site))
             from voting_site.backup.restoring import Restoration
+            from voting_site.backup.shared_restoring import SharedRestoration
 
-            restoration = Restoration(site, index, spare, click.echo)
+            restoration = (SharedRestoration if service else Restoration)(site, index, spare, click.echo)
             restoration.load_databases()
             restoration.verify_latest(file)
             restoration.resume_elections()
             record_dry_run(site, key)
         click.echo(f"\nThe site is restored. Start it with: {_command('serve', site)}")
+        if service:
+            click.echo(f"Then add its standby: {_command('share', site, 'FILE')}")
         try:
             write_backup(
                 site, file.with_name(f"restored-{datetime.now(UTC):%Y%m%d-%H%M%S}{SUFFIX}"), restoring=True
@@ -124,18 +135,28 @@ def restore_site(file: Path, site: Path, spare: Path | None, set_up: _SetUp) -> 
             raise BackupError(f"{error}\nThe old file cannot serve a second time, so run: {again}") from None
 
 
-def try_backup(file: Path, site: Path, spare: Path | None, set_up: _SetUp) -> None:
+def _trial_parent(site: Path) -> Path | None:
+    """Keep a dry run's secrets on the site's disk, but outside a shared folder, whose databases it would use."""
+    if shared := shared_site(site):
+        return shared.root.parent if os.access(shared.root.parent, os.W_OK) else None
+    return site if is_file(site / FILE) else None
+
+
+def try_backup(file: Path, site: Path, spare: Path | None, set_up: _SetUp, service: str = "") -> None:
     """Restore a backup into a temporary folder on SQLite, and say what a real restore would do.
 
     Spec: BAK-19
     """
     _verify_user(site)
     is_site = is_file(site / FILE)
+    if service:
+        verify_empty_databases(service)
+    if is_site and shared_site(site):
+        spare = spare or site
     with open_plain(file) as backup:
         key = _ask_key(backup)
-        # Secrets stay on the site's own disk if there is one.
         with (
-            TemporaryDirectory(".tmp", ".dry-run-", site if is_site else None) as temporary,
+            TemporaryDirectory(".tmp", ".dry-run-", _trial_parent(site)) as temporary,
             unpacked(backup, key, trial := Path(temporary)) as index,
         ):
             _introduce(index)

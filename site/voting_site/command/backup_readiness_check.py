@@ -10,6 +10,7 @@ from contextlib import suppress
 
 from django.conf import settings
 
+from evote.standby import SharedFolder
 from voting_site.backup.changes import read_changes
 from voting_site.backup.key import dry_run_passed
 from voting_site.backup.schedule import IDLE_SECONDS, VOTING_SECONDS
@@ -22,7 +23,7 @@ def backup_problems() -> Iterator[str]:
     """Yield what would prevent a restore. A site that sets neither folder passes, as it did before they existed."""
     if not ((settings.SPARE or settings.BACKUP_TO) and (site := site_folder())):
         return
-    if not settings.SPARE:
+    if not (settings.SPARE or SharedFolder.find(site)):
         yield "SPARE is empty, so a backup cannot restore an open vote."
     yield from attach_spares()
     if not dry_run_passed(site):
@@ -44,7 +45,9 @@ def backup_problems() -> Iterator[str]:
 
 def backup_advice() -> Iterator[str]:
     """Yield warnings that do not fail the check."""
-    if not (settings.SPARE or settings.BACKUP_TO):
+    if not settings.BACKUP_TO and SharedFolder.find(site_folder()):
+        yield "If the databases are lost, so are the votes. Set BACKUP_TO: see docs/how-to/standby.md."
+    elif not (settings.SPARE or settings.BACKUP_TO):
         yield "If this machine is lost, so are its votes. Set BACKUP_TO and SPARE: see docs/how-to/backup.md."
     yield from leftover_key_warnings()
     for name, folder in (("BACKUP_TO", settings.BACKUP_TO), ("SPARE", settings.SPARE)):

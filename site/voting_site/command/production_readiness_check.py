@@ -15,11 +15,14 @@ from django.utils.translation import override
 
 from evote import Office, RecordFolder
 from evote.software import software
+from evote.standby import SharedFolder
 from voting_site import site_settings
 from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.models import voters_with_accounts
 from voting_site.command.backup_readiness_check import backup_advice, backup_problems
 from voting_site.command.provider_readiness_check import provider_problems
+from voting_site.command.sharing.readiness import server_problems
+from voting_site.configuration import site_folder
 from voting_site.elections.integrity_alert_emails import alert_recipients
 from voting_site.elections.registry import ELECTION_FAILURES
 from voting_site.mailings import reach
@@ -52,6 +55,7 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
         *(sentence for one in votes or [Vote()] for sentence in _vote_problems(one)),
         *_setting_problems(),
         *backup_problems(),
+        *(server_problems(shared) if (shared := SharedFolder.find(site_folder())) else ()),
         *openid_problems(),
         *_appearance_problems(),
         *_messaging_problems(email, phone),

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What differs when a backup is restored as a shared site.
+
+Spec: SRV-31
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+from evote.frontend.files import detach_spare, is_file, write_durably
+from voting_site.backup.file import BackupError
+from voting_site.backup.index import WORK_FOLDER, IndexedElection
+from voting_site.backup.restoring import Restoration
+from voting_site.configuration import FILE
+
+_RESUMED: Final = f"{WORK_FOLDER}/resumed"
+
+
+class SharedRestoration(Restoration):
+    """Takes the keys from the spare folder as any restore does, and then gives that folder up."""
+
+    def resume_elections(self) -> None:
+        """Apply the restore table to each election, and say what became of it."""
+        # Once a subfolder is erased, the table would no longer let its vote continue.
+        if not is_file(self.site / _RESUMED):
+            self._verify_nothing_forgotten()
+            self._for_each(lambda election: self._restore(election, dry_run=False))
+            write_durably(self.site / _RESUMED, b"")
+        self._for_each(self._detach)
+        self.say(
+            "Never start the old site again. Once this one has its standby, erase the old folders, databases and "
+            "spare folder, which hold secrets."
+        )
+
+    def _verify_nothing_forgotten(self) -> None:
+        """Refuse to give a vote up while the old site, which may have its keys, is on this machine."""
+        old = Path(self.index.site)
+        if self.spare or not is_file(old / FILE) or old.samefile(self.site):
+            return
+        for election in filter(self._has, self.index.elections):
+            if self._outcome(election, dry_run=True) in ("cancel-only", "read-only"):
+                raise BackupError(
+                    f"{election.name} is under way, and could not continue from this backup alone. Keep the old site "
+                    f"until the vote has ended, or stop it and repeat this command with: --spare {old}"
+                )
+
+    def _detach(self, election: IndexedElection) -> None:
+        if self._has(election):
+            detach_spare(self.site / election.name)

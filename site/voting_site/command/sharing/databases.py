@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks the four databases of a new shared site.
+
+Spec: SRV-30
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from click import ClickException
+
+_DATABASES: Final = ("site", "register", "box", "files")
+_QUERY: Final = """
+    SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname NOT IN ('pg_catalog', 'information_schema')),
+           has_database_privilege(current_database(), 'CREATE') AND NOT pg_is_in_recovery(),
+           current_database(), pg_postmaster_start_time()
+"""
+
+
+def verify_empty_databases(prefix: str) -> None:
+    """Refuse unless the services `PREFIX_site` and so on are four different, empty, writable databases."""
+    import psycopg
+
+    if not re.fullmatch(r"[A-Za-z0-9_.-]{1,50}", prefix):
+        raise ClickException(
+            "--postgresql takes what the names of four services in ~/.pg_service.conf begin with: evote for "
+            "evote_site, evote_register, evote_box and evote_files."
+        )
+    seen: dict[tuple[object, ...], str] = {}
+    for service in (f"{prefix}_{name}" for name in _DATABASES):
+        try:
+            with psycopg.connect(service=service, connect_timeout=10) as connection:
+                ((has_tables, is_writable, *identity),) = connection.execute(_QUERY)
+        except psycopg.Error as error:
+            raise ClickException(f"The service {service}: {' '.join(str(error).split())}") from None
+        if has_tables:
+            raise ClickException(
+                f"The database of the service {service} is not empty, and was left alone. Name four empty ones "
+                "or, to add a server to their site, use: evote-site serve SITE --join FILE"
+            )
+        if not is_writable:
+            raise ClickException(
+                f"The service {service} must connect to the primary, as the database's owner."
+            )
+        if (other := seen.setdefault(tuple(identity), service)) != service:
+            raise ClickException(f"The services {other} and {service} must name different databases.")

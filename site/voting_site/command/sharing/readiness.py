@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `evote-site check` says about the servers of a shared site, on either of them.
+
+Spec: SRV-36
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import closing
+from typing import Final
+
+import click
+import django
+from django.conf import settings
+
+from evote.errors import EvoteError
+from evote.frontend.files import is_file
+from evote.standby import Lease, Mirror, NotActive, ServerStatus, SharedFolder
+from voting_site.backup_state import ScheduleState
+from voting_site.configuration import FOLDER
+
+_SILENT_SECONDS: Final = 60
+_CLOCK_SECONDS: Final = 2
+_NAMES_SHOWN: Final = 5
+
+
+def is_active(shared: SharedFolder) -> bool:
+    """Tell whether commands may work on this server."""
+    try:
+        shared.require_active()
+    except NotActive:
+        return False
+    return True
+
+
+def server_problems(shared: SharedFolder) -> Iterator[str]:
+    """Yield what would prevent a takeover, or lose something in one."""
+    yield from _database_problems(shared)
+    try:
+        with closing(Lease(shared)) as lease, closing(Mirror(shared.root)) as mirror:
+            status, servers, changed = lease.status(), mirror.servers(), mirror.differences()
+    except EvoteError as error:
+        yield str(error)
+        return
+    if status.seconds_left <= 0:
+        yield "No server is active. Start evote-site serve, or read what it has logged."
+    if abs(status.clock_offset) >= _CLOCK_SECONDS:
+        yield f"This server's clock is {abs(status.clock_offset):.0f} seconds off the database's: it cannot take over."
+    yield from _standby_problems(servers)
+    if changed:
+        yield f"Files that differ from the database, and that a restart resets: {', '.join(changed[:_NAMES_SHOWN])}."
+
+
+def _database_problems(shared: SharedFolder) -> Iterator[str]:
+    import psycopg
+
+    for name, conninfo in shared.databases().items():
+        try:
+            psycopg.connect(conninfo, connect_timeout=10).close()
+        except psycopg.Error as error:
+            yield f"The database {name}: {' '.join(str(error).split())}"
+
+
+def _standby_problems(servers: list[ServerStatus]) -> Iterator[str]:
+    running = [server for server in servers if server.silent_seconds < _SILENT_SECONDS]
+    if len(running) < 2:
+        yield "No standby is running. Start it, or add one: see evote-site share --help"
+    if len({server.software for server in running}) > 1:
+        yield "The servers run different versions of evote."
+    for server in servers:
+        name = server.label or server.id
+        if server in running and not server.is_complete:
+            yield f"The server {name} has not received every key yet, so it cannot take over."
+        if server not in running and server.holds_erased_secret:
+            yield (
+                f"The server {name} still holds a key that the site has erased. Start it, or destroy its disk and "
+                f"run: evote-site forget-server SITE {server.id}"
+            )
+
+
+def forget_server(shared: SharedFolder, name: str) -> None:
+    """Remove a stopped server, given by its id or label, from the site's list."""
+    with closing(Mirror(shared.root)) as mirror:
+        stopped = [
+            one for one in mirror.servers() if not one.is_self and one.silent_seconds >= _SILENT_SECONDS
+        ]
+        if len(named := [one for one in stopped if name in (one.id, one.label)]) != 1:
+            known = ", ".join(f"{one.id} ({one.label})" for one in stopped) or "there is none"
+            raise click.ClickException(f"Name one other server that has been silent for a minute: {known}.")
+        mirror.forget_server(named[0].id)
+
+
+def report_on_standby(shared: SharedFolder) -> bool:
+    """Print what can be checked without the site's database, and return True if nothing is missing."""
+    os.environ |= {FOLDER: str(shared.root), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
+    django.setup()  # it refuses wrong settings, and makes no connection
+    missing = list(server_problems(shared))
+    if settings.BACKUP_TO and not os.access(f"{settings.BACKUP_TO}/.", os.W_OK):
+        missing.append(f"BACKUP_TO: {settings.BACKUP_TO} is not a folder that this user can write to.")
+    click.echo("Before a real election:" if missing else "Nothing is missing on this standby.")
+    for sentence in missing:
+        click.echo(f"- {sentence}")
+    for file in ScheduleState.read(shared.root).files:
+        if is_file(file.path):
+            click.echo(f"Delete {file.path} once the active server has a newer backup: it will not do so.")
+    click.echo("This server is not the active one. Check the votes and send test messages there.")
+    return not missing
