@@ -47,6 +47,7 @@ from evote.storage.files import (
     storing,
     write_durably,
 )
+from evote.storage.shared_folder import SharedFolder
 
 _RESTORED: Final = "The election was restored from a backup."
 _CONTINUING: Final = ("closed", "not-open", "halted")
@@ -127,7 +128,9 @@ def _decide(context: BoxContext, sources: Sequence[Path]) -> RestoreOutcome:
 def _followed_log(context: BoxContext, source: Path) -> bool:
     """A spare that lags behind the backup was disconnected, so it cannot show that nothing was signed later."""
     head, signed = read_log_head(source), context.record.log(context.election).checkpoint
-    return head is not None and (head.size >= signed.size or not is_file(source / SPARE_MARK))
+    # So was a standby, unless this restore is being repeated and has itself lengthened the log.
+    is_standby = SharedFolder.find(source) and not slot_keys_in(context.private)
+    return head is not None and (head.size >= signed.size or not (is_standby or is_file(source / SPARE_MARK)))
 
 
 def _is_outdated(context: BoxContext, sources: Sequence[Path]) -> bool:

@@ -33,6 +33,7 @@ from voting_site.configuration import FILE
 _JOINING: Final = ".server/joining"
 _MAX_BYTES: Final = 16 << 20
 _OWN_SETTINGS: Final = ("ADDRESS", "PORT", "HEALTH_ADDRESS", "HEALTH_PORT")
+_Database = Annotated[str, Field(pattern="^(site|register|box|files)$")]
 _CARRIED: Final = re.compile(
     r"settings\.toml|secret|backup\.(key|tested)|Caddyfile|nginx\.conf|evote-site\.service"
     r"|emblem\.\w+|\w+\.py"
@@ -54,7 +55,7 @@ class _JoinFile(BaseModel):
     version: Literal[1]
     site: str
     site_key: Annotated[bytes, Field(min_length=32, max_length=32)]
-    databases: dict[str, str]
+    databases: Annotated[dict[_Database, str], Field(min_length=4)]
     files: Annotated[dict[str, bytes], AfterValidator(_site_files)]
 
 
