@@ -14,11 +14,13 @@ _LOCAL_TREE: Final = re.compile(
     r"""( \.server | backups | \.cache | \.local | \.?venv
         | (.*/)? ( \.[^/]*\.(tmp|part) | __pycache__ | lost\+found )
         | (.*/)? \.desk/ (rehearsals | rehearsing | arriving | discarded)
+        | \.restoring | (.*/)? private/snapshot  # the rows of the other databases, during a restore
         ) (/.*)?""",
     _FLAGS,
 )
 _LOCAL_FILE: Final = re.compile(
     r"""settings\.toml | secret | backups?[.-][^/]* | \.pgpass | \.pg_service\.conf
+    | Caddyfile | nginx\.conf | evote-site\.service | emblem\.\w+ | \w+\.py  # the operator edits these
     | (.*/)? ( lock | ballots\.most | \.nfs[^/]* )
     | .*\. ( lock | evote-backup | db(-wal|-shm|-journal)? )""",
     _FLAGS,
