@@ -18,7 +18,7 @@ _WRITES = [
     r"\.replace\([\w./ ]+\)",
     r"os\.(replace|remove|makedirs|link|symlink|f?truncate|utime|pwrite|O_WRONLY|O_RDWR|O_CREAT)\b",
     r"shutil(\.(copy|move|rmtree|unpack)| import)",
-    r"""open\((.*[ =])?"([wax]|r\+)[b+]*"[,)]""",
+    r"""open\((.*?[ =])??"([wax]|r\+)[b+]*"[,)]""",
     r"sqlite3\.connect\(",
     r"fcntl\.(flock|lockf)\(",
     r"create_file\(",
@@ -41,7 +41,7 @@ _EXCEPTIONS = {  # reason -> file -> number of direct writes
         "voting_site/backup/writing.py": 1,
     },
     "a lock or cache of this machine": {
-        "evote/verify/parallel/cache.py": 3,
+        "evote/verify/parallel/cache.py": 4,
         "voting_site/elections/integrity_scheduler.py": 1,
         "voting_site/health/disks.py": 1,
         "voting_site/overload/admission_queue.py": 2,

@@ -21,6 +21,7 @@ from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import IO, Any, Final
 
+from django.conf import settings
 from django.utils.translation import gettext as _
 
 from evote.errors import REFUSALS, EvoteError, StateError
@@ -31,6 +32,7 @@ from evote.frontend.files import (
     ElectionFolder,
     PasswordBox,
     decrypt_with_password,
+    drop_shared_stores,
     encrypt_with_password,
     file_names,
     is_file,
@@ -41,6 +43,7 @@ from evote.frontend.files import (
     try_lock,
 )
 from evote.frontend.text import describe_error
+from evote.standby import SharedFolder
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, desk_file, free_folder, list_elections
 from voting_site.encrypted_frames import (
@@ -144,11 +147,20 @@ def _open_snapshot(path: Path) -> Iterator[IO[bytes]]:
             yield file
 
 
+def can_receive() -> bool:
+    """Tell whether elections may arrive here. They bring SQLite stores, which would never reach a standby server."""
+    return SharedFolder.find(settings.DESK) is None
+
+
 def receive(file: IO[bytes], password: str) -> DeskElection:
     """Decrypt and unpack an election transferred from another machine into a new folder, atomically; return it.
 
     An election that was on this machine before needs no password, unless an earlier release has sealed it again.
     """
+    if not can_receive():
+        raise FormError(
+            _("A site with a standby server cannot receive an election as a file: prepare it on this site.")
+        )
     make_folder(desk_file(""), mode=0o700)
     with try_lock(desk_file("arriving.lock")) as locked:
         if not locked:
@@ -308,4 +320,5 @@ def discard(folder: Path) -> None:
     gone = desk_file("discarded")
     make_folder(gone, mode=0o700)
     move(folder, gone / secrets.token_hex(8))
+    drop_shared_stores(gone)  # also those that an interrupted removal left
     remove_tree(gone)

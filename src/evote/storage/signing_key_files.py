@@ -7,13 +7,12 @@ Spec: BRD-5
 from __future__ import annotations
 
 from contextlib import suppress
-from pathlib import Path
 from typing import Final, TypeVar
 
 from evote.crypto.signed_notes import NamedSigner, decode_base64, encode_base64, key_id
 from evote.crypto.signing import SigningKey
 from evote.errors import EncodingError, WrongFile, storage_error
-from evote.storage.file_location_type import Location, locate
+from evote.storage.file_location_type import Location, is_on_plain_disk, locate
 from evote.storage.files import exists, write_durably
 from evote.storage.folder import create_file, sync_folder
 
@@ -34,7 +33,7 @@ def save_key(path: Location, signer: NamedSigner) -> None:
         StorageError: The file exists or cannot be written (BRD-5).
     """
     try:
-        if isinstance(path, Path):  # a file system can refuse an existing file even if two processes race
+        if is_on_plain_disk(path):  # a file system can refuse an existing file even if two processes race
             create_file(path, _file_contents(signer), mode=0o600)
             sync_folder(path.parent)
         elif exists(path):

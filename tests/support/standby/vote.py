@@ -6,6 +6,7 @@ from __future__ import annotations
 import secrets
 import tarfile
 from collections import Counter
+from collections.abc import Callable
 from datetime import UTC, datetime
 from io import BytesIO
 from pathlib import Path
@@ -42,6 +43,8 @@ class Vote:
         stores: For register and box, instead of the site's default.
         minutes: Until the closing.
         publish_every: Minutes between publications; with 0, ballots are published at the closing.
+        first_number: Of the voters.
+        before_submitting: Is called with the desk on a page of the finished draft.
     """
 
     def __init__(
@@ -53,6 +56,8 @@ class Vote:
         stores: Databases | None = None,
         minutes: int = 20,
         publish_every: int = 2,
+        first_number: int = 1,
+        before_submitting: Callable[[], object] = lambda: None,
     ) -> None:
         self.site, self.name, self.seen = site, f"vote-{secrets.token_hex(4)}", Observations()
         self._root = site.sandbox.folder / self.name
@@ -72,7 +77,7 @@ class Vote:
         if stores:
             office.use_stores(stores.url("evote_register"), stores.url("evote_box"))
 
-        numbers = [str(number) for number in range(1, voters + 1)]
+        numbers = [str(number) for number in range(first_number, first_number + voters)]
         roll = "Licence;Nom;Mail\n" + "".join(
             f"{number};M{number};{self.mailbox(number)}\n" for number in numbers
         )
@@ -82,6 +87,7 @@ class Vote:
             self._trustees.bring_key()
         else:
             desk.save({"key_holder": "server"})
+        before_submitting()
         desk.step("review/").fill(sign_in="link").press("Submit the election")
         assert "/review/" not in desk.path, desk.text
         self._wait_for_stage("scheduled", "voting")

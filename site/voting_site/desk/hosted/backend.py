@@ -15,7 +15,7 @@ from voting_site import site_settings
 from voting_site.backup_state import record_erasure
 from voting_site.desk.backend import DeskBackend
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.encrypted_election_transfer import discard
+from voting_site.desk.encrypted_election_transfer import can_receive, discard
 from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.rehearsal import discard_rehearsal
 from voting_site.votes import Vote, using_vote, vote_of
@@ -38,6 +38,7 @@ class HostedBackend(DeskBackend):
             "site_notice": request.session.pop("site_notice", ""),
             "recovery_codes": codes_to_show(request),
             "has_settings": bool(settings.SITE_SETTINGS_FILE),
+            "can_receive": can_receive,
         }
 
     def organiser(self, form: Mapping[str, str]) -> str:

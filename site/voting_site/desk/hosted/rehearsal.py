@@ -14,7 +14,7 @@ from django.conf import settings
 from django.utils.translation import gettext as _
 
 from evote.errors import CouldNotCheck
-from evote.frontend.files import hold_lock, is_folder, make_folder, paths_in, remove_tree
+from evote.frontend.files import drop_shared_stores, hold_lock, is_folder, make_folder, paths_in, remove_tree
 from evote.verify import no_progress
 from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.rehearsal import build_rehearsal, close_and_count, rehearsal_id, server_rehearsal_of
@@ -102,6 +102,7 @@ def _remove(vote: Vote | None, folder: Path) -> None:
     if vote:
         take_offline(vote)
     if folder.parent == _folder() and is_folder(folder):  # whatever a vote's file says, never a real election
+        drop_shared_stores(folder)
         remove_tree(folder)
 
 

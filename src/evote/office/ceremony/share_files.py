@@ -29,7 +29,7 @@ from evote.errors import (
 from evote.notices import notice
 from evote.phrases import printable
 from evote.record.key_share import KeyShareFile, SealedSecret, ShareDestruction
-from evote.storage.file_location_type import Location
+from evote.storage.file_location_type import Location, is_on_plain_disk
 from evote.storage.files import (
     exists,
     is_file,
@@ -51,8 +51,10 @@ _OVERWRITES: Final = 2
 
 def create_share_file(path: Location, file: KeyShareFile) -> None:
     """Write a trustee's encrypted key share to a new file that only its owner can read; may raise `OSError`."""
-    if isinstance(path, Path):  # on a disk: never replace a file, and leave no temporary copy of a share
+    if is_on_plain_disk(path):  # never replace a file, and leave no temporary copy of a share
         create_file(path, file.to_bytes(), mode=0o600)
+    elif isinstance(path, Path) and exists(path):
+        raise FileExistsError(errno.EEXIST, os.strerror(errno.EEXIST))
     else:
         write_durably(path, file.to_bytes(), mode=0o600)
 
@@ -227,7 +229,7 @@ def is_half_destroyed(path: Location) -> bool:
 
 def _overwrite(path: Location) -> None:
     """Overwrite a file's contents in place with random bytes; on a disk, twice, and then truncate it."""
-    if not isinstance(path, Path):  # other storages erase in their own way
+    if not is_on_plain_disk(path):  # other storages erase in their own way
         overwrite(path, secrets.token_bytes(len(read_bounded(path, KeyShareFile.max_bytes))), sync=True)
         return
     size = path.stat().st_size
