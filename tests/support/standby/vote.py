@@ -115,6 +115,11 @@ class Vote:
 
         self.site.sandbox.wait_until(is_reached)
 
+    def store_shares(self) -> None:
+        """Let each trustee leave their encrypted share on the server."""
+        for trustee in TRUSTEES:
+            self._trustees.seat(trustee).store_share(self._trustees.share_file(trustee).read_bytes())
+
     def publish(self) -> None:
         """Move the clock to the next publication. The site does it in its own time."""
         self.site.move_clock_to(
