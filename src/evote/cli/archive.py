@@ -38,7 +38,7 @@ from evote.storage.folder import create_file
 
 _MIN_CUSTODIANS = 2
 _MAX_LISTED = 10
-bundle_argument = click.argument("bundle", metavar="BUNDLE", type=click.Path(path_type=Path))
+bundle_argument = click.argument("bundle", metavar="BUNDLE", type=options.FILE_OR_FOLDER_PATH)
 
 
 class ArchiveGroup(options.DefaultCommandGroup):
@@ -57,7 +57,7 @@ def archive() -> None:
 
 @archive.command(hidden=True)
 @options.folder_argument
-@click.option("--out", required=True, type=click.Path(path_type=Path), help="Folder or .tar file to create.")
+@click.option("--out", required=True, type=options.FILE_OR_FOLDER_PATH, help="Folder or .tar file to create.")
 @click.option("--codes", type=options.FILE_PATH,
               help="At least two people, each able to open the roll: lines of name, TAB, code.")  # fmt: skip
 @click.option(
@@ -153,7 +153,7 @@ def open_roll(bundle: Path, out: Path, code_file: Path | None) -> None:
 
 
 @click.command()
-@click.argument("folder", metavar="DIR|BUNDLE", type=click.Path(path_type=Path))
+@click.argument("folder", metavar="DIR|BUNDLE", type=options.FILE_OR_FOLDER_PATH)
 @click.option("--done", "item", metavar="ITEM", help="Record that this item was destroyed by hand.")
 @click.option("--delete", "deleting", is_flag=True, help="Delete the items here that are due, and log it.")
 @click.option("--hold", metavar="REASON", help="Put everything on hold: the election is contested.")

@@ -18,6 +18,7 @@ from evote.encoding import Document, Field
 from evote.errors import CouldNotCheck, EncodingError, ParameterError, StateError, reason_of
 from evote.phrases import printable
 from evote.storage.folder import FolderStorage, sync_folder
+from evote.storage.mirror.lookup import forget_lookups
 
 DATABASES: Final = ("site", "register", "box", "files")
 SERVER_FOLDER: Final = ".server"
@@ -94,10 +95,10 @@ class SharedFolder:
             return None
         path = Path(os.path.realpath(path))
         for root in (path, *path.parents):
-            with suppress(FileNotFoundError, NotADirectoryError, PermissionError):
-                (root / SERVER_FOLDER / _SHARED_FILE).stat()
+            if os.access(root / SERVER_FOLDER / _SHARED_FILE, os.F_OK):
                 # Otherwise anybody who can write to /tmp could have the secrets under it sent to their database.
-                if (root / SERVER_FOLDER).lstat().st_uid in (root.stat().st_uid, os.geteuid()):
+                owner = (root / SERVER_FOLDER).lstat().st_uid
+                if owner in (root.stat().st_uid, os.geteuid()):
                     return cls(root)
         return None
 
@@ -139,6 +140,7 @@ class SharedFolder:
             disk.make_folder("", mode=0o700)
             disk.write(_SHARED_FILE, shared.to_bytes(), mode=0o600)
         folder.forget_term()
+        forget_lookups()
         return folder
 
     @property

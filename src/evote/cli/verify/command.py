@@ -20,7 +20,13 @@ import click
 
 from evote.cli.terminal.console import console, progress_bar, say, say_json
 from evote.cli.terminal.i18n import Misuse, Refusal, escape_controls, translated, usage_error
-from evote.cli.terminal.options import json_option, open_record_argument, verify_exist, workers_option
+from evote.cli.terminal.options import (
+    FILE_OR_FOLDER_PATH,
+    json_option,
+    open_record_argument,
+    verify_exist,
+    workers_option,
+)
 from evote.cli.terminal.report_format import print_finding, print_report, report_data
 from evote.errors import REFUSALS, CouldNotCheck, ParameterError
 from evote.notices import notice
@@ -36,7 +42,7 @@ _SHOWN_DIGITS = 24
 
 
 @click.command()
-@click.argument("record", required=False, type=click.Path(path_type=Path))
+@click.argument("record", required=False, type=FILE_OR_FOLDER_PATH)
 @click.option("--until", type=click.Choice(STAGES[1:]), default="end", show_default=True,
               help="Verify an unfinished record up to this stage.")  # fmt: skip
 @click.option(
