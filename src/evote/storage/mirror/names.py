@@ -13,7 +13,6 @@ _FLAGS: Final = re.VERBOSE | re.DOTALL
 _LOCAL_TREE: Final = re.compile(
     r"""( \.server | backups | \.cache | \.local | \.?venv
         | (.*/)? ( \.[^/]*\.(tmp|part) | __pycache__ | lost\+found )
-        | (.*/)? \.desk/ (rehearsals | rehearsing | arriving | discarded)
         | \.restoring | (.*/)? private/snapshot  # the rows of the other databases, during a restore
         ) (/.*)?""",
     _FLAGS,
