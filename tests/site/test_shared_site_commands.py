@@ -193,7 +193,7 @@ def test_new_site_takes_only_empty_databases_and_is_checked_on_both_servers(serv
     assert "standby" in run("backup", second, tmp_path / "file", status=1)
     for name in ("site.json", "Caddyfile", "messages.py"):
         (first / name).write_text("{ }")
-    assert "a restart resets: site.json." in (said := run("check", first, status=1))
+    assert "may undo them: site.json." in (said := run("check", first, status=1))
     assert "SPARE" not in said
     assert "there is none" in evote_site("forget-server", first, "b", status=1)
     with patch.object(readiness, "_SILENT_SECONDS", 0):

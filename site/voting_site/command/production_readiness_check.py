@@ -15,14 +15,12 @@ from django.utils.translation import override
 
 from evote import Office, RecordFolder
 from evote.software import software
-from evote.standby import SharedFolder
 from voting_site import site_settings
 from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.models import voters_with_accounts
 from voting_site.command.backup_readiness_check import backup_advice, backup_problems
 from voting_site.command.provider_readiness_check import provider_problems
 from voting_site.command.sharing.readiness import server_problems
-from voting_site.configuration import site_folder
 from voting_site.elections.integrity_alert_emails import alert_recipients
 from voting_site.elections.registry import ELECTION_FAILURES
 from voting_site.mailings import reach
@@ -55,7 +53,7 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
         *(sentence for one in votes or [Vote()] for sentence in _vote_problems(one)),
         *_setting_problems(),
         *backup_problems(),
-        *(server_problems(shared) if (shared := SharedFolder.find(site_folder())) else ()),
+        *(server_problems(settings.SHARED) if settings.SHARED else ()),
         *openid_problems(),
         *_appearance_problems(),
         *_messaging_problems(email, phone),
@@ -136,6 +134,7 @@ def _appearance_problems() -> Iterator[str]:
         yield f"ORGANISER is cut short on phones. Keep it within {MAX_ORGANISER_LENGTH} characters."
     if settings.EMBLEM and (size := settings.EMBLEM.stat().st_size) > MAX_EMBLEM_BYTES:
         yield f"The emblem weighs {size // 1000} kB, which slows every first visit. Aim for 15 kB."
+    where = "at /office/settings/" if settings.SHARED else "in the folder pages"
     for page in TITLES:
         unfinished = {
             text.file.name
@@ -143,7 +142,7 @@ def _appearance_problems() -> Iterator[str]:
             if (text := page_text(page, code)).has_placeholders
         }
         if unfinished:
-            yield f"Replace the text in square brackets in {' and '.join(sorted(unfinished))}, in the folder pages."
+            yield f"Replace the text in square brackets in {' and '.join(sorted(unfinished))}, {where}."
 
 
 def _volume(vote: Vote) -> Iterator[str]:
