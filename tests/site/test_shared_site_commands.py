@@ -149,6 +149,7 @@ def test_shared_site_refuses_a_spare_and_folders_outside(offline, tmp_path, monk
 def run(*words: object, status: int = 0, now: int = 0, first: str = "") -> str:
     """Run a command in a process of its own, since this one's Django is on SQLite."""
     clock = f"import time; time.time = lambda: {now}" if now else ""
+    first += "\nimport os; os.sync = lambda: None"
     done = subprocess.run(
         [sys.executable, "-c", f"{clock}\n{first}\nfrom voting_site.command import main; main()", *map(str, words)],
         env=environment(), input=KEY, capture_output=True, text=True, check=False, timeout=DEADLINE,
@@ -228,7 +229,8 @@ def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
     assert restriction(second / "desk/election") == "halted"
     with closing(Mirror(first)) as mirror:
         assert mirror.differences() == []
-    names = [name for (name,) in sql(SharedFolder(first), "files", "SELECT name FROM files")]
+    names = [name.decode() for (name,) in sql(SharedFolder(first), "files", "SELECT name FROM files")]
+    assert "desk/election/private/slot.key" in names
     assert not [name for name in names if "snapshot" in name or "restoring" in name]
     scheduled = subprocess.check_output(
         [sys.executable, "-m", "voting_site.backup.scheduled_process", file],

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from evote.standby import SharedFolder
-from voting_site.configuration import Configuration, SettingError
+from voting_site.configuration import PAGE_SETTINGS_FILE, Configuration, SettingError
 
 
 def backup_folders(
@@ -44,7 +44,9 @@ def _verify_shareable(config: Configuration, root: Path, elections: Sequence[Pat
         raise SettingError(
             "The setting SPARE must be empty on a shared site: the other server takes its place."
         )
-    for folder in filter(None, (*elections, config.path(config.text("PAGES")))):
+    # Without a settings page, the site never writes the legal pages, and the operator may keep them anywhere.
+    pages = config.path(config.text("PAGES")) if config.path(PAGE_SETTINGS_FILE).exists() else None
+    for folder in filter(None, (*elections, pages)):
         if not _real(folder).is_relative_to(root):
             raise SettingError(
                 f"{folder} would not reach the other server: the settings ELECTIONS, DESK and PAGES of a shared "

@@ -134,7 +134,9 @@ def _appearance_problems() -> Iterator[str]:
         yield f"ORGANISER is cut short on phones. Keep it within {MAX_ORGANISER_LENGTH} characters."
     if settings.EMBLEM and (size := settings.EMBLEM.stat().st_size) > MAX_EMBLEM_BYTES:
         yield f"The emblem weighs {size // 1000} kB, which slows every first visit. Aim for 15 kB."
-    where = "at /office/settings/" if settings.SHARED else "in the folder pages"
+    where = (
+        "at /office/settings/" if settings.SHARED and settings.SITE_SETTINGS_FILE else "in the folder pages"
+    )
     for page in TITLES:
         unfinished = {
             text.file.name

@@ -50,7 +50,8 @@ def server_problems(shared: SharedFolder) -> Iterator[str]:
         yield f"This server's clock is {abs(status.clock_offset):.0f} seconds off the database's: it cannot take over."
     yield from _standby_problems(servers)
     if changed:
-        yield f"Changes made by hand do not reach the other server, and a restart may undo them: {', '.join(changed[:_NAMES_SHOWN])}."
+        names = ", ".join(changed[:_NAMES_SHOWN])
+        yield f"Changes made by hand do not reach the other server, and a restart may undo them: {names}."
 
 
 def _database_problems(shared: SharedFolder) -> Iterator[str]:
