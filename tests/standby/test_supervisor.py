@@ -97,6 +97,12 @@ def test_failing_server_resigns_only_for_a_standby(active: Machine, failure: dic
     assert active.after(1) is Role.STANDBY
 
 
+def test_last_server_tries_again_after_half_a_lease(machine: Machine) -> None:
+    machine.server.has_standby.return_value, machine.server.start_workers.side_effect = False, [AWAY, None]
+    assert machine.after(4) is Role.STANDBY
+    assert machine.after(3) is Role.ACTIVE
+
+
 def test_database_failover_makes_a_server_unready_but_keeps_its_workers(active: Machine) -> None:
     active.server.renew.side_effect, active.server.fault.return_value = AWAY, "Database."
     active.after(30)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two servers, started as an operator does, with the usual lease."""
+"""Two servers, behind the load balancer, with the usual lease."""
 
 import json
 import signal
@@ -67,7 +67,7 @@ def test_vote_survives_the_death_of_the_active_server_and_a_handover(sandbox: Sa
     events = [json.loads(file.read_bytes()) for file in (record / "events").iterdir()]
     checks = sorted(event["detail"][:10] for event in events if event["operation"] == "integrity-checked")
     assert [detail for detail in checks if detail] == ["Takeover 2", "Takeover 3"]
-    wait_for_emails("Start it, or destroy its disk.", 1)
+    sandbox.wait_until(lambda: site.metrics("a").get("evote_erased_key_on_absent_server"))
     assert site.metrics("a").items() >= {("evote_standby_missing", 1), ("evote_ballot_lost", 0)}
     times = [receipt.time for receipt in vote.seen.receipts]
     print(f"Gap after a death: {times[1] - times[0]:.1f} s; in a handover: {times[3] - times[2]:.1f} s")

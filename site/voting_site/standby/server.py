@@ -166,7 +166,7 @@ class ThisServer:
             return
         if not (term or self._force or self.mirror.is_complete):
             log_for_operator(_INCOMPLETE)
-        self._has_offered = can_take_over and self._is_clock_right
+        self._has_offered = can_take_over and self._is_clock_right and not self.fault()
         self.mirror.report(socket.gethostname(), self.software, can_take_over=self._has_offered)
         self.others = [one for one in self.mirror.servers() if not one.is_self]
         self._followed = time.monotonic()

@@ -1,0 +1,211 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a supervisor does to real databases, and what it tells the staff."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import time
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from unittest.mock import Mock, patch
+
+import psycopg
+import pytest
+from django.core import mail
+from django.test import override_settings
+
+from evote.box.rollback_detection import HighWaterMark
+from evote.box.stores.shared_locations import assign_schema, shared_schema
+from evote.record.operations_audit_log import translate_event_detail
+from evote.standby import DatabaseStatus, Lease, Mirror, NotActive, ServerStatus, SharedFolder, Term, has_lost_ballots
+from evote.storage.files import make_folder, write_durably
+from evote.storage.mirror.lookup import forget_lookups
+from support.many_votes import ManyVotes
+from support.shared_folders import fresh_databases, sql
+from voting_site.postgresql_settings import database_settings
+from voting_site.standby.supervisor import Role
+from voting_site.standby.takeover_note import TakeoverNote
+
+ROOT = Path(__file__).parents[2]
+CHAIR, OPERATOR = "chair@example.org", "operator@example.org"
+OTHER = ServerStatus("1", "second", "", False, 1, 0, True, False)
+
+
+@pytest.fixture
+def votes(start_votes: Callable[..., ManyVotes]) -> ManyVotes:
+    return start_votes(ALERTS_TO=OPERATOR)
+
+
+def told(text: str) -> list[str]:
+    return [address for one in mail.outbox if text in one.body for address in one.to]
+
+
+class Watched:
+    """The monitor of a healthy active server."""
+
+    def __init__(self) -> None:
+        from voting_site.standby.monitor import Monitor
+
+        self.now, self.supervisor = 0, Mock(role=Role.ACTIVE)
+        self.server = Mock(seconds=10, others=[OTHER], databases={"box": DatabaseStatus(True, True)})
+        self.server.disks.values.return_value = {}
+        self.monitor = Monitor(self.server, self.supervisor, lambda: self.now)
+
+    def after(self, seconds: int) -> dict[str, float]:
+        for _ in range(seconds // 10):
+            self.now += 10
+            self.monitor.compare_ballots()
+            self.monitor.send_emails()
+        return {gauge.name: gauge.value for gauge in self.monitor.gauges()}
+
+
+def test_SRV_26_lasting_loss_of_a_standby_is_emailed_once(votes: ManyVotes) -> None:
+    votes.add("a", alerts_to=[CHAIR])
+    watched = Watched()
+    for is_synchronous, seconds in ((False, 60), (True, 10), (False, 20)):  # at first it may be a managed one
+        watched.server.databases["box"] = DatabaseStatus(True, is_synchronous)
+        watched.after(seconds)
+    assert not mail.outbox
+    watched.server.has_standby.return_value = False
+    assert watched.after(90).items() >= {("evote_database_synchronous", 0), ("evote_standby_missing", 1)}
+    assert told("on one machine only") == [CHAIR, OPERATOR]
+    assert told("no other server could take over") == [OPERATOR]
+
+
+def test_SRV_27_server_that_missed_a_closing_is_reported(votes: ManyVotes) -> None:
+    folder, watched = votes.add("a", alerts_to=[CHAIR]).folders[0], Watched()
+    watched.server.others = [replace(OTHER, silent_seconds=3600, holds_erased_secret=True)]
+    assert watched.after(60)["evote_erased_key_on_absent_server"]
+    assert not mail.outbox
+    (folder / "record/close.json").touch()
+    os.utime(folder / "record/close.json", (time.time(), time.time()))
+    watched.after(60)
+    assert told("Start it, or destroy its disk.") == [CHAIR, OPERATOR]
+
+
+def test_SRV_25_former_active_server_reports_lost_ballots(votes: ManyVotes) -> None:
+    votes.add("a", alerts_to=[CHAIR])
+    watched = Watched()
+    with patch("voting_site.standby.monitor.has_lost_ballots", side_effect=[OSError, True]):
+        assert not watched.after(10)["evote_ballot_lost"]
+        watched.supervisor.role = Role.STANDBY
+        assert watched.after(60)["evote_ballot_lost"]
+    assert told("holds fewer ballots") == [CHAIR, OPERATOR]
+
+
+@pytest.mark.usefixtures("votes")
+def test_SRV_28_every_metric_is_in_the_guide_and_those_of_faults_have_alert_rules() -> None:
+    names = Watched().after(0).keys()
+    guide, rules = (
+        set(re.findall(r"evote_\w+", (ROOT / file).read_text(encoding="utf-8")))
+        for file in ("docs/how-to/monitoring.md", "examples/monitoring/alerts.yml")
+    )
+    assert names <= guide
+    assert names - rules == {"evote_active", "evote_can_take_over", "evote_standby_lag_seconds"}
+
+
+def test_SRV_24_takeover_is_recorded_once_and_emailed(votes: ManyVotes, tmp_path: Path) -> None:
+    from voting_site.standby import term_start
+
+    folder = votes.add("a", alerts_to=[CHAIR]).folders[0]
+    shared = Mock(server=tmp_path, term=lambda: Term(2, ""))
+    TakeoverNote(stopped=int(time.time()) - 14).write(shared)
+    with override_settings(SHARED=shared), patch.object(term_start, "Thread"):
+        with patch.object(term_start, "call_command") as migrate:
+            term_start.begin_term()
+            term_start.begin_term()
+        migrate.assert_called_once()
+        with patch.object(term_start, "email_takeover", side_effect=SystemExit), pytest.raises(SystemExit):
+            term_start.report_takeover()  # this worker dies
+        term_start.report_takeover()
+        term_start.report_takeover()
+    events = (json.loads(file.read_bytes()) for file in (folder / "record/events").iterdir())
+    (detail,) = (event["detail"] for event in events if event["operation"] == "integrity-checked")
+    assert str(translate_event_detail(detail, str)).startswith("A server took over")
+    assert told("A server has taken over") == [CHAIR, OPERATOR]
+
+
+@pytest.fixture
+def servers(votes: ManyVotes, postgres, tmp_path: Path) -> Iterator[list]:
+    """Two servers with mock workers."""
+    from voting_site.standby import server
+
+    first = SharedFolder.create(tmp_path / "first", fresh_databases(postgres))
+    second = SharedFolder.create(tmp_path / "second", first.databases(), first.site_key())
+    with closing(Mirror(first.root)) as mirror, closing(Lease(first)) as lease:
+        mirror.upload()
+        lease.create_tables()
+    with patch.object(server, "WorkerGroup", Mock), ExitStack() as stack:
+        stack.callback(forget_lookups)
+        made = [server.ThisServer(folder, 600, bool, force=False) for folder in (first, second)]
+        for one in made:
+            stack.enter_context(patch.object(one._lease, "status", partial(_right_clock, one._lease.status)))
+            for connected in (one.mirror, one._lease, one._watch):
+                stack.callback(connected.close)
+            one.check_disk()
+        yield made
+
+
+def _right_clock(status: Callable):
+    return status()._replace(clock_offset=0)  # the site's tests move the clock
+
+
+def take_over(server) -> None:
+    assert server.is_prepared()
+    assert server.acquire()
+    server.fence().result()
+    server.start_workers()
+
+
+@pytest.mark.smoke
+def test_server_hands_over_and_its_django_connections_are_shut_out(servers: list) -> None:
+    first, second = servers
+    assert not first.is_prepared()
+    first.mirror.replace_delivery_key()
+    first.follow(can_take_over=True)
+    take_over(first)
+    pooled = database_settings(first.folder)["OPTIONS"]["pool"]["connection_class"]
+    connection = pooled.connect(autocommit=True)
+    make_folder(private := first.folder.root / "vote/private")
+    write_durably(private / "slot.key", b"secret")
+    assign_schema(private)
+
+    second.mirror.replace_delivery_key()
+    second.follow(can_take_over=False)
+    assert not second.is_prepared()  # it came after the key
+    with patch.object(second, "_force", True):
+        assert second.is_prepared()
+    first.follow(can_take_over=False)
+    assert not first.has_standby()
+    second.follow(can_take_over=True)
+    first.follow(can_take_over=False)
+    assert first.has_standby()
+    assert not second.acquire()
+
+    first.resign()
+    first.workers.kill.assert_called()
+    take_over(second)
+    with closing(connection), pytest.raises(psycopg.OperationalError):
+        connection.execute("SELECT 1")
+    with pytest.raises(NotActive):
+        pooled.connect()
+
+    schema = shared_schema(private)
+    tables = "".join(f"CREATE TABLE {schema}.{name} AS SELECT 1;" for name in ("sealed", "ballots"))
+    sql(first.folder, "box", f"CREATE SCHEMA {schema}; {tables}")
+    for most in (2, 3):
+        HighWaterMark(private).raise_to(most)
+        assert has_lost_ballots(private.parent) == (most == 3)
+
+    sql(first.folder, "register", "DROP TABLE fence")
+    second.check_databases()
+    assert second.fault() == "It cannot use the database register."
+    assert second.renew()
+    sql(first.folder, "box", "UPDATE fence SET token = 'of an earlier term'")
+    second.check_databases()
+    assert not second.renew()
