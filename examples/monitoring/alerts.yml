@@ -61,3 +61,37 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "The spare folder is missing, read-only or full."}
+      # The rest concern only a site with a standby.
+      - alert: EvoteTakeover
+        expr: changes(evote_term[10m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: "A server has taken over."}
+      - alert: EvoteStandbyMissing
+        expr: evote_standby_missing == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "No other server could take over."}
+      - alert: EvoteStandbySoftwareDiffers
+        expr: evote_standby_software_differs == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The servers run different software."}
+      - alert: EvoteDatabaseUnreachable
+        expr: evote_database_reachable == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "A server cannot use a database."}
+      - alert: EvoteDatabaseAlone
+        expr: evote_database_synchronous == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Ballots are stored on one database node only."}
+      - alert: EvoteErasedKeyOnAbsentServer
+        expr: evote_erased_key_on_absent_server == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "An absent server holds an erased key. Start it, or destroy its disk."}
+      - alert: EvoteBallotLost
+        expr: evote_ballot_lost == 1
+        labels: {severity: critical}
+        annotations: {summary: "Ballots are missing since a takeover."}

@@ -22,7 +22,16 @@ from django.test import override_settings
 from evote.box.rollback_detection import HighWaterMark
 from evote.box.stores.shared_locations import assign_schema, shared_schema
 from evote.record.operations_audit_log import translate_event_detail
-from evote.standby import DatabaseStatus, Lease, Mirror, NotActive, ServerStatus, SharedFolder, Term, has_lost_ballots
+from evote.standby import (
+    DatabaseStatus,
+    Lease,
+    Mirror,
+    NotActive,
+    ServerStatus,
+    SharedFolder,
+    Term,
+    has_lost_ballots,
+)
 from evote.storage.files import make_folder, write_durably
 from evote.storage.mirror.lookup import forget_lookups
 from support.many_votes import ManyVotes

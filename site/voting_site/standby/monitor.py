@@ -56,10 +56,11 @@ class Monitor:
         yield from gauges_of(server.disks.values())
         values: dict[str, float] = {
             "active": is_active and self._supervisor.holds_lease(),
-            "term": server.latest_term,
             "can_take_over": server.can_take_over,
             "ballot_lost": bool(self._lost),
         }
+        if server.latest_term:  # or every start would look like a takeover
+            values["term"] = server.latest_term
         if is_active:
             present = [one for one in server.others if one.silent_seconds < server.seconds]
             values["standby_missing"] = not server.has_standby()

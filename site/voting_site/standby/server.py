@@ -109,7 +109,7 @@ class ThisServer:
     def start_workers(self) -> None:
         """Write the term, and let the workers serve."""
         if not (self.term and (self._force or self.mirror.is_complete)):
-            raise CouldNotCheck("{text}", text=_INCOMPLETE, check="SRV-20")
+            raise CouldNotCheck("{text}", text=_INCOMPLETE)
         TakeoverNote(stopped=int(self._stopped)).write(self.folder)
         self.folder.write_term(self.term)
         self.workers.start()

@@ -86,7 +86,9 @@ class Supervisor:
 
     def can_take_over(self) -> bool:
         """Tell whether this is a standby that tries for the lease. After resigning, it lets the other go first."""
-        leases = 3 if self._server.has_standby() else 0.5  # voters must not wait for a server that is not there
+        leases = (
+            3 if self._server.has_standby() else 0.5
+        )  # voters must not wait for a server that is not there
         has_waited = self._clock() - self._resigned >= leases * self._lease_seconds
         return self.role is Role.STANDBY and has_waited and self._server.is_prepared()
 
