@@ -240,6 +240,7 @@ def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
     for name, chunk in read_backup(io.BytesIO(file.read_bytes()), bytes.fromhex(KEY)):
         assert ".server" not in name
         assert SharedFolder(first).site_key().hex().encode() not in chunk
+    shutil.rmtree(first)
     assert "halted" in run("restore", file, second, "--dry-run", now=now)
 
     for name, more in {"single": (), "again": ("--postgresql", services("again"))}.items():
@@ -249,6 +250,7 @@ def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
     # A standby that stopped before the backup cannot show that nothing was signed after it.
     latest = max(tmp_path.glob("restored-*"))
     shutil.copy(tmp_path / "again/desk/election/private/slot.key", second / "desk/election/private")
+    shutil.rmtree(tmp_path / "again")
     assert "only be cancelled" in run("restore", latest, second, "--dry-run", now=now)
 
 
