@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 from datetime import timedelta
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 import time_machine
@@ -13,6 +14,7 @@ from django.core.handlers.wsgi import LimitedStream
 from django.utils import timezone
 
 from evote.manifest.templates import small_list_election
+from evote.standby import SharedFolder
 from support.desk_client import NOW, server
 from support.desk_data import PDF
 
@@ -27,6 +29,15 @@ def test_server_desk_requires_signed_in_organiser(tmp_path: Path) -> None:
         for path in ("", "new/", "files/desk.js", "elections/essai/", "elections/essai/identifiers.csv"):
             assert office.go(path).path == "/office/sign-in/"
         assert office.elections == ["essai"]
+
+
+def test_shared_site_neither_offers_nor_accepts_an_election_as_a_file(tmp_path: Path) -> None:
+    with server(tmp_path) as desk:
+        desk.follow("Receive an election")
+        with patch("voting_site.desk.encrypted_election_transfer.SharedFolder") as shared:
+            shared.find.return_value = SharedFolder(tmp_path)
+            assert "cannot receive an election as a file" in desk.receive(b"any", "any").alert
+            assert "Receive an election" not in desk.go().text
 
 
 def test_server_draft_can_be_renamed_previewed_downloaded_and_deleted(tmp_path: Path) -> None:

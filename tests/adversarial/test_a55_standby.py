@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A55 and A56 with a standby server.
+
+After the count the attacker gets both disks, and so the site key and the delivery keys; the four databases with their
+whole write-ahead log; and backups made during the vote, with their key.
+"""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from contextlib import closing
+from copy import deepcopy
+from hashlib import sha256
+
+import pytest
+
+from adversarial import linking_attack
+from evote.box.stores.ballot_sealing_key import SlotKey
+from evote.box.stores.interfaces import SealedBallot
+from evote.box.stores.shared_locations import shared_schema
+from evote.crypto.hybrid_encryption import EncryptionKey
+from evote.standby import Mirror, SharedFolder
+from evote.storage.mirror.disk import Disk
+from standby.conftest import sandbox  # noqa: F401 - a fixture
+from support.byte_search import MIN_CASTS, ByteSearch
+from support.postgres import Servers
+from support.shared_folders import sql
+from support.standby.checks import violations
+from support.standby.mirror_history import MirrorHistory
+from support.standby.sandbox import Sandbox
+from support.standby.site import Site
+from support.standby.two_disks import two_servers, wait_for_equal_disks
+from support.standby.vote import Vote
+from voting_site.backup.key import backup_key
+
+# ruff: noqa: F811
+pytestmark = pytest.mark.e2e
+
+
+def delivery_keys(site: Site) -> list[EncryptionKey]:
+    return [key for name in site.servers for key in Disk(site.folder(name)).delivery_keys()]
+
+
+def back_up(site: Site, search: ByteSearch, name: str) -> None:
+    file = site.sandbox.folder / f"{name}.evote-backup"
+    command = (sys.executable, "-m", "voting_site", "backup", site.folder("a"), file)
+    subprocess.run(command, env=site.environment("a"), check=True)
+    search.add_backup(file, backup_key(site.folder("a")))
+
+
+def add_history(search: ByteSearch, history: MirrorHistory, keys: list[EncryptionKey]) -> set[str]:
+    """Add every version of every file that the keys open; return the names of the secrets among them."""
+    opened = set()
+    for row, plain, contents in history.versions(keys):
+        search.add(f"the row of {row.name}", plain)
+        search.add(row.name, contents or b"")
+        opened |= {row.name} if row.is_secret and contents else set()
+    return opened
+
+
+def test_databases_disks_and_backups_hold_no_slot_key_and_no_link(servers: Servers, sandbox: Sandbox) -> None:
+    cluster, search, truth = servers.new("primary", archive=True), ByteSearch(), linking_attack.Vote()
+    site = two_servers(sandbox, cluster)
+    history = MirrorHistory(shared := SharedFolder(site.folder("a")))
+    stolen = delivery_keys(site)
+    vote = Vote(site, MIN_CASTS, publish_every=0, first_number=774_100_930)
+    schema = shared_schema(vote.folder / "private")
+    for place in range(MIN_CASTS):
+        voter = vote.voters[7 * place % MIN_CASTS]
+        voter.cast(ballot := voter.prepare())
+        search.note_cast([voter.number], ballot.to_bytes(), str(vote.seen.receipts[-1].receipt.reference))
+        truth.add((voter.number, ""), ballot.to_bytes())
+        stolen += delivery_keys(site)
+        if place in (7, 8):
+            back_up(site, search, str(place))
+    wait_for_equal_disks(site)
+    search.note_slot_keys(site.folder("b"))
+    (slot_key,) = search.slot_keys
+    (stopped_standby := deepcopy(search)).add_folder(site.folder("b"))
+    query = f"SELECT key, square, slot, sealed FROM {schema}.sealed ORDER BY xmin::text::bigint"
+    sealed = [SealedBallot(*row) for row in sql(shared, "box", query)]
+
+    record = vote.count()
+    assert violations(record, vote.seen) == {}
+    back_up(site, search, "counted")
+    wait_for_equal_disks(site)
+    for name in ("b", "a"):
+        site.servers[name].kill()
+        with closing(Mirror(site.folder(name))) as mirror:
+            mirror.replace_delivery_key()  # as each server does within a minute
+        search.add(f"the log of {name}", site.servers[name].log.read_bytes())
+
+    early_thief = deepcopy(search)
+    search.add_folder(site.folder("a").parent)  # both disks, with their temporary and state folders
+    search.add_postgresql(cluster)
+    wal = b"".join(search._material[segment][1] for segment in search._shared_logs)
+    assert sum(row.key in wal for row in sealed) > MIN_CASTS / 2  # it does reach back; a page may cut a key
+    assert add_history(search, history, delivery_keys(site)) == set()
+    assert search.findings() == []
+    for order in ("ctid", "xmin::text::bigint, ctid"):
+        rows = sql(shared, "box", f"SELECT digest FROM {schema}.ballots ORDER BY {order}")
+        assert truth.by_order(truth.digests, [digest for (digest,) in rows]) <= linking_attack.chance(1)
+
+    # The controls are the documented limits: a disk, or only a delivery key, from the time of the vote.
+    assert any("server-key/" in name for name in add_history(early_thief, history, stolen))
+    stopped_standby.add_folder(record)
+    for control in (early_thief, stopped_standby):
+        assert {finding.rpartition(": ")[2] for finding in control.findings()} == {"a slot key"}
+    assert [sha256(SlotKey(slot_key).open(row)[1]).digest() for row in sealed] == [*truth.digests.values()]
