@@ -48,13 +48,13 @@ def test_disks_are_equal_after_each_step_of_whole_elections(sandbox: Sandbox, po
 
     vote = Vote(site, 3, trustees=True, minutes=4, first_number=FIRST)
     vote.store_shares()
-    assert on_standby(site, "exchange/shares/*") == len(TRUSTEES)
+    assert on_standby(site, "exchange/shares/*/*") == len(TRUSTEES)
     for voter in vote.voters:
         voter.cast()
     count(vote)
     close_file(vote)
     desk.press("Erase the server’s copies")
-    assert on_standby(site, "exchange/shares/*") == 0
+    assert on_standby(site, "exchange/shares/*/*") == 0
 
     (site.folder("a") / "direct").write_text("the control")
     assert differences(site) == {"direct"}
@@ -103,5 +103,6 @@ def close_file(vote: Vote) -> None:
 
     assert names_a_voter()
     assert "was erased from this site" in desk.fill(confirm=True).press("Close the file for good").text
+    assert "write-ahead log" in desk.text
     assert not names_a_voter()
     assert schemas(site) == [0, 0]

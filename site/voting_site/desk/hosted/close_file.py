@@ -78,6 +78,7 @@ def close_file_page(request: HttpRequest, status: ElectionStatus) -> HttpRespons
             (member, contacts.get(member.id, trustee_mail.Contact()).notice_state)
             for _group, member in members
         ],
+        has_standby=bool(settings.SHARED),
         has_database_server=has_own_databases(ElectionFolder(desk_election.folder).private),
     )
 
