@@ -73,7 +73,8 @@ class Watched:
         return {gauge.name: gauge.value for gauge in self.monitor.gauges()}
 
 
-def test_SRV_26_lasting_loss_of_a_standby_is_emailed_once(votes: ManyVotes) -> None:
+def test_lasting_loss_of_a_standby_is_emailed_once(votes: ManyVotes) -> None:
+    """SRV-26"""
     votes.add("a", alerts_to=[CHAIR])
     watched = Watched()
     for is_synchronous, seconds in ((False, 60), (True, 10), (False, 20)):  # at first it may be a managed one
@@ -86,7 +87,8 @@ def test_SRV_26_lasting_loss_of_a_standby_is_emailed_once(votes: ManyVotes) -> N
     assert told("no other server could take over") == [OPERATOR]
 
 
-def test_SRV_27_server_that_missed_a_closing_is_reported(votes: ManyVotes) -> None:
+def test_server_that_missed_a_closing_is_reported(votes: ManyVotes) -> None:
+    """SRV-27"""
     folder, watched = votes.add("a", alerts_to=[CHAIR]).folders[0], Watched()
     watched.server.others = [replace(OTHER, silent_seconds=3600, holds_erased_secret=True)]
     assert watched.after(60)["evote_erased_key_on_absent_server"]
@@ -97,7 +99,8 @@ def test_SRV_27_server_that_missed_a_closing_is_reported(votes: ManyVotes) -> No
     assert told("Start it, or destroy its disk.") == [CHAIR, OPERATOR]
 
 
-def test_SRV_25_former_active_server_reports_lost_ballots(votes: ManyVotes) -> None:
+def test_former_active_server_reports_lost_ballots(votes: ManyVotes) -> None:
+    """SRV-25"""
     votes.add("a", alerts_to=[CHAIR])
     watched = Watched()
     with patch("voting_site.standby.monitor.has_lost_ballots", side_effect=[OSError, True]):
@@ -108,7 +111,8 @@ def test_SRV_25_former_active_server_reports_lost_ballots(votes: ManyVotes) -> N
 
 
 @pytest.mark.usefixtures("votes")
-def test_SRV_28_every_metric_is_in_the_guide_and_those_of_faults_have_alert_rules() -> None:
+def test_every_metric_is_in_the_guide_and_those_of_faults_have_alert_rules() -> None:
+    """SRV-28"""
     names = Watched().after(0).keys()
     guide, rules = (
         set(re.findall(r"evote_\w+", (ROOT / file).read_text(encoding="utf-8")))
@@ -118,7 +122,8 @@ def test_SRV_28_every_metric_is_in_the_guide_and_those_of_faults_have_alert_rule
     assert names - rules == {"evote_active", "evote_can_take_over", "evote_standby_lag_seconds"}
 
 
-def test_SRV_24_takeover_is_recorded_once_and_emailed(votes: ManyVotes, tmp_path: Path) -> None:
+def test_takeover_is_recorded_once_and_emailed(votes: ManyVotes, tmp_path: Path) -> None:
+    """SRV-24"""
     from voting_site.standby import term_start
 
     folder = votes.add("a", alerts_to=[CHAIR]).folders[0]

@@ -44,7 +44,8 @@ def active(machine: Machine) -> Machine:
     return machine
 
 
-def test_SRV_20_standby_waits_until_it_is_prepared_and_the_lease_is_free(machine: Machine) -> None:
+def test_standby_waits_until_it_is_prepared_and_the_lease_is_free(machine: Machine) -> None:
+    """SRV-20"""
     machine.server.is_prepared.return_value = False
     machine.after(5)
     machine.server.acquire.assert_not_called()
@@ -55,7 +56,8 @@ def test_SRV_20_standby_waits_until_it_is_prepared_and_the_lease_is_free(machine
     assert machine.after(1) is Role.ACTIVE
 
 
-def test_SRV_21_workers_start_after_the_fence_and_the_lease_is_renewed_meanwhile(machine: Machine) -> None:
+def test_workers_start_after_the_fence_and_the_lease_is_renewed_meanwhile(machine: Machine) -> None:
+    """SRV-21"""
     machine.server.fence.return_value = fencing = Future()
     assert machine.after(21) is Role.FENCING
     assert machine.server.renew.call_count == 10
@@ -79,7 +81,8 @@ def test_takeover_is_given_up_after_a_minute(machine: Machine, step: str) -> Non
     assert machine.after(2) is Role.STANDBY
 
 
-def test_SRV_23_server_that_lost_the_lease_resigns_and_waits_three_leases(active: Machine) -> None:
+def test_server_that_lost_the_lease_resigns_and_waits_three_leases(active: Machine) -> None:
+    """SRV-23"""
     active.server.renew.side_effect = [False, *[True] * 5]
     assert active.after(2) is Role.STANDBY
     active.server.resign.assert_called_once()
@@ -124,7 +127,8 @@ def test_renewal_whose_answer_was_delayed_does_not_make_a_server_ready(active: M
 
 
 @pytest.mark.smoke
-def test_SRV_22_workers_wait_for_the_term_and_die_with_the_supervisor() -> None:
+def test_workers_wait_for_the_term_and_die_with_the_supervisor() -> None:
+    """SRV-22"""
     script = """
 import subprocess
 from voting_site.standby import worker
