@@ -30,12 +30,10 @@ import psycopg
 from evote.box import casting, scheduled_ballot_publishing, vote_opening_and_closing
 from evote.box.stores.ballot_sealing_key import SlotKey
 from evote.office.remote import advance
-from evote.standby import Lease
+from evote.standby import Lease, is_mirrored
 from evote.storage import shared_connections
-from evote.storage.folder import FolderStorage
+from evote.storage.mirror.lookup import FileSystem
 from evote.storage.mirror.storage import MirroredStorage
-from evote.web import publishing
-from voting_site.desk.hosted import scheduler
 from voting_site.standby.server import ThisServer
 
 _FOLDER, _SITE = Path(os.environ["FAULTS"]), Path(os.environ["EVOTE_SITE"])
@@ -69,11 +67,15 @@ def _around(owner: object, *names: str):
     return lambda hook: [replace(hook, name) for name in names]
 
 
+def _plan() -> str:
+    with suppress(FileNotFoundError):
+        return (_FOLDER / "plan").read_text()
+    return ""
+
+
 def _begin(operation: str) -> None:
     if not _this.operation:
-        _this.operation, _this.steps, _this.plan = operation, Counter(), ""
-        with suppress(FileNotFoundError):
-            _this.plan = (_FOLDER / "plan").read_text()
+        _this.operation, _this.steps, _this.plan = operation, Counter(), _plan()
 
 
 @contextmanager
@@ -123,7 +125,8 @@ def _watch_operations() -> None:
 
     @_around(scheduled_ballot_publishing, "_is_due")
     def _(real, *given, **named):
-        if is_due := real(*given, **named):
+        # At the last publication time, the closing must come first, or it would pass fewer points.
+        if is_due := real(*given, **named) and not _plan().startswith("closing"):
             _begin("publication")
         return is_due
 
@@ -146,7 +149,12 @@ def _commit_step(connection: psycopg.Connection) -> str:
     if database == "files":  # its other transactions only read
         return _this.change if _this.is_committing else ""
     frame = sys._getframe()
-    while "/evote/box/" not in frame.f_code.co_filename or frame.f_code.co_name.strip("_") in ("commit", "transaction", "write"):
+    while "/evote/box/" not in frame.f_code.co_filename or frame.f_code.co_name.strip("_") in (
+        "commit",
+        "transaction",
+        "write",
+        "change",
+    ):
         frame = frame.f_back
     return _numbered(f"{database}.{frame.f_code.co_name}")
 
@@ -192,11 +200,15 @@ def _watch_files() -> None:
         if _this.change:  # the point after its commit is also the one before the disk changes
             _reach(f"after {_this.change}")
 
-    @_around(FolderStorage, "write", "overwrite", "move", "remove", "remove_folder")
+    @_around(FileSystem, "write", "overwrite", "move", "remove", "remove_folder")
     def _(real, storage, name, *more, **named):
-        if not _this.operation or not isinstance(storage, MirroredStorage):
+        if (
+            not _this.operation
+            or not Path(name).is_relative_to(_SITE)
+            or is_mirrored(below := os.path.relpath(name, _SITE))
+        ):
             return real(storage, name, *more, **named)
-        _reach(f"before {(step := _file_step(real.__name__, name))}")  # a file that is not mirrored
+        _reach(f"before {(step := _file_step(real.__name__, below))}")  # a file that is not mirrored
         real(storage, name, *more, **named)
         _reach(f"after {step}")
         return None
@@ -243,12 +255,10 @@ def _let_protections_go() -> None:
 
 
 def install() -> None:
-    """Put the hooks in place, and shorten the pauses of the site's background work."""
+    """Put the hooks in place."""
     _watch_operations()
     _watch_commits()
     _watch_files()
     _watch_slot_keys()
     _let_disk_fill()
     _let_protections_go()
-    publishing.__wrapped__.__kwdefaults__["every"] = 1
-    scheduler.RETRY_SECONDS = advance._RETRY_SECONDS = 1

@@ -20,27 +20,16 @@ import threading
 from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
-from unittest.mock import patch
+
+import quick_site
 
 _PR_SET_CHILD_SUBREAPER, _MAX_DESCRIPTOR = 36, 4096
 _fork_exec, _prctl = _posixsubprocess.fork_exec, ctypes.CDLL(None).prctl
-_MODULES = (
-    "voting_site.asgi",
-    "voting_site.command",
-    "voting_site.standby.worker",
-    "uvicorn.lifespan.on",
-    "anyio._backends._asyncio",
-    "sqlalchemy.dialects.postgresql.psycopg",
-    "django.core.management.commands.migrate",
-)
 
 
 def _preload(site: str) -> None:
     os.environ["EVOTE_SITE"] = site
-    for name in _MODULES:
-        import_module(name)
-    with patch("voting_site.standby.term_start.proof_pool"):  # each worker starts its own
-        import_module("voting_site.standby.term_start").preload()
+    quick_site.load()
     import_module("fault_hooks").install()
     assert threading.active_count() == 1
     gc.freeze()
@@ -52,8 +41,12 @@ def _wait_for_start(pid_file: Path) -> None:
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
     pid_file.write_text(str(os.getpid()))
-    while signal.sigwait([signal.SIGUSR1]) and os.fork():
-        pass
+    while signal.sigwait([signal.SIGUSR1]):
+        for election in Path(os.environ["EVOTE_SITE"] + "-saved").glob("elections/[!.]*"):
+            quick_site.settle_on(election)
+        if not os.fork():
+            break
+    os.environ["WORKERS"] = pid_file.with_suffix(".workers").read_text()
     os.setsid()
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGUSR1])
@@ -77,9 +70,16 @@ def _start_programs_through(helper: socket.socket) -> None:
         start = next((place for place, word in enumerate(words) if word in ("-m", "-c")), 0)
         if words[0] != sys.executable or not start or given[4] or given[5] or given[15]:
             return _fork_exec(*given)
-        standard = {number: number if old < 0 else old for number, old in enumerate(given[i] for i in (6, 9, 11))}
+        standard = {
+            number: number if old < 0 else old for number, old in enumerate(given[i] for i in (6, 9, 11))
+        }
         passed = standard | {number: number for number in given[3] if number != given[13]}
-        request = [words[start:], list(passed), dict(os.environ), os.getpgrp() if given[16] < 0 else given[16]]
+        request = [
+            words[start:],
+            list(passed),
+            dict(os.environ),
+            os.getpgrp() if given[16] < 0 else given[16],
+        ]
         with lock:
             _prctl(_PR_SET_CHILD_SUBREAPER, 1)  # to adopt the helper's grandchild
             socket.send_fds(helper, [json.dumps(request).encode()], list(passed.values()))
@@ -132,7 +132,6 @@ def _main(site: str, pid_file: str) -> None:
     option, program, *arguments = words
     sys.argv = [option, *arguments]
     if option == "-m":
-        sys.modules.pop(program if "." in program else "", None)
         runpy.run_module(program, run_name="__main__", alter_sys=True)
     else:
         exec(program, {})

@@ -58,24 +58,33 @@ def _run(options: argparse.Namespace) -> None:
         due = [
             trial
             for trial in trials[part - 1 :: parts]
-            if re.search(options.only, str(trial)) and (trial not in attempts or (options.failed and not attempts[trial][-1]))
+            if re.search(options.only, str(trial))
+            and (trial not in attempts or (options.failed and not attempts[trial][-1]))
         ]
         began, done = time.monotonic(), 0
         for result in runner.run(due, options.without):
             _append(options.results, vars(result))
             done += len(result.trials)
             verdict = f"FAILED ({', '.join(result.broken)})" if result.broken else "passed"
-            print(f"{done}/{len(due)} {time.monotonic() - began:.0f} s {verdict}:", "; ".join(map(str, result.trials)), flush=True)
+            print(
+                f"{done}/{len(due)} {time.monotonic() - began:.0f} s {verdict}:",
+                "; ".join(map(str, result.trials)),
+                flush=True,
+            )
 
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("results", type=Path, help="a file of JSON lines; trials that it has are not run again")
+    parser.add_argument(
+        "results", type=Path, help="a file of JSON lines; trials that it has are not run again"
+    )
     parser.add_argument("--counts", action="store_true", help="run nothing")
     parser.add_argument("--failed", action="store_true", help="also repeat those that failed, after a fix")
     parser.add_argument("--part", default="1/1", help="such as 2/5")
     parser.add_argument("--only", default="", help="a regular expression, such as 'pause, closing'")
-    parser.add_argument("--without", choices=["fence", "catch-up"], default="", help="switch a protection off")
+    parser.add_argument(
+        "--without", choices=["fence", "catch-up"], default="", help="switch a protection off"
+    )
     parser.add_argument("--lanes", type=int, default=5, help="votes at once")
     options = parser.parse_args()
     if not options.counts:

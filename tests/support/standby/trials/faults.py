@@ -37,7 +37,7 @@ class Operation:
         lane.wait_for_casts()
         lane.forget_events()
         (lane.faults / "hold").touch()
-        (lane.faults / "plan").write_text(point or "nowhere")
+        (lane.faults / "plan").write_text(point or name)
         if name == "cast":
             self._voter = lane.voters.pop()
             lane.cast(self._voter)
@@ -75,7 +75,12 @@ class Operation:
         self.server.start()
         return new
 
-    def wait_for_resignation(self) -> None:
+    def resume_workers_first(self) -> None:
+        """The old supervisor would kill the worker before it could do harm, so it comes last."""
+        self.server.signal(signal.SIGCONT, supervisor=False)
+        self.lane.wait(lambda: self.has_ended() or self.server.supervisor_is_writing(), "the resumed worker")
+        self.lane.note_checkpoints()
+        self.server.signal(signal.SIGCONT)
         self.lane.wait(lambda: not self.worker.is_running(), "the old server to kill its workers")
         self.lane.note_checkpoints()
         if self.name != "closing":  # the next trial need not wait until it tries for the lease again
@@ -104,11 +109,7 @@ def _pause(held: Operation) -> None:
     held.finish(held.lane.take_over(held.server))
     assert held.worker.status() == psutil.STATUS_STOPPED
     held.release()
-    held.server.signal(signal.SIGCONT, supervisor=False)  # which would kill the worker before it could do harm
-    held.lane.wait(lambda: held.lane.events("ended"), "the resumed worker")
-    held.lane.note_checkpoints()
-    held.server.signal(signal.SIGCONT)
-    held.wait_for_resignation()
+    held.resume_workers_first()
 
 
 def _partition(held: Operation) -> None:
@@ -117,9 +118,10 @@ def _partition(held: Operation) -> None:
         held.release()
         held.finish(held.lane.take_over(held.server))
         held.lane.wait(held.server.delayed_bytes, "delayed bytes")
+        held.server.signal(signal.SIGSTOP)
     finally:
         held.server.link.signal(signal.SIGCONT)
-    held.wait_for_resignation()
+    held.resume_workers_first()
 
 
 def _fill_disk(held: Operation, server: Server) -> None:
@@ -163,4 +165,9 @@ FAULTS: dict[str, Callable[[Operation], None]] = {
 
 
 def trials_at(points: list[str]) -> list[Trial]:
-    return [Trial(fault, point) for fault in FAULTS for point in points if fault != "lose-answer" or " commit of " in point]
+    return [
+        Trial(fault, point)
+        for fault in FAULTS
+        for point in points
+        if fault != "lose-answer" or " commit of " in point
+    ]

@@ -4,8 +4,6 @@
 from __future__ import annotations
 
 import copy
-import shutil
-
 import time
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
@@ -39,7 +37,9 @@ def add_databases(databases: Databases, lanes: list[str]) -> None:
     """Create each lane's databases, and add them to the service file."""
     text = example = databases.service_file.read_text()
     for lane in lanes:
-        databases.sql(*(f"CREATE DATABASE {lane}_{name} OWNER evote_{name} STRATEGY FILE_COPY" for name in DATABASES))
+        databases.sql(
+            *(f"CREATE DATABASE {lane}_{name} OWNER evote_{name} STRATEGY FILE_COPY" for name in DATABASES)
+        )
         text += example.replace("[evote_", f"[{lane}_").replace("dbname=evote_", f"dbname={lane}_")
     databases.service_file.write_text(text)
 
@@ -62,7 +62,7 @@ class Lane:
         self._threads = ThreadPoolExecutor(12)
         self.site = site = Site(
             sandbox, Balancer(sandbox), databases,
-            SITE_POSTGRESQL=f"{name}_site", WORKERS="2", LEASE_SECONDS="5", CHECK_MINUTES="0", FAULTS=str(self.faults),
+            SITE_POSTGRESQL=f"{name}_site", LEASE_SECONDS="5", CHECK_MINUTES="0", FAULTS=str(self.faults),
         )  # fmt: skip
         sandbox.callback(self.close)
         create_shared_site(site.folder("a"), SetupOptions.for_address(site.url), name)
@@ -81,7 +81,8 @@ class Lane:
             voter.cast()
         self._ballots = {voter.number: (voter.prepare(), voter.prepare()) for voter in vote.voters[4:]}
         [(self._box_state,)] = self.sql(
-            "box", "SELECT format('%I.%I', table_schema, table_name) FROM information_schema.columns WHERE column_name = 'published_until'"
+            "box",
+            "SELECT format('%I.%I', table_schema, table_name) FROM information_schema.columns WHERE column_name = 'published_until'",
         )
         vote.publish()
         self.wait(self.is_published, "the first publication")
@@ -89,23 +90,27 @@ class Lane:
         self.stop()
         self._saved_time, self._saved_seen, self._restoring = self.site.now(), copy.deepcopy(vote.seen), {}
         for server in self.servers.values():
-            shutil.copytree(server.folder, f"{server.folder}-saved")
+            server.save()
         for database in DATABASES:
             tables = list(enumerate(table for (table,) in self.sql(database, _TABLES)))
-            self.sql(database, "CREATE SCHEMA saved;" + "".join(f"CREATE TABLE saved.t{n} AS TABLE {table};" for n, table in tables))
+            self.sql(
+                database,
+                "CREATE SCHEMA saved;"
+                + "".join(f"CREATE TABLE saved.t{n} AS TABLE {table};" for n, table in tables),
+            )
             self._restoring[database] = "SET LOCAL session_replication_role = replica;" + "".join(
-                f"DELETE FROM {table}; INSERT INTO {table} OVERRIDING SYSTEM VALUE TABLE saved.t{n};" for n, table in tables
+                f"DELETE FROM {table}; INSERT INTO {table} OVERRIDING SYSTEM VALUE TABLE saved.t{n};"
+                for n, table in tables
             )
 
-    def reset(self, without: str = "") -> None:
+    def reset(self, without: str = "", workers: int = 1) -> None:
         """Start both servers from what was saved; `without` is a protection to switch off."""
         self.stop()
         for database, statements in self._restoring.items():
             self.sql(database, statements)
         for server in self.servers.values():
-            shutil.rmtree(server.folder)
-            shutil.copytree(f"{server.folder}-saved", server.folder)
-            server.log.write_text("")
+            server.set_back()
+            server.workers = workers
         for file in self.faults.iterdir():
             file.unlink()
         if without:
@@ -125,8 +130,13 @@ class Lane:
             self._gives_up.set()
         for server in self.servers.values():
             server.kill()
-        sessions = f"FROM pg_stat_activity WHERE starts_with(datname, '{self.name}_') AND usename <> 'postgres'"
-        self.wait(lambda: not self.sql("files", f"SELECT pg_terminate_backend(pid) {sessions}"), "the end of all sessions")
+        sessions = (
+            f"FROM pg_stat_activity WHERE starts_with(datname, '{self.name}_') AND usename <> 'postgres'"
+        )
+        self.wait(
+            lambda: not self.sql("files", f"SELECT pg_terminate_backend(pid) {sessions}"),
+            "the end of all sessions",
+        )
         for cast in self.casts:  # or the load balancer would pass it on to the next vote
             cast.exception()
 
@@ -143,7 +153,9 @@ class Lane:
         with suppress(KeyError, psycopg.OperationalError):  # after a failover
             cursor = self._connections[database].execute(statement)
         if cursor is None:
-            self._connections[database] = self.databases.connect(self.databases.primary(), f"{self.name}_{database}")
+            self._connections[database] = self.databases.connect(
+                self.databases.primary(), f"{self.name}_{database}"
+            )
             cursor = self._connections[database].execute(statement)
         return cursor.fetchall() if cursor.description else []
 
@@ -173,7 +185,9 @@ class Lane:
             [(token,)] = self.sql("files", "SELECT token FROM lease")
             for server in self.servers.values():
                 with suppress(FileNotFoundError):
-                    if token in (server.folder / ".server/term.json").read_text() and self.site.is_ready(server.name):
+                    if token in (server.folder / ".server/term.json").read_text() and self.site.is_ready(
+                        server.name
+                    ):
                         return server
             return None
 
@@ -192,7 +206,10 @@ class Lane:
         """End the lease early. That saves time, and leaves only the fence to stop the old server."""
         new, token = self.other(old), (old.folder / ".server/term.json").read_text()
         self.sql("files", f"UPDATE lease SET expires = now() WHERE strpos($${token}$$, token) > 0")
-        self.wait(lambda: (new.folder / ".server/term.json").exists() and self.site.is_ready(new.name), "the takeover")
+        self.wait(
+            lambda: (new.folder / ".server/term.json").exists() and self.site.is_ready(new.name),
+            "the takeover",
+        )
         return new
 
     def cast(self, voter: Voter | None = None, ballot: int = 0, at: Server | None = None) -> Future[bool]:
@@ -206,7 +223,11 @@ class Lane:
                 cookies=browser._http.cookies,
                 transport=Voter.TRANSPORT,
             )
-        self.casts.append(self._threads.submit(browser.cast, self._ballots[browser.number][ballot], may_be_second=bool(voter)))
+        self.casts.append(
+            self._threads.submit(
+                browser.cast, self._ballots[browser.number][ballot], may_be_second=bool(voter)
+            )
+        )
         return self.casts[-1]
 
     def wait_for_casts(self) -> None:
@@ -219,7 +240,9 @@ class Lane:
 
     def note_checkpoints(self) -> None:
         """Count the checkpoint on either disk as served, whether or not anybody has asked for it."""
-        self.seen.checkpoints.update(self.file(server, "record/checkpoint").read_text() for server in self.servers.values())
+        self.seen.checkpoints.update(
+            self.file(server, "record/checkpoint").read_text() for server in self.servers.values()
+        )
 
     def is_published(self) -> bool:
         due = max(moment for moment in self.vote.election.publication_times if moment <= self.site.now())
@@ -227,6 +250,7 @@ class Lane:
 
     def is_closed(self) -> bool:
         return any(
-            self.file(server, "record/close.json").exists() and not self.file(server, "acts/close.json").exists()
+            self.file(server, "record/close.json").exists()
+            and not self.file(server, "acts/close.json").exists()
             for server in self.servers.values()
         )

@@ -10,6 +10,7 @@ from pathlib import Path
 from evote.standby import is_mirrored
 from support.standby.checks import violations
 from support.standby.trials.lane import Lane
+from voting_site.result_publishing import is_published
 
 
 def _mirrored(root: Path) -> set[tuple[str, int, bytes]]:
@@ -31,9 +32,16 @@ def _differences(lane: Lane) -> list[str]:
 def _slot_keys_left(lane: Lane) -> list[str]:
     """Search every file of both disks for every slot key that this vote has had."""
     assert lane.slot_keys()
-    keys, files = lane.slot_keys(), (file for server in lane.servers.values() for file in server.folder.rglob("*"))
+    keys, files = (
+        lane.slot_keys(),
+        (file for server in lane.servers.values() for file in server.folder.rglob("*")),
+    )
     contents = {file: file.read_bytes() for file in files if file.is_file()}
-    return [str(file) for file, data in contents.items() if "slot.key" in file.name or any(key in data for key in keys)]
+    return [
+        str(file)
+        for file, data in contents.items()
+        if "slot.key" in file.name or any(key in data for key in keys)
+    ]
 
 
 def broken_promises(lane: Lane) -> dict[str, list]:
@@ -46,7 +54,7 @@ def broken_promises(lane: Lane) -> dict[str, list]:
         return first == second and not _differences(lane)
 
     try:
-        lane.wait(lambda: all(lane.file(server, "record/end.json").exists() for server in servers), "the count")
+        lane.wait(lambda: any(is_published(lane.file(server, "")) for server in servers), "the count")
         lane.wait(is_level, "identical folders")
     except AssertionError as error:
         found = {"unfinished": [str(error)], "folders differ": _differences(lane)}

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import os
 import traceback
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from dataclasses import dataclass
 from itertools import zip_longest
@@ -58,9 +58,14 @@ class _Failovers:
 
 
 def _into_votes(trials: Sequence[Trial]) -> list[list[Trial]]:
-    """Give each vote at most one trial of each operation."""
-    columns = ([trial for trial in trials if trial.operation == name] for name in OPERATIONS)
-    return [list(filter(None, row)) for row in zip_longest(*columns)]
+    """Give each vote one fault, and at most one trial of each operation."""
+    votes = []
+    for fault in FAULTS:
+        columns = (
+            [one for one in trials if (one.fault, one.operation) == (fault, name)] for name in OPERATIONS
+        )
+        votes += enumerate(list(filter(None, row)) for row in zip_longest(*columns))
+    return [vote for _, vote in sorted(votes)]
 
 
 class Runner:
@@ -71,7 +76,11 @@ class Runner:
         add_databases(databases, names := [f"lane{number}" for number in range(lanes)])
         sandbox.enter_context(patch.dict(os.environ, PGSERVICEFILE=str(databases.service_file)))
         self._lanes = [Lane(sandbox, databases, name) for name in names]
-        self._threads, self._free, self._failovers = ThreadPoolExecutor(lanes), SimpleQueue[Lane](), _Failovers(databases)
+        self._threads, self._free, self._failovers = (
+            ThreadPoolExecutor(lanes),
+            SimpleQueue[Lane](),
+            _Failovers(databases),
+        )
         sandbox.callback(self._threads.shutdown, wait=False, cancel_futures=True)
         list(self._threads.map(Lane.prepare, self._lanes))
         for lane in self._lanes:
@@ -100,14 +109,16 @@ class Runner:
         lane = self._free.get()
         try:
             with self._failovers:
-                lane.reset(without)
+                lane.reset(without, workers=2 if any(trial.fault == "kill-worker" for trial in trials) else 1)
                 for trial in trials:
                     self._run_trial(lane, trial)
                 broken = broken_promises(lane)
         except Exception:  # noqa: BLE001 - reported, and the other trials go on
             broken = {"unfinished": [traceback.format_exc()]}
             lane.stop()
-        logs = "\n".join(f"--- {name}\n{server.log.read_text()[-4000:]}" for name, server in lane.servers.items())
+        logs = "\n".join(
+            f"--- {name}\n{server.log.read_text()[-4000:]}" for name, server in lane.servers.items()
+        )
         self._free.put(lane)
         return Result(trials, broken, logs if broken else "")
 

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import signal
 import sys
 from contextlib import suppress
@@ -39,27 +40,40 @@ class Server:
     """
 
     def __init__(self, site: Site, name: str, databases: Databases) -> None:
-        self.name, self.folder, self._session = name, site.folder(name), 0
+        self.name, self.folder, self._session, self.workers = name, site.folder(name), 0, 1
         sandbox, label = site.sandbox, f"{self.folder.parent.name}-{name}"
         self._ports = {node: reserved_port() for node in databases.ports}
         relay = _RELAY + "".join(
             f"listen {node}\n bind 127.0.0.1:{port}\n server node 127.0.0.1:{databases.ports[node]}\n"
             for node, port in self._ports.items()
         )
-        self.link = sandbox.start("relay", require("haproxy"), "-db", "-f", sandbox.write(f"{label}.cfg", relay))
+        self.link = sandbox.start(
+            "relay", require("haproxy"), "-db", "-f", sandbox.write(f"{label}.cfg", relay)
+        )
         direct, relayed = ("port={a},{b}".format(**ports) for ports in (databases.ports, self._ports))
         services = sandbox.write(f"{label}.conf", databases.service_file.read_text().replace(direct, relayed))
         self._pid_file = sandbox.write(f"{label}.pid", "")
         environment = site.environment(name) | {"PGSERVICEFILE": str(services)}
-        site.servers[name] = sandbox.start(label, sys.executable, _FORK_SERVER, self.folder, self._pid_file, environment=environment)
+        self.state = Path(environment["EVOTE_STATE_HOME"])
+        self.state.mkdir(mode=0o700, exist_ok=True)
+        site.servers[name] = sandbox.start(
+            label, sys.executable, _FORK_SERVER, self.folder, self._pid_file, environment=environment
+        )
         self.log = site.servers[name].log
         self._fork_server = int(sandbox.wait_until(self._pid_file.read_text))
 
-    @property
-    def is_running(self) -> bool:
-        return bool(self._session)
+    def save(self) -> None:
+        for folder in (self.folder, self.state):
+            shutil.copytree(folder, f"{folder}-saved")
+
+    def set_back(self) -> None:
+        for folder in (self.folder, self.state):
+            shutil.rmtree(folder)
+            shutil.copytree(f"{folder}-saved", folder)
+        self.log.write_text("")
 
     def start(self) -> None:
+        self._pid_file.with_suffix(".workers").write_text(str(self.workers))
         self._pid_file.write_text("")
         os.kill(self._fork_server, signal.SIGUSR1)
         self._session = int(wait_until(self._pid_file.read_text))
@@ -83,6 +97,10 @@ class Server:
         self.signal(signal.SIGSTOP)  # none may react to another's death
         wait_until(lambda: not self.signal(signal.SIGKILL))
         self._session = 0
+
+    def supervisor_is_writing(self) -> bool:
+        """Tell whether it holds or awaits the disk's write lock, for which a worker might then wait."""
+        return any(file.path.endswith("write.lock") for file in psutil.Process(self._session).open_files())
 
     def delayed_bytes(self) -> int:
         """Return how much it has sent to the databases that the relay has not read."""
