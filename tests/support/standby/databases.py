@@ -87,6 +87,7 @@ class Databases:
             "192.0.2.0/24": "127.0.0.1/32",
             "mode: automatic": 'mode: "off"',  # a watchdog would reset this machine
             "loop_wait: 2": f"loop_wait: {1 if self._quick else 2}",
+            "max_connections: 200": "max_connections: 400",  # trials run several sites
             "/usr/lib/postgresql/15/bin": require_programs(),
             "/var/lib/postgresql/evote": self._sandbox.folder / f"postgresql-{name}",
             "/var/run/postgresql": '""\n    dynamic_shared_memory_type: mmap',  # nothing outside the folder

@@ -85,7 +85,7 @@ if __name__ == "__main__":
     parser.add_argument(
         "--without", choices=["fence", "catch-up"], default="", help="switch a protection off"
     )
-    parser.add_argument("--lanes", type=int, default=5, help="votes at once")
+    parser.add_argument("--lanes", type=int, default=6, help="votes at once")
     options = parser.parse_args()
     if not options.counts:
         _run(options)

@@ -66,7 +66,8 @@ class Operation:
             is_done = lane.cast(self._voter, 1, at).done
         else:
             is_done = lane.is_published if self.name == "publication" else lane.is_closed
-        lane.wait(lambda: lane.note_checkpoints() or is_done(), f"the {self.name}")
+        lane.wait(lambda: lane.note_checkpoints() or is_done() or lane.has_refused(), f"the {self.name}")
+        assert not lane.has_refused(), "the site refuses to go on"
         lane.note_checkpoints()
 
     def replace_server(self) -> Server:

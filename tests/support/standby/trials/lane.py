@@ -113,6 +113,7 @@ class Lane:
             server.workers = workers
         for file in self.faults.iterdir():
             file.unlink()
+        self.without = without
         if without:
             (self.faults / f"no-{without}").touch()
         self.forget_events()
@@ -247,6 +248,12 @@ class Lane:
     def is_published(self) -> bool:
         due = max(moment for moment in self.vote.election.publication_times if moment <= self.site.now())
         return self.sql("box", f"SELECT published_until FROM {self._box_state}")[0][0] >= due
+
+    def has_refused(self) -> bool:
+        """Tell whether a site without a protection has found its state damaged, so that waiting is useless."""
+        return bool(self.without) and any(
+            "Was a backup restored?" in server.log.read_text() for server in self.servers.values()
+        )
 
     def is_closed(self) -> bool:
         return any(

@@ -46,6 +46,11 @@ def _slot_keys_left(lane: Lane) -> list[str]:
 
 def broken_promises(lane: Lane) -> dict[str, list]:
     """Return the evidence for each check that fails. It stops the servers."""
+    if (
+        lane.without and not lane.is_closed()
+    ):  # the closing would refuse a double vote before the log shows it
+        lane.vote.publish()
+        lane.wait(lane.is_published, "the publication")
     lane.vote.close()
     servers, found = lane.servers.values(), {}
 
@@ -54,7 +59,11 @@ def broken_promises(lane: Lane) -> dict[str, list]:
         return first == second and not _differences(lane)
 
     try:
-        lane.wait(lambda: any(is_published(lane.file(server, "")) for server in servers), "the count")
+        lane.wait(
+            lambda: lane.has_refused() or any(is_published(lane.file(server, "")) for server in servers),
+            "the count",
+        )
+        assert not lane.has_refused(), "the site refuses to go on"
         lane.wait(is_level, "identical folders")
     except AssertionError as error:
         found = {"unfinished": [str(error)], "folders differ": _differences(lane)}
