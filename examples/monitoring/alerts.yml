@@ -32,6 +32,10 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "An election cannot be served. See the site's log."}
+      - alert: EvoteElectionHalted
+        expr: evote_election_halted == 1
+        labels: {severity: critical}
+        annotations: {summary: "A restored vote takes no ballots. Call its organiser."}
       - alert: EvotePublicationOverdue
         expr: evote_publication_overdue == 1
         for: 1m

@@ -22,6 +22,7 @@ from django.db import connection
 from django.test import override_settings
 from prometheus_client.parser import text_string_to_metric_families
 
+from evote.board.restore_marker import RESTORED_FILE, Restored
 from evote.errors import CouldNotCheck
 from evote.frontend.files import attach_spare
 from support.many_votes import ManyVotes
@@ -86,6 +87,10 @@ def test_each_fault_sets_its_own_metric_and_leaves_the_site_ready(votes: ManyVot
     ):
         with patch.object(store, read, side_effect=CouldNotCheck("Away.")):
             assert faults() == {"election_unavailable"}
+    marker = served.folder / "private" / RESTORED_FILE
+    marker.write_bytes(Restored.make(outcome="halted", backup_time=1, ballots=0, amendments=0).to_bytes())
+    assert faults() == {"election_halted"}
+    marker.unlink()
     channels.stop(channels.EMAIL, "535")
     assert faults() == {"outbox_stopped"}
     channels.resume(channels.EMAIL)

@@ -95,6 +95,8 @@ def test_server_held_key_comes_only_from_the_spare(outcome, tmp_path) -> None:
     machine = Machine(tmp_path, hosted.run_until("voting")).back_up()
     if outcome == "read-only":
         shutil.rmtree(machine.spare)
+        assert "create it empty" in machine.run("restore", machine.file, machine.new, status=1)
+        machine.spare.mkdir()
     assert (machine.restore(outcome).folder / "private/exchange/server-key/code").exists() == (
         outcome == "halted"
     )
@@ -112,7 +114,34 @@ def test_closed_vote_is_counted_without_a_spare(stage, hosted_at, tmp_path) -> N
 def test_open_vote_without_a_spare_can_only_be_cancelled(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("voting")).back_up()
     shutil.rmtree(machine.spare)
+    machine.spare.mkdir()
     verify_no_cast(machine.restore("can only be cancelled"))
+
+
+def test_restore_waits_for_a_spare_that_is_not_mounted(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting")).back_up()
+    away = machine.spare.rename(tmp_path / "away")
+    assert f"{machine.spare} is missing" in machine.run("restore", machine.file, machine.new, status=1)
+    away.rename(machine.spare)
+    machine.restore("halted")
+
+
+def test_older_backup_of_the_same_log_is_refused_so_that_no_ballot_is_lost(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting")).back_up()
+    machine.hosted.cast(["renewal"])
+    machine.run("backup", machine.old, newer := tmp_path / "later.evote-backup")
+    assert f"{newer} is newer" in machine.run("restore", machine.file, tmp_path / "first", status=1)
+    machine.file = newer
+    machine.restore("halted. Ballots kept: 1")
+
+
+def test_spare_that_turns_up_later_serves_with_the_original_backup(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting")).back_up()
+    found = machine.spare.rename(tmp_path / "found")
+    machine.spare.mkdir()
+    machine.restore("can only be cancelled")
+    shutil.rmtree(machine.new)
+    machine.restore("halted", "--spare", found)
 
 
 def test_election_not_open_yet_continues_with_a_spare_that_has_moved(hosted_at, tmp_path) -> None:

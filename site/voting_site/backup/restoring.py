@@ -38,7 +38,7 @@ _OUTCOMES: Final = {
     "with the spare folder. Failing that, count a copy of the record that has the closing, or vote again.",
     "closed": "closed, with every ballot. The count goes on.",
     "cancel-only": "can only be cancelled: the spare folder is missing or outdated, or lacks its slot key. "
-    "If you find that folder, restore again with --spare.",
+    "If you find that folder, restore this same file again with --spare.",
     "not-open": "not open yet. It opens as planned.",
     "halted": "halted. Ballots kept: {ballots}; any other cast since the backup is lost. The organiser and the "
     "committee decide whether to continue.",
@@ -76,17 +76,27 @@ class Restoration:
         self._for_each(load)
 
     def verify_latest(self, file: Path) -> None:
-        """Refuse an outdated backup while a newer one lies beside it, which restoring this one would outdate too."""
+        """Refuse to lose a vote or ballots to a spare that is not mounted, or to a file that is not the newest."""
         newer = [
             one for one in paths_in(file.parent, f"*{SUFFIX}") if one.stat().st_mtime > file.stat().st_mtime
         ]
-        for election in filter(self._has, self.index.elections if newer else ()):
+        # If an earlier restore left this file usable, it had no spare, and its own backups cannot continue.
+        was_restored = any(one.name.startswith("restored-") for one in newer)
+        lacks_spare = not self.spare and settings.SPARE and not is_folder(settings.SPARE)
+        for election in filter(self._has, self.index.elections if newer or lacks_spare else ()):
             outcome = ""
             with suppress(EvoteError):  # reported when it is restored
                 outcome = self._outcome(election, dry_run=True)
-            if outcome == "read-only":
+            if lacks_spare and outcome in ("read-only", "cancel-only"):
                 raise BackupError(
-                    f"{election.name} would be read-only, and {newer[-1]} is newer: restore that into an empty "
+                    f"The spare folder {settings.SPARE} is missing, and {election.name} cannot continue without it. "
+                    "Mount it, or name it with --spare, and repeat this command. If it is lost, create it empty."
+                )
+            if newer and (outcome == "read-only" or (outcome == "halted" and not was_restored)):
+                harm = "would be read-only" if outcome == "read-only" else "could lose ballots"
+                newest = max(newer, key=lambda one: one.stat().st_mtime)
+                raise BackupError(
+                    f"{election.name} {harm}, and {newest} is newer: restore that into an empty "
                     "folder. If it cannot be used, move it elsewhere and repeat this command."
                 )
 

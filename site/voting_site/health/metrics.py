@@ -18,6 +18,7 @@ _MEANINGS: Final = {
     "disk_unwritable": "1 if a test write failed.",
     "site_database_unreachable": "1 if the database of accounts does not answer.",
     "election_unavailable": "1 if the files or databases of any unfinished election cannot be read.",
+    "election_halted": "1 if any restored vote awaits the decision to continue.",
     "publication_overdue": "1 if any open election has missed a publication time.",
     "software_differs": "1 if the installed software is not the approved one of every unfinished election.",
     "outbox_stopped": "1 if a provider of emails or text messages refuses the site or keeps failing.",

@@ -13,7 +13,7 @@ from typing import Final
 from django.conf import settings
 
 from evote.errors import NotEligible
-from evote.frontend.files import configured_spare, writable_spare
+from evote.frontend.files import configured_spare, restriction, writable_spare
 from evote.manifest import Software
 from evote.record import paths
 from evote.software import software
@@ -46,19 +46,25 @@ def _site_database() -> Values:
 
 
 def _elections() -> Values:
-    unavailable = overdue = differs = False
+    unavailable = overdue = differs = halted = False
     for vote in all_votes():
         try:
             for served in () if vote.rehearsal else served_elections(vote):
                 if not (served.is_finished or served.is_purged or served.ending):
                     differs |= served.public.software != _installed(time.monotonic() // _SOFTWARE_SECONDS)
+                    halted |= restriction(served.folder) == "halted"
                     overdue |= served.box.is_publication_overdue()  # reads the box's database
                     with suppress(NotEligible):
                         served.box.status("-")  # reads the register's
         except ELECTION_FAILURES as error:
             unavailable = True
             log_failure(vote, error)
-    return {"election_unavailable": unavailable, "publication_overdue": overdue, "software_differs": differs}
+    return {
+        "election_unavailable": unavailable,
+        "publication_overdue": overdue,
+        "software_differs": differs,
+        "election_halted": halted,
+    }
 
 
 @lru_cache(maxsize=1)
