@@ -9,7 +9,6 @@ from evote.standby.lease import Lease, LeaseStatus, WrongClock
 from evote.standby.mirror import Mirror, ServerStatus
 from evote.standby.takeover import has_lost_ballots, record_takeover
 from evote.storage.mirror.catch_up import MirrorConflict
-from evote.storage.mirror.names import is_mirrored
 from evote.storage.shared_folder import NotActive, SharedFolder, Term
 
 __all__ = [
@@ -26,6 +25,5 @@ __all__ = [
     "WrongClock",
     "fenced_connection_class",
     "has_lost_ballots",
-    "is_mirrored",
     "record_takeover",
 ]

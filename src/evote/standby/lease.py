@@ -11,7 +11,7 @@ import threading
 import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
-from typing import TYPE_CHECKING, Any, Final, LiteralString, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from evote.errors import CouldNotCheck
 from evote.storage.shared_folder import DATABASES, SharedFolder, Term, not_active, require_driver
@@ -170,7 +170,7 @@ class Lease:
         with database_errors(database), closing(connection):
             yield connection
 
-    def _row(self, statement: LiteralString, *values: object) -> Any:
+    def _row(self, statement: str, *values: object) -> Any:
         """Run a statement on the lease in its own transaction; return its row, or None."""
         from evote.storage.shared_connections import connect, database_errors
 

@@ -30,9 +30,10 @@ import psycopg
 from evote.box import casting, scheduled_ballot_publishing, vote_opening_and_closing
 from evote.box.stores.ballot_sealing_key import SlotKey
 from evote.office.remote import advance
-from evote.standby import Lease, is_mirrored
+from evote.standby import Lease
 from evote.storage import shared_connections
 from evote.storage.mirror.lookup import FileSystem
+from evote.storage.mirror.names import is_mirrored
 from evote.storage.mirror.storage import MirroredStorage
 from voting_site.standby.server import ThisServer
 

@@ -7,7 +7,7 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
-from evote.standby import is_mirrored
+from evote.storage.mirror.names import is_mirrored
 from support.standby.checks import violations
 from support.standby.trials.lane import Lane
 from voting_site.result_publishing import is_published
