@@ -27,3 +27,14 @@ def test_checkout_is_not_much_cheaper_than_itself(capsys: pytest.CaptureFixture[
     with pytest.raises(SystemExit, match=r"more than 0\.7"):
         main(["--voters=20", "--seconds=5", "--parameters=toy-512", f"--against={ROOT}", "--at-most=0.7"])
     assert "Nothing is lost or doubled" in capsys.readouterr().out
+
+
+@pytest.mark.timing
+@pytest.mark.skipif(not shutil.which("nginx"), reason="There is no nginx here.")
+def test_both_servers_are_counted_with_a_standby(capsys: pytest.CaptureFixture[str]) -> None:
+    require_programs()
+    main(["--voters=20", "--seconds=5", "--parameters=toy-512", "--standby"])
+    printed = capsys.readouterr().out
+    assert all(
+        text in printed for text in ("standby site", "standby PostgreSQL", "Nothing is lost or doubled")
+    )

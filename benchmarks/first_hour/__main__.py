@@ -5,6 +5,7 @@
 python -m benchmarks.first_hour                  # 3,000 voters in ten minutes; then in one, with failures
 python -m benchmarks.first_hour --voters 300 --seconds 60 --no-failures
 python -m benchmarks.first_hour --voters 40 --seconds 20 --against OTHER_CHECKOUT --at-most 0.8
+python -m benchmarks.first_hour --voters 300 --seconds 60 --standby --against . --at-most 1.15
 
 In the last run a worker is killed when a third have voted, and the database restarts at two thirds.
 With --against, both checkouts run at once and without failures, and the ratio of their processor times is printed.
@@ -162,8 +163,13 @@ class Run:
 @contextmanager
 def _prepared_run(given: argparse.Namespace) -> Iterator[Run]:
     """Yield a run that is warm, and verify its election afterwards."""
+    kind = Deployment
+    if given.standby:  # earlier checkouts cannot import it
+        from benchmarks.first_hour.standby import DeploymentWithStandby
+
+        kind = DeploymentWithStandby
     with tempfile.TemporaryDirectory(prefix="evote-first-hour-") as folder, ExitStack() as stack:
-        run = Run(Deployment(stack, Path(folder), WARM_UP + given.voters, given.parameters), given.voters)
+        run = Run(kind(stack, Path(folder), WARM_UP + given.voters, given.parameters), given.voters)
         asyncio.run(run.warm_up())
         yield run
         run.verify()
@@ -173,7 +179,9 @@ def _compare(given: argparse.Namespace) -> None:
     ratios = []
     for seconds in given.seconds * given.pairs:
         options = [f"--voters={given.voters}", f"--seconds={seconds}", f"--parameters={given.parameters}"]
-        ours, theirs = run_together(Side(ROOT, options), Side(given.against.resolve(), options))
+        ours, theirs = run_together(
+            Side(ROOT, options + ["--standby"] * given.standby), Side(given.against.resolve(), options)
+        )
         ratios.append(ours["seconds"] / theirs["seconds"])
         print(f"This checkout: {ours['report']}\n\n{given.against}: {theirs['report']}\n")
         print(f"Ratio: {ratios[-1]:.3f}. {VERDICT}", flush=True)
@@ -195,6 +203,9 @@ def main(arguments: list[str] | None = None) -> None:
     parser.add_argument("--parameters", default="evote-3072")
     parser.add_argument("--failures", action=argparse.BooleanOptionalAction, default=True)
     parser.add_argument("--against", type=Path, help="another checkout, with its .venv")
+    parser.add_argument(
+        "--standby", action="store_true", help="give this checkout a second server; no failures"
+    )
     parser.add_argument("--pairs", type=int, default=1, help="how often to run against it")
     parser.add_argument("--at-most", type=float, default=float("inf"), help="fail above this median ratio")
     parser.add_argument("--side", action="store_true", help=argparse.SUPPRESS)
@@ -212,7 +223,7 @@ def main(arguments: list[str] | None = None) -> None:
     else:
         for number, seconds in enumerate(given.seconds, 1):
             with _prepared_run(given) as run:
-                failures = given.failures and number == len(given.seconds)
+                failures = given.failures and not given.standby and number == len(given.seconds)
                 print(asyncio.run(run.measure(seconds, failures=failures)), flush=True)
             print(VERDICT, flush=True)
 

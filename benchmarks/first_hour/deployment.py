@@ -10,7 +10,9 @@ import subprocess
 import sys
 import time
 from collections import Counter
+from collections.abc import Callable
 from contextlib import ExitStack, suppress
+from functools import partial
 from pathlib import Path
 
 import httpx
@@ -40,6 +42,8 @@ class Deployment:
         database: The server of all three databases.
     """
 
+    _WORKER_DEPTH = 1  # below the site's first process
+
     def __init__(self, stack: ExitStack, folder: Path, voters: int, parameters: str) -> None:
         programs, nginx = find_programs(), shutil.which("nginx")
         if not (programs and nginx):
@@ -49,7 +53,7 @@ class Deployment:
         self.election, self.phones = folder / "election", folder / "phones"
         self.phones.mkdir()
         self.port, self._site_port = reserved_port(), reserved_port()
-        servers = Servers(programs)
+        self._servers = servers = Servers(programs)
         stack.callback(servers.close)
         self.database = servers.new("site", segments=16, shared_buffers="128MB")
         rows = (
@@ -63,12 +67,20 @@ class Deployment:
         plan = draft((contest(CONTEST, LISTS),), parameters=parameters).replace(
             timetable=hours.timetable, publication=hours.publication
         )
+        self._environment = os.environ | {
+            "PYTHONPATH": os.pathsep.join(filter(None, [os.environ.get("PYTHONPATH"), str(ROOT)])),
+            "DJANGO_SETTINGS_MODULE": "voting_site.settings",
+            "HOST": f"localhost:{self.port}",
+            "PORT": str(self._site_port),
+            "PGSERVICEFILE": str(folder / "services"),
+            "WITHOUT_TLS": "1",
+            "EMAIL_BACKEND": "django.core.mail.backends.dummy.EmailBackend",
+            "SEND_TEXT": "benchmarks.first_hour.phones.send_text",
+            "PHONES": str(self.phones),
+        }
         with known_primes(parameters):
-            open_office(self.election, plan, roll, self.database.fresh_urls(), time.time())
-        self.database.sql("CREATE DATABASE site")
-        service = f"[site]\nhost={servers.folder}\nport={self.database.port}\nuser=postgres\ndbname=site\n"
-        (folder / "services").write_text(service, encoding="utf-8")
-        self._site, self._proxy = self._start_site(), self._start_proxy(nginx)
+            self._site = self._start_site(partial(open_office, plan=plan, roll=roll, now=time.time()))
+        self._proxy = self._start_proxy(nginx)
         wait_until(self._answers, "the site")
 
     def _start(self, command: list[str], **options: object) -> subprocess.Popen[bytes]:
@@ -76,29 +88,30 @@ class Deployment:
         self._stack.callback(process.terminate)
         return process
 
-    def _start_site(self) -> subprocess.Popen[bytes]:
-        environment = os.environ | {
-            "PYTHONPATH": os.pathsep.join(filter(None, [os.environ.get("PYTHONPATH"), str(ROOT)])),
-            "DJANGO_SETTINGS_MODULE": "voting_site.settings",
-            "ELECTIONS": str(self.election),
-            "HOST": f"localhost:{self.port}",
-            "PORT": str(self._site_port),
-            "SECRET": "a benchmark",
-            "SITE_POSTGRESQL": "site",
-            "PGSERVICEFILE": str(self._folder / "services"),
-            "WITHOUT_TLS": "1",
-            "EMAIL_BACKEND": "django.core.mail.backends.dummy.EmailBackend",
-            "SEND_TEXT": "benchmarks.first_hour.phones.send_text",
-            "PHONES": str(self.phones),
-        }
+    def _start_site(self, open_vote: Callable[..., object]) -> subprocess.Popen[bytes]:
+        open_vote(self.election, stores=self.database.fresh_urls())
+        self._add_database("site")
+        own = {"ELECTIONS": str(self.election), "SECRET": "a benchmark", "SITE_POSTGRESQL": "site"}
+        self._load_accounts(own)
+        return self._start([sys.executable, "-m", "voting_site.serve"], env=self._environment | own)
+
+    def _add_database(self, name: str) -> None:
+        self.database.sql(f"CREATE DATABASE {name}")
+        self._add_service(name, host=self._servers.folder, user="postgres", dbname=name)
+
+    def _add_service(self, name: str, **options: object) -> None:
+        with (self._folder / "services").open("a", encoding="utf-8") as file:
+            file.write(f"[{name}]\nport={self.database.port}\n")
+            file.writelines(f"{option}={value}\n" for option, value in options.items())
+
+    def _load_accounts(self, settings: dict[str, str]) -> None:
         for command in (["migrate"], ["load_accounts", str(self._folder / "voters.csv")]):
             subprocess.run(
                 [sys.executable, "-m", "django", *command],
-                env=environment,
+                env=self._environment | settings,
                 check=True,
                 stdout=subprocess.DEVNULL,
             )
-        return self._start([sys.executable, "-m", "voting_site.serve"], env=environment)
 
     def _start_proxy(self, nginx: str) -> subprocess.Popen[bytes]:
         shipped = (PACKAGE / "deployment" / "nginx.conf").read_text(encoding="utf-8")
@@ -141,7 +154,10 @@ class Deployment:
                 )
                 for process in family:
                     with suppress(psutil.NoSuchProcess):
-                        is_helper = part == "site" and root.pid not in (process.pid, process.ppid())
+                        is_helper = part == "site" and root not in (
+                            process,
+                            *process.parents()[: self._WORKER_DEPTH],
+                        )
                         self._seconds["verification" if is_helper else part, process] = sum(
                             process.cpu_times()[:2]
                         )
