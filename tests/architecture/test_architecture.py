@@ -107,7 +107,7 @@ def test_every_rule_id_is_specified_and_defined_once() -> None:
     """A rule of its own is a heading, or bold at the beginning of a paragraph."""
     rules = specification()[1]
     assert set(catalogue()) <= set(re.findall(r"[A-Z]{3}-\d+", rules))
-    defined = re.findall(r"^(?:###? |\*\*)([A-Z]{3}-\d+) ", rules, re.MULTILINE)
+    defined = re.findall(r"^(?:###? |\*\*)([A-Z]{3}-\d+)[ .]", rules, re.MULTILINE)
     assert len(defined) > 60
     assert sorted(defined) == sorted(set(defined))
 

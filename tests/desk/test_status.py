@@ -53,7 +53,9 @@ def judged(english: None, monkeypatch: pytest.MonkeyPatch):
             is_station="station" in words,
             is_sealed=stage.has_reached(ElectionStage.OPENING),
             was_opened=stage.has_reached(ElectionStage.VOTING),
-            exchange=SimpleNamespace(status=lambda: SimpleNamespace(frozen=True, checking_until=0)),
+            exchange=SimpleNamespace(
+                status=lambda: SimpleNamespace(frozen=True, checking_until=0, restriction="")
+            ),
             rehearsal=SimpleNamespace(exists="tried" in words),
             office=SimpleNamespace(
                 election=election,

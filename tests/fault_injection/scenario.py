@@ -24,6 +24,7 @@ from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.cli import main
 from evote.crypto.password_encryption import TOY_COST
 from evote.errors import REFUSALS
+from evote.frontend.files import restore_election
 from evote.keys.dkg.session_parameters import Invitation
 from evote.manifest import Publication, Timetable
 from evote.manifest.templates import small_list_election
@@ -222,6 +223,8 @@ def _open_vote_with_endings(_: StepResult) -> None:
     office.drill(evote.Trustee.open("short", files[one], codes[one]) for one in TRUSTEES)
     office.seal()
     office.open_vote()
+    copy_folder("short", "restored")
+    assert restore_election(Path("restored"), [Path("short")], backup_time=NOW, clock=lambda: NOW) == "halted"
 
 
 _ISSUER = "--out issuer --passphrase-file passphrase"
@@ -357,6 +360,7 @@ STEPS = [
     Step(f"letters replace --voter cyd {_ISSUER}"),
     Step(f"letters proxy proxies.csv --limit 1 {_ISSUER}"),
     Step("letters accept coded issuer/notes.csv", then=_open_vote_with_endings),
+    Step("amend continue restored"),
     Step(
         "amend close-early short --reason why",
         then=lambda _: [Step(f"{line} short").run() for line in ("amend apply", "close")],

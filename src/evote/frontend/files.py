@@ -19,7 +19,13 @@ if TYPE_CHECKING:
         provisional_result_time,
         record_provisional_result,
     )
-    from evote.board.restore_marker import continuation, last_continuation, read_restored, restriction
+    from evote.board.restore_marker import (
+        Restored,
+        continuation,
+        last_continuation,
+        read_restored,
+        restriction,
+    )
     from evote.board.spare_folder import configured_spare, writable_spare
     from evote.office.restore import restore_election
     from evote.office.spare import attach_spare, unused_spares
@@ -48,6 +54,7 @@ __all__ = [
     "FileClosure",
     "PasswordBox",
     "PasswordCost",
+    "Restored",
     "attach_spare",
     "client_folder",
     "configured_spare",

@@ -54,7 +54,7 @@ def _definitions(page: str, rule: str) -> Iterator[str]:
     if rule.partition("-")[0] + "-" not in page:
         return
     section = re.search(rf"\n##+ {rule} .*?(?=\n##|\Z)", page, re.DOTALL)
-    paragraph = re.search(rf"\n\*\*{rule} .*?(?=\n\n|\Z)", page, re.DOTALL)
+    paragraph = re.search(rf"\n\*\*{rule}[ .].*?(?=\n\n|\Z)", page, re.DOTALL)
     for found in filter(None, (section, paragraph)):
         yield found[0].strip()
     symbols = re.search(rf"\n\| {rule} \|(?:.+\n)+\n(\*Symbols\.\* (?:.+\n)+)", page)

@@ -141,4 +141,4 @@ def checks() -> set[str]:
 def rules() -> set[str]:
     """Return those, and every other rule that the specification defines."""
     pages = "\n".join(path.read_text(encoding="utf-8") for path in (ROOT / "docs" / "spec").glob("*.md"))
-    return checks() | set(re.findall(r"(?m)^(?:###? |\*\*)([A-Z]{3}-\d+) ", pages))
+    return checks() | set(re.findall(r"(?m)^(?:###? |\*\*)([A-Z]{3}-\d+)[ .]", pages))

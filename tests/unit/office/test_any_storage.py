@@ -24,6 +24,7 @@ from evote import (
     encrypt_ballot,
     verify_record,
 )
+from evote.board.restore_marker import RESTORED_FILE, Restored
 from evote.manifest import Contest, Question, QuestionContest, Timetable, toy_draft
 from evote.office import ElectionStage, prepare_duty
 from evote.office import organiser_api as office_module
@@ -212,6 +213,7 @@ class SignedElection:
             assert box.attendance_proof("ada", "council") == box.attendance_note("ada", "council")
             assert (box.turnout()["council"], box.publish(forced=True)) == (2, 2)
             assert self.office.connected_voters() == 0
+            assert (box.is_interrupted, box.is_publication_overdue()) == (False, False)
             box.turnout_by_hour()
             box.follow_log()
             assert box.check_reference(receipt.reference)
@@ -278,6 +280,10 @@ def end_without_result(election: SignedElection) -> None:
     office.withdraw("amend-1")
     with pytest.raises(StateError, match="not halted"):
         office.continue_vote()
+    halt = Restored.make(outcome="halted", backup_time=OPENS, ballots=0, amendments=0)
+    copy_files({RESTORED_FILE: halt.to_bytes()}, office.folder / "private")  # a restore itself needs a disk
+    assert office.continue_vote().reason == halt.reason
+    office.withdraw("amend-1")
     office.cancel_vote(reason="A wrong list")
     office.withdraw("amend-1")
     election.clock.now += 2 * HOUR
