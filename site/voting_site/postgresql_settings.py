@@ -3,12 +3,9 @@
 
 from __future__ import annotations
 
-import os
 from typing import Any
 
-from psycopg import pq
-
-from evote.box.stores import POSTGRESQL_TIMEOUTS, postgresql_pool_size
+from evote.box.stores import POSTGRESQL_TIMEOUTS, postgresql_pool_size, postgresql_service_options
 from evote.standby import SharedFolder, fenced_connection_class
 
 
@@ -17,7 +14,7 @@ def database_settings(service: str | SharedFolder) -> dict[str, Any]:
     if isinstance(service, SharedFolder):
         # The class has the address, so that a connection made without the pool fails instead of missing the fence.
         return _pooled({"service": "evote-fenced-only"}, connection_class=fenced_connection_class(service))
-    return _pooled({**POSTGRESQL_TIMEOUTS, **_service_options(service), "service": service})
+    return _pooled({**POSTGRESQL_TIMEOUTS, **postgresql_service_options(service), "service": service})
 
 
 def _pooled(options: dict[str, Any], **pool: Any) -> dict[str, Any]:
@@ -37,19 +34,3 @@ def _pooled(options: dict[str, Any], **pool: Any) -> dict[str, Any]:
             },
         },
     }
-
-
-def _service_options(service: str) -> dict[str, str]:
-    """Return the hosts, ports and timeouts of a PostgreSQL service in `pg_service.conf`.
-
-    psycopg needs them explicitly in order to try the next host.
-    """
-    before = os.environ.get("PGSERVICE")
-    os.environ["PGSERVICE"] = service
-    try:
-        found = {text.keyword.decode(): text.val.decode() for text in pq.Conninfo.get_defaults() if text.val}
-    finally:
-        del os.environ["PGSERVICE"]
-        if before is not None:
-            os.environ["PGSERVICE"] = before
-    return {name: found[name] for name in ("host", "port", *POSTGRESQL_TIMEOUTS) if name in found}

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import stat
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -117,7 +117,7 @@ class Mirror:
             acquire()
             with disk.write_lock():
                 key = disk.next_delivery_key()
-            with self._database.transaction() as tables:  # without the write lock, which a takeover needs
+            with self._database.autocommit() as tables:  # without the write lock, which a takeover needs
                 tables.announce("servers", self._folder.server_id(), key=key.public.hex())
             with disk.write_lock():
                 catch_up(disk, self._database)
@@ -125,7 +125,7 @@ class Mirror:
 
     def report(self, label: str = "", software: str = "", *, can_take_over: bool = False) -> None:
         """Tell the other servers what this disk shows and which secrets it lacks; see `ServerStatus`."""
-        with self._disk_errors(), self._database.transaction() as tables:
+        with self._disk_errors(), self._database.autocommit() as tables:
             head, missing = self._disk.state()
             values = {"label": label, "software": software, "version": head.version, "missing": missing}
             tables.announce("reports", self._folder.server_id(), can_take_over=can_take_over, **values)
@@ -151,7 +151,7 @@ class Mirror:
 
     def forget_server(self, server_id: str) -> None:
         """Stop expecting a server whose disk was destroyed. One that still runs will report again."""
-        with self._database.transaction() as tables:
+        with self._database.autocommit() as tables:
             tables.forget(server_id)
 
     def redeliver(self) -> int:
@@ -186,11 +186,22 @@ class Mirror:
         Links are listed too, since they are not mirrored. Changes that the disk has yet to apply are not.
         """
         disk = self._disk
+        with self._disk_errors():
+            state, agreed = disk.state(), set()
+        # Reading every file takes long, so only the doubtful ones are read again under the write lock.
+        for row in self._rows().values():
+            with suppress(OSError):
+                if disk.shows(row, state):
+                    agreed.add((row.name, row.version))
         with self._disk_errors(), disk.write_lock():
-            with self._database.transaction() as tables:
-                rows = {row.name: row for row in tables.newer_than(0)}
+            rows = self._rows()
             state = disk.state()
             found = [name for name, _, mode in walk(disk.root, "") if not stat.S_ISDIR(mode)]
             applied = (row for row in rows.values() if row.version <= state.head.version)
-            differing = {row.name for row in applied if not disk.shows(row, state)} - state.missing.keys()
+            doubtful = (row for row in applied if (row.name, row.version) not in agreed)
+            differing = {row.name for row in doubtful if not disk.shows(row, state)} - state.missing.keys()
             return sorted(differing | (set(found) - rows.keys()))
+
+    def _rows(self) -> dict[str, Row]:
+        with self._database.transaction() as tables:
+            return {row.name: row for row in tables.newer_than(0)}

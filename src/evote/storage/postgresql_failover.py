@@ -6,6 +6,8 @@ Spec: BOX-2
 
 from __future__ import annotations
 
+import os
+import threading
 import time
 from typing import Any, Final
 
@@ -22,6 +24,13 @@ POSTGRESQL_TIMEOUTS: Final = {  # in seconds, except tcp_user_timeout (milliseco
 """libpq options that detect an unreachable server within seconds."""
 # When each host and port last answered, across all databases of this process.
 _answered: Final[dict[tuple[str, str], float]] = {}
+_ENVIRONMENT_LOCK: Final = threading.Lock()
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(
+        before=_ENVIRONMENT_LOCK.acquire,
+        after_in_parent=_ENVIRONMENT_LOCK.release,
+        after_in_child=_ENVIRONMENT_LOCK.release,
+    )
 
 
 def add_failover_options(options: dict[str, Any]) -> None:
@@ -37,3 +46,23 @@ def add_failover_options(options: dict[str, Any]) -> None:
 def note_answer(connection: Any) -> None:
     """Remember which host accepted a psycopg connection."""
     _answered[connection.info.host, str(connection.info.port)] = time.monotonic()
+
+
+def postgresql_service_options(service: str) -> dict[str, str]:
+    """Return the user, hosts, ports and timeouts of a service in `pg_service.conf`.
+
+    psycopg needs them explicitly in order to try the next host.
+    """
+    import psycopg
+
+    with _ENVIRONMENT_LOCK:  # libpq has no other way to look a service up
+        before = os.environ.get("PGSERVICE")
+        os.environ["PGSERVICE"] = service
+        try:
+            defaults = psycopg.pq.Conninfo.get_defaults()
+        finally:
+            del os.environ["PGSERVICE"]
+            if before is not None:
+                os.environ["PGSERVICE"] = before
+    found = {option.keyword.decode(): option.val.decode() for option in defaults if option.val}
+    return {name: found[name] for name in ("user", "host", "port", *POSTGRESQL_TIMEOUTS) if name in found}

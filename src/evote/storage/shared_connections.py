@@ -8,8 +8,6 @@ Spec: SRV-15, SRV-16
 
 from __future__ import annotations
 
-import os
-import threading
 import time
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
@@ -20,23 +18,20 @@ from psycopg.conninfo import conninfo_to_dict
 
 from evote.errors import CouldNotCheck
 from evote.storage.postgresql_failover import (
-    POSTGRESQL_TIMEOUTS,
     SYNCHRONOUS_COMMIT,
     add_failover_options,
     note_answer,
+    postgresql_service_options,
 )
 from evote.storage.shared_folder import SharedFolder, Term, not_active
 
 FENCE_LOCK: Final = 0x65766F74  # "evot"
 _TIMEOUT: Final = 70  # seconds; longer than the wait for a lock, and than a database's failover
+# An outage too short for a takeover makes clients give up their connections unheard. By default, the database
+# would keep those, and their locks, for two hours.
+_SESSION: Final = f"""{SYNCHRONOUS_COMMIT}; SET lock_timeout = '60s';
+    SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 3; SET tcp_keepalives_count = 5"""
 _ADDRESS: Final = ("service", "host", "port", "dbname", "user", "password")
-_ENVIRONMENT_LOCK: Final = threading.Lock()
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(
-        before=_ENVIRONMENT_LOCK.acquire,
-        after_in_parent=_ENVIRONMENT_LOCK.release,
-        after_in_child=_ENVIRONMENT_LOCK.release,
-    )
 
 
 class SharedConnection(psycopg.Connection[Any]):
@@ -136,7 +131,7 @@ def connect(
         try:
             note_answer(connection)
             connection.timeout = timeout
-            connection.execute(f"{SYNCHRONOUS_COMMIT}; SET lock_timeout = '60s'")
+            connection.execute(_SESSION)
             if term is not None and not _passes_fence(connection, term):
                 raise not_active(folder)
             connection.autocommit = autocommit
@@ -176,25 +171,7 @@ def connection_options(folder: SharedFolder, database: str) -> dict[str, Any]:
     """Return the libpq options for one of the databases; they may contain a password."""
     options: dict[str, Any] = conninfo_to_dict(folder.conninfo(database))
     if "service" in options:
-        options = service_options(options["service"]) | options
+        options = postgresql_service_options(options["service"]) | options
     options.setdefault("target_session_attrs", "read-write")
     add_failover_options(options)
     return options
-
-
-def service_options(service: str) -> dict[str, str]:
-    """Return the user, hosts, ports and timeouts of a service in `pg_service.conf`.
-
-    psycopg needs them explicitly in order to try the next host.
-    """
-    with _ENVIRONMENT_LOCK:  # libpq has no other way to look a service up
-        before = os.environ.get("PGSERVICE")
-        os.environ["PGSERVICE"] = service
-        try:
-            defaults = psycopg.pq.Conninfo.get_defaults()
-        finally:
-            del os.environ["PGSERVICE"]
-            if before is not None:
-                os.environ["PGSERVICE"] = before
-    found = {option.keyword.decode(): option.val.decode() for option in defaults if option.val}
-    return {name: found[name] for name in ("user", "host", "port", *POSTGRESQL_TIMEOUTS) if name in found}

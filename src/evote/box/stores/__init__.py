@@ -26,7 +26,7 @@ from evote.record.roll import RegisteredVoter, Roll
 
 if TYPE_CHECKING:
     from evote.box.stores.postgresql import postgresql_pool_size
-    from evote.storage.postgresql_failover import POSTGRESQL_TIMEOUTS
+    from evote.storage.postgresql_failover import POSTGRESQL_TIMEOUTS, postgresql_service_options
 
 Places = StoreLocations
 """The former name of `StoreLocations`."""
@@ -34,6 +34,6 @@ Places = StoreLocations
 __all__ = [
     "POSTGRESQL_TIMEOUTS", "STORES_FILE", "Attendance", "Attendee", "BoxState", "BoxStore", "CredentialRegister",
     "Entitlement", "InFlight", "MarkCount", "Places", "PublishedBallot", "RegisterStore", "RegisteredVoter", "Roll",
-    "SealedBallot", "SealedHead", "StoreLocations", "postgresql_pool_size",
+    "SealedBallot", "SealedHead", "StoreLocations", "postgresql_pool_size", "postgresql_service_options",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

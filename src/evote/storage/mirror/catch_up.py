@@ -6,12 +6,14 @@ Spec: SRV-4, SRV-5, SRV-8
 
 from __future__ import annotations
 
+import errno
 import logging
 import stat
 
 from evote.errors import CouldNotCheck
 from evote.storage.mirror.database import Database
-from evote.storage.mirror.disk import Disk, State, mode_of
+from evote.storage.mirror.disk import Disk, Rename, State, mode_of
+from evote.storage.mirror.names import is_valid
 from evote.storage.mirror.rows import Head, Row, Tables
 
 _log = logging.getLogger("evote.standby")
@@ -23,23 +25,24 @@ class MirrorConflict(CouldNotCheck):
 
 def is_committed(database: Database, head: Head) -> bool:
     """Tell whether the database and its standby have a version."""
-    with database.transaction() as tables:
+    with database.autocommit() as tables:
+        is_known = tables.knows(head)
         tables.write_wal_marker()
-        return tables.knows(head)
+        return is_known
 
 
 def catch_up(disk: Disk, database: Database, *, compare: bool = False) -> State:
     """Apply the rows that are newer than the disk, or with `compare` all. The caller holds the write lock."""
     state = disk.state()
     if disk.is_flagged():
-        with database.transaction() as tables:
+        with database.autocommit() as tables:
             tables.head(wait=True)
         rename = disk.pending_rename()
         if rename and rename.version > state.head.version:
             # Rows alone would lose what is not mirrored: a target elsewhere, or a folder's ballot counter.
             is_due = is_committed(database, Head(rename.version, rename.id))
             if is_due and mode_of((disk.root / rename.target).parent):
-                disk.files.move(rename.source, rename.target)
+                _finish(disk, rename)
     with database.transaction() as tables:
         tables.begin_snapshot()
         head = tables.head()
@@ -59,6 +62,17 @@ def catch_up(disk: Disk, database: Database, *, compare: bool = False) -> State:
     return state
 
 
+def _finish(disk: Disk, rename: Rename) -> None:
+    try:
+        disk.files.move(rename.source, rename.target)
+    except OSError as error:
+        # These would recur at every lock. The rows supply the target instead, if they have it.
+        is_lasting = error.errno in (errno.EXDEV, errno.EACCES, errno.EPERM)
+        is_folder = stat.S_ISDIR(mode_of(disk.root / rename.source))
+        if not (is_lasting and is_valid(rename.target, is_folder=is_folder)):
+            raise
+
+
 def _apply(disk: Disk, tables: Tables, rows: list[Row], state: State) -> dict[str, int]:
     """Make the disk show these rows, and return the secrets that it then lacks."""
     missing, keys = dict(state.missing), disk.delivery_keys()
@@ -68,11 +82,13 @@ def _apply(disk: Disk, tables: Tables, rows: list[Row], state: State) -> dict[st
         path = disk.root / row.name
         missing.pop(row.name, None)
         if disk.shows(row, state):
-            if row.kind == "file" and stat.S_IMODE(mode := mode_of(path)) & ~row.mode:
+            if row.kind != "deleted" and (mode := mode_of(path)) & 0o777 & ~row.mode:
                 path.chmod(mode & row.mode)
             continue
         if row.version <= state.head.version and row.name not in state.missing:
             _log.warning("%r differs from the shared database, whose version replaces it.", str(path))
+        elif path.match("private/stores.json") and mode_of(counter := path.with_name("ballots.most")):
+            counter.unlink()  # it counted the box of a deleted election of the same name
         if row.kind == "file":
             if key := row.content_key(keys):
                 disk.stage(tables.contents(row, key), row.mode)

@@ -10,7 +10,7 @@ import os
 import weakref
 from collections import defaultdict
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
@@ -27,16 +27,26 @@ class Database:
         self._idle: dict[int, list[Any]] = defaultdict(list)  # by process: a fork must not use its parent's
         weakref.finalize(self, _close, self._idle)
 
-    @contextmanager
-    def transaction(self) -> Iterator[Tables]:
+    def transaction(self) -> AbstractContextManager[Tables]:
         """Commit when the block ends. After a `CouldNotCheck`, the commit may or may not have happened."""
+        return self._tables("BEGIN ISOLATION LEVEL READ COMMITTED")
+
+    def autocommit(self) -> AbstractContextManager[Tables]:
+        """Commit each statement by itself, as whatever writes or locks a row outside the fence must.
+
+        No takeover ends such a connection, so a server that paused before its commit would block the active one.
+        """
+        return self._tables("SELECT")
+
+    @contextmanager
+    def _tables(self, begin: str) -> Iterator[Tables]:
         if self._fenced:
             self._folder.term()  # a server that gave up stops at once, though nobody has fenced it yet
         require_driver()
         from evote.storage.shared_connections import database_errors
 
         with database_errors("files"):
-            connection = self._connection()
+            connection = self._connection(begin)
             try:
                 yield Tables(connection, self._folder.site_key())
                 connection.commit()
@@ -45,11 +55,10 @@ class Database:
                 raise
         self._idle[os.getpid()].append(connection)
 
-    def _connection(self) -> Any:
-        """Return a connection whose transaction has begun. An idle one may have died in a failover."""
+    def _connection(self, begin: str) -> Any:
+        """Return a connection that has run its first statement. An idle one may have died in a failover."""
         from evote.storage.shared_connections import connect, database_errors
 
-        begin = "BEGIN ISOLATION LEVEL READ COMMITTED"
         with suppress(IndexError):
             connection = self._idle[os.getpid()].pop()
             with suppress(CouldNotCheck), database_errors("files"):

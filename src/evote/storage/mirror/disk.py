@@ -98,7 +98,9 @@ class Disk:
 
     def erase(self, path: Path) -> None:
         """Overwrite a file with zeros and remove it, if it exists."""
-        if stat.S_ISREG(mode_of(path)):
+        if stat.S_ISREG(mode := mode_of(path)):
+            if not mode & stat.S_IWUSR:
+                path.chmod(0o600)
             self.files.overwrite(os.fspath(path), bytes(path.stat().st_size), sync=True)
             path.unlink()
 
@@ -149,8 +151,10 @@ class Disk:
     def shows(self, row: Row, state: State) -> bool:
         """Tell whether the disk agrees with a row."""
         mode = mode_of(path := self.root / row.name)
-        if row.kind != "file":
-            return stat.S_ISDIR(mode) if row.kind == "folder" else not mode
+        if row.kind == "deleted":  # what lies behind a link is not ours to remove
+            return not mode or path.parent.resolve() != path.parent
+        if row.kind == "folder":
+            return stat.S_ISDIR(mode)
         if not stat.S_ISREG(mode):
             return False
         if not row.digest:

@@ -34,6 +34,12 @@ def is_mirrored(name: str, *, is_folder: bool = False) -> bool:
     return bool(name) and not _LOCAL_TREE.fullmatch(name) and (is_folder or not _LOCAL_FILE.fullmatch(name))
 
 
+def is_valid(name: str, *, is_folder: bool) -> bool:
+    """Tell whether a row may have this name: it is mirrored, and cannot lead out of the shared folder."""
+    is_plain = "\0" not in name and {"", ".", ".."}.isdisjoint(name.split("/"))
+    return is_plain and is_mirrored(name, is_folder=is_folder)
+
+
 def is_secret(name: str) -> bool:
     """Tell whether a file's old versions must become unreadable, even with the site key."""
     return bool(_SECRET.fullmatch(name)) or is_guessable(name)

@@ -10,6 +10,7 @@ import json
 import os
 import secrets
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import asdict, dataclass, field, replace
 from hashlib import sha256
 from pathlib import Path
@@ -19,7 +20,7 @@ from evote.crypto.fiat_shamir_transcript import framed_digest
 from evote.crypto.hybrid_encryption import EncryptionKey
 from evote.crypto.password_encryption import decrypt_with_key, encrypt_with_key
 from evote.errors import CouldNotCheck, StateError
-from evote.storage.mirror.names import is_guessable
+from evote.storage.mirror.names import is_guessable, is_valid
 
 _CHUNK_BYTES: Final = 1 << 20
 _PADDING_BYTES: Final = 4096
@@ -87,13 +88,26 @@ def _decrypt(key: bytes, sealed: bytes, *context: str | int) -> bytes:
     try:
         return decrypt_with_key(key, sealed, _context(*context))
     except StateError:
-        raise CouldNotCheck(
-            "A row of the shared folder's database was altered, or belongs to another site.", check="SRV-2"
-        ) from None
+        raise _altered() from None
+
+
+def _altered() -> CouldNotCheck:
+    return CouldNotCheck(
+        "A row of the shared folder's database was altered, or belongs to another site.", check="SRV-2"
+    )
+
+
+def _parse(entry: bytes) -> Row:
+    """Read a decrypted row. Even with the site key, nobody may write outside the mirrored names."""
+    with suppress(ValueError, TypeError):
+        row = Row(**json.loads(entry))
+        if row.kind in ("file", "folder", "deleted") and is_valid(row.name, is_folder=row.kind != "file"):
+            return row
+    raise _altered()
 
 
 class Tables:
-    """The mirror's tables, within one transaction of a psycopg connection."""
+    """The mirror's tables, through a psycopg connection."""
 
     def __init__(self, connection: Any, site_key: bytes) -> None:
         self._connection, self._site_key = connection, site_key
@@ -146,7 +160,7 @@ class Tables:
     def _rows(self, condition: str, *values: object) -> list[Row]:
         query = f"SELECT name, version, entry FROM files WHERE {condition} ORDER BY name"  # noqa: S608 - our own text
         return [
-            Row(**json.loads(_decrypt(self._site_key, entry, "files", os.fsdecode(name), version)))
+            _parse(_decrypt(self._site_key, entry, "files", os.fsdecode(name), version))
             for name, version, entry in self._run(query, *values)
         ]
 
@@ -222,10 +236,12 @@ class Tables:
     def announced(self, table: ServerTable, *, lock: bool = False) -> dict[str, dict[str, Any]]:
         """Return each server's row, with its `age` in seconds."""
         query = f"SELECT id, content FROM {table} ORDER BY id{' FOR SHARE' if lock else ''}"  # noqa: S608
-        found = {
-            server: json.loads(_decrypt(self._site_key, content, table, server))
-            for server, content in self._run(query)
-        }
+        found = {}
+        for server, content in self._run(query):
+            with suppress(
+                CouldNotCheck
+            ):  # a server of a former site, started by mistake, must not stop this one
+                found[server] = json.loads(_decrypt(self._site_key, content, table, server))
         now = self._now()
         return {server: {**values, "age": max(0.0, now - values["time"])} for server, values in found.items()}
 

@@ -195,7 +195,9 @@ class MirroredStorage(FolderStorage):
                 change.on_disk()
             else:
                 for row in rows:
-                    disk.apply(row)
+                    # A folder goes in one step, since every lock waits meanwhile.
+                    if row.kind != "deleted" or row.is_secret or row.name == change.removed:
+                        disk.apply(row)
             names = {row.name for row in rows}
             disk.save_state(State(head, {name: state.missing[name] for name in state.missing.keys() - names}))
             disk.clear_flag()
