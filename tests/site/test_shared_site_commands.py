@@ -169,7 +169,7 @@ def add_standby(first: Path, second: Path) -> Path:
         standby.report("b")
         active.redeliver()
         standby.catch_up()
-        standby.report("b")
+        standby.report("b", can_take_over=True)
         active.report("a")
     return second
 
@@ -190,6 +190,7 @@ def test_new_site_takes_only_empty_databases_and_is_checked_on_both_servers(serv
     second = add_standby(first, tmp_path / "b")
     assert sorted(os.listdir(second / "pages")) == sorted(os.listdir(first / "pages"))  # noqa: PTH208
     assert str(second) in (second / "evote-site.service").read_text()
+    change_settings(second, {"LEASE_SECONDS": "60"})  # no supervisor repeats its report
     assert "Nothing is missing on this standby" in run("check", second)
     assert "standby" in run("backup", second, tmp_path / "file", status=1)
     for name in ("site.json", "Caddyfile", "messages.py"):

@@ -8,7 +8,7 @@ import os
 import re
 import time
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -21,6 +21,7 @@ from django.test import override_settings
 
 from evote.box.rollback_detection import HighWaterMark
 from evote.box.stores.shared_locations import assign_schema, shared_schema
+from evote.errors import EvoteError
 from evote.record.operations_audit_log import translate_event_detail
 from evote.standby import (
     DatabaseStatus,
@@ -36,8 +37,10 @@ from evote.storage.files import make_folder, write_durably
 from evote.storage.mirror.lookup import forget_lookups
 from support.many_votes import ManyVotes
 from support.shared_folders import fresh_databases, sql
+from support.waiting import wait_until
+from voting_site.command.sharing import readiness
 from voting_site.postgresql_settings import database_settings
-from voting_site.standby.supervisor import Role
+from voting_site.standby.supervisor import Role, Supervisor
 from voting_site.standby.takeover_note import TakeoverNote
 
 ROOT = Path(__file__).parents[2]
@@ -223,3 +226,66 @@ def test_server_hands_over_and_its_django_connections_are_shut_out(servers: list
     sql(first.folder, "box", "UPDATE fence SET token = 'of an earlier term'")
     second.check_databases()
     assert not second.renew()
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("is_writable", [False, True])
+def test_server_that_cannot_read_its_disk_hands_over(servers: list, is_writable: bool) -> None:
+    """SRV-23. Its lease's connection stays open, but without the site key it cannot read the standby's report."""
+    first, second = servers
+    first.is_serving, now = lambda: True, time.monotonic()
+    with patch("voting_site.standby.server.time", wraps=time, monotonic=lambda: now):
+        supervisor = Supervisor(first, first.seconds, lambda: now)
+        for one in (second, first):
+            one.follow(can_take_over=True)
+        wait_until(lambda: supervisor.step() or supervisor.role is Role.ACTIVE)
+        first.folder.server.rename(first.folder.root / "unmounted")
+        first.disks = Mock(writable=is_writable)
+        for _ in range(3):
+            now += first.seconds
+            for task in (first.check_disk, partial(first.follow, can_take_over=False), supervisor.step):
+                with suppress(EvoteError):
+                    task()
+    assert not first.is_prepared()
+    assert second.acquire()
+
+
+@pytest.mark.e2e
+def test_outage_includes_the_takeovers_that_failed(servers: list) -> None:
+    """SRV-24"""
+    first, second = servers
+    first.follow(can_take_over=True)
+
+    def fail_an_hour_ago() -> None:
+        sql(first.folder, "files", "UPDATE lease SET expires = now() - interval '1 hour'")
+        assert first.acquire()
+        first.resign()
+
+    def outage() -> float:
+        take_over(first)
+        with patch.object(first, "is_serving"):
+            first.renew()
+        first.resign()
+        return time.time() - TakeoverNote.read(first.folder).stopped
+
+    fail_an_hour_ago()
+    assert outage() > 3600
+    assert outage() < 3600  # it has served since
+    fail_an_hour_ago()
+    assert second.acquire()
+    assert not first.acquire()
+    with patch("voting_site.standby.server.time", wraps=time, monotonic=lambda: time.monotonic() + 86_400):
+        assert not first.acquire()
+    second.resign()
+    assert outage() < 3600  # the other has
+
+
+@pytest.mark.parametrize(
+    ("changes", "problem"),
+    [({}, ""), ({"can_take_over": False}, "No standby could"), ({"silent_seconds": 30}, "No standby could")],
+)
+@pytest.mark.usefixtures("votes")
+def test_check_passes_only_if_the_standby_could_take_over(changes: dict, problem: str) -> None:
+    """SRV-36"""
+    standby = replace(OTHER, id="2", **{"can_take_over": True} | changes)
+    assert " ".join(readiness._standby_problems([OTHER, standby]))[:16] == problem

@@ -28,7 +28,7 @@ from evote.standby import (
     Term,
 )
 from voting_site.health.disks import Disks
-from voting_site.standby.supervisor import FAILURES
+from voting_site.standby.supervisor import FAILURES, takeover_limit
 from voting_site.standby.takeover_note import TakeoverNote
 from voting_site.standby.worker_group import WorkerGroup
 
@@ -63,7 +63,9 @@ class ThisServer:
         self.others: list[ServerStatus] = []
         self.conflict: MirrorConflict | None = None
         self._followed = self._disk_checked = -math.inf
-        self._stopped = 0.0
+        self._is_readable = True
+        self._stopped = math.inf  # when the outage began, until a server is known to serve again
+        self._term_seen = time.monotonic()
         folder.clear_term()
         self.workers, self._loaded = WorkerGroup(), time.monotonic()
 
@@ -80,14 +82,22 @@ class ThisServer:
     def acquire(self) -> bool:
         """Take the lease if it has expired."""
         status = self._lease.status()
+        if status.term != self.latest_term:
+            self._term_seen = time.monotonic()
+        elif status.seconds_left > 0 and time.monotonic() - self._term_seen > takeover_limit(self.seconds):
+            self._stopped = math.inf
         self.latest_term, self._is_clock_right = status.term, abs(status.clock_offset) < _MAX_CLOCK_OFFSET
         if status.seconds_left < 0 or not self._is_clock_right:  # a wrong clock is reported before it matters
-            self._stopped = time.time() + status.seconds_left - self.seconds
+            stopped = time.time() + status.seconds_left - self.seconds
             self.term = self._lease.acquire(force=self._force)
+            if self.term:  # the last lease may have been that of a takeover that failed
+                self._stopped = min(self._stopped, stopped)
         return self.term is not None
 
     def renew(self) -> bool:
         """Extend the lease, unless a database has lost this term's fence: only a new term repairs that."""
+        if self._serving_term and self.is_serving():
+            self._stopped = math.inf
         return self.term is not None and self.term != self._shut_out and self._lease.renew(self.term)
 
     def fence(self) -> Future[None]:
@@ -120,6 +130,8 @@ class ThisServer:
         """Name the database or disk that fails, if any."""
         if not self.disks.writable or time.monotonic() - self._disk_checked > 12 * self.seconds:
             return "Its disk cannot be written."
+        if not self._is_readable:
+            return "Its own files cannot be read."
         away = [name for name, status in self.databases.items() if not status.is_reachable]
         return f"It cannot use the database {away[0]}." if away else ""
 
@@ -127,6 +139,10 @@ class ThisServer:
         """Tell whether another server has lately said that it could take over."""
         age = time.monotonic() - self._followed
         return any(one.can_take_over and one.silent_seconds + age < self.seconds for one in self.others)
+
+    def knows_others(self) -> bool:
+        """Tell whether it has lately read the other servers' reports."""
+        return time.monotonic() - self._followed < 2 * self.seconds
 
     def resign(self) -> None:
         """Kill the workers, forget the term, and release the lease if possible."""
@@ -185,7 +201,13 @@ class ThisServer:
             self._shut_out = term
 
     def check_disk(self) -> None:
-        """Try a write; less often on a standby whose disk works."""
+        """Try a read and a write; the latter less often on a standby whose disk works."""
+        try:  # the write ignores a missing folder, and so a disk that was unmounted
+            self.folder.site_key()
+        except FAILURES:
+            self._is_readable = False
+            raise
+        self._is_readable = True
         if self.term or not self.disks.writable or time.monotonic() - self._disk_checked >= 6 * self.seconds:
             self.disks.measure()
             self._disk_checked = time.monotonic()

@@ -23,6 +23,11 @@ FAILURES: Final = (EvoteError, OSError)
 _MIN_TAKEOVER_SECONDS: Final = 60  # a short lease does not make workers start sooner
 
 
+def takeover_limit(lease_seconds: float) -> float:
+    """Return for how many seconds a server may hold the lease before it serves."""
+    return max(6 * lease_seconds, _MIN_TAKEOVER_SECONDS)
+
+
 class Role(Enum):
     """A server holds the lease in every role but the first."""
 
@@ -59,6 +64,9 @@ class Server(Protocol):
     def has_standby(self) -> bool:
         """Tell whether another server could take over now."""
 
+    def knows_others(self) -> bool:
+        """Tell whether it can read the other servers' reports, which a failed disk prevents."""
+
     def resign(self) -> None:
         """Kill the workers, forget the term, and release the lease if possible. Never raises."""
 
@@ -86,9 +94,8 @@ class Supervisor:
 
     def can_take_over(self) -> bool:
         """Tell whether this is a standby that tries for the lease. After resigning, it lets the other go first."""
-        leases = (
-            3 if self._server.has_standby() else 0.5
-        )  # voters must not wait for a server that is not there
+        # Voters must not wait for a server that is not there.
+        leases = 3 if self._server.has_standby() else 0.5
         has_waited = self._clock() - self._resigned >= leases * self._lease_seconds
         return self.role is Role.STANDBY and has_waited and self._server.is_prepared()
 
@@ -134,7 +141,7 @@ class Supervisor:
             self.role = Role.STARTING
         elif self.role is Role.STARTING and self._server.is_serving():
             self.role = Role.ACTIVE
-        elif self._clock() - self._acquired >= max(6 * self._lease_seconds, _MIN_TAKEOVER_SECONDS):
+        elif self._clock() - self._acquired >= takeover_limit(self._lease_seconds):
             return "Its takeover took too long."
         return ""
 
@@ -142,4 +149,5 @@ class Supervisor:
         fault = self._server.fault() if self._server.is_serving() else "Its workers do not answer."
         self._faulty_since = min(self._faulty_since, self._clock()) if fault else math.inf
         has_lasted = self._clock() - self._faulty_since >= self._lease_seconds
-        return fault if has_lasted and self._server.has_standby() else ""
+        may_have_standby = self._server.has_standby() or not self._server.knows_others()
+        return fault if has_lasted and may_have_standby else ""

@@ -68,6 +68,10 @@ def _standby_problems(servers: list[ServerStatus]) -> Iterator[str]:
     running = [server for server in servers if server.silent_seconds < _SILENT_SECONDS]
     if len(running) < 2:
         yield "No standby is running. Start it, or add one: see evote-site share --help"
+    elif all(server.is_complete for server in running) and not any(
+        server.can_take_over and server.silent_seconds < settings.LEASE_SECONDS for server in running
+    ):
+        yield "No standby could take over now. If it has just started, try again in a minute; otherwise read its log."
     if len({server.software for server in running}) > 1:
         yield "The servers run different versions of evote."
     for server in servers:
