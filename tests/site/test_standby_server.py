@@ -34,7 +34,7 @@ from evote.standby import (
     has_lost_ballots,
 )
 from evote.storage.files import make_folder, write_durably
-from evote.storage.mirror.lookup import forget_lookups
+from evote.storage.mirror.lookup_cache import forget_lookups
 from support.many_votes import ManyVotes
 from support.shared_folders import fresh_databases, sql
 from support.waiting import wait_until

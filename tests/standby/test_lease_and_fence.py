@@ -70,6 +70,7 @@ def test_another_user_cannot_make_a_parent_folder_shared(tmp_path) -> None:
 
 
 def test_lease_changes_hands_only_after_expiry_or_release(first, lease) -> None:
+    """SRV-11"""
     old = first.term()
     assert lease.acquire(force=True) is None
     sql(first, "files", "UPDATE lease SET expires = clock_timestamp()")
@@ -96,6 +97,7 @@ def test_wrong_clock_needs_force(first, lease, monkeypatch) -> None:
 
 
 def test_old_connections_commit_nothing_after_a_takeover(first, second) -> None:
+    """SRV-15"""
     with ExitStack() as stack:
         old = {
             name: stack.enter_context(closing(connect(first, name, autocommit=False))) for name in DATABASES

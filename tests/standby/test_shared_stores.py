@@ -26,6 +26,7 @@ from evote import (
 )
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.shared_locations import shared_schema
+from evote.box.stores.shared_pools import SharedSchema
 from evote.cli import main
 from evote.frontend.files import (
     drop_shared_stores,
@@ -38,9 +39,9 @@ from evote.manifest import Contest, toy_draft
 from evote.office import prepare_duty
 from evote.office.archive.purge import delete_due, delete_voter_data
 from evote.office.setup.election_folder_creation import count_roll
-from evote.standby import Mirror, NotActive, SharedFolder
+from evote.standby import Mirror, NotActive, SharedFolder, Term
 from evote.storage import MemoryStorage, move
-from evote.storage.mirror.lookup import forget_lookups
+from evote.storage.mirror.lookup_cache import forget_lookups
 from support.shared_folders import fresh_databases, sql, take_over
 from support.waiting import wait_until
 
@@ -129,6 +130,15 @@ def test_integrators_guide_moves_an_election_to_the_standby(postgres, tmp_path, 
     for _ in range(2):
         drop_shared_stores(office.folder)
     assert not schemas(names["second"])
+
+
+def test_elections_share_their_pools_but_not_their_locks(tmp_path) -> None:
+    """SRV-18"""
+    folder = SharedFolder.create(tmp_path, "evote")
+    folder.write_term(Term(1, "0" * 32))
+    one, other = (SharedSchema(folder, "register", name) for name in ("one", "other"))
+    assert one.engine is other.engine is not one.lock_engine is other.lock_engine
+    assert one.lock != other.lock
 
 
 @pytest.mark.smoke

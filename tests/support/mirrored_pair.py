@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from evote.standby import Mirror, SharedFolder
-from evote.storage.mirror.lookup import forget_lookups
+from evote.storage.mirror.lookup_cache import forget_lookups
 from evote.storage.mirror.names import is_mirrored
 from support.postgres import Cluster
 from support.shared_folders import fresh_databases, sql, take_over

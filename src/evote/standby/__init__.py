@@ -9,7 +9,8 @@ from evote.standby.lease import Lease, LeaseStatus, WrongClock
 from evote.standby.mirror import Mirror, ServerStatus
 from evote.standby.takeover import has_lost_ballots, record_takeover
 from evote.storage.mirror.catch_up import MirrorConflict
-from evote.storage.shared_folder import NotActive, SharedFolder, Term
+from evote.storage.server_term import NotActive, Term
+from evote.storage.shared_folder import SharedFolder
 
 __all__ = [
     "DatabaseStatus",

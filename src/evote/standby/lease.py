@@ -14,7 +14,8 @@ from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from evote.errors import CouldNotCheck
-from evote.storage.shared_folder import DATABASES, SharedFolder, Term, not_active, require_driver
+from evote.storage.server_term import Term, not_active
+from evote.storage.shared_folder import DATABASES, SharedFolder, require_driver
 
 if TYPE_CHECKING:
     from evote.storage.shared_connections import SharedConnection
@@ -144,7 +145,7 @@ class Lease:
                     # If the lease's database lost several terms, the next attempt skips them all.
                     ((latest,),) = connection.execute("SELECT term FROM fence")
                     self._row(_SKIP_TERMS, latest, term.token)
-                    raise not_active(self._folder)
+                    raise not_active(self._folder.root)
                 end = time.monotonic() + self._timeout
                 while connection.execute(_END_OLD_CONNECTIONS, (FENCE_LOCK, term.number)).rowcount:
                     if time.monotonic() > end:

@@ -190,7 +190,7 @@ class Mirror:
             state, agreed = disk.state(), set()
         # Reading every file takes long, so only the doubtful ones are read again under the write lock.
         for row in self._rows().values():
-            with suppress(OSError):
+            with suppress(OSError):  # it is read again below
                 if disk.shows(row, state):
                     agreed.add((row.name, row.version))
         with self._disk_errors(), disk.write_lock():

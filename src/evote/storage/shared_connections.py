@@ -11,7 +11,7 @@ from __future__ import annotations
 import time
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 import psycopg
 from psycopg.conninfo import conninfo_to_dict
@@ -23,7 +23,10 @@ from evote.storage.postgresql_failover import (
     note_answer,
     postgresql_service_options,
 )
-from evote.storage.shared_folder import SharedFolder, Term, not_active
+from evote.storage.server_term import Term, not_active
+
+if TYPE_CHECKING:
+    from evote.storage.shared_folder import SharedFolder
 
 FENCE_LOCK: Final = 0x65766F74  # "evot"
 _TIMEOUT: Final = 70  # seconds; longer than the wait for a lock, and than a database's failover
@@ -133,7 +136,7 @@ def connect(
             connection.timeout = timeout
             connection.execute(_SESSION)
             if term is not None and not _passes_fence(connection, term):
-                raise not_active(folder)
+                raise not_active(folder.root)
             connection.autocommit = autocommit
         except BaseException:
             connection.close()

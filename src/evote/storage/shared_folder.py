@@ -12,13 +12,14 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Annotated, Final, Literal, NamedTuple, TypeVar
+from typing import Annotated, Final, Literal, TypeVar
 
 from evote.encoding import Document, Field
 from evote.errors import CouldNotCheck, EncodingError, ParameterError, StateError, reason_of
 from evote.phrases import printable
 from evote.storage.folder import FolderStorage, sync_folder
-from evote.storage.mirror.lookup import forget_lookups
+from evote.storage.mirror.lookup_cache import forget_lookups
+from evote.storage.server_term import Term, not_active
 
 DATABASES: Final = ("site", "register", "box", "files")
 SERVER_FOLDER: Final = ".server"
@@ -29,25 +30,6 @@ _MAX_FILE_BYTES: Final = 1 << 16
 _Conninfo = Annotated[str, Field(min_length=1, max_length=2000)]
 _Random = Annotated[str, Field(pattern="^[0-9a-f]{32}$")]
 _File = TypeVar("_File", bound=Document)
-
-
-class NotActive(CouldNotCheck):
-    """The server is the standby, or another has taken over since this process started.
-
-    Spec: SRV-14
-    """
-
-
-class Term(NamedTuple):
-    """One server's turn as the active one.
-
-    Attributes:
-        number: Rises with every takeover.
-        token: Random, since a database that loses commits can issue a number twice.
-    """
-
-    number: int
-    token: str
 
 
 class _SharedFile(Document):
@@ -174,10 +156,10 @@ class SharedFolder:
         """
         if term := _terms.get(self.root):
             return term
-        with self._disk(_TERM_FILE):
-            has_term = (self.server / _TERM_FILE).exists()
+        with self._disk(_TERM_FILE) as disk:
+            has_term = _TERM_FILE in dict(disk.list(""))
         if not has_term:
-            raise not_active(self)
+            raise not_active(self.root)
         found = self._read(_TERM_FILE, _TermFile)
         return _terms.setdefault(self.root, Term(found.number, found.token))
 
@@ -223,16 +205,6 @@ class SharedFolder:
             raise CouldNotCheck(
                 "{path}: {reason}.", path=path, reason=reason_of(error), check="SRV-10"
             ) from None
-
-
-def not_active(folder: SharedFolder) -> NotActive:
-    """Return the refusal for a process that has no term, or an old one."""
-    return NotActive(
-        "Could not use {folder}: this server is the standby, is stopped, or was replaced meanwhile. "
-        "Try again on the active server.",
-        folder=printable(folder.root),
-        check="SRV-14",
-    )
 
 
 def require_driver() -> None:

@@ -17,7 +17,8 @@ from weakref import WeakSet, WeakValueDictionary
 import sqlalchemy as sa
 
 from evote.box.stores import postgresql
-from evote.storage.shared_folder import SharedFolder, Term, not_active, require_driver
+from evote.storage.server_term import Term, not_active
+from evote.storage.shared_folder import SharedFolder, require_driver
 
 _SELECTED: Final = "evote_schema"
 _WAIT_SECONDS: Final = 60
@@ -59,7 +60,7 @@ def _engine(folder: SharedFolder, database: str, term: Term, **settings: Any) ->
         connection = connect(folder, database, context=options.get("context"))
         try:
             if folder.term() != term:  # this process took over again, but its open elections are out of date
-                raise not_active(folder)
+                raise not_active(folder.root)
             connection.execute("; ".join(postgresql.SESSION))
             connection.autocommit = False
         except BaseException:

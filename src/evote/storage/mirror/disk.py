@@ -57,6 +57,11 @@ def mode_of(path: Path) -> int:
         return 0
 
 
+def names_in(folder: Path) -> list[str]:
+    """Return the sorted names in a folder."""
+    return sorted(name for name, _ in FolderStorage(folder).list(""))
+
+
 def walk(path: Path, name: str) -> Iterator[tuple[str, Path, int]]:
     """Yield name, path and mode of all that is mirrored of a file or folder, if it is called `name`."""
     mode = mode_of(path)
@@ -65,8 +70,8 @@ def walk(path: Path, name: str) -> Iterator[tuple[str, Path, int]]:
             return
         yield name, path, mode
     if stat.S_ISDIR(mode):
-        for child in sorted(path.iterdir()):
-            yield from walk(child, f"{name}/{child.name}" if name else child.name)
+        for child in names_in(path):
+            yield from walk(path / child, f"{name}/{child}" if name else child)
 
 
 class Disk:
@@ -86,7 +91,7 @@ class Disk:
             try:
                 yield
             finally:
-                with suppress(OSError):
+                with suppress(OSError):  # the next holder tries again
                     self.erase(self.staged)
 
     def stage(self, chunks: Iterable[bytes], mode: int) -> None:

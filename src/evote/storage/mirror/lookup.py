@@ -10,18 +10,17 @@ from __future__ import annotations
 import os
 from contextlib import AbstractContextManager, suppress
 from errno import EXDEV
-from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
 from evote.storage.folder import FolderStorage
 from evote.storage.interface import AcquireLock
+from evote.storage.mirror.lookup_cache import remembered, storages
 
 if TYPE_CHECKING:
     from evote.storage.mirror.storage import MirroredStorage
 
 _MARK: Final = "/.server/shared.json"
 _PLAIN: Final = FolderStorage("")  # an empty root leaves paths as they are, relative or absolute
-_storages: Final[dict[str, MirroredStorage]] = {}
 
 
 class FileSystem(FolderStorage):
@@ -64,7 +63,7 @@ class FileSystem(FolderStorage):
 
     def lock(self, name: str) -> AbstractContextManager[AcquireLock]:
         """Return a context manager for locking a file against the other threads and processes of this machine."""
-        found = _remembered_name(_absolute(name))  # a cast takes several locks
+        found = remembered(shared_name, _absolute(name))  # a cast takes several locks
         return _storage_of(found[0]).lock(_absolute(name)) if found else _PLAIN.lock(name)
 
     def overwrite(self, name: str, data: bytes, *, sync: bool) -> None:
@@ -90,16 +89,6 @@ def shared_name(path: str) -> tuple[str, str] | None:
     return str(folder.root), os.path.relpath(f"{parent}/{last}", folder.root)
 
 
-_remembered_name: Final = lru_cache(maxsize=4096)(shared_name)
-
-
-def forget_lookups() -> None:
-    """Forget which folders are shared, and close their idle connections."""
-    _remembered_name.cache_clear()
-    while _storages:
-        _storages.popitem()[1].close()
-
-
 def _absolute(path: str) -> str:
     return path if os.path.isabs(path) else os.path.join(os.getcwd(), path)
 
@@ -109,7 +98,7 @@ def _may_be_shared(folder: str) -> bool:
     while folder:
         if os.access(folder + _MARK, os.F_OK):
             return True
-        with suppress(OSError):
+        with suppress(OSError):  # not a link
             return bool(os.readlink(folder))
         folder = folder.rpartition("/")[0]
     return False
@@ -121,8 +110,8 @@ def _route(path: str) -> tuple[FolderStorage, str]:
 
 
 def _storage_of(root: str) -> MirroredStorage:
-    if root not in _storages:
+    if root not in storages:
         from evote.storage.mirror.storage import MirroredStorage
 
-        _storages.setdefault(root, MirroredStorage(root))
-    return _storages[root]
+        storages.setdefault(root, MirroredStorage(root))
+    return storages[root]

@@ -20,7 +20,7 @@ from evote.storage.folder import FolderStorage, sync_folder
 from evote.storage.interface import AcquireLock, FileKind
 from evote.storage.mirror.catch_up import catch_up, is_committed
 from evote.storage.mirror.database import Database
-from evote.storage.mirror.disk import Disk, Rename, State, mode_of, walk
+from evote.storage.mirror.disk import Disk, Rename, State, mode_of, names_in, walk
 from evote.storage.mirror.names import is_mirrored, is_secret
 from evote.storage.mirror.rows import Head, Row, Tables
 
@@ -102,7 +102,9 @@ class MirroredStorage(FolderStorage):
 
     def make_folder(self, name: str, *, mode: int = 0o755) -> None:
         """Create the missing folders, on every server."""
-        if not (self.root / name).is_dir() and self._missing_folders(name, mode):
+        if not stat.S_ISDIR(mode_of(Path(os.path.realpath(self.root / name)))) and self._missing_folders(
+            name, mode
+        ):
             self.change(lambda: Change(self._missing_folders(name, mode)))
         super().make_folder(name, mode=mode)
 
@@ -144,7 +146,7 @@ class MirroredStorage(FolderStorage):
         def plan() -> Change:
             if self.stat(name, follow_links=False).kind != "folder":
                 raise _error(errno.ENOTDIR)
-            if not recursive and any((self.root / name).iterdir()):
+            if not recursive and names_in(self.root / name):
                 raise _error(errno.ENOTEMPTY)
             self._verify_writable((self.root / name).parent)
             return Change(removed=name)
@@ -288,7 +290,7 @@ class MirroredStorage(FolderStorage):
             raise _error(errno.EINVAL)
         if replaced and is_folder != stat.S_ISDIR(replaced):
             raise _error(errno.ENOTDIR if is_folder else errno.EISDIR)
-        if replaced and is_folder and any(new.iterdir()):
+        if replaced and is_folder and names_in(new):
             raise _error(errno.ENOTEMPTY)
 
 
