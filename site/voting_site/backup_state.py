@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a site remembers of its scheduled backups. No backup holds these files, so a restored site starts afresh."""
+"""What a site remembers of its scheduled backups. No backup holds its list, so a restored site starts afresh."""
 
 from __future__ import annotations
 
@@ -11,10 +11,12 @@ from django.conf import settings
 from pydantic import BaseModel
 
 from evote.errors import EvoteError
-from evote.frontend.files import read_bounded, write_durably
+from evote.frontend.files import is_file, read_bounded, remove_file, try_lock, write_durably
 from voting_site.configuration import site_folder
 
 ERASURE_FILE: Final = "backups.erasure"
+LOCK_FILE: Final = "backups.lock"
+_OUTDATED_FILE: Final = "outdated-backups"  # unlike the others, it is mirrored and backed up
 _STATE_FILE: Final = "backups.json"
 _MAX_BYTES: Final = 16 << 20
 
@@ -67,6 +69,26 @@ class ScheduleState(BaseModel):
 def last_backup_time(site: Path) -> int | None:
     """Return when the last complete scheduled backup began, in POSIX seconds."""
     return ScheduleState.read(site).completed
+
+
+def outdate_backups(site: Path, before: int) -> None:
+    """Tell a shared site's other servers that their earlier backups hold erased data, and have been replaced."""
+    write_durably(site / _OUTDATED_FILE, str(before).encode(), mode=0o600)
+
+
+def delete_outdated_backups(site: Path) -> None:
+    """Delete this server's scheduled backups, if another has replaced them after an erasure.
+
+    Spec: SRV-35
+    """
+    if not is_file(site / _OUTDATED_FILE):
+        return
+    with try_lock(site / LOCK_FILE) as is_idle:
+        state, before = ScheduleState.read(site), int(read_bounded(site / _OUTDATED_FILE, 20))
+        if is_idle and state.files and (state.completed or 0) < before:
+            for file in state.files:
+                remove_file(file.path)
+            ScheduleState().save(site)
 
 
 def record_erasure() -> None:

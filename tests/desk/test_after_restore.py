@@ -117,7 +117,7 @@ def test_without_the_spare_trustees_can_only_cancel(scheduled, tmp_path: Path) -
 
 
 @pytest.mark.e2e
-def test_read_only_vote_can_only_be_held_again(sealed: Site, tmp_path: Path) -> None:
+def test_read_only_vote_can_only_be_held_again_and_have_its_file_closed(sealed: Site, tmp_path: Path) -> None:
     restore = backed_up(sealed.return_at(OPENS).office.folder, tmp_path)
     shutil.rmtree(tmp_path / "spare")
     assert restore() == "read-only"
@@ -126,6 +126,10 @@ def test_read_only_vote_can_only_be_held_again(sealed: Site, tmp_path: Path) -> 
     assert "keeps trying" not in desk.text
     assert "Close the file" in desk.text
     assert desk.follow("Hold it again").path.endswith("/copy/")
+    sealed.return_at(CLOSES + 100 * 24 * HOUR).follow("Close the file")
+    assert "was erased" in desk.fill(confirm=True).press("Close the file for good").text
+    assert "personal data have been erased" in sealed.look().text
+    assert "later backup" not in desk.text
 
 
 @pytest.mark.e2e

@@ -197,6 +197,7 @@ def test_new_site_takes_only_empty_databases_and_is_checked_on_both_servers(serv
         (first / name).write_text("{ }")
     assert "may undo them: site.json." in (said := run("check", first, status=1))
     assert "SPARE" not in said
+    assert "no synchronous standby" in said
     assert "there is none" in evote_site("forget-server", first, "b", status=1)
     with patch.object(readiness, "_SILENT_SECONDS", 0):
         evote_site("forget-server", first, "b")

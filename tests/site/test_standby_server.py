@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shutil
 import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing, suppress
@@ -19,6 +20,8 @@ import pytest
 from django.core import mail
 from django.test import override_settings
 
+from evote import Office
+from evote.board.restore_marker import RESTORED_FILE, Restored
 from evote.box.rollback_detection import HighWaterMark
 from evote.box.stores.shared_locations import assign_schema, shared_schema
 from evote.errors import EvoteError
@@ -35,9 +38,12 @@ from evote.standby import (
 )
 from evote.storage.files import make_folder, write_durably
 from evote.storage.mirror.lookup_cache import forget_lookups
+from evote.storage.mirror.names import is_mirrored
 from support.many_votes import ManyVotes
 from support.shared_folders import fresh_databases, sql
 from support.waiting import wait_until
+from voting_site.backup.scheduled_process import Outcome
+from voting_site.backup_state import ERASURE_FILE, KeptFile, ScheduleState, delete_outdated_backups
 from voting_site.command.sharing import readiness
 from voting_site.postgresql_settings import database_settings
 from voting_site.standby.supervisor import Role, Supervisor
@@ -289,3 +295,48 @@ def test_check_passes_only_if_the_standby_could_take_over(changes: dict, problem
     """SRV-36"""
     standby = replace(OTHER, id="2", **{"can_take_over": True} | changes)
     assert " ".join(readiness._standby_problems([OTHER, standby]))[:16] == problem
+
+
+def test_vote_that_will_never_close_is_not_reported_as_open(votes: ManyVotes) -> None:
+    """SRV-24, SRV-26"""
+    from voting_site.standby.emails import open_elections
+
+    folder = votes.add("a").folders[0]
+    restored = Restored.make(outcome="read-only", backup_time=int(time.time()), ballots=0, amendments=0)
+    (marker := folder / "private" / RESTORED_FILE).write_bytes(restored.to_bytes())
+    assert not open_elections()
+    marker.write_bytes(restored.replace(outcome="halted").to_bytes())
+    assert open_elections() == [folder]
+    marker.unlink()
+    closes = Office(folder).election.timetable.closes
+    Office(folder, clock=lambda: closes).abandon_vote(reason="No quorum")
+    assert not open_elections()
+
+
+@pytest.mark.usefixtures("votes")
+def test_standby_deletes_its_backups_once_the_other_has_replaced_them_after_an_erasure(
+    tmp_path: Path,
+) -> None:
+    """SRV-35"""
+    from voting_site.backup import schedule
+
+    (active := tmp_path / "active").mkdir()
+    (old := tmp_path / "old.evote-backup").touch()
+    ScheduleState(files=[KeptFile(path=old)], completed=int(time.time()) - 60).save(tmp_path)
+    for erasure, is_complete in (("", True), ("1", False), ("2", True)):
+        assert old.exists()
+        if erasure:
+            write_durably(active / ERASURE_FILE, erasure.encode())
+        outcome = Outcome(is_written=True, is_complete=is_complete)
+        with (
+            override_settings(SHARED=Mock(), BACKUP_TO=active),
+            patch.object(schedule, "back_up_in_subprocess", return_value=outcome),
+        ):
+            schedule.BackupSchedule(active).tick()
+        for file in active.iterdir():
+            if is_mirrored(file.name):
+                shutil.copy(file, tmp_path)
+        for site in (active, tmp_path):
+            delete_outdated_backups(site)
+    assert not old.exists()
+    assert ScheduleState.read(active).files

@@ -20,7 +20,7 @@ from evote.frontend.files import remove_file, try_lock
 from voting_site.backup.changes import SiteChanges, read_changes
 from voting_site.backup.file import SUFFIX
 from voting_site.backup.scheduled_process import back_up_in_subprocess
-from voting_site.backup_state import KeptFile, ScheduleState
+from voting_site.backup_state import LOCK_FILE, KeptFile, ScheduleState, outdate_backups
 from voting_site.configuration import site_folder
 from voting_site.health.staff_mail import email_staff
 
@@ -69,11 +69,22 @@ class BackupSchedule:
         if not outcome.is_written:
             state.files.remove(new)
             return outcome.problems
+        untold: list[str] = []
         if outcome.is_complete:
+            new.is_complete, state.completed = True, now
             if changes.erasures - state.erasures:
-                earlier = []
-            new.is_complete, state.completed, state.erasures = True, now, set(changes.erasures)
-        return [*outcome.problems, *self._keep_only([*earlier[-1:], new])]
+                earlier, untold = [], list(self._tell_standby(now))
+            if not untold:
+                state.erasures = set(changes.erasures)
+        return [*outcome.problems, *untold, *self._keep_only([*earlier[-1:], new])]
+
+    def _tell_standby(self, now: int) -> Iterator[str]:
+        if settings.SHARED:
+            self._save()  # first, or after a crash this server would take the new file for an outdated one
+            try:
+                outdate_backups(self._site, now)
+            except (EvoteError, OSError) as error:
+                yield f"The standby cannot be told to delete its old backups: {error}"
 
     def _keep_only(self, kept: list[KeptFile]) -> Iterator[str]:
         for file in [file for file in self._state.files if file not in kept]:
@@ -110,7 +121,7 @@ class BackupSchedule:
 def _run(site: Path, stop: Event) -> None:
     while not stop.is_set():
         try:
-            with try_lock(site / "backups.lock") as is_ours:
+            with try_lock(site / LOCK_FILE) as is_ours:
                 schedule = BackupSchedule(site) if is_ours else None
                 while schedule and not stop.is_set():
                     schedule.tick()

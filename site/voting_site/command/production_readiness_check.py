@@ -20,7 +20,7 @@ from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.models import voters_with_accounts
 from voting_site.command.backup_readiness_check import backup_advice, backup_problems
 from voting_site.command.provider_readiness_check import provider_problems
-from voting_site.command.sharing.readiness import server_problems
+from voting_site.command.sharing.readiness import server_advice, server_problems
 from voting_site.elections.integrity_alert_emails import alert_recipients
 from voting_site.elections.registry import ELECTION_FAILURES
 from voting_site.mailings import reach
@@ -63,7 +63,7 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
         click.echo(f"- {sentence}")
     for sentence in (sentence for one in votes for sentence in _volume(one)):
         click.echo(sentence)
-    for sentence in backup_advice():
+    for sentence in (*backup_advice(), *(server_advice(settings.SHARED) if settings.SHARED else ())):
         click.echo(sentence)
     if not email:
         click.echo(

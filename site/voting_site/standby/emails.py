@@ -15,7 +15,8 @@ from pathlib import Path
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from evote import RecordFolder
+from evote import Office, RecordFolder
+from evote.frontend.files import is_voter_data_purged, restriction
 from evote.record import paths
 from evote.standby import ServerStatus
 from voting_site.health.staff_mail import email_staff
@@ -26,7 +27,17 @@ from voting_site.votes import all_votes, vote_of
 def open_elections() -> list[Path]:
     """Return the folders of the votes that are open, except rehearsals."""
     folders = (folder for vote in all_votes() if not vote.rehearsal for folder in vote.folders)
-    return [one for one in folders if (one / "record" / paths.OPEN).exists() and not _is_over(one)]
+    opened = (one for one in folders if (one / "record" / paths.OPEN).exists())
+    return [one for one in opened if not (_is_over(one) or _is_given_up(one))]
+
+
+def _is_given_up(folder: Path) -> bool:
+    """The record of such a vote looks open for ever."""
+    with suppress(*FAILURES):
+        return bool(
+            is_voter_data_purged(folder) or restriction(folder) == "read-only" or Office(folder).abandonment()
+        )
+    return False
 
 
 def _is_over(folder: Path) -> bool:
@@ -39,7 +50,8 @@ def _is_over(folder: Path) -> bool:
 def _end_time(folder: Path) -> float:
     """Return when the closing or the cancellation, which is the last amendment, reached this disk."""
     closing = folder / "record" / paths.CLOSE
-    return (closing if closing.exists() else folder / "record" / paths.AMENDMENTS).stat().st_mtime
+    amendments = (folder / "record" / paths.amendment_path(1)).parent
+    return (closing if closing.exists() else amendments).stat().st_mtime
 
 
 def _committees(folders: list[Path]) -> list[str]:

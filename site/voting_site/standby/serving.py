@@ -18,6 +18,7 @@ from django.conf import settings
 
 from evote.box import log_for_operator
 from evote.standby import SharedFolder
+from voting_site.backup_state import delete_outdated_backups
 from voting_site.configuration import Configuration
 from voting_site.health.server import health_port
 from voting_site.standby.monitor import Monitor
@@ -43,6 +44,7 @@ def supervise(folder: SharedFolder, *, force: bool) -> None:
             server.check_disk: seconds / 2,
             monitor.compare_ballots: seconds / 5,
             monitor.send_emails: seconds,
+            lambda: delete_outdated_backups(folder.root): seconds,
         }
         for task, pause in tasks.items():  # any of them may hang, and none may delay the lease
             Thread(target=_repeat, args=(task, pause, min(pause, seconds), stopping), daemon=True).start()

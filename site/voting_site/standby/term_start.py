@@ -37,7 +37,7 @@ _ATTEMPTS: Final = 360  # an hour, with the usual lease
 def preload() -> None:
     """Do what would delay the first ballot of a term. It reads no election, since those still change."""
     proofs = proof_pool().submit(bool, ProofProcesses)  # unpickling the class imports the verifier
-    for module in ("psycopg_pool", "sqlalchemy.dialects.postgresql.psycopg", "evote.box.stores.connect"):
+    for module in ("psycopg_pool", "sqlalchemy.dialects.postgresql.psycopg"):
         import_module(module)
     load_command_class("django.core", "migrate")
     MigrationLoader(None)

@@ -16,9 +16,7 @@ import django
 from django.conf import settings
 
 from evote.errors import EvoteError
-from evote.frontend.files import is_file
-from evote.standby import Lease, Mirror, NotActive, ServerStatus, SharedFolder
-from voting_site.backup_state import ScheduleState
+from evote.standby import DatabaseWatch, Lease, Mirror, NotActive, ServerStatus, SharedFolder
 from voting_site.configuration import FOLDER
 
 _SILENT_SECONDS: Final = 60
@@ -52,6 +50,17 @@ def server_problems(shared: SharedFolder) -> Iterator[str]:
     if changed:
         names = ", ".join(changed[:_NAMES_SHOWN])
         yield f"Changes made by hand do not reach the other server, and a restart may undo them: {names}."
+
+
+def server_advice(shared: SharedFolder) -> Iterator[str]:
+    """Warn of a database without a standby. It is no fault, since a managed one may be copied out of our sight."""
+    with closing(DatabaseWatch(shared)) as watch:
+        statuses = watch.statuses().values()
+    if any(one.is_reachable and not one.is_synchronous for one in statuses):
+        yield (
+            "Warning: PostgreSQL reports no synchronous standby. Unless your host copies each commit by other "
+            "means, losing the database's machine loses ballots."
+        )
 
 
 def _database_problems(shared: SharedFolder) -> Iterator[str]:
@@ -107,8 +116,7 @@ def report_on_standby(shared: SharedFolder) -> bool:
     click.echo("Before a real election:" if missing else "Nothing is missing on this standby.")
     for sentence in missing:
         click.echo(f"- {sentence}")
-    for file in ScheduleState.read(shared.root).files:
-        if is_file(file.path):
-            click.echo(f"Delete {file.path} once the active server has a newer backup: it will not do so.")
+    for sentence in server_advice(shared):
+        click.echo(sentence)
     click.echo("This server is not the active one. Check the votes and send test messages there.")
     return not missing

@@ -40,6 +40,8 @@ def next_after_restore(status: ElectionStatus) -> NextStep:
             "Ask the site’s administrator for a later backup and the spare folder. Failing that, trustees who have a "
             "copy of the closed ballot box can count it. Otherwise, hold the vote again."
         )
+        if status.desk_election.is_purged:
+            text = _("The voters’ accounts and personal data have been erased.")
         return NextStep(text, _("Hold it again"), page="copy")
     if pending_amendment(status):
         return NextStep(
