@@ -2,16 +2,19 @@
 """A55 and A56 with a standby server.
 
 After the count the attacker gets both disks, and so the site key and the delivery keys; the four databases with their
-whole write-ahead log; and backups made during the vote, with their key.
+whole write-ahead log; and every backup that either server made, with their key. The active server dies in mid-vote.
 """
 
 from __future__ import annotations
 
 import subprocess
 import sys
-from contextlib import closing
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from copy import deepcopy
 from hashlib import sha256
+from pathlib import Path
+from threading import Event, Thread
 
 import pytest
 
@@ -20,7 +23,7 @@ from evote.box.stores.ballot_sealing_key import SlotKey
 from evote.box.stores.interfaces import SealedBallot
 from evote.box.stores.shared_locations import shared_schema
 from evote.crypto.hybrid_encryption import EncryptionKey
-from evote.standby import Mirror, SharedFolder
+from evote.standby import SharedFolder
 from evote.storage.mirror.disk import Disk
 from standby.conftest import sandbox  # noqa: F401 - a fixture
 from support.byte_search import MIN_CASTS, ByteSearch
@@ -33,6 +36,7 @@ from support.standby.site import Site
 from support.standby.two_disks import two_servers, wait_for_equal_disks
 from support.standby.vote import Vote
 from voting_site.backup.key import backup_key
+from voting_site.backup_state import ScheduleState
 
 # ruff: noqa: F811
 pytestmark = pytest.mark.e2e
@@ -42,11 +46,27 @@ def delivery_keys(site: Site) -> list[EncryptionKey]:
     return [key for name in site.servers for key in Disk(site.folder(name)).delivery_keys()]
 
 
-def back_up(site: Site, search: ByteSearch, name: str) -> None:
-    file = site.sandbox.folder / f"{name}.evote-backup"
-    command = (sys.executable, "-m", "voting_site", "backup", site.folder("a"), file)
-    subprocess.run(command, env=site.environment("a"), check=True)
-    search.add_backup(file, backup_key(site.folder("a")))
+def back_up(site: Site, file: Path) -> None:
+    command = (sys.executable, "-m", "voting_site", "backup", site.folder(site.active()), file)
+    subprocess.run(command, env=site.environment(site.active()), check=True)
+
+
+@contextmanager
+def keeping_backups(scheduled: Path, kept: Path) -> Iterator[None]:
+    """Link each scheduled backup into `kept`, before the site deletes it."""
+    stop = Event()
+
+    def keep() -> None:
+        while not stop.wait(0.2):
+            for file in scheduled.glob("[!.]*.evote-backup"):
+                with suppress(FileExistsError, FileNotFoundError):
+                    (kept / file.name).hardlink_to(file)
+
+    Thread(target=keep, daemon=True).start()
+    try:
+        yield
+    finally:
+        stop.set()
 
 
 def add_history(search: ByteSearch, history: MirrorHistory, keys: list[EncryptionKey]) -> set[str]:
@@ -61,7 +81,10 @@ def add_history(search: ByteSearch, history: MirrorHistory, keys: list[Encryptio
 
 def test_databases_disks_and_backups_hold_no_slot_key_and_no_link(servers: Servers, sandbox: Sandbox) -> None:
     cluster, search, truth = servers.new("primary", archive=True), ByteSearch(), linking_attack.Vote()
-    site = two_servers(sandbox, cluster)
+    (scheduled := sandbox.folder / "scheduled").mkdir()
+    (kept := sandbox.folder / "kept").mkdir()
+    sandbox.enter_context(keeping_backups(scheduled, kept))
+    site = two_servers(sandbox, cluster, BACKUP_TO=str(scheduled))
     history = MirrorHistory(shared := SharedFolder(site.folder("a")))
     stolen = delivery_keys(site)
     vote = Vote(site, MIN_CASTS, publish_every=0, first_number=774_100_930)
@@ -73,23 +96,33 @@ def test_databases_disks_and_backups_hold_no_slot_key_and_no_link(servers: Serve
         truth.add((voter.number, ""), ballot.to_bytes())
         stolen += delivery_keys(site)
         if place in (7, 8):
-            back_up(site, search, str(place))
+            back_up(site, kept / f"{place}.evote-backup")
+        if place == 7:
+            site.servers["a"].kill()
+            search.add("the first log of a", site.servers["a"].log.read_bytes())
+            assert site.active() == "b"
+            site.serve("a")
     wait_for_equal_disks(site)
-    search.note_slot_keys(site.folder("b"))
+    search.note_slot_keys(site.folder("a").parent)
+    backups_of_a = ScheduleState.read(site.folder("a")).files
+    assert backups_of_a
     (slot_key,) = search.slot_keys
-    (stopped_standby := deepcopy(search)).add_folder(site.folder("b"))
+    (stopped_standby := deepcopy(search)).add_folder(site.folder("a"))
     query = f"SELECT key, square, slot, sealed FROM {schema}.sealed ORDER BY xmin::text::bigint"
     sealed = [SealedBallot(*row) for row in sql(shared, "box", query)]
 
     record = vote.count()
+    at_the_count = {key.public for key in delivery_keys(site)}
     assert violations(record, vote.seen) == {}
-    back_up(site, search, "counted")
+    back_up(site, kept / "counted.evote-backup")
+    sandbox.wait_until(lambda: not any(file.path.exists() for file in backups_of_a))  # SRV-35
+    sandbox.wait_until(lambda: at_the_count.isdisjoint(key.public for key in delivery_keys(site)))  # a minute
     wait_for_equal_disks(site)
-    for name in ("b", "a"):
+    for name in ("a", "b"):
         site.servers[name].kill()
-        with closing(Mirror(site.folder(name))) as mirror:
-            mirror.replace_delivery_key()  # as each server does within a minute
         search.add(f"the log of {name}", site.servers[name].log.read_bytes())
+    for file in sorted(kept.iterdir(), key=lambda file: file.stat().st_mtime):
+        search.add_backup(file, backup_key(site.folder("a")))
 
     early_thief = deepcopy(search)
     search.add_folder(site.folder("a").parent)  # both disks, with their temporary and state folders
