@@ -36,7 +36,11 @@ def install(root: Path, environment: Path, parts: list[str]) -> int:
         f"Installing {' and '.join(parts)} into {environment}; this needs the network once.", file=sys.stderr
     )
     pip = [sys.executable, "-m", "pip", "install", "--quiet", "--no-compile", "--disable-pip-version-check"]
-    done = subprocess.run([*pip, *(f"--editable={part}" for part in parts)], cwd=root, check=False)
+    try:
+        done = subprocess.run([*pip, *(f"--editable={part}" for part in parts)], cwd=root, check=False)
+    except KeyboardInterrupt:
+        print("The installation was interrupted. Run the script again to finish it.", file=sys.stderr)
+        return 130
     if done.returncode:
         print("The installation failed. Check the network, and run the script again.", file=sys.stderr)
         return done.returncode
