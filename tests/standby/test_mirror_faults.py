@@ -151,3 +151,19 @@ def test_removing_a_folder_does_not_make_casts_wait_for_each_file(pair: Pair, mo
         assert old_blocks.read() == bytes(3)
     assert sync.call_count < 10
     pair.assert_identical()
+
+
+def test_disk_error_does_not_make_a_shared_folder_look_plain(pair: Pair, monkeypatch) -> None:
+    def failing_stat(path: object, **options: object) -> os.stat_result:
+        if str(path).endswith("shared.json"):
+            raise OSError(errno.EIO, "Input/output error")
+        return stat(path, **options)
+
+    stat = os.stat
+    write_durably(pair.a / "first", b"1")
+    with monkeypatch.context() as failing:
+        failing.setattr(os, "stat", failing_stat)
+        failing.setattr(os, "access", Mock(return_value=False))
+        with pytest.raises(CouldNotCheck):
+            write_durably(pair.a / "second", b"2")
+    assert not (pair.a / "second").exists()

@@ -18,7 +18,7 @@ from evote.encoding import Document, Field
 from evote.errors import CouldNotCheck, EncodingError, ParameterError, StateError, reason_of
 from evote.phrases import printable
 from evote.storage.folder import FolderStorage, sync_folder
-from evote.storage.mirror.lookup_cache import forget_lookups
+from evote.storage.mirror.lookup_cache import forget_lookups, is_marked
 from evote.storage.server_term import Term, not_active
 
 DATABASES: Final = ("site", "register", "box", "files")
@@ -77,7 +77,7 @@ class SharedFolder:
             return None
         path = Path(os.path.realpath(path))
         for root in (path, *path.parents):
-            if os.access(root / SERVER_FOLDER / _SHARED_FILE, os.F_OK):
+            if is_marked(str(root)):
                 # Otherwise anybody who can write to /tmp could have the secrets under it sent to their database.
                 owner = (root / SERVER_FOLDER).lstat().st_uid
                 if owner in (root.stat().st_uid, os.geteuid()):

@@ -14,12 +14,11 @@ from typing import TYPE_CHECKING, Final
 
 from evote.storage.folder import FolderStorage
 from evote.storage.interface import AcquireLock
-from evote.storage.mirror.lookup_cache import remembered, storages
+from evote.storage.mirror.lookup_cache import is_marked, remembered, storages
 
 if TYPE_CHECKING:
     from evote.storage.mirror.storage import MirroredStorage
 
-_MARK: Final = "/.server/shared.json"
 _PLAIN: Final = FolderStorage("")  # an empty root leaves paths as they are, relative or absolute
 
 
@@ -96,7 +95,7 @@ def _absolute(path: str) -> str:
 def _may_be_shared(folder: str) -> bool:
     """Tell, more cheaply than by resolving it, whether a path leads through a shared folder or a link."""
     while folder:
-        if os.access(folder + _MARK, os.F_OK):
+        if is_marked(folder):
             return True
         with suppress(OSError):  # not a link
             return bool(os.readlink(folder))
