@@ -7,11 +7,13 @@ import subprocess
 import sys
 
 import pytest
+from click.testing import CliRunner
 
+from support.standby import demo
 from support.standby.balancer import Balancer
 from support.standby.checks import violations
 from support.standby.databases import Databases
-from support.standby.sandbox import Sandbox
+from support.standby.sandbox import Sandbox, require
 from support.standby.site import Site
 from support.standby.vote import Vote
 from support.waiting import wait_until
@@ -71,3 +73,12 @@ def test_vote_survives_the_death_of_the_active_server_and_a_handover(sandbox: Sa
     assert site.metrics("a").items() >= {("evote_standby_missing", 1), ("evote_ballot_lost", 0)}
     times = [receipt.time for receipt in vote.seen.receipts]
     print(f"Gap after a death: {times[1] - times[0]:.1f} s; in a handover: {times[3] - times[2]:.1f} s")
+
+
+def test_demonstration_survives_the_loss_of_a_server_and_then_of_one_with_the_database() -> None:
+    for program in ("etcd", "patroni", "haproxy"):
+        require(program)
+    result = CliRunner().invoke(demo.main, catch_exceptions=False)
+    assert result.exit_code == 0, result.output
+    assert result.output.count("their second ballot is refused") == 2
+    assert "Both verifiers accept it. It has all 96 ballots" in result.output

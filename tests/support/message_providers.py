@@ -6,7 +6,7 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from email import message_from_bytes, policy
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -68,12 +68,19 @@ class Mails(StreamRequestHandler):
         self.wfile.write(f"{line}\r\n".encode())
 
     def handle(self) -> None:
+        with suppress(ConnectionError, StopIteration):  # the sender was killed
+            self.converse()
+
+    def converse(self) -> None:
         self.provider.goes_on.wait(DEADLINE)
         self.say("220 ready" if self.provider.works else "554 no")
         for line in self.rfile:
             if line.upper().startswith(b"DATA"):
                 self.say("354 go on")
-                self.take(b"".join(iter(self.rfile.readline, b".\r\n")))
+                lines = []
+                while (text := next(self.rfile)) != b".\r\n":
+                    lines.append(text)
+                self.take(b"".join(lines))
             self.say("221 bye" if line.upper().startswith(b"QUIT") else "250 ok")
 
     def take(self, data: bytes) -> None:
