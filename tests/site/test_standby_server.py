@@ -96,6 +96,17 @@ def test_lasting_loss_of_a_standby_is_emailed_once(votes: ManyVotes) -> None:
     assert told("no other server could take over") == [OPERATOR]
 
 
+def test_database_outage_is_not_blamed_on_the_standby(votes: ManyVotes) -> None:
+    """SRV-26"""
+    votes.add("a", alerts_to=[CHAIR])
+    watched = Watched()
+    watched.server.databases["box"] = DatabaseStatus(False, False)
+    watched.server.has_standby.return_value = False
+    watched.after(90)
+    assert not told("no other server could take over")
+    assert told("cannot use its database") == [CHAIR, OPERATOR]
+
+
 def test_server_that_missed_a_closing_is_reported(votes: ManyVotes) -> None:
     """SRV-27"""
     folder, watched = votes.add("a", alerts_to=[CHAIR]).folders[0], Watched()

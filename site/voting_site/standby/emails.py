@@ -96,6 +96,18 @@ def email_lone_database(told: set[str]) -> None:
     email_staff(write, also=_committees(open_elections()), told=told)
 
 
+def email_database_outage(told: set[str]) -> None:
+    """Report that a database does not answer, or is read-only."""
+
+    def write() -> tuple[str, str]:
+        return _("The voting site’s database does not answer"), _(
+            "A vote is open, and the site cannot use its database. Voting resumes by itself once it can. The site’s "
+            "administrator should check the database servers and the network."
+        )
+
+    email_staff(write, also=_committees(open_elections()), told=told)
+
+
 def email_no_standby(told: set[str]) -> None:
     """Report that no other server could take over."""
 

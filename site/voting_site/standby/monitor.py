@@ -114,7 +114,10 @@ class Monitor:
         watched = (server.databases[name] for name in self._was_synchronous)
         if any(one.is_reachable and not one.is_synchronous for one in watched):
             yield "database", emails.email_lone_database
-        if not server.has_standby() and emails.open_elections():
+        if not all(one.is_reachable for one in server.databases.values()):
+            if emails.open_elections():  # the standby then seems missing too, but is not the cause
+                yield "outage", emails.email_database_outage
+        elif not server.has_standby() and emails.open_elections():
             yield "standby", emails.email_no_standby
         for other in server.others:
             if other.holds_erased_secret:
