@@ -45,7 +45,7 @@ _EXCEPTIONS = {  # reason -> file -> number of direct writes
         "voting_site/elections/integrity_scheduler.py": 1,
         "voting_site/health/disks.py": 1,
         "voting_site/overload/admission_queue.py": 2,
-        "voting_site/standby/serving.py": 2,
+        "voting_site/standby/supervisor_lock.py": 3,
         "voting_site/standby/term_start.py": 2,
     },
     "memory, /proc or the system's temporary folder": {

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import io
 import json
 import os
@@ -132,6 +133,17 @@ def test_commands_overwrite_nothing_and_keep_sites_apart(offline, tmp_path) -> N
     ):
         assert expected in evote_site(*command, status=1)
     assert "only one" in evote_site("serve", plain, "--join", file, "--postgresql", "absent", status=2)
+
+
+def test_restore_takes_no_keys_from_a_running_server(offline, tmp_path) -> None:
+    (file := tmp_path / "file").write_text("Not a backup.")
+    command = ("restore", file, tmp_path / "new", "--spare", offline)
+    with (SharedFolder(offline).server / "supervisor.lock").open("a") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        assert "still running" in evote_site(*command, status=1)
+        assert "still running" not in evote_site(*command, "--dry-run", status=1)
+    assert "still running" not in evote_site(*command, status=1)
+    assert not (tmp_path / "new").exists()
 
 
 def test_shared_site_refuses_a_spare_and_folders_outside(offline, tmp_path, monkeypatch) -> None:

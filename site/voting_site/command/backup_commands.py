@@ -18,6 +18,7 @@ import click
 from evote.errors import EvoteError
 from evote.frontend.files import exists, is_file, open_plain
 from evote.frontend.text import decode_text
+from evote.standby import SharedFolder
 from voting_site.backup.file import SUFFIX, BackupError, read_header
 from voting_site.backup.index import Index
 from voting_site.backup.key import (
@@ -32,6 +33,7 @@ from voting_site.backup.unpacking import change_settings, unpacked, verify_resto
 from voting_site.command.sharing.creation import as_first_server, shared_site
 from voting_site.command.sharing.databases import verify_empty_databases
 from voting_site.configuration import FILE
+from voting_site.standby.supervisor_lock import is_served
 
 _SetUp = Callable[[Path], AbstractContextManager[None]]
 
@@ -107,6 +109,11 @@ def restore_site(file: Path, site: Path, spare: Path | None, set_up: _SetUp, ser
     """
     _verify_user(site)
     verify_restorable(site)
+    if spare and is_served(SharedFolder(spare)):
+        raise BackupError(
+            f"The site in {spare} is still running, and two copies would split a vote. Stop both of its servers "
+            "first or, to test the backup, add --dry-run."
+        )
     if not shared_site(site) and service:
         verify_empty_databases(service)
     with open_plain(file) as backup, ExitStack() as django:

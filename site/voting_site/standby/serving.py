@@ -6,10 +6,9 @@ Spec: SRV-20, SRV-23
 
 from __future__ import annotations
 
-import fcntl
 import signal
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable
+from contextlib import suppress
 from queue import Empty, SimpleQueue
 from threading import Event, Thread
 
@@ -24,12 +23,13 @@ from voting_site.health.server import health_port
 from voting_site.standby.monitor import Monitor
 from voting_site.standby.server import ThisServer
 from voting_site.standby.supervisor import FAILURES, Role, Supervisor
+from voting_site.standby.supervisor_lock import only_supervisor
 
 
 def supervise(folder: SharedFolder, *, force: bool) -> None:
     """Stand by or serve until SIGTERM, and then hand over."""
     seconds, signals, stopping = settings.LEASE_SECONDS, SimpleQueue[int](), Event()
-    with _only_supervisor(folder), health_port(Configuration(), always=True) as health:
+    with only_supervisor(folder), health_port(Configuration(), always=True) as health:
         for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
             signal.signal(number, lambda received, _frame: signals.put(received))
         server = ThisServer(folder, seconds, health.conditions["workers"], force=force)
@@ -85,14 +85,3 @@ def _repeat(task: Callable[[], None], pause: float, pause_after_failure: float, 
             stopping.wait(pause_after_failure)
         else:
             stopping.wait(pause)
-
-
-@contextmanager
-def _only_supervisor(folder: SharedFolder) -> Iterator[None]:
-    """A second one would remove the first one's term."""
-    with (folder.server / "supervisor.lock").open("a") as lock:
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            raise click.ClickException(f"The site in {folder.root} is being served already.") from None
-        yield
