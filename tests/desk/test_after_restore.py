@@ -89,6 +89,7 @@ def test_voter_whose_ballot_was_lost_votes_again_and_is_counted(holder, request,
     office.write_minutes(tmp_path / "minutes.pdf")
     minutes = text_of_pdf((tmp_path / "minutes.pdf").read_bytes())
     assert "Ballots kept: 5;" in " ".join(minutes.split())
+    assert "Vote restored from a backup" in " ".join(minutes.split())
 
 
 @pytest.mark.e2e

@@ -13,7 +13,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.encoding import Count, Document, Time
 from evote.errors import StateError
 from evote.phrases import Phrase
-from evote.record.amendments import Amendment
+from evote.record.amendments import Amendment, reports_restore
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
@@ -63,8 +63,8 @@ class Restored(Document):
 
 def last_continuation(public: PublicElection) -> Amendment | None:
     """Return the last amendment that lifted a halt (BAK-7). Unlike `restored.json`, it outlasts a further restore."""
-    acts = (act for act in reversed(public.amendments) if act.change.what == "reference-key")
-    return next((act for act in acts if " restored. Ballots kept: " in act.reason), None)
+    acts = (act for act in reversed(public.amendments) if reports_restore(act.change.what, act.reason))
+    return next(acts, None)
 
 
 def read_restored(directory: Location) -> Restored | None:

@@ -310,6 +310,8 @@ def _incident_blocks(reading: RecordContents, contest: str) -> Iterator[Block]:
 
 def _incident_row(incident: Incident, manifest: Manifest) -> tuple[Cell, ...]:
     when: Value = DateTime(incident.time) if incident.time >= 0 else Phrase("before the opening")
+    if incident.is_restore:
+        return (Phrase("Vote restored from a backup"), when, CHANGES[incident.what], incident.reason)
     what = (
         Phrase("Early closing")
         if any(describe_early_closing(incident))

@@ -41,6 +41,7 @@ from evote.documents.voting_options_text import describe_ending, describe_option
 from evote.manifest import Election, SeatsRule, motion_answers
 from evote.manifest.trustee_threshold_policy import is_civil_service
 from evote.phrases import Joined, Phrase
+from evote.record.reseal_and_amendment_incidents import incidents
 
 _MAX_SCORES: Final = 12  # of one question on the first page
 _MAX_REMARK_LINES, _LINE_LENGTH = 6, 110
@@ -71,6 +72,8 @@ def signature_page(reading: RecordContents) -> Iterator[Block]:
         *describe_ending(reading),
         *describe_options_used(manifest),
     ]
+    if any(incident.is_restore for incident in incidents(reading.election)):
+        course.append(Phrase("The vote was restored from a backup; ballots may have been lost."))
     if has_incidents(reading):
         course.append(Phrase("The annex lists the incidents and changes."))
     yield Paragraph(join_sentences(course))

@@ -29,6 +29,11 @@ What = Literal["reference-key", "hours", "software", "suspend", "resume"]
 CANCELLED: Final = Phrase("Cancelled by the bureau: no result.")
 
 
+def reports_restore(what: str, reason: str) -> bool:
+    """Tell whether an amendment of this kind and reason continues a vote after a restore (BAK-7)."""
+    return what == "reference-key" and " restored. Ballots kept: " in reason
+
+
 class ReferenceKeyChange(Part):
     """An amendment that replaces the key that signs voters' ballot references, after it was lost or stolen."""
 

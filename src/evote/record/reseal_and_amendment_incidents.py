@@ -18,6 +18,7 @@ from evote.record.amendments import (
     SoftwareChange,
     SuspendChange,
     What,
+    reports_restore,
 )
 from evote.record.sealed_election_data import PublicElection
 
@@ -49,6 +50,11 @@ class Incident:
     cause: str = ""
     hours_before: Timetable | None = None
     hours_after: Timetable | None = None
+
+    @property
+    def is_restore(self) -> bool:
+        """Whether it continues the vote after a restore from a backup."""
+        return self.cause == "lost" and reports_restore(self.what, self.reason)
 
 
 @dataclass(frozen=True, slots=True)

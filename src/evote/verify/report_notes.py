@@ -25,6 +25,9 @@ from evote.verify.report import Report
 _INCIDENTS: Final = {
     "resealed": Phrase("The seal replaces an earlier one. Reason: {reason}"),
     "reference-key": Phrase("Amendment {amendment}: the ballot reference key was {cause}. Reason: {reason}"),
+    "restore": Phrase(
+        "Amendment {amendment}: the vote continues from a backup, with a new ballot reference key. Reason: {reason}"
+    ),
     "hours": Phrase(
         "Amendment {amendment}: the vote closes at {after} instead of {before}. Reason: {reason}"
     ),
@@ -140,7 +143,7 @@ def _note_time_inversions(report: Report, state: AuditState) -> None:
 
 
 def _describe_incident(incident: Incident) -> Phrase:
-    return _INCIDENTS[incident.what].filled(
+    return _INCIDENTS["restore" if incident.is_restore else incident.what].filled(
         amendment=incident.number,
         reason=printable_prose(incident.reason),
         contests=", ".join(incident.contests),

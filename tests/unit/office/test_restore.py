@@ -64,6 +64,7 @@ def test_halted_vote_continues_once_the_bureau_has_signed_and_the_old_folder_sto
     assert last_continuation(new.office.election) == new.office.election.amendments[-1]
     new.cast(["renewal"], first=4)
     verify_record(new.run_until("ended").office.record)
+    assert "the vote continues from a backup" in str(new.office.verify())
     assert not [*spare.rglob("slot.key*")]
 
 
