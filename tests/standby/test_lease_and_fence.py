@@ -91,7 +91,7 @@ def test_wrong_clock_needs_force(first, lease, monkeypatch) -> None:
     lease.release(first.term())
     for offset in (-100, 100):
         monkeypatch.setattr(time, "clock_gettime", lambda _, offset=offset: time.time() + offset)
-        with pytest.raises(WrongClock):
+        with pytest.raises(WrongClock, check=lambda error: error.check == "SRV-12"):
             lease.acquire()
     assert lease.acquire(force=True)
 
@@ -152,7 +152,7 @@ def test_takeover_fails_while_an_old_connection_does_not_end(first, lease, monke
     term = lease.acquire()
     monkeypatch.setattr("evote.standby.lease._END_OLD_CONNECTIONS", "SELECT %s, %s")
     monkeypatch.setattr("evote.standby.lease.time", Mock(monotonic=count(0, 20).__next__))
-    with pytest.raises(CouldNotCheck, match="still open"):
+    with pytest.raises(CouldNotCheck, match="still open", check=lambda error: error.check == "SRV-13"):
         lease.fence(term)
 
 

@@ -102,7 +102,7 @@ def test_disk_and_database_that_disagree_are_noticed(pair: Pair) -> None:
     pair.sql("DELETE FROM history WHERE version > 1; DELETE FROM files")
     take_over(SharedFolder(pair.b))
     for _ in range(3):  # the database is behind that disk, then level with it, then ahead
-        with pytest.raises(MirrorConflict):
+        with pytest.raises(MirrorConflict, check=lambda error: error.check == "SRV-5"):
             pair.active.catch_up()
         write_durably(pair.b / "log", b"fork")
     assert (pair.a / "log").read_bytes() == b"lost"
@@ -126,7 +126,7 @@ def test_altered_row_is_not_applied(pair: Pair, statement: str) -> None:
     for name in "xy":
         write_durably(pair.a / name, name.encode())
     pair.sql(statement)
-    with pytest.raises(CouldNotCheck, match="altered"):
+    with pytest.raises(CouldNotCheck, match="altered", check=lambda error: error.check == "SRV-2"):
         pair.standby.catch_up()
     assert contents(pair.b) == {}
 

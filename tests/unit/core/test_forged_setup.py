@@ -296,7 +296,7 @@ NOT_CROSSED = {
         "VerifiedClosing.__init__"
     ),
     "reads what is sealed, and neither encrypts nor verifies a ballot or a sum": (
-        "PublicElection.course PublicElection.is_suspended PublicElection.plan"
+        "PublicElection.course PublicElection.is_suspended PublicElection.plan last_continuation"
     ),
     "gives the inputs of the proofs, which assume a verified key": (
         "PublicElection.statement PublicElection.selection_item"
