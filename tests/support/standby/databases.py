@@ -24,7 +24,9 @@ _ETCD, _PEER, _PATRONI, _POSTGRESQL = 2379, 2380, 8008, 5432
 
 
 class Databases:
-    """Returns once the standby is synchronous. `quick` shortens Patroni's cycle to its minimum, one second.
+    """Returns once the standby is synchronous.
+
+    `quick` shortens Patroni's cycle to its minimum, one second, and makes connections cheap: no TLS, and MD5 passwords.
 
     Attributes:
         nodes: Patroni with its PostgreSQL, by name.
@@ -47,7 +49,10 @@ class Databases:
         self.nodes = {"a": self._start_patroni("a")}
         self.primary()
         self.nodes["b"] = self._start_patroni("b")
-        self.sql(*(f"CREATE ROLE {name} LOGIN PASSWORD '{self._password}{name}'" for name in DATABASES))
+        method = f"SET password_encryption = '{'md5' if quick else 'scram-sha-256'}'"
+        self.sql(
+            method, *(f"CREATE ROLE {name} LOGIN PASSWORD '{self._password}{name}'" for name in DATABASES)
+        )
         self.wait_for_standby()
         self.empty()
         local = {
@@ -55,7 +60,7 @@ class Databases:
             "5432,5432": "{a},{b}".format(**self.ports),
             "PASSWORD_OF_": self._password,
             "/etc/evote/tls": sandbox.folder,
-        }
+        } | ({"verify-full": "disable\ngssencmode=disable"} if quick else {})
         self.service_file = sandbox.write("pg_service.conf", example("pg_service.conf", local))
 
     def _certify(self) -> ssl.SSLContext:
@@ -93,6 +98,8 @@ class Databases:
             "/var/run/postgresql": '""\n    dynamic_shared_memory_type: mmap',  # nothing outside the folder
             "PASSWORD_OF_": self._password,
         }
+        if self._quick:
+            local |= {"verify-full": "disable", "hostssl": "host", "scram-sha-256": "md5"}
         file = self._sandbox.write(f"patroni-{name}.yml", example("patroni.yml", local))
         return self._sandbox.start(f"patroni-{name}", require("patroni"), file)
 
