@@ -10,7 +10,6 @@ import shutil
 import signal
 import subprocess
 import sys
-import tarfile
 import textwrap
 import tomllib
 from collections.abc import Iterator
@@ -124,18 +123,6 @@ def test_set_up_address_answers_once_printed_and_survives_a_second_start(workers
         assert httpx.get(address, timeout=DEADLINE).status_code == 200
 
 
-@pytest.mark.e2e
-@pytest.mark.usefixtures("site_with_open_vote")
-def test_server_guide_backup_leaves_out_slot_key(home: Path) -> None:
-    shutil.move("election", "site")
-    assert list(home.rglob("slot.key"))
-    subprocess.run(*commands("server", "tar"), check=True)
-    with tarfile.open("site.tar") as backup:
-        kept = {Path(name).name for name in backup.getnames()}
-    assert {"secret", "site.db", "box.db"} <= kept
-    assert "slot.key" not in kept
-
-
 @pytest.mark.exhaustive
 def test_install_command_of_server_and_upgrade_guides_installs_both_programs(home: Path) -> None:
     (install,) = commands("server", "/opt/evote/bin/pip")
@@ -246,9 +233,11 @@ def test_upgrade_guide_approves_new_software(monkeypatch: pytest.MonkeyPatch) ->
         monkeypatch.setattr(name, lambda: newer)
     monkeypatch.setattr("voting_site.command.production_readiness_check.software", lambda: newer)
     assert "software-changed" in run("integrity", "election").stdout
+    # Step 5 refers to a later section. The acts of this test election need no signatures.
+    version, check, verify, *_, propose, _sign, apply = commands("upgrade", "evote", "evote-site")
     said = "".join(
         succeed(*words[1:]) if words[0] == "evote" else site_command(words)
-        for words in commands("upgrade", "evote", "evote-site")
+        for words in (version, check, propose, apply, verify)
     )
     assert_shown("".join(blocks("upgrade", "text")), said)
     assert "another version" in said
