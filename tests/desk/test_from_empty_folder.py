@@ -60,8 +60,10 @@ def stack() -> Iterator[ExitStack]:
 class Organiser:
     """The first organiser of a new server, who has filled in its first page."""
 
-    def __init__(self, stack: ExitStack, browser: Browser, root: Path, **settings: str) -> None:
-        start = int(time.time()) // 60 * 60 - 2 * DAY
+    def __init__(
+        self, stack: ExitStack, browser: Browser, root: Path, ago: int = 2 * DAY, **settings: str
+    ) -> None:
+        start = int(time.time()) // 60 * 60 - ago
         self.opens, self.closes = start + 3600, start + DAY
         self.server = stack.enter_context(new_server(root, starting_at=start, **settings))
         self.page = stack.enter_context(browser.new_context(**BROWSER)).new_page()

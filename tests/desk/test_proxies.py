@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import re
-import time
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -101,7 +100,8 @@ def test_giver_does_not_inherit_the_holders_grace_period(tmp_path: Path) -> None
 @pytest.mark.e2e
 def test_holder_casts_own_and_proxy_ballots_in_a_browser(browser: Browser, tmp_path: Path) -> None:
     with ExitStack() as stack:
-        organiser = Organiser(stack, browser, tmp_path)
+        # The notice expires at the closing, by Django's clock, which is not moved: so that must lie ahead.
+        organiser = Organiser(stack, browser, tmp_path, ago=7200)
         organiser.prepare.general_meeting(proxies={"1002": "1001"})
         wait_for_stage(organiser.page, "scheduled")
         organiser.server.in_mail(VOTERS["1001"], "has given you a proxy")
@@ -109,5 +109,5 @@ def test_holder_casts_own_and_proxy_ballots_in_a_browser(browser: Browser, tmp_p
         page = stack.enter_context(browser.new_context(**BROWSER)).new_page()
         own, by_proxy = vote_in_a_browser(page, organiser.server, "1001", "yes", "ada-roy")
         assert by_proxy.count("by proxy for") > own.count("by proxy for")
-        organiser.leave_until(int(time.time()), "published/record.tar")
+        organiser.leave_until(organiser.closes + 7200, "published/record.tar")
         assert votes_in(organiser.verified_download(tmp_path / "download")) == [[2, 0], [2, 0]]

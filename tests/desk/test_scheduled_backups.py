@@ -51,6 +51,7 @@ def test_no_cast_causes_a_backup_and_closing_the_file_removes_voters_from_them(
             found[path] = voter.encode() in b"".join(chunks)
         return found
 
+    kept()  # attaching the spare to an open vote would rewrite its slot key, and so cause a second backup
     site.return_at(OPENS)
     opened = kept()
     assert {"slot.key", "code"} <= {path.name for path in (tmp_path / "spare").rglob("*")}
