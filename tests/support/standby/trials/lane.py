@@ -63,6 +63,7 @@ class Lane:
         self.site = site = Site(
             sandbox, Balancer(sandbox), databases,
             SITE_POSTGRESQL=f"{name}_site", LEASE_SECONDS="5", CHECK_MINUTES="0", FAULTS=str(self.faults),
+            SESSION_SECONDS="86400",  # the saved sign-ins expire by the real clock, which is not set back
         )  # fmt: skip
         sandbox.callback(self.close)
         create_shared_site(site.folder("a"), SetupOptions.for_address(site.url), name)
