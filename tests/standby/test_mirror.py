@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from hashlib import sha256
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
@@ -28,6 +29,7 @@ from support import honest_server
 from support.mirrored_pair import Pair, contents, databases, mirrored_pair, pair  # noqa: F401 - fixtures
 from support.postgres import Servers, files_under
 from support.shared_folders import fresh_databases, take_over
+from support.site_commands import evote_site
 from support.waiting import wait_until
 
 KEY = "vote/private/slot.key"
@@ -85,7 +87,9 @@ def test_late_server_gets_files_then_secrets(tmp_path: Path, databases: dict[str
             assert old_blocks.read() == bytes(3)
         pair.standby.report()
         assert not pair.active.servers()[0].holds_erased_secret
-        pair.active.forget_server(status.id)
+        assert "silent for a minute" in evote_site("forget-server", pair.a, status.id, status=1)
+        with patch("voting_site.command.sharing.readiness._SILENT_SECONDS", 0):
+            evote_site("forget-server", pair.a, status.id)
         assert pair.active.servers() == []
 
 

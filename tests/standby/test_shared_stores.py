@@ -132,6 +132,7 @@ def test_integrators_guide_moves_an_election_to_the_standby(postgres, tmp_path, 
     assert not schemas(names["second"])
 
 
+@pytest.mark.smoke
 def test_elections_share_their_pools_but_not_their_locks(tmp_path) -> None:
     """SRV-18"""
     folder = SharedFolder.create(tmp_path, "evote")

@@ -5,7 +5,7 @@
 - A button counts once a test has pressed it and the answer was no error.
 - A function or method counts once it is called, a class once it has an instance or a subclass in a test.
 - An abstract method counts once an implementation of it is called.
-- A rule counts once an error or finding has named it.
+- A rule counts once an error, finding or alert has named it.
 - A rule that no error can name is never executed: it counts if a test that ran names it.
 """
 
@@ -28,6 +28,7 @@ from django.template.loaders.filesystem import Loader
 from fastapi.routing import APIRoute
 
 from evote import EvoteError, Finding
+from evote.office.remote.status import Alert
 from support.completeness import inventory
 
 SOURCE = "data-source"
@@ -65,6 +66,7 @@ def start() -> None:
     for kind in (
         EvoteError,
         Finding,
+        Alert,
     ):  # before the names, which wrap the constructors that subclasses inherit
         _after(kind, "__init__", lambda _, made, *__, **___: used.add(f"rule {made.check}"))
     _record_names()
