@@ -28,13 +28,10 @@ def pages(reading: RecordContents, language: str) -> list[str]:
 
 @pytest.fixture(scope="module")
 def eventful() -> RecordContents:
-    """Every option is chosen; the vote is restored, closes early, is declared abandoned, and is counted all the same."""
+    """Every option is chosen; the vote closes early, is declared abandoned, and is counted all the same."""
     options = {"sign_in": "link", "ballot_audit": False, "checking_minutes": 15, "early_closing": True}
     hosted = meeting("voting", [ACCOUNTS, RUN_OFF], **options)
     hosted.cast([Choice.from_text(text, hosted.office.draft.contests[0]) for text in TIED_VOTES])
-    restored = Restored.make(outcome="halted", backup_time=1, ballots=3, amendments=0)
-    hosted.office.replace_reference_key("lost", reason=restored.reason)
-    hosted.play("alice", "bruno")
     hosted.exchange.close_early(reason="Everybody has voted.")
     hosted.play("alice", "bruno")
     hosted.at(hosted.office.election.timetable.grace_ends)
@@ -50,7 +47,7 @@ def test_signed_page_states_results_options_and_ending(eventful: RecordContents)
         "Adopted: 2 for, 1 against",
         "Ada Roy: 3 votes",
         "brought forward from 15 January 2027 at 17:00 to 15 January 2027 at 9:05.",
-        "restored from a backup; ballots may have been lost. The annex lists the incidents",
+        "The annex lists the incidents",
     ):
         assert sentence in first
     for text in (first, minutes(eventful).partition("Minutes of the count")[2]):
@@ -90,3 +87,14 @@ def test_signatures_are_on_the_first_page_of_the_pdf(eventful: RecordContents) -
             assert "Chloé Durand" in found[0]
             assert annex in found[1]
             assert len(found) <= most
+
+
+@pytest.mark.e2e
+def test_signed_page_states_a_restore() -> None:
+    hosted = meeting("voting", [ACCOUNTS, RUN_OFF])
+    hosted.cast([Choice.from_text(text, hosted.office.draft.contests[0]) for text in TIED_VOTES])
+    restored = Restored.make(outcome="halted", backup_time=1, ballots=3, amendments=0)
+    hosted.office.replace_reference_key("lost", reason=restored.reason)
+    hosted.play("alice", "bruno")
+    paper = minutes_printout(read_verified(hosted.run_until("ended").folder, 1))
+    assert "restored from a backup; ballots may have been lost" in words(replace(paper, chapters=()))
