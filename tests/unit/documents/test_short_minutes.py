@@ -96,5 +96,6 @@ def test_signed_page_states_a_restore() -> None:
     restored = Restored.make(outcome="halted", backup_time=1, ballots=3, amendments=0)
     hosted.office.replace_reference_key("lost", reason=restored.reason)
     hosted.play("alice", "bruno")
+    hosted.at(hosted.office.election.timetable.grace_ends)
     paper = minutes_printout(read_verified(hosted.run_until("ended").folder, 1))
     assert "restored from a backup; ballots may have been lost" in words(replace(paper, chapters=()))
