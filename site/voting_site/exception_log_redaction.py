@@ -4,6 +4,9 @@
 from __future__ import annotations
 
 import logging
+from typing import Final
+
+_REPEAT_SECONDS: Final = 60
 
 
 class BareFormatter(logging.Formatter):
@@ -16,11 +19,31 @@ class BareFormatter(logging.Formatter):
         return f"{record.levelname} {record.name}: {message}"
 
 
+class RateLimit(logging.Filter):
+    """Lets each kind of message through once a minute: in an outage, a pool warns at every attempt to connect."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._logged_at: dict[str, float] = {}
+
+    def filter(self, record: logging.LogRecord) -> bool:
+        """Tell whether to log a record."""
+        template = str(record.msg)
+        if 0 <= record.created - self._logged_at.get(template, float("-inf")) < _REPEAT_SECONDS:
+            return False
+        self._logged_at[template] = record.created
+        return True
+
+
 LOGGING = {  # no traceback, no mail to administrators, no path: they may hold what a voter sent
     "version": 1,
     "disable_existing_loggers": False,
     "formatters": {"bare": {"()": "voting_site.exception_log_redaction.BareFormatter"}},
+    "filters": {"rate-limit": {"()": "voting_site.exception_log_redaction.RateLimit"}},
     "handlers": {"console": {"class": "logging.StreamHandler", "formatter": "bare"}},
     "root": {"handlers": ["console"], "level": "WARNING"},
-    "loggers": {"django": {"handlers": ["console"], "level": "ERROR", "propagate": False}},
+    "loggers": {
+        "django": {"handlers": ["console"], "level": "ERROR", "propagate": False},
+        "psycopg.pool": {"filters": ["rate-limit"]},
+    },
 }
