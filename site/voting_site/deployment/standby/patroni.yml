@@ -39,6 +39,7 @@ bootstrap:
       parameters:
         max_connections: 200
         wal_keep_size: 128MB # a node that misses more needs `patronictl reinit`
+        max_wal_size: 64MB # half of that, since a former primary rejoins from its last checkpoint
 
 postgresql:
   listen: 192.0.2.1:5432
