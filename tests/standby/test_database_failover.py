@@ -54,6 +54,17 @@ def test_vote_survives_the_death_of_its_primary_database(sandbox: Sandbox) -> No
     print(f"Longest gap between receipts: {vote.seen.longest_gap:.1f} s; repeated: {vote.seen.repeats}")
 
 
+def test_busy_primary_rejoins_after_a_failover(sandbox: Sandbox) -> None:
+    databases = Databases(sandbox, quick=True)
+    databases.sql("ALTER SYSTEM SET checkpoint_timeout = '1d'", "SELECT pg_reload_conf()")
+    needed = "SELECT pg_current_wal_lsn() - redo_lsn < 100e6 FROM pg_control_checkpoint()"
+    for number in range(12):  # 192 MB of write-ahead log, more than is kept
+        databases.sql(f"CREATE TABLE filler_{number} ()", "SELECT pg_switch_wal()")
+    wait_until(lambda: databases.sql(needed) == [(True,)], "a checkpoint")
+    databases.rejoin(databases.fail_over())
+    assert databases.wait_for_standby() == "a"
+
+
 def test_each_broken_promise_is_noticed_in_a_vote_with_trustees(sandbox: Sandbox) -> None:
     vote = Vote(one_server(sandbox), 8, trustees=True)
     absent, *others = vote.voters
