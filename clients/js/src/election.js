@@ -21,6 +21,7 @@ const LONGEST_GRACE = 1800;
  * @property {{ key: import("./notes.js").NoteKey, withdrawn: "" | "lost" | "stolen", reason?: string }[]} referenceKeys The last one signs.
  * @property {number} closes
  * @property {number} graceEnds
+ * @property {import("./kinds.js").PaperVoting} [paper]
  * @property {number[]} publicationTimes
  * @property {import("./kinds.js").Software} software
  * @property {string[]} suspended Ids of contests.
@@ -203,18 +204,26 @@ export async function verifyBureau(keys, act) {
  * @param {import("./notes.js").NoteKey[]} noteKeys
  * @returns {InForce}
  */
-function asSealed({ timetable, publication, software }, noteKeys) {
+function asSealed({ timetable, publication, software, paper }, noteKeys) {
   const { closes, grace_ends: graceEnds } = timetable;
   return {
     amendments: [],
     referenceKeys: [{ key: noteKeys[1], withdrawn: "" }],
     closes,
     graceEnds,
+    ...(paper && { paper }),
     publicationTimes: [...publication.times, graceEnds],
     software,
     suspended: [],
   };
 }
+
+/** Spec: PAP-1. @param {import("./kinds.js").PaperVoting} paper @param {number} graceEnds */
+export const followsOnlineVote = ({ channels, opens, ends }, graceEnds) => graceEnds <= opens && (channels.includes("station") ? opens <= ends : opens === ends);
+
+/** @param {import("./kinds.js").PaperVoting} paper @param {import("./kinds.js").PaperVoting} former */
+const postpones = ({ channels, opens, ends }, former) =>
+  channels.join() === former.channels.join() && opens >= former.opens && ends >= former.ends && (opens > former.opens || ends > former.ends);
 
 /**
  * Check an amendment's change, and make it.
@@ -235,7 +244,7 @@ export async function applyAmendment(now, { version, change, time, reason }, man
     require(fresh && key.name === noteKeys[1].name, "ACT-7", "The new reference key is misnamed or has been used before.");
     Object.assign(now.referenceKeys[now.referenceKeys.length - 1], { withdrawn: change.cause, reason });
     now.referenceKeys.push({ key, withdrawn: "" });
-  } else if (change.what === "hours" && version === 4) {
+  } else if (change.what === "hours" && version === 4 && !change.paper) {
     const { closes, grace_ends: graceEnds } = change;
     const earlier = Math.max(time, manifest.timetable.opens) < closes && closes < now.closes;
     const sameGrace = graceEnds - closes === now.graceEnds - now.closes;
@@ -248,6 +257,11 @@ export async function applyAmendment(now, { version, change, time, reason }, man
     require(later && short, "AMD-1", "The closing time can only be postponed, with a grace period of at most 30 minutes.");
     if (graceEnds > Math.max(...now.publicationTimes)) now.publicationTimes.push(graceEnds);
     Object.assign(now, { closes, graceEnds });
+    if (change.paper) {
+      require(now.paper && postpones(change.paper, now.paper), "AMD-1", "The paper vote can only be postponed.");
+      now.paper = change.paper;
+    }
+    require(!now.paper || followsOnlineVote(now.paper, graceEnds), "PAP-1", "The paper vote must follow the online vote.");
   } else if (change.what === "software") {
     const same = equal(canonicalBytes(change.software), canonicalBytes(now.software));
     require(!same, "AMD-2", "This software is already in force.");

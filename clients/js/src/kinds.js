@@ -180,6 +180,8 @@ const UNIT = object({
 
 /** @typedef {{ name: string, release: string, digest: string }} Software */
 
+/** @typedef {{ channels: ("station" | "post")[], opens: number, ends: number }} PaperVoting `opens` is the station's opening. */
+
 /**
  * @typedef {object} Manifest
  * @property {1 | 2 | 3 | 4} version
@@ -187,6 +189,7 @@ const UNIT = object({
  * @property {true} [early_closing] The bureau may bring the closing forward.
  * @property {"link"} [sign_in] A personal link alone signs a voter in.
  * @property {false} [ballot_audit] Voting pages offer no ballot audit.
+ * @property {PaperVoting} [paper] Whoever has not voted online may vote on paper.
  * @property {number} [proxy_limit] The most proxies that one elector may hold.
  * @property {"register" | "letters"} eligibility
  * @property {string} [issuer] The text of the issuer's key, if voters need a voting code.
@@ -223,7 +226,9 @@ const ELECTION = {
 }; // prettier-ignore
 
 const OPTIONAL = { proxy_limit: integer(1, 100), issuer: words };
+const PAPER = object({ channels: list(oneOf("station", "post"), 1, 2), opens: time, ends: time });
 const VOTING_OPTIONS = {
+  paper: PAPER,
   checking_minutes: integer(5, 10_080),
   early_closing: (/** @type {unknown} */ value) => value === true,
   sign_in: oneOf("link"),
@@ -269,7 +274,7 @@ export const KEYS = new Kind("evote/keys", {
 
 /**
  * @typedef {{ what: "reference-key", key: string, cause: "lost" | "stolen" }
- *   | { what: "hours", closes: number, grace_ends: number }
+ *   | { what: "hours", closes: number, grace_ends: number, paper?: PaperVoting }
  *   | { what: "cancel" }
  *   | { what: "software", software: Software }
  *   | { what: "suspend" | "resume", contests: string[] }} Change
@@ -277,7 +282,7 @@ export const KEYS = new Kind("evote/keys", {
 
 /**
  * @typedef {object} Amendment
- * @property {1 | 4} version Version 4 brings the closing forward, or cancels the vote.
+ * @property {1 | 4} version Version 4 brings the closing forward, postpones the paper vote with it, or cancels the vote.
  * @property {string} election
  * @property {number} number
  * @property {number} time
@@ -287,18 +292,18 @@ export const KEYS = new Kind("evote/keys", {
  */
 
 const AMENDED = { election: digest, number: integer(1, 100), time, reason: words, signatures: SIGNATURES };
-const HOURS = object({ what: oneOf("hours"), closes: time, grace_ends: time });
+const HOURS = { what: oneOf("hours"), closes: time, grace_ends: time };
 
 /** @type {Kind<Amendment>} */
 export const AMENDMENT = new Kind("evote/amend", {
   ...AMENDED,
   change: either(
     object({ what: oneOf("reference-key"), key: words, cause: oneOf("lost", "stolen") }),
-    HOURS,
+    object(HOURS),
     object({ what: oneOf("software"), software: SOFTWARE }),
     object({ what: oneOf("suspend", "resume"), contests: list(identifier, 0, 1000) }),
   ),
-}, 1 << 20, { 4: { ...AMENDED, change: either(HOURS, object({ what: oneOf("cancel") })) } }); // prettier-ignore
+}, 1 << 20, { 4: { ...AMENDED, change: either(object(HOURS, { paper: PAPER }), object({ what: oneOf("cancel") })) } }); // prettier-ignore
 
 /**
  * @typedef {object} BallotFields

@@ -26,6 +26,7 @@ export function applyAmendment(now: InForce, { version, change, time, reason }: 
  * @property {{ key: import("./notes.js").NoteKey, withdrawn: "" | "lost" | "stolen", reason?: string }[]} referenceKeys The last one signs.
  * @property {number} closes
  * @property {number} graceEnds
+ * @property {import("./kinds.js").PaperVoting} [paper]
  * @property {number[]} publicationTimes
  * @property {import("./kinds.js").Software} software
  * @property {string[]} suspended Ids of contests.
@@ -103,6 +104,7 @@ export class Election {
         plan: Plan;
     };
 }
+export function followsOnlineVote({ channels, opens, ends }: import("./kinds.js").PaperVoting, graceEnds: number): boolean;
 /**
  * The settings in force after all amendments.
  */
@@ -121,6 +123,7 @@ export type InForce = {
     }[];
     closes: number;
     graceEnds: number;
+    paper?: import("./kinds.js").PaperVoting | undefined;
     publicationTimes: number[];
     software: import("./kinds.js").Software;
     /**

@@ -190,6 +190,14 @@ export type Software = {
     release: string;
     digest: string;
 };
+/**
+ * `opens` is the station's opening.
+ */
+export type PaperVoting = {
+    channels: ("station" | "post")[];
+    opens: number;
+    ends: number;
+};
 export type Manifest = {
     version: 1 | 2 | 3 | 4;
     /**
@@ -208,6 +216,10 @@ export type Manifest = {
      * Voting pages offer no ballot audit.
      */
     ballot_audit?: false | undefined;
+    /**
+     * Whoever has not voted online may vote on paper.
+     */
+    paper?: PaperVoting | undefined;
     /**
      * The most proxies that one elector may hold.
      */
@@ -292,6 +304,7 @@ export type Change = {
     what: "hours";
     closes: number;
     grace_ends: number;
+    paper?: PaperVoting;
 } | {
     what: "cancel";
 } | {
@@ -303,7 +316,7 @@ export type Change = {
 };
 export type Amendment = {
     /**
-     * Version 4 brings the closing forward, or cancels the vote.
+     * Version 4 brings the closing forward, postpones the paper vote with it, or cancels the vote.
      */
     version: 1 | 4;
     election: string;
