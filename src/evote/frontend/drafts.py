@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
+    from evote.documents.paper_form import CountGroup, CountRow, count_as_text, count_sheet, read_count
     from evote.record.roll import weighted_contests
     from evote.manifest.candidate_checks import none_of_the_above_warnings
     from evote.manifest.none_of_the_above_names import means_none_of_the_above
@@ -26,15 +27,50 @@ if TYPE_CHECKING:
     from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
 
 __all__ = [
-    "FEW_RANKING_VOTERS", "FIRST_ROUND_FILE",
-    "MAX_GRADES", "MAX_GROUP_SIZE", "MAX_PROFESSION_BYTES", "MAX_UNION_PARTS",
-    "PLACEHOLDER_OPTION_ID", "QUESTION_TEMPLATES", "SECOND_ROUND_SUFFIX", "WorksCouncil", "abstention_options",
-    "candidate_errors", "candidates_in_both", "check_capacity", "daily_publication_times", "describe_overlong_list",
-    "follows_first_round", "in_drawn_order", "ineligibility_warnings", "is_invented", "is_proportional",
-    "is_second_round", "is_titled_substitutes", "large_box_warnings",
-    "max_options", "means_none_of_the_above", "motion_answers",
-    "namesake_warnings", "none_of_the_above_warnings", "overlong_lists", "reelection_errors", "reelection_warnings",
-    "reserved_seat_warnings", "small_list_election", "small_publication_warnings", "small_ranking_warnings",
-    "spelling_variants", "weighted_contests", "with_reserved_seats", "without_candidates",
+    "FEW_RANKING_VOTERS",
+    "FIRST_ROUND_FILE",
+    "MAX_GRADES",
+    "MAX_GROUP_SIZE",
+    "MAX_PROFESSION_BYTES",
+    "MAX_UNION_PARTS",
+    "PLACEHOLDER_OPTION_ID",
+    "QUESTION_TEMPLATES",
+    "SECOND_ROUND_SUFFIX",
+    "CountGroup",
+    "CountRow",
+    "WorksCouncil",
+    "abstention_options",
+    "candidate_errors",
+    "candidates_in_both",
+    "check_capacity",
+    "count_as_text",
+    "count_sheet",
+    "daily_publication_times",
+    "describe_overlong_list",
+    "follows_first_round",
+    "in_drawn_order",
+    "ineligibility_warnings",
+    "is_invented",
+    "is_proportional",
+    "is_second_round",
+    "is_titled_substitutes",
+    "large_box_warnings",
+    "max_options",
+    "means_none_of_the_above",
+    "motion_answers",
+    "namesake_warnings",
+    "none_of_the_above_warnings",
+    "overlong_lists",
+    "read_count",
+    "reelection_errors",
+    "reelection_warnings",
+    "reserved_seat_warnings",
+    "small_list_election",
+    "small_publication_warnings",
+    "small_ranking_warnings",
+    "spelling_variants",
+    "weighted_contests",
+    "with_reserved_seats",
+    "without_candidates",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)
