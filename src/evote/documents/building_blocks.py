@@ -197,9 +197,37 @@ class Signatures:
     places: tuple[tuple[Value, Value, Value], ...]
 
 
-Block: TypeAlias = (
-    "Table | TurnoutByDay | Paragraph | Items | BarChart | SeatChart | ProfileChart | BlankLines | Signatures"
-)
+@dataclass(frozen=True, slots=True)
+class FormCell:
+    """A cell of a form, with a `note` in small type. `tick` labels a box to tick; nobody writes in a `closed` cell."""
+
+    text: Value = ""
+    note: Value = ""
+    tick: Value = ""
+    closed: bool = False
+    strong: bool = False
+    indented: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class FormRow:
+    """A row of a form. If the `boxes` outnumber the columns after the `labels`, they take several lines."""
+
+    labels: Sequence[FormCell]
+    boxes: Sequence[FormCell]
+
+
+@dataclass(frozen=True, slots=True)
+class Form:
+    """A ruled table to fill in by hand. Every column has a width; `tall` rows have room for a signature."""
+
+    caption: Phrase
+    columns: tuple[Column, ...]
+    rows: Sequence[FormRow]
+    tall: bool = False
+
+
+Block: TypeAlias = "Table | TurnoutByDay | Paragraph | Items | BarChart | SeatChart | ProfileChart | BlankLines | Signatures | Form"
 
 
 @dataclass(frozen=True, slots=True)
@@ -241,6 +269,7 @@ class Printout:
         cautions: Why it is not valid, if it is not.
         lead: The contents of the first page.
         compact: Whether to use less space between blocks, and smaller signature boxes.
+        footer: A label and a digest that every page bears in full, in place of the election id's first digits.
     """
 
     title: Phrase
@@ -249,6 +278,7 @@ class Printout:
     lead: Sequence[Block]
     chapters: Sequence[Chapter]
     compact: bool = False
+    footer: tuple[Phrase, bytes] | None = None
 
 
 def mode_cautions(election: PublicElection) -> tuple[Caution, ...]:

@@ -51,6 +51,7 @@ class _Composer:
 
     def paper(self, paper: building_blocks.Printout) -> LayoutData:
         place = self.write(Phrase("page {page} of {pages}", page="\n", pages="\n"))
+        label, digest = paper.footer or (Phrase("Election"), paper.election.id)
         return {
             "language": self._wording.language,
             "title": self.write(paper.title),
@@ -61,8 +62,9 @@ class _Composer:
             "cautions": [self.write(caution.sentence) for caution in paper.cautions],
             "cautionTitle": self.write(Phrase("Not valid")),
             "page": place.split("\n"),
-            "electionLabel": self.write(Phrase("Election")),
-            "fingerprint": self.write(building_blocks.Fingerprint(paper.election.id)),
+            "electionLabel": self.write(label),
+            "fingerprint": self.write(building_blocks.Fingerprint(digest)),
+            "wholeFingerprint": paper.footer is not None,
             "compact": paper.compact,
             "lead": self.blocks(paper.lead),
             "chapters": [self.chapter(chapter) for chapter in paper.chapters],
@@ -93,6 +95,8 @@ class _Composer:
         match block:
             case building_blocks.Table():
                 return self.table(block)
+            case building_blocks.Form():
+                return self.form(block)
             case building_blocks.TurnoutByDay():
                 return {"type": "panels", "tables": self.days(block)}
             case building_blocks.Paragraph():
@@ -128,6 +132,28 @@ class _Composer:
             "total": table.total,
             "wide": table.wide,
         }
+
+    def form(self, form: building_blocks.Form) -> LayoutData:
+        rows = []
+        for row in form.rows:
+            width = len(form.columns) - len(row.labels)
+            unused = [building_blocks.FormCell(closed=True)] * (-len(row.boxes) % width)
+            boxes = [self.form_cell(box) for box in (*row.boxes, *unused)]
+            lines = [boxes[start : start + width] for start in range(0, len(boxes), width)]
+            rows.append({"labels": [self.form_cell(label) for label in row.labels], "lines": lines})
+        return {
+            "type": "form",
+            "caption": self.write(form.caption),
+            "columns": [
+                {"title": self.write(column.title), "width": column.width} for column in form.columns
+            ],
+            "rows": rows,
+            "tall": form.tall,
+        }
+
+    def form_cell(self, cell: building_blocks.FormCell) -> LayoutData:
+        texts = {"text": self.write(cell.text), "note": self.write(cell.note), "tick": self.write(cell.tick)}
+        return {"closed": cell.closed, "strong": cell.strong, "indented": cell.indented, **texts}
 
     def days(self, turnout: building_blocks.TurnoutByDay) -> list[LayoutData]:
         columns = (

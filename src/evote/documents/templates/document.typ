@@ -57,7 +57,9 @@
       columns: (1fr, auto),
       {
         [#data.electionLabel ]
-        text(font: "DejaVu Sans Mono", size: 7pt, data.fingerprint.slice(0, 19) + " …")
+        let is-whole = data.at("wholeFingerprint", default: false)
+        if is-whole { linebreak() }
+        text(font: "DejaVu Sans Mono", size: 7pt, if is-whole { data.fingerprint } else { data.fingerprint.slice(0, 19) + " …" })
         if data.stamp != "" { text(fill: warn, weight: "bold", "   " + data.stamp) }
       },
       data.page.at(0) + counter(page).display() + data.page.at(1) + str(counter(page).final().first()) + data.page.at(2),
@@ -125,6 +127,31 @@
     })).flatten(),
   )
   })
+}
+
+#let form-table(one) = {
+  set text(size: 9.5pt, number-type: "lining", hyphenate: false)
+  set par(justify: false, leading: 0.4em, spacing: 0.5em)
+  let square = box(width: 2mm, height: 2mm, stroke: 0.4pt)
+  let words(cell) = if cell.strong { strong(cell.text) } else { cell.text }
+  let note(cell) = text(size: 7.5pt, cell.note)
+  // Rows of more lines than a page may hold have to be divided.
+  let label(cell, lines) = table.cell(rowspan: lines, breakable: lines > 8, {
+    if cell.indented { pad(left: 5mm, words(cell)) } else { words(cell) }
+    if cell.note != "" { linebreak(); note(cell) }
+  })
+  let room = if one.tall { 8mm } else { 4mm }
+  let field(cell) = table.cell(breakable: false, fill: if cell.closed { luma(88%) }, {
+    if cell.note != "" { block(below: 0pt, note(cell)) }
+    block(above: 0pt, width: 100%, height: room, if cell.tick != "" {
+      align(bottom + right, text(size: 6.5pt, fill: soft, [#square #cell.tick]))
+    } else { align(center + horizon, words(cell)) })
+  })
+  block(above: 1em, below: 1.2em, table(
+    columns: one.columns.map(width-of), align: left + horizon, stroke: 0.4pt + soft, inset: (x: 1.5mm, y: 1mm),
+    table.header(..one.columns.map(column => table.cell(inset: 1.5mm, text(size: 8.5pt, weight: "bold", column.title)))),
+    ..one.rows.map(row => (row.labels.map(cell => label(cell, row.lines.len())), row.lines.flatten().map(field))).flatten(),
+  ))
 }
 
 #let badge(number, (ground, ink)) = box(
@@ -230,6 +257,7 @@
 
 #let set-block(one) = breaking({
   if one.type == "table" { data-table(one) }
+  else if one.type == "form" { form-table(one) }
   else if one.type == "panels" {
     grid(
       columns: (1fr, 1fr, 1fr),
