@@ -278,7 +278,7 @@ class HostedElection:
             self.seat(trustee).end_log()
             return
         with self.acting(trustee) as holder:
-            if duty.act.startswith("amend") or (
+            if duty.act.startswith(("amend", "paper")) or (
                 (duty.act or duty.step) in ("close", "decrypt")
                 and not self.office.election.manifest.allows_skipped_checks
             ):

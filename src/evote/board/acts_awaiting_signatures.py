@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Proposed acts (seal, opening, amendment, closing, minutes) in `acts/`, and their signatures in `inbox/`.
+"""Proposed acts (seal, opening, amendment, closing, paper count, minutes) in `acts/`, and their signatures in `inbox/`.
 
 A proposal and its signatures travel as files between the office and the machines of the trustees.
 
@@ -21,7 +21,7 @@ from evote.encoding import Document
 from evote.errors import REFUSALS, ParameterError, StateError
 from evote.manifest import Manifest
 from evote.phrases import Joined, Phrase
-from evote.record import Amendment, Closing, MinutesAct, Opening, Seal, paths
+from evote.record import Amendment, Closing, MinutesAct, Opening, PaperAct, Seal, paths
 from evote.record.keys import CircleRecord, Drill, KeyRecord
 from evote.record.operations_audit_log import withdrawal
 from evote.record.quorum_text import describe_need
@@ -43,7 +43,8 @@ _KINDS: Final[dict[str, type[SignedAct]]] = {
     CLOSE: Closing,
     MINUTES: MinutesAct,
 }
-_ORDER: Final = (SEAL, OPEN, "amend", CLOSE, MINUTES)
+_ORDER: Final = (SEAL, OPEN, "amend", CLOSE, "paper", MINUTES)
+_PAPER_NUMBERS: Final = {f"paper-{number}": number for number in range(1, paths.MAX_PAPER_ACTS + 1)}
 _AMENDMENT: Final = re.compile(r"amend-([1-9][0-9]{0,2})", re.ASCII)
 _SIGNATURE: Final = re.compile(r"sign-([a-z0-9-]+)\.json", re.ASCII)
 AnyAct = TypeVar("AnyAct", bound=SignedAct)
@@ -54,8 +55,20 @@ def amendment_name(number: int) -> str:
     return f"amend-{number}"
 
 
+def paper_name(number: int) -> str:
+    """Return the name under which a paper count is proposed, such as "paper-1"."""
+    return f"paper-{number}"
+
+
+def paper_number(name: str) -> int:
+    """Return the number in a proposed paper count's name; 0 for any other name."""
+    return _PAPER_NUMBERS.get(name, 0)
+
+
 def act_name(name: str) -> Phrase:
     """Return the display name of a signed act (such as the seal or the closing), given its file stem."""
+    if number := paper_number(name):
+        return Phrase("the paper count") if number == 1 else Phrase("the correction of the paper count")
     number = amendment_number(name)
     return Phrase("amendment {amendment}", amendment=number) if number else _DISPLAY_NAMES[name]
 
@@ -78,12 +91,12 @@ def act_of_signature(file: str) -> str:
 
 
 def _is_act(name: str) -> bool:
-    return name in _KINDS or bool(amendment_number(name))
+    return name in _KINDS or bool(amendment_number(name) or paper_number(name))
 
 
 def _procedural_order(name: str) -> tuple[int, int]:
-    number = amendment_number(name)
-    return _ORDER.index("amend" if number else name), number
+    kind, _, number = name.partition("-")
+    return _ORDER.index(kind), int(number or 0)
 
 
 @dataclass(slots=True)
@@ -119,7 +132,7 @@ class ActsFolder(Generic[Location_co]):
         """Return the path of an act that awaits signatures; raise ParameterError for an unknown name (ACT-8)."""
         if not _is_act(name):
             raise ParameterError(
-                "There is no act {name}; choose seal, open, amend-1, close or minutes.",
+                "There is no act {name}; choose seal, open, amend-1, close, paper-1 or minutes.",
                 name=name,
                 check="ACT-8",
             )
@@ -133,6 +146,17 @@ class ActsFolder(Generic[Location_co]):
         """Return the names of the acts that await the bureau's signatures, from the seal through to the minutes."""
         known = filter(_is_act, (path.name.removesuffix(".json") for path in paths_in(self._acts, "*.json")))
         return tuple(name for name in sorted(known, key=_procedural_order) if not self.is_in_force(name))
+
+    def paper_proposal(self) -> str:
+        """Return the name of the proposed paper count, even if a crash has left it here after its record; else ""."""
+        names = (path.name.removesuffix(".json") for path in paths_in(self._acts, "paper-*.json"))
+        return max(filter(paper_number, names), key=paper_number, default="")
+
+    def closing(self) -> Closing | None:
+        """Read the closing that is in force or else proposed, unverified; None if there is neither."""
+        if self.has(CLOSE) and not self.is_in_force(CLOSE):
+            return self.read(CLOSE, Closing)
+        return self.record.read_if_present(paths.CLOSE, Closing)
 
     def is_still_pending(self, name: str, act: SignedAct) -> bool:
         """Tell whether the act proposed for signing under this name is still `act`, ignoring added signatures."""
@@ -150,6 +174,8 @@ class ActsFolder(Generic[Location_co]):
         if name == SEAL:
             sealed = self.record.read_if_present(paths.SEAL, Seal)
             return sealed is not None and sealed.signed_bytes() == self.read(SEAL, Seal).signed_bytes()
+        if number := paper_number(name):
+            return self.record.has(paths.paper_path(number))
         number = amendment_number(name)
         return self.record.has(paths.amendment_path(number) if number else f"{name}.json")
 
@@ -161,6 +187,8 @@ class ActsFolder(Generic[Location_co]):
         """Read the act proposed for signing under this name, whatever its class; raise StateError if absent (ACT-8)."""
         if not self.has(name):
             raise StateError("No act {name} is waiting for signatures here.", name=name, check="ACT-8")
+        if paper_number(name):
+            return self.read(name, PaperAct)
         return self.read(name, Amendment if amendment_number(name) else _KINDS[name])
 
     def election_of(self, name: str) -> PublicElection:
@@ -193,14 +221,14 @@ class ActsFolder(Generic[Location_co]):
         """Tell whether an act takes effect only once a lawful quorum has signed it.
 
         It does in mode REAL, if the caller has `requested` it, and once the bureau has been asked. A proposal asks it.
-        But every amendment is proposed first, so there it takes a first signature, or a server that shows it to the
-        trustees.
+        But amendments and paper counts are always proposed first, so there it takes a first signature, or a server that
+        shows it to the trustees.
 
         Spec: ACT-8
         """
         if mode == "REAL" or requested:
             return True
-        if amendment_number(name):
+        if amendment_number(name) or paper_number(name):
             return self._election_folder.is_hosted or self.is_signed(name, self.record.election().keys)
         return self.has(name)
 

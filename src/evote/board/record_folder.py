@@ -9,6 +9,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress
+from itertools import takewhile
 from pathlib import Path
 from typing import Generic, cast, overload
 
@@ -31,7 +32,7 @@ from evote.errors import (
 from evote.manifest import Manifest
 from evote.params import MAX_AMENDMENTS
 from evote.phrases import Phrase, printable
-from evote.record import Amendment, Seal, paths
+from evote.record import Amendment, PaperAct, Seal, paths
 from evote.record.checkpoint import Checkpoint
 from evote.record.keys import KeyRecord
 from evote.record.log_tiles import (
@@ -279,6 +280,11 @@ class RecordFolder(Generic[Location_co]):
             return bool(last) and self.read(paths.amendment_path(last), Amendment).change.what == "cancel"
         return False
 
+    def paper_acts(self) -> tuple[PaperAct, ...]:
+        """Read the bureau's paper count and its corrections, unverified; the last one counts."""
+        names = takewhile(self.has, map(paths.paper_path, range(1, paths.MAX_PAPER_ACTS + 1)))
+        return tuple(self.read(name, PaperAct) for name in names)
+
     def _amendments(self) -> Iterator[Amendment]:
         for number in range(1, MAX_AMENDMENTS + 1):
             if (amendment := self.read_if_present(paths.amendment_path(number), Amendment)) is None:
@@ -374,7 +380,7 @@ class _BackedUpRecord(RecordFolder[Location_co]):
 
     def write(self, name: str, document: Document) -> bytes:
         """Write a document durably and return its bytes, first backing it up if it is a signed act or sealed file."""
-        if name in _BACKED_UP or name.startswith(f"{paths.AMENDMENTS}/"):
+        if name in _BACKED_UP or name.startswith((f"{paths.AMENDMENTS}/", f"{paths.PAPER}/")):
             ElectionFolder(self.path.parent).back_up(self.path / name, document.to_bytes())
         return super().write(name, document)
 

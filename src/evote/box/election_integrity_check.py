@@ -137,6 +137,7 @@ def _verify_no_act_is_half_done(context: BoxContext) -> None:
     half_done = {
         "open": Kind.OPEN not in logged and record.read_if_present(paths.OPEN, Opening),
         "amend apply": amendments > logged.count(Kind.AMEND) and context.acts.has(amendment_name(amendments)),
+        "tally start": context.acts.paper_proposal() and len(record.paper_acts()) > logged.count(Kind.PAPER),
         "close": record.has(paths.CLOSE)
         and not record.has(paths.CLOSING_CHECKPOINT)
         and context.ballots.store.state().slot_key

@@ -124,6 +124,10 @@ def propose_seal(
     verify_type("keys", keys, KeyRecord)
     verify_type("drill", drill, Drill)
     verify_type("circle", circle, CircleRecord, NoneType)
+    if draft.paper:  # without a record there is no paper act, and no share would ever decrypt
+        raise ParameterError(
+            "Paper votes need a published record; seal this election with Office.", check="PAP-1"
+        )
     roll, salt = voters if isinstance(voters, Roll) else Roll.of(draft, voters), secrets.token_bytes(32)
     verify_roll_keys(draft, roll)
     planned, commitments = commit_to_roll(draft, roll, salt)

@@ -29,7 +29,7 @@ from evote.params import ParameterSet, parameter_set
 MAX_GRACE = 30 * 60
 """The longest grace period after the closing time, in seconds."""
 MAX_WITNESSES = 50
-VOTING_OPTIONS = ("checking_minutes", "early_closing", "sign_in", "ballot_audit")
+VOTING_OPTIONS = ("checking_minutes", "early_closing", "sign_in", "ballot_audit", "paper")
 _Contest = Annotated[
     Annotated[Contest, tagged("list")] | Annotated[QuestionContest, tagged("questions")],
     discriminated_by("ballot", "list", "questions"),
@@ -83,6 +83,25 @@ class Timetable(Part):
         return {"grace_ends": fields.get("closes")}
 
 
+class PaperVoting(Part):
+    """Voting on paper, after the electronic vote (PAP-1).
+
+    Attributes:
+        channels: `station`, `post`, or both in this order.
+        opens: When the polling station opens, in POSIX seconds; without one, the same as `ends`.
+        ends: The end of all paper voting.
+    """
+
+    channels: Annotated[tuple[Literal["station", "post"], ...], Field(min_length=1, max_length=2)]
+    opens: Time
+    ends: Time
+
+    @classmethod
+    def usual(cls, fields: Mapping[str, Any], /) -> dict[str, Any]:
+        """Return the default of `opens`, which only a station needs."""
+        return {} if "station" in fields.get("channels", ()) else {"opens": fields.get("ends")}
+
+
 class Publication(Part):
     """The rules for publishing ballots: when they enter the log, and who may read it before voting closes.
 
@@ -131,7 +150,8 @@ class Election(Document):
     `issuer` is the key of whoever makes the voting codes, if `eligibility` is `letters` (ELG-4).
     The voting options (MAN-20) are None unless chosen: `checking_minutes` is the wait between closing and count;
     `early_closing` lets the bureau bring the closing forward; `sign_in` of `link` lets a personal link alone sign a
-    voter in; `ballot_audit` of False means that voting pages offer no ballot audit.
+    voter in; `ballot_audit` of False means that voting pages offer no ballot audit; `paper` adds a polling station or
+    postal votes.
     """
 
     max_bytes: ClassVar[int] = 16 << 20
@@ -158,6 +178,7 @@ class Election(Document):
     early_closing: Literal[True] | None = None
     sign_in: Literal["link"] | None = None
     ballot_audit: Literal[False] | None = None
+    paper: PaperVoting | None = None
 
     @property
     def seals_weights(self) -> bool:
@@ -237,11 +258,13 @@ class Election(Document):
         """The public keys of the witnesses that cosign the election's log, in order."""
         return tuple(witness.witness_key for witness in self.witnesses)
 
-    def permits(self, option: Literal["checking_minutes", "early_closing", "sign_in"]) -> bool:
+    def permits(self, option: Literal["checking_minutes", "early_closing", "sign_in", "paper"]) -> bool:
         """Tell whether the election could be sealed with this voting option, so that a front end may offer it.
 
         Spec: MAN-20
         """
+        if option == "paper":
+            return not any(question.preferential for question in self.questions.values())
         if option == "checking_minutes":
             return not self.policy.is_server_held
         return not (any(map(is_works_council, self.contests)) or is_civil_service(self.policy))
@@ -348,6 +371,7 @@ class _DraftFields(TypedDict, total=False):
     early_closing: Literal[True] | None
     sign_in: Literal["link"] | None
     ballot_audit: Literal[False] | None
+    paper: PaperVoting | None
 
 
 class Draft(Election):

@@ -17,7 +17,7 @@ from evote.crypto.signed_notes import NoteKey
 from evote.errors import EncodingError, ParameterError
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.lot_drawing_model import verify_drawing
-from evote.manifest.model import MAX_GRACE, Election, Manifest, Unit
+from evote.manifest.model import MAX_GRACE, Election, Manifest, PaperVoting, Timetable, Unit
 from evote.manifest.question_validation import verify_questions, verify_size, verify_unweighted
 from evote.manifest.questions import Question
 from evote.manifest.reserved_seats import verify_reserved_seats
@@ -120,6 +120,7 @@ def verify_manifest(manifest: Manifest) -> None:
                 unit=entry.unit,
             )
     verify_drawn(manifest)
+    verify_paper_voting(manifest)
     for contest in manifest.contests:
         weight = manifest.weight_of(contest.id)
         if weight >= 1 << 53:
@@ -133,6 +134,43 @@ def verify_manifest(manifest: Manifest) -> None:
         check_capacity(manifest, contest, weight)
     if manifest.version > 1:
         verify_anonymity_sets(manifest)
+
+
+def verify_paper_voting(election: Election) -> None:
+    """Raise `ParameterError` if an election cannot have the paper votes that it names; a draft has no weights yet.
+
+    Spec: PAP-1
+    """
+    if (paper := election.paper) is None:
+        return
+    if paper.channels[1:] and paper.channels != ("station", "post"):
+        raise refuse("PAP-1", "paper", "The paper channels are 'station', 'post', or both in this order.")
+    verify_paper_hours(election.timetable, paper)
+    if not election.permits("paper"):
+        raise refuse("PAP-1", "paper", "A ranking or a majority judgment cannot be counted on paper.")
+    for contest in election.contests:
+        if isinstance(election, Manifest) and election.is_weighted(contest.id):
+            raise refuse_contest("PAP-1", contest.id, "{contest}: weighted votes cannot be cast on paper.")
+        if contest.has_candidates and not contest.accept_small:
+            raise refuse_contest(
+                "PAP-1",
+                contest.id,
+                '{contest}: with paper votes every ballot is counted; set "accept_small": true.',
+            )
+
+
+def verify_paper_hours(hours: Timetable, paper: PaperVoting) -> None:
+    """Raise `ParameterError` unless paper voting follows the electronic vote, whose attendance it needs (PAP-1)."""
+    if paper.opens < hours.grace_ends:
+        raise refuse(
+            "PAP-1",
+            "paper",
+            "The paper vote must come after the electronic vote and its grace period; choose later hours.",
+        )
+    if paper.ends < paper.opens:
+        raise refuse("PAP-1", "paper", "The paper vote cannot close before it opens.")
+    if "station" not in paper.channels and paper.opens != paper.ends:
+        raise refuse("PAP-1", "paper", "Without a polling station, 'opens' must equal 'ends'.")
 
 
 def verify_drawn(election: Election) -> None:

@@ -7,14 +7,22 @@ Spec: MAN-20
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Final
 
 from evote.manifest.model import Election
 from evote.manifest.trustee_threshold_policy import refuse
+from evote.manifest.validation import verify_paper_voting
 from evote.phrases import Phrase
+
+SMALL_CHANNEL: Final = Phrase(
+    "Electronic and paper votes are counted separately. If very few people vote the way you do, online or on paper, "
+    "the result may show your choice."
+)
 
 
 def verify_voting_options(election: Election) -> None:
     """Raise `ParameterError` if the election has a voting option that it cannot be sealed with."""
+    verify_paper_voting(election)
     if election.checking_minutes and not election.permits("checking_minutes"):
         raise refuse(
             "MAN-20", "checking_minutes", "A checking period needs trustees, but the server holds the key."
@@ -32,7 +40,7 @@ def verify_voting_options(election: Election) -> None:
 
 
 def describe_voting_options(election: Election) -> Iterator[Phrase]:
-    """Yield a sentence for each voting option that is set: checking period, early closing, sign-in, ballot audit."""
+    """Yield a sentence for each voting option that is set."""
     if minutes := election.checking_minutes:
         yield Phrase(
             "Electors have {period} to check the closed box before the count.",
@@ -44,6 +52,12 @@ def describe_voting_options(election: Election) -> Iterator[Phrase]:
         yield Phrase("Voters sign in by their personal link alone: whoever gets the link can vote.")
     if election.ballot_audit is False:
         yield Phrase("Voters are not offered a ballot audit on a second device.")
+    if election.paper:
+        if "station" in election.paper.channels:
+            yield Phrase("Electors may also vote at a polling station.")
+        if "post" in election.paper.channels:
+            yield Phrase("Electors may also vote by post.")
+        yield SMALL_CHANNEL
 
 
 def describe_period(minutes: int) -> Phrase:

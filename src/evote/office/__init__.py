@@ -8,6 +8,7 @@ from evote._internal.lazy_imports import lazy_exports
 if TYPE_CHECKING:
     from evote._internal.clock import Clock
     from evote.languages import Language
+    from evote.office.count.paper_acts import PaperStatus
     from evote.office.count.pipeline import Outcome
     from evote.office.count.remarks_for_minutes import publishable_remarks, tidy_remarks
     from evote.office.lifecycle import ElectionStage
@@ -76,7 +77,8 @@ __all__ = [
     "Alert", "Archived", "CandidateTarget", "CheckItem", "CheckList", "Clock", "Collected", "DrawingTable", "Duty",
     "ElectionStage",
     "EligibilityRule", "EligibilityRules", "Exchange", "ExchangeRefusal", "ExchangeStatus", "Exclusion", "Exported",
-    "ImportedLists", "Language", "ListBalance", "Outcome", "Participant", "PreparedRoll", "Proposal", "RemoteDuty",
+    "ImportedLists", "Language", "ListBalance", "Outcome", "PaperStatus",
+    "Participant", "PreparedRoll", "Proposal", "RemoteDuty",
     "RemoteElection", "RemotePerson", "RemoteState", "RollBuilder", "Seat", "Settings", "Synced", "Table",
     "TableCandidate", "TableContest", "TableList", "Task", "Wait", "WorksCouncil", "follows_first_round",
     "id_from_cell", "import_roll", "in_drawn_order", "is_total_row", "option_kind", "parse_reserved_seats",

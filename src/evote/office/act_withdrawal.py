@@ -9,7 +9,15 @@ from __future__ import annotations
 import time
 from typing import Final
 
-from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, ActsFolder, amendment_number
+from evote.board.acts_awaiting_signatures import (
+    CLOSE,
+    MINUTES,
+    OPEN,
+    SEAL,
+    ActsFolder,
+    amendment_number,
+    paper_number,
+)
 from evote.board.operations_journal import SERVICE, Journal
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
@@ -18,6 +26,7 @@ from evote.box.vote_opening_and_closing import is_pending_closing_valid
 from evote.errors import StateError
 from evote.office.amendments import is_appliable
 from evote.office.ceremony.share_check_and_destruction import read_destructions
+from evote.office.count.paper_acts import is_obsolete
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.setup.sealing import PROPOSED_KEYS
 from evote.record.operations_audit_log import withdrawal
@@ -95,6 +104,8 @@ def _can_be_put_into_force(directory: Location, name: str, now: float) -> bool:
     """
     if amendment_number(name):
         return is_appliable(directory, name, now)
+    if paper_number(name):
+        return not is_obsolete(ActsFolder(directory), name)
     if name != CLOSE:
         return True
     with BoxContext.open(directory, clock=lambda: now) as context:
@@ -103,4 +114,6 @@ def _can_be_put_into_force(directory: Location, name: str, now: float) -> bool:
 
 def office_command(name: str) -> str:
     """Return the `evote` subcommand that makes a proposed act (seal, opening, closing and so on) take effect."""
+    if paper_number(name):
+        return "tally start"
     return _COMMANDS.get(name, "amend apply")

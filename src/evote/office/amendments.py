@@ -102,7 +102,8 @@ def propose_change(directory: Location, change: Change, *, reason: str, now: flo
 
     Spec: BOX-14, AMD
     """
-    return _propose(directory, lambda _: change, reason, now)
+    version = 4 if change.what == "hours" and change.paper else 1
+    return _propose(directory, lambda _: change, reason, now, version)
 
 
 def propose_early_closing(directory: Location, closes: int | None, *, reason: str, now: float) -> Amendment:
@@ -132,7 +133,7 @@ def propose_cancellation(directory: Location, *, reason: str, now: float) -> Ame
     """
 
     def make(election: PublicElection) -> Change:
-        endings.verify_cancellable(directory, election)
+        endings.verify_cancellable(directory, election, now)
         return CancelChange.make()
 
     return _propose(directory, make, reason, now, version=4)
@@ -192,7 +193,7 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, act: Amendment
     """
     record, change = folder.record, act.change
     if change.what == "cancel":
-        endings.verify_cancellable(folder.directory, election, proposed=True)
+        endings.verify_cancellable(folder.directory, election, now, proposed=True)
     else:
         verify_unrestricted(folder.directory, "halted")
     if record.names_in("results"):
@@ -206,7 +207,7 @@ def _verify_in_time(folder: ActsFolder, election: PublicElection, act: Amendment
             directory=folder.directory,
             check="AMD-4",
         )
-    if change.what == "hours" and act.version == 4 and now >= amendment_deadline(election.timetable, change):
+    if change.what == "hours" and act.closes_early and now >= amendment_deadline(election.timetable, change):
         raise StateError(
             "That closing time has passed; an early closing must take effect before it.", check="AMD-1"
         )

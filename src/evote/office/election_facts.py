@@ -262,12 +262,33 @@ class ElectionFacts:
             may_apply = self.restriction == "halted" or self.is_cancellation_proposed
             return [self.next_amendment] if may_apply and self.is_proposed(self.next_amendment) else []
         if not self.is_hosted:  # one that names another key was proposed before this one was dealt
-            return [name for name in self.acts.proposed() if self.acts.election_of(name).keys == self.keys]
+            names = [name for name in self.acts.proposed() if self.acts.election_of(name).keys == self.keys]
+            return [name for name in names if name != MINUTES or not self.paper_proposal]
         if self.is_sealed:
-            return list(filter(self.is_proposed, (self.next_amendment, OPEN, CLOSE, MINUTES)))
+            return list(
+                filter(self.is_proposed, (self.next_amendment, OPEN, CLOSE, self.paper_proposal or MINUTES))
+            )
         return [SEAL] if not self.meeting and self.is_drilled and self.is_proposed(SEAL) else []
 
     # The count
+
+    @cached_property
+    def has_paper_votes(self) -> bool:
+        """Whether an opened election also takes votes on paper."""
+        return self.is_opened and self.election.manifest.paper is not None
+
+    @cached_property
+    def paper_proposal(self) -> str:
+        """The name of the paper count or correction that has yet to be put into force, or ""."""
+        name = self.acts.paper_proposal()
+        return "" if name and self.lacks_log_state and self.acts.is_in_force(name) else name
+
+    @cached_property
+    def lacks_paper_count(self) -> bool:
+        """Whether the count must wait for a paper act. Where it cannot be logged, its signatures are enough (RES-5)."""
+        if not self.has_paper_votes or self.record.has(paths.paper_path(1)):
+            return False
+        return not (self.lacks_log_state and self.paper_proposal and self.has_quorum(self.paper_proposal))
 
     @cached_property
     def has_closing_checkpoint(self) -> bool:

@@ -46,7 +46,9 @@ def _can_know_result(directory: Location, election: PublicElection) -> bool:
     return not election.keys.still_needed(_decrypting_trustees(directory, election))
 
 
-def verify_cancellable(directory: Location, election: PublicElection, *, proposed: bool = False) -> None:
+def verify_cancellable(
+    directory: Location, election: PublicElection, now: float, *, proposed: bool = False
+) -> None:
     """Raise `StateError` if it is too late to cancel.
 
     Once the act is `proposed` only a quorum's decryption stops it, since those who have signed can no longer count.
@@ -54,6 +56,12 @@ def verify_cancellable(directory: Location, election: PublicElection, *, propose
     verify_not_cancelled(election)
     if is_destruction_requested(directory):
         raise StateError(FILE_CLOSED, check="ARC-6")
+    if paper := election.in_force.paper:
+        acts = ActsFolder(directory)
+        if now >= paper.ends or acts.paper_proposal() or acts.record.has(paths.paper_path(1)):
+            raise StateError(
+                "The paper count may be known, so the vote can no longer be cancelled.", check="CAN-4"
+            )
     if _can_know_result(directory, election) or (not proposed and _decrypting_trustees(directory, election)):
         raise StateError("Decryption has begun, so the vote can no longer be cancelled.", check="CAN-4")
 

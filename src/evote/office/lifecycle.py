@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from enum import Enum
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
-from evote.board.acts_awaiting_signatures import MINUTES, SEAL
+from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, SEAL
 from evote.board.file_closure_markers import is_destruction_requested
 from evote.box.election_phase import Phase
 from evote.office.ceremony.quorum_decryption_drill import position_of
@@ -26,12 +26,12 @@ _CLOCK_SKEW_SECONDS: Final = 3600  # a trustee's own clock dates their statement
 
 ExchangeStage = Literal[
     "preparation", "key", "drill", "ready", "seal", "opening", "scheduled", "voting", "closing", "decryption", "tie",
-    "minutes", "ended", "cancelled",
+    "minutes", "ended", "cancelled", "paper",
 ]  # fmt: skip
 NextStep = Literal[
     "import_roll", "import_lists", "deal_keys", "drill", "draw", "seal", "sign", "open_vote", "vote", "amend",
     "close_vote", "start_count", "decrypt", "count", "remarks", "write_minutes", "verify", "continue_vote",
-    "cancel_vote",
+    "cancel_vote", "enter_paper",
 ]  # fmt: skip
 Milestone = Literal[
     "roll", "order", "key", "contributions", "drill", "seal", "opening", "closing", "witnesses", "decryption", "end"
@@ -53,6 +53,7 @@ class ElectionStage(Enum):
         VOTING: The vote is open.
         GRACE: The closing time has passed, and the closing is not yet proposed.
         CLOSING: The closing is proposed.
+        PAPER: Instead of CLOSING, with paper votes; it lasts until the closing and the paper count are in force.
         CLOSING_UNFINISHED: The closing is in force, but its checkpoint is not yet published.
         WITNESSES: That checkpoint lacks cosignatures.
         SUMS: The ballots have yet to be added up.
@@ -74,6 +75,7 @@ class ElectionStage(Enum):
     VOTING = "voting"
     GRACE = "grace"
     CLOSING = "closing"
+    PAPER = "paper"
     CLOSING_UNFINISHED = "closing_unfinished"
     WITNESSES = "witnesses"
     SUMS = "sums"
@@ -109,6 +111,7 @@ PROJECTIONS: Final = {
     ElectionStage.VOTING: Projection("voting", "vote", "opening"),
     ElectionStage.GRACE: Projection("voting", "close_vote", "opening"),
     ElectionStage.CLOSING: Projection("closing", "close_vote", "opening"),
+    ElectionStage.PAPER: Projection("paper", "enter_paper", "opening"),
     ElectionStage.CLOSING_UNFINISHED: Projection("closing", "close_vote", "opening"),
     ElectionStage.WITNESSES: Projection("closing", "close_vote", "closing"),
     ElectionStage.SUMS: Projection("closing", "start_count", "witnesses"),
@@ -129,6 +132,8 @@ _STAGE_BY_PHASE: Final = {
 
 def stage_of(facts: ElectionFacts) -> ElectionStage:
     """Return the stage that an election has reached."""
+    if facts.phase == Phase.CLOSING and facts.has_paper_votes:
+        return ElectionStage.PAPER
     if facts.phase in _STAGE_BY_PHASE:
         return _STAGE_BY_PHASE[facts.phase]
     if facts.phase in (Phase.CLOSED, Phase.TALLIED):
@@ -156,6 +161,8 @@ def _stage_after_closing(facts: ElectionFacts) -> ElectionStage:
         return ElectionStage.CLOSING_UNFINISHED
     if facts.is_ended:
         return ElectionStage.ENDED
+    if facts.lacks_paper_count:
+        return ElectionStage.PAPER
     if not facts.closing_witnesses.complete:
         return ElectionStage.WITNESSES
     return ElectionStage.MINUTES if facts.has_minutes else _stage_of_count(facts)
@@ -219,9 +226,18 @@ def _owes_drill(facts: ElectionFacts, trustee: str) -> bool:
 
 def _owes_signature(facts: ElectionFacts, trustee: str, name: str) -> bool:
     """On a server the minutes stay open after their quorum, so that every trustee can sign or object."""
+    if facts.is_hosted and facts.has_paper_votes and _waits_for_paper(facts, name):
+        return False
     signatures = facts.signatures(name)
     is_open = bool(signatures.need) or (facts.is_hosted and name == MINUTES)
     return is_open and trustee not in signatures.act.signers
+
+
+def _waits_for_paper(facts: ElectionFacts, name: str) -> bool:
+    """A signed closing publishes the turnout while people still vote, and signed minutes end all corrections."""
+    if name == CLOSE:
+        return not facts.paper_proposal and not facts.election.manifest.checking_minutes
+    return name == MINUTES and facts.is_server_held and not facts.state.remarks_closed
 
 
 def _owes_share_check(facts: ElectionFacts, trustee: str) -> bool:
@@ -239,6 +255,6 @@ def _owes_share_check(facts: ElectionFacts, trustee: str) -> bool:
 def _may_destroy(facts: ElectionFacts, trustee: str) -> bool:
     """On a server a remark can still change signed minutes, so shares are needed until the log has ended."""
     stage = stage_of(facts)
-    if stage is ElectionStage.MINUTES and not facts.is_hosted:
+    if stage is ElectionStage.MINUTES and not facts.is_hosted and not facts.paper_proposal:
         return MINUTES not in facts.pending_acts or not _owes_signature(facts, trustee, MINUTES)
     return stage.has_reached(ElectionStage.ENDED)

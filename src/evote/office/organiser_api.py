@@ -28,7 +28,7 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.errors import ParameterError, verify_type
 from evote.keys.activation_codes import verify_new_code
 from evote.languages import Language
-from evote.manifest import Draft, Drawing, Profession, Question, verify_election
+from evote.manifest import Draft, Drawing, PaperVoting, Profession, Question, verify_election
 from evote.office import amendments, endings, move_between_machines
 from evote.office.act_withdrawal import withdraw_act
 from evote.office.ceremony.dealer_key_generation import (
@@ -39,6 +39,7 @@ from evote.office.ceremony.dealer_key_generation import (
 )
 from evote.office.ceremony.quorum_decryption_drill import complete_drill
 from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer, unclaimed_share_files
+from evote.office.count.paper_acts import PaperStatus, propose_paper, read_paper_status
 from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties
@@ -77,7 +78,7 @@ from evote.office.trustee.decisions import with_decisions
 from evote.office.trustee_usb_file_exchange import Collected, Exported, collect_posts, export_election
 from evote.phrases import Phrase
 from evote.protocol.sum_verification import VerifiedClosing
-from evote.record import Archive, Closing, Opening, Seal, paths
+from evote.record import Archive, Closing, Opening, PaperAct, PaperContest, Seal, paths
 from evote.record.amendments import (
     Amendment,
     Cause,
@@ -506,15 +507,25 @@ class Office(Generic[LocationT_co]):
             return box.close_vote(actor=self.actor, signed=self.signed)
 
     def extend_vote(
-        self, closes: datetime | int, *, reason: str, grace_ends: datetime | int | None = None
+        self,
+        closes: datetime | int,
+        *,
+        reason: str,
+        grace_ends: datetime | int | None = None,
+        paper: PaperVoting | None = None,
     ) -> Amendment:
         """Propose an amendment that postpones the closing of the vote; `amend` applies it.
 
-        By default the grace period keeps its length.
+        By default the grace period keeps its length. If it would end after a polling station opens, give later hours in
+        `paper`; a postal deadline follows by itself.
         """
         old, new = self.election.timetable, _seconds(closes)
         until = new + old.grace_ends - old.closes if grace_ends is None else _seconds(grace_ends)
-        return self._propose(HoursChange.make(closes=new, grace_ends=until), reason)
+        known = self.election.in_force.paper
+        if paper is None and known and known.channels == ("post",) and known.ends < until:
+            paper = known.replace(opens=until, ends=until)
+        change = HoursChange.make(closes=new, grace_ends=until, paper=None if paper == known else paper)
+        return self._propose(change, reason)
 
     def close_early(self, closes: datetime | int | None = None, *, reason: str) -> Amendment:
         """Propose to bring the closing forward, if the manifest has `early_closing`; `amend` applies it (AMD-1).
@@ -584,7 +595,7 @@ class Office(Generic[LocationT_co]):
     def withdraw(self, act: str, *, reason: str = "") -> None:
         """Cancel an act proposed to the bureau that no quorum has signed, such as the opening of the vote.
 
-        `act` is its name: `seal`, `open`, `amend-1`, `close` or `minutes`.
+        `act` is its name: `seal`, `open`, `amend-1`, `close`, `paper-1` or `minutes`.
         """
         private_folder(self.folder)  # refuses a mistyped path
         repair_acts(self.folder)
@@ -629,6 +640,37 @@ class Office(Generic[LocationT_co]):
         """Raise `StateError` unless this folder has the whole log and every ballot of an earlier copy (BOX-22)."""
         move_between_machines.verify_continues(self.folder, as_location(previous))
 
+    def paper_status(self) -> PaperStatus:
+        """Return the paper figures that were entered so far, and whether more can be."""
+        return read_paper_status(self.folder, self.clock())
+
+    def enter_paper(
+        self,
+        contests: Sequence[PaperContest],
+        *,
+        opened: datetime | int | None = None,
+        closed: datetime | int | None = None,
+        reason: str = "",
+    ) -> PaperAct:
+        """Propose the paper count for the bureau to sign; `start_count` or `count` then publishes it (PAP-3).
+
+        It replaces a proposal that has no quorum yet. After that, it is a correction, and needs a `reason`.
+
+        Args:
+            contests: A count for each contest with candidates, in order, even if nobody voted on paper.
+            opened: When the paper vote really opened; by default as last entered, or as planned.
+            closed: When it closed, likewise.
+
+        Raises:
+            StateError: It is too early or too late (PAP-3).
+            InvalidProposal: The figures do not add up (PAP-4), or the hours or the reason are wrong (PAP-3).
+        """
+        repair_acts(self.folder)
+        start, end = (None if hour is None else _seconds(hour) for hour in (opened, closed))
+        return propose_paper(
+            self.folder, contests, hours=(start, end), reason=reason, actor=self.actor, now=self.clock()
+        )
+
     def start_count(self, *, progress: Progress = no_progress) -> VerifiedClosing:
         """Start the count: verify the public record and publish the encrypted sums of the ballots.
 
@@ -636,7 +678,9 @@ class Office(Generic[LocationT_co]):
         """
         repair_acts(self.folder)
         with options_with_cache(workers_for(self.folder, self.workers)) as options:
-            return start_tally(self.folder, progress, options, actor=self.actor, clock=self.clock)
+            return start_tally(
+                self.folder, progress, options, actor=self.actor, signed=self.signed, clock=self.clock
+            )
 
     def count(self, *, remarks: str | None = None, progress: Progress = no_progress) -> Outcome[LocationT_co]:
         """Combine the trustees' decryption shares, allocate the seats, adopt the minutes and end the log.

@@ -21,6 +21,7 @@ from evote.board.acts_awaiting_signatures import (
     act_name,
     amendment_name,
     amendment_number,
+    paper_number,
 )
 from evote.board.record_folder import fallback_count_folder
 from evote.box.election_phase import Phase
@@ -50,6 +51,7 @@ _COMMANDS: Final[dict[NextStep, Phrase]] = {
     "open_vote": Phrase("evote open {directory}"),
     "vote": Phrase("evote publish {directory} --watch"),
     "close_vote": Phrase("evote close {directory}"),
+    "enter_paper": Phrase("evote paper {directory}"),
     "start_count": Phrase("evote tally start {directory}"),
     "decrypt": Phrase("evote tally decrypt {directory} --share FILE"),
     "count": Phrase("evote tally finish {directory}"),
@@ -69,7 +71,7 @@ class Wait:
 
     Attributes:
         kind: For programs: `roll`, `candidates`, `key`, `drill`, `lots`, `sealing`, `signatures`, `act`, `remarks`,
-            `service`, `proposal` (a damaged one), `closing`, `witnesses`, `checking` or `decryption-shares`.
+            `service`, `proposal` (a damaged one), `closing`, `paper`, `witnesses`, `checking` or `decryption-shares`.
         text: A description for people.
         missing: Ids of the trustees who can supply it, if trustees do.
         contest: For `lots`, the id of the contest.
@@ -91,7 +93,7 @@ class Agenda:
         step: What comes next: `import_roll`, `deal_keys`, `drill`, `import_lists`, `draw`, `seal`, `sign`,
             `open_vote`, `vote`, `amend`, `close_vote`, `start_count`, `decrypt`, `count`, `remarks` (unfinished in a
             guided session), and finally `verify`; or `write_minutes` if the log cannot be ended. After a restore,
-            `continue_vote` or `cancel_vote`. Most are names of methods.
+            `continue_vote` or `cancel_vote`; with paper votes, `enter_paper`. Most are names of methods.
         command: The command that does it.
         waits: What is missing, in the order in which it is needed.
         done: Milestones reached, among `roll`, `order` (of the lists), `key`, `contributions` (to the drill),
@@ -174,6 +176,8 @@ def _next_step(facts: ElectionFacts) -> Agenda:
     if not stage.has_reached(ElectionStage.OPENING):
         return _setup_step(facts, stage)
     found = _step_at(facts, stage)
+    if stage is ElectionStage.PAPER and facts.has_closing_checkpoint:
+        found = replace(found, done=_reached("closing"))
     if stage.has_reached(ElectionStage.TIE) and stage is not ElectionStage.ENDED:
         if facts.has_published_shares:
             found = replace(found, done=_reached("decryption"))
@@ -204,6 +208,8 @@ def _command_and_waits(facts: ElectionFacts, stage: ElectionStage) -> tuple[Phra
             waits = [Wait("key", text)]
         case ElectionStage.DRILL if facts.drill_progress.without_shares:
             command, waits = Phrase("evote ceremony check {directory} --share FILE"), [_drill_wait(facts)]
+        case ElectionStage.PAPER if not facts.paper_proposal:
+            waits = [Wait("paper", Phrase("the paper count"))]
         case ElectionStage.CLOSING_UNFINISHED:
             waits = [Wait("closing", Phrase("the end of the closing, which was interrupted"))]
         case ElectionStage.WITNESSES:
@@ -336,6 +342,10 @@ def _with_pending_acts(directory: Location, agenda: Agenda, *, signed: bool) -> 
     """Return the agenda with any acts proposed to the bureau (seal, opening and so on) as its first steps (ACT-8)."""
     folder = ActsFolder(directory)
     names = folder.proposed()
+    if folder.paper_proposal():  # a correction comes before the minutes
+        names = tuple(name for name in names if name != MINUTES)
+    elif agenda.step == "enter_paper":  # the station does not wait for a quorum to sign the closing
+        names = tuple(name for name in names if name != CLOSE)
     if not names or any(wait.kind in ("key", "drill") for wait in agenda.waits):
         return agenda  # any proposal was made with an earlier key
     pending = {}
@@ -352,7 +362,9 @@ def _with_pending_acts(directory: Location, agenda: Agenda, *, signed: bool) -> 
         wait = Wait("remarks", Phrase("observations typed but not yet in the minutes"))
         found.insert(0, (wait, agenda.session or agenda.command))
     waits = (*(wait for wait, _ in found), *agenda.waits)
-    step = _STEP_BY_WAIT.get(waits[0].kind) or _STEP_BY_ACT.get(names[0], "amend")
+    step = _STEP_BY_WAIT.get(waits[0].kind) or _STEP_BY_ACT.get(
+        names[0], "start_count" if paper_number(names[0]) else "amend"
+    )
     session = None if any(map(amendment_number, names)) else agenda.session  # which would close the vote
     return replace(agenda, step=step, command=found[0][1], waits=waits, session=session)
 

@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from evote.protocol.manifest_and_seal_building import ServiceKeys
     from evote.protocol.merkle_log import MerkleLog, verify_consistency, verify_inclusion
     from evote.protocol.outcome_derivation import derive_outcomes, find_ties
+    from evote.protocol.paper_count import add_paper
     from evote.protocol.sum_verification import ContestCount
     from evote.protocol.tally import verify_tally
     from evote.record.checkpoint import Checkpoint
@@ -34,7 +35,7 @@ if TYPE_CHECKING:
 
 __all__ = [
     "Checkpoint", "ContestCount", "Entry", "Kind", "MerkleLog", "NoteKey", "NoteSigner", "QuestionCount",
-    "ServiceKeys", "derive_outcomes", "find_ties", "verify_ballot", "verify_consistency", "verify_drill",
+    "ServiceKeys", "add_paper", "derive_outcomes", "find_ties", "verify_ballot", "verify_consistency", "verify_drill",
     "verify_inclusion", "verify_key_record", "verify_tally",
 ]  # fmt: skip
 __getattr__ = lazy_exports(__name__)

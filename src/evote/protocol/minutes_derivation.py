@@ -6,12 +6,13 @@ Spec: MIN
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from evote.manifest.contests import AnyContest
-from evote.protocol.sum_verification import ClosingPoint
+from evote.protocol.sum_verification import ClosingPoint, ContestCount
 from evote.record.minutes import AnyMinutes, IncidentEntry, KeyHolder, ListShare, Ratio, minutes_kind
+from evote.record.paper import PaperAct, PaperEntry, PaperMinutes, PaperQuestion
 from evote.record.reseal_and_amendment_incidents import incidents_of
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, Opening
@@ -20,12 +21,17 @@ from evote.record.tally import AnyOutcome, DecryptionShare, Machine, SeatsRecord
 
 @dataclass(frozen=True, slots=True)
 class MinutesContext:
-    """The facts that an election's official minutes report: signed acts, closing log checkpoint and key holders."""
+    """The facts that an election's official minutes report: signed acts, closing log checkpoint and key holders.
+
+    With `paper` acts, `counts` must be the totals of `add_paper`.
+    """
 
     opening: Opening
     closing: Closing
     point: ClosingPoint
     key_holders: tuple[KeyHolder, ...]
+    paper: Sequence[PaperAct] = ()
+    counts: Sequence[ContestCount] = ()
 
 
 def derive_minutes(
@@ -40,7 +46,10 @@ def derive_minutes(
     marks = [entry for entry in context.closing.marks if entry.unit in units]
     registered, voters = manifest.voters_of(contest.id), sum(entry.voters for entry in marks)
     turnout = (entry.cells for entry in context.closing.turnout if entry.contest == contest.id)
+    paper = _paper_figures(contest, context, voters) if context.paper and contest.has_candidates else None
+    envelopes = paper.last.count.envelopes if paper else 0
     return minutes_kind(contest).make(
+        **({"version": 4, "paper": paper} if paper else {}),
         election=election.id,
         mode=manifest.mode,
         event=manifest.event,
@@ -56,9 +65,9 @@ def derive_minutes(
         keys=election.seal.keys,
         software=manifest.software,
         registered=registered,
-        voters=voters,
-        weight=sum(entry.weight for entry in marks),
-        participation=Ratio.make(numerator=voters, denominator=registered),
+        voters=voters + envelopes,
+        weight=sum(entry.weight for entry in marks) + envelopes,
+        participation=Ratio.make(numerator=voters + envelopes, denominator=registered),
         turnout=next(turnout, ()),
         outcome=seats,
         incidents=tuple(
@@ -70,6 +79,30 @@ def derive_minutes(
         ),
         key_holders=context.key_holders,
         **(_list_figures(contest, seats) if isinstance(seats, SeatsRecord) else {}),
+    )
+
+
+def _paper_figures(contest: AnyContest, context: MinutesContext, ballots: int) -> PaperMinutes:
+    """Return a contest's figures by channel, including those that were corrected."""
+    online = next(counted.electronic for counted in context.counts if counted.contest.id == contest.id)
+    return PaperMinutes.make(
+        ballots=ballots,
+        electronic=[
+            PaperQuestion.make(blank=one.blank, votes=one.votes, struck=one.struck) for one in online
+        ],
+        acts=[
+            PaperEntry.make(
+                number=act.number,
+                time=act.time,
+                reason=act.reason,
+                opened=act.opened,
+                closed=act.closed,
+                count=count,
+            )
+            for act in context.paper
+            for count in act.contests
+            if count.contest == contest.id
+        ],
     )
 
 

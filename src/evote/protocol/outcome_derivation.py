@@ -79,6 +79,8 @@ def _outcome_context(
 
     Raises `ParameterError` for a contest of substitutes if the outcome for their full members is not known yet.
     """
+    if election.manifest.paper and counted.contest.has_candidates and not counted.electronic:
+        raise ParameterError("These counts lack the paper votes; pass them through add_paper.", check="PAP-6")
     names: list[str] = []
     if full := counted.contest.substitutes_of:
         if not earlier or full not in earlier:

@@ -12,7 +12,15 @@ from dataclasses import dataclass
 
 from evote.crypto.fiat_shamir_transcript import framed_digest, u32, u64
 from evote.crypto.signing import verify_signature
-from evote.errors import REFUSALS, InvalidProof, ParameterError, TallyMismatch, VerificationError, concerning
+from evote.errors import (
+    REFUSALS,
+    InvalidProof,
+    ParameterError,
+    StateError,
+    TallyMismatch,
+    VerificationError,
+    concerning,
+)
 from evote.manifest import AnyContest, Manifest, Unit, merge_small_units
 from evote.manifest.ballot_encoding_plan import BallotPlan, QuestionCount
 from evote.manifest.plan_builder import Label
@@ -20,6 +28,7 @@ from evote.proofs.decrypted_sum_verification import OpeningStatement, verify_ope
 from evote.proofs.decryption import DecryptionContext, DecryptionItem, find_invalid_decryptions, tally_context
 from evote.protocol.ballot_box_fingerprint import box_fingerprint
 from evote.protocol.encrypted_unit_totals import UnitTally
+from evote.record.paper import PaperAct
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, Opening
 from evote.record.tally import DecryptionShare, Result, Sum
@@ -53,6 +62,7 @@ class VerifiedClosing(_Markable):
         opening: The opening act.
         closing: The closing act.
         sums: Every sum that the sealed plan opens, by name of the group of units.
+        paper: The bureau's paper count and its corrections, if any; the last one counts.
     """
 
     election: PublicElection
@@ -60,6 +70,7 @@ class VerifiedClosing(_Markable):
     opening: Opening
     closing: Closing
     sums: dict[str, Sum]
+    paper: tuple[PaperAct, ...] = ()
 
     @property
     def root(self) -> bytes:
@@ -75,7 +86,7 @@ class VerifiedClosing(_Markable):
 def _contents_digest(closing: VerifiedClosing) -> bytes:
     """Hash everything in a closing that decides what a trustee decrypts, and when."""
     election, point = closing.election, closing.point
-    acts = (*election.amendments, closing.opening, closing.closing)
+    acts = (*election.amendments, closing.opening, closing.closing, *closing.paper)
     items = [election.id, u64(point.size), point.root, u32(point.amendments), *(act.digest() for act in acts)]
     for name, total in closing.sums.items():
         items += (name.encode(), total.digest())
@@ -92,6 +103,15 @@ def is_marked(closing: VerifiedClosing) -> bool:
     """Tell whether `verify_closing` returned this very object, and it has not been changed since."""
     mark = getattr(closing, "_mark", None)
     return mark is not None and mark == _contents_digest(closing)
+
+
+def verify_paper_counted(election: PublicElection, acts: tuple[PaperAct, ...]) -> None:
+    """Refuse to count electronic ballots first: whoever counts paper would know how many votes they need (PAP-3)."""
+    if election.manifest.paper and not acts:
+        raise StateError(
+            "The paper count must be entered and signed before the electronic ballots are counted.",
+            check="PAP-3",
+        )
 
 
 def opened_groups(
@@ -264,6 +284,7 @@ class ContestCount:
     """A contest's vote counts over all its counting units; all 0 if it is `withheld` for having too few ballots.
 
     `registered` is the roll's weight. `ballots` is the number of ballots counted, which a quorum of people needs.
+    After `add_paper`, `questions` and `ballots` are totals, and `electronic` has the former `questions`.
     """
 
     contest: AnyContest
@@ -271,6 +292,7 @@ class ContestCount:
     registered: int
     withheld: bool
     ballots: int | None = None
+    electronic: tuple[QuestionCount, ...] = ()
 
 
 def opened_group_sums(

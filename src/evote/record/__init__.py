@@ -51,6 +51,7 @@ if TYPE_CHECKING:
         Ratio,
     )
     from evote.record.operations_audit_log import Event
+    from evote.record.paper import PaperAct, PaperContest, PaperEntry, PaperMinutes, PaperQuestion
     from evote.record.signatures import ActSignature, SignedAct, TrusteeSignature
     from evote.record.signed_acts import (
         BallotsHead,
@@ -85,7 +86,8 @@ __all__ = [
     "CancelChange", "Cause", "CircleRecord", "Claim", "Closing", "ContestMinutes", "ContestTurnout",
     "DecryptionShare", "Drill", "DrillContribution", "DrillShares", "EffectiveTerms", "Event", "HoursChange",
     "IncidentEntry", "KeyGroup", "KeyHolder", "KeyShareFile", "KeyShareHeader", "ListOutcome", "ListShare", "Machine",
-    "Minutes", "MinutesAct", "Opening", "QuestionMinutes", "QuestionOutcome", "QuestionsRecord", "Ratio",
+    "Minutes", "MinutesAct", "Opening", "PaperAct", "PaperContest", "PaperEntry", "PaperMinutes", "PaperQuestion",
+    "QuestionMinutes", "QuestionOutcome", "QuestionsRecord", "Ratio",
     "ReferenceKey", "ReferenceKeyChange", "Result", "ResumeChange", "Seal", "SeatStep", "SeatsRecord", "SignedAct",
     "SoftwareChange", "Sum", "SuspendChange", "TrusteeRecord", "TrusteeSignature", "TurnoutCell", "UnionVotes",
     "UnitMarks", "Voucher", "paths",

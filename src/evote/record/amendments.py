@@ -10,13 +10,14 @@ Spec: ACT-7, AMD, CAN-1
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Annotated, Final, Literal, Self
+from typing import Annotated, ClassVar, Final, Literal, Self
 
 from evote.crypto.signed_notes import NoteKey
 from evote.encoding import Count, Digest, Field, Identifier, Part, Text, Time
-from evote.errors import EncodingError, VerificationError
-from evote.manifest import MAX_GRACE, Manifest, Software, Timetable
+from evote.errors import EncodingError, ParameterError, VerificationError
+from evote.manifest import MAX_GRACE, Manifest, PaperVoting, Software, Timetable
 from evote.manifest.model import contest_ids
+from evote.manifest.validation import verify_paper_hours
 from evote.params import MAX_AMENDMENTS
 from evote.phrases import Phrase
 from evote.record.signatures import SignedAct
@@ -43,14 +44,17 @@ class ReferenceKeyChange(Part):
 
 
 class HoursChange(Part):
-    """An amendment that moves the closing time and the end of the grace period.
+    """An amendment that moves the closing time and the end of the grace period, and may postpone `paper` voting.
 
     Spec: AMD-1
     """
 
+    optional: ClassVar[frozenset[str]] = frozenset({"paper"})
+
     what: Literal["hours"] = "hours"
     closes: Time
     grace_ends: Time
+    paper: PaperVoting | None = None
 
 
 class SoftwareChange(Part):
@@ -106,7 +110,7 @@ BEFORE_CLOSING: tuple[What, ...] = ("hours", "suspend", "resume")
 class Amendment(SignedAct):
     """`amendments/<n>.json`: a change of a sealed election, signed by the bureau.
 
-    Version 4 is for closing early and for cancelling.
+    Version 4 is for closing early, postponing paper voting and cancelling.
 
     Spec: ACT-7, ACT-8
     """
@@ -121,7 +125,14 @@ class Amendment(SignedAct):
 
     def fits_version(self) -> bool:
         """Tell whether the format version has this kind of change; for hours, AMD-1 decides."""
-        return self.change.what == "hours" or (self.version == 4) == (self.change.what == "cancel")
+        if self.change.what == "hours":
+            return self.version == 4 or self.change.paper is None
+        return (self.version == 4) == (self.change.what == "cancel")
+
+    @property
+    def closes_early(self) -> bool:
+        """Whether it brings the closing forward."""
+        return self.change.what == "hours" and self.version == 4 and self.change.paper is None
 
 
 def amendment_deadline(hours: Timetable, change: HoursChange) -> int:
@@ -147,6 +158,7 @@ class EffectiveTerms:
             all before it; ascending.
         suspended: Ids of the suspended contests.
         cancelled: Whether the bureau has cancelled the vote.
+        paper: The channels and hours of paper voting, if any.
 
     Spec: AMD-4
     """
@@ -157,6 +169,7 @@ class EffectiveTerms:
     software: Software
     suspended: frozenset[str] = frozenset()
     cancelled: bool = False
+    paper: PaperVoting | None = None
 
     @classmethod
     def sealed(cls, seal: Seal, manifest: Manifest) -> Self:
@@ -170,6 +183,7 @@ class EffectiveTerms:
             manifest.timetable,
             (*manifest.publication.times, manifest.timetable.grace_ends),
             manifest.software,
+            paper=manifest.paper,
         )
 
     def after(self, act: Amendment, seal: Seal, manifest: Manifest) -> EffectiveTerms:
@@ -190,7 +204,7 @@ class EffectiveTerms:
                 return replace(self, cancelled=True)
             case ReferenceKeyChange():
                 return self._with_reference_key(act.change, seal, manifest)
-            case HoursChange() if act.version == 4:
+            case HoursChange() if act.closes_early:
                 return self._with_earlier_closing(act.change, act.time, manifest)
             case HoursChange():
                 return self._with_hours(act.change, act.time)
@@ -247,7 +261,32 @@ class EffectiveTerms:
             )
         hours = current.replace(closes=change.closes, grace_ends=change.grace_ends)
         added = (hours.grace_ends,) if hours.grace_ends > self.publication_times[-1] else ()
-        return replace(self, timetable=hours, publication_times=(*self.publication_times, *added))
+        return replace(
+            self,
+            timetable=hours,
+            publication_times=(*self.publication_times, *added),
+            paper=self._paper_after(change, hours),
+        )
+
+    def _paper_after(self, change: HoursChange, hours: Timetable) -> PaperVoting | None:
+        """Return the paper vote's hours after a postponement of the closing, which must not overtake them."""
+        old, new = self.paper, change.paper
+        if new and not (
+            old
+            and new != old
+            and new.channels == old.channels
+            and new.opens >= old.opens
+            and new.ends >= old.ends
+        ):
+            raise VerificationError(
+                "A sealed paper vote can only be postponed, with the same channels.", check="AMD-1"
+            )
+        if paper := new or old:
+            try:
+                verify_paper_hours(hours, paper)
+            except ParameterError as error:
+                raise VerificationError(error.phrase, check=error.check, subject=error.subject) from None
+        return paper
 
     def _with_earlier_closing(self, change: HoursChange, time: int, manifest: Manifest) -> EffectiveTerms:
         """Return the election's terms with an earlier closing time.

@@ -25,6 +25,7 @@ class Kind(StrEnum):
     OPEN = "open"
     AMEND = "amend"
     CLOSE = "close"
+    PAPER = "paper"
     SUM = "sum"
     SHARE = "share"
     RESULT = "result"
@@ -101,6 +102,7 @@ _ADVANCES: Final = {
     (LogPhase.SEALED, Kind.OPEN): LogPhase.VOTING,
     (LogPhase.VOTING, Kind.BALLOT): LogPhase.VOTING,
     (LogPhase.VOTING, Kind.CLOSE): LogPhase.CLOSED,
+    (LogPhase.CLOSED, Kind.PAPER): LogPhase.CLOSED,
     (LogPhase.CLOSED, Kind.SUM): LogPhase.CLOSED,
     (LogPhase.CLOSED, Kind.SHARE): LogPhase.CLOSED,
     (LogPhase.CLOSED, Kind.RESULT): LogPhase.CLOSED,

@@ -13,6 +13,7 @@ from evote.manifest import AnyContest, Contest, Mode, Software
 from evote.manifest.trustee_threshold_policy import Role
 from evote.params import MAX_AMENDMENTS
 from evote.record.amendments import What
+from evote.record.paper import PaperMinutes
 from evote.record.signed_acts import MAX_CELLS, TurnoutCell
 from evote.record.tally import Machine, QuestionsRecord, SeatsRecord
 
@@ -59,6 +60,7 @@ class _Minutes(Document):
     """The fields common to the official minutes (report of results) of list contests and question contests."""
 
     max_bytes: ClassVar[int] = 32 << 20
+    optional: ClassVar[frozenset[str]] = frozenset({"paper"})
 
     type: Literal["evote/minutes"] = "evote/minutes"
     election: Digest
@@ -82,6 +84,11 @@ class _Minutes(Document):
     turnout: Annotated[tuple[TurnoutCell, ...], Field(min_length=1, max_length=MAX_CELLS)]
     incidents: Annotated[tuple[IncidentEntry, ...], Field(max_length=MAX_AMENDMENTS + 1)]
     key_holders: tuple[KeyHolder, ...]
+    paper: PaperMinutes | None = None
+
+    def fits_version(self) -> bool:
+        """Tell whether the minutes have version 4 if, and only if, they include paper votes."""
+        return (self.version == 4) == (self.paper is not None)
 
 
 class Minutes(_Minutes):
@@ -90,7 +97,7 @@ class Minutes(_Minutes):
     `outcome` is the whole of `seats/<contest>.json`.
     """
 
-    version: Literal[1] = 1
+    version: Literal[1, 4] = 1
     quotient: Ratio
     shares: tuple[ListShare, ...]
     outcome: SeatsRecord
@@ -99,7 +106,7 @@ class Minutes(_Minutes):
 class QuestionMinutes(_Minutes):
     """`minutes/<contest>.json`: the official report of the results of a contest that asks questions."""
 
-    version: Literal[2] = 2
+    version: Literal[2, 4] = 2
     outcome: QuestionsRecord
 
 

@@ -31,6 +31,8 @@ SET_UP_FILES: Final = (MANIFEST, KEYS, DRILL)
 EVENTS: Final = "events"
 AMENDMENTS: Final = "amendments"
 DESTROYED: Final = "destroyed"
+PAPER: Final = "paper"
+MAX_PAPER_ACTS: Final = 10
 MAX_EVENTS: Final = 100_000
 _MAX_NUMBER: Final = {EVENTS: MAX_EVENTS, AMENDMENTS: MAX_AMENDMENTS}
 _NUMBERED: Final = re.compile(r"([a-z]+)/([1-9][0-9]{0,5})\.json", re.ASCII)
@@ -84,6 +86,11 @@ def event_path(number: int) -> str:
 def amendment_path(number: int) -> str:
     """Return the path, in the public record, of a numbered amendment to the sealed election."""
     return f"{AMENDMENTS}/{number}.json"
+
+
+def paper_path(number: int) -> str:
+    """Return the path of the bureau's paper count or, from 2 on, of a correction."""
+    return f"{PAPER}/{number}.json"
 
 
 def is_numbered_path(name: str) -> bool:

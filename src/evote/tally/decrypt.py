@@ -19,7 +19,13 @@ from evote.manifest import Manifest
 from evote.notices import notice
 from evote.phrases import Phrase, utc
 from evote.protocol.manifest_and_seal_building import UNSPECIFIED_SOFTWARE
-from evote.protocol.sum_verification import VerifiedClosing, is_marked, needs_opening, sum_context
+from evote.protocol.sum_verification import (
+    VerifiedClosing,
+    is_marked,
+    needs_opening,
+    sum_context,
+    verify_paper_counted,
+)
 from evote.protocol.tally import VerifiedSums
 from evote.record.key_share import KeyShare, prove_share, verify_own_share
 from evote.record.sealed_election_data import verify_usable
@@ -80,7 +86,7 @@ def decrypt_sums(
 
     Raises:
         StateError: The share is of another key (KEY-8) or was used for other ballots, or it is too early, or there
-            are too few ballots (SHR-5).
+            are too few ballots (SHR-5); or a paper count must come first (PAP-3).
         VerificationError: The election is invalid, as `PublicElection` describes.
         StorageError: `usage` cannot be saved (SHR-5).
 
@@ -93,6 +99,7 @@ def decrypt_sums(
     verify_own_share(election.keys, share)
     if election.manifest.mode == "REAL":
         verify_closed(election.timetable.closes, now)
+    verify_paper_counted(election, sums.paper if isinstance(sums, VerifiedClosing) else ())
     totals = list(filter(needs_opening, sums.sums.values()))
     if isinstance(sums, VerifiedClosing):
         _verify_marked(sums)

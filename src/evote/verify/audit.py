@@ -20,6 +20,7 @@ from evote.notices import collect_notices
 from evote.protocol.drill_verification import verify_drill
 from evote.protocol.encrypted_unit_totals import empty_tallies, verify_ballots_fit_roll
 from evote.protocol.minutes_derivation import MinutesContext
+from evote.protocol.paper_count import add_paper
 from evote.protocol.sum_verification import ClosingPoint, VerifiedClosing, expected_sums, mark_verified
 from evote.record import Closing, Drill, MinutesAct, Opening, Sum, paths
 from evote.record.amendments import CANCELLED
@@ -41,6 +42,7 @@ from evote.verify.file_inventory import (
 )
 from evote.verify.log_audit import LogAudit, Progress
 from evote.verify.options_and_state import AuditState, VerifyOptions
+from evote.verify.paper import add_paper_verdict, audit_paper
 from evote.verify.parallel.cache import Certificate
 from evote.verify.parallel.engine import Engine
 from evote.verify.report import STAGES, Report, Stage, no_progress, raise_first_finding
@@ -149,7 +151,9 @@ def verify_closing(
         raise TooEarly("The vote is not closed.", check="END-1")
     state.verify_one_history()
     sums = expected_sums(state.election, state.point, state.tallies)
-    return mark_verified(VerifiedClosing(state.election, state.point, state.opening, state.closing, sums))
+    return mark_verified(
+        VerifiedClosing(state.election, state.point, state.opening, state.closing, sums, state.paper)
+    )
 
 
 def run_audit(
@@ -208,6 +212,7 @@ def _run_steps(
     if log_is_intact:
         _audit_files(report, state)
         audit_events(report, state)
+        audit_paper(report, state)
     if log_is_intact and (cancellation := state.election.cancellation):
         audit_cancellation(report, state, cancellation)
     elif report.until == "end" and state.ballots is not None and Kind.END in state.kinds():
@@ -215,6 +220,7 @@ def _run_steps(
         _audit_end(report, state)
     _audit_stage(report)
     add_notes(report, state)
+    add_paper_verdict(report, state)
     return state
 
 
@@ -359,8 +365,12 @@ def audit_count(report: Report, state: AuditState) -> None:
         trustees = audit_shares(folder, election, sums, step)
     with report.step("Every opening is valid and gives its counts", "RES OPN") as step:
         counts = audit_results(folder, election, sums, step)
+    if state.paper:
+        counts = list(add_paper(counts, state.paper[-1]))
+    elif election.manifest.paper and report.failures:  # no totals without a valid act
+        return
     with report.step("Seats and minutes follow from the counts", "SEA MIN") as step:
-        course = MinutesContext(state.opening, state.closing, state.point, trustees)
+        course = MinutesContext(state.opening, state.closing, state.point, trustees, state.paper, counts)
         state.outcomes, state.ties = audit_outcomes(folder, election, counts, course, step)
 
 

@@ -33,7 +33,7 @@ _SINGLE_FILES = {
     Kind.END: paths.END,
 }
 _TALLY_FOLDERS = {Kind.SUM: "sums", Kind.SHARE: "shares", Kind.RESULT: "results"}
-_FOLDERS = {**_TALLY_FOLDERS, Kind.EVENT: paths.EVENTS, Kind.AMEND: paths.AMENDMENTS}
+_FOLDERS = {**_TALLY_FOLDERS, Kind.EVENT: paths.EVENTS, Kind.AMEND: paths.AMENDMENTS, Kind.PAPER: paths.PAPER}
 _UNEXPECTED_FILE_CHECKS: Final = ("REC-1", "BRD-14")
 """Rules broken by a file that should not exist."""
 
@@ -77,6 +77,8 @@ def _possible_files(election: PublicElection) -> Iterator[str]:
     yield from (paths.README, paths.CLOSING_CHECKPOINT, paths.MINUTES)
     if election.keys.is_distributed:
         yield paths.CIRCLE
+    if manifest.paper:
+        yield from map(paths.paper_path, range(1, paths.MAX_PAPER_ACTS + 1))
     yield from (paths.destruction_path(trustee.id) for trustee in election.keys.trustees)
     for contest in manifest.contests:
         yield paths.seats_path(contest.id)

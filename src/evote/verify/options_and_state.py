@@ -14,6 +14,7 @@ from evote.protocol.encrypted_unit_totals import Tallies
 from evote.protocol.sum_verification import ClosingPoint
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_entry import Kind
+from evote.record.paper import PaperAct
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import BallotsHead, Closing, MinutesAct, Opening
 from evote.record.tally import AnyOutcome
@@ -59,6 +60,7 @@ class AuditState:
     opening: Opening | None = None
     closing: Closing | None = None
     point: ClosingPoint | None = None
+    paper: tuple[PaperAct, ...] = ()
     outcomes: dict[str, AnyOutcome] = field(default_factory=dict)
     ties: tuple[Drawing, ...] = ()
     minutes: MinutesAct | None = None

@@ -124,6 +124,9 @@ class Report:
         cancelled: The bureau's reason if it has cancelled the vote, else "". Such a record is verified up to "end",
             but has no result.
         abandoned: The organiser's reason if they have declared the vote abandoned and it is still unfinished, else "".
+        paper_ballots: How many paper ballots the bureau has declared; None without a paper count. No record can prove
+            them, so show `paper` with any verdict.
+        paper: Sentences on what is proved and what rests on signatures, with the bureau's notes and corrections.
     """
 
     until: Stage
@@ -134,13 +137,17 @@ class Report:
     left_alone: list[str] = field(default_factory=list)
     cancelled: str = ""
     abandoned: str = ""
+    paper_ballots: int | None = None
+    paper: list[Phrase] = field(default_factory=list)
 
     def __bool__(self) -> bool:
         return self.verified
 
     def __str__(self) -> str:
         verified = "VERIFIED" if self.until == "end" else f"VERIFIED up to the stage '{self.until}'"
-        lines = [verified if self.verified else "NOT VERIFIED"]
+        if self.paper:
+            verified += ", except for the paper ballots"
+        lines = [verified, *map(str, self.paper)] if self.verified else ["NOT VERIFIED"]
         if self.cancelled:
             lines.append(str(CANCELLED))
         for shown in (finding for step in self.steps for finding in step.shortened):

@@ -170,6 +170,10 @@ def verify_amendment_in_time(act: Amendment, logged: Container[Kind]) -> None:
         raise VerificationError(
             "Decryption has begun, so the vote can no longer be cancelled.", check="CAN-2"
         )
+    if act.change.what == "cancel" and Kind.PAPER in logged:
+        raise VerificationError(
+            "The paper count may be known, so the vote can no longer be cancelled.", check="CAN-2"
+        )
     if Kind.RESULT in logged or Kind.END in logged:
         raise VerificationError("Nothing can be amended once the result is published.", check="AMD-4")
 

@@ -31,11 +31,13 @@ from evote.office.count.decryption_shares import (
     read_posted_shares,
     verify_quorum,
 )
+from evote.office.count.paper_acts import apply_paper, with_unlogged_paper
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import decide_contests
 from evote.phrases import Phrase
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
-from evote.protocol.sum_verification import VerifiedClosing
+from evote.protocol.paper_count import add_paper
+from evote.protocol.sum_verification import VerifiedClosing, verify_paper_counted
 from evote.record import paths
 from evote.record.log_entry import Kind
 from evote.record.sealed_election_data import verify_not_cancelled
@@ -83,6 +85,7 @@ def start_tally(
     means: VerifyOptions | None = None,
     *,
     actor: str = SERVICE,
+    signed: bool = False,
     clock: Clock = system_clock,
 ) -> VerifiedClosing:
     """Start the count: verify the public record up to the closing of the vote, and publish the encrypted sums.
@@ -96,6 +99,8 @@ def start_tally(
     Spec: SUM-1 to SUM-3, RES-5
     """
     folder = ElectionFolder(directory)
+    with suppress(UnwritableLog):  # reported below
+        apply_paper(directory, actor=actor, now=clock(), signed=signed)
     closing = _verify_closing(folder, progress, means)
     verify_not_cancelled(closing.election)
     try:
@@ -141,7 +146,9 @@ def finish_tally(
     folder = ElectionFolder(directory)
     record = folder.record
 
-    # 1. Verify the record and add up the ballots.
+    # 1. Publish any paper count, verify the record and add up the ballots.
+    with suppress(UnwritableLog):  # step 3 then counts without the log
+        apply_paper(directory, actor=actor, now=clock(), signed=signed)
     closing = _verify_closing(folder, progress, means)
 
     # 2. Verify the posted decryption shares, unless an earlier run has begun to publish them.
@@ -238,6 +245,11 @@ def _result_files(results: Mapping[str, Result]) -> dict[str, Document]:
 
 def _publish_sums(log: CountLog, closing: VerifiedClosing) -> None:
     """Publish the start of the count and the encrypted sums in the log; if already logged, repair the sums' files."""
+    verify_paper_counted(closing.election, closing.paper)
+    if closing.paper and (
+        len(log.logged(Kind.PAPER)) != len(closing.paper) or ActsFolder(log.folder.path).paper_proposal()
+    ):
+        raise StateError("A correction of the paper count has just been entered; count again.", check="PAP-3")
     if not log.logged(Kind.SUM):
         log.record_operation("tally-started", election_detail(closing.election.id))
     log.publish(Kind.SUM, _sum_files(closing))
@@ -291,8 +303,9 @@ def _derive(
     tally = open_with_verified_shares(closing, shares)
     outcome.results = dict(tally.openings)
     holders = key_holders(election, shares)
-    course = MinutesContext(closing.opening, closing.closing, closing.point, holders)
-    outcome.seats, drawings = decide_contests(directory, election, tally.counts)
+    counts = add_paper(tally.counts, closing.paper[-1]) if closing.paper else tally.counts
+    course = MinutesContext(closing.opening, closing.closing, closing.point, holders, closing.paper, counts)
+    outcome.seats, drawings = decide_contests(directory, election, counts)
     documents: dict[str, Document] = {paths.lots_path(name): lots for name, lots in drawings.items()}
     for contest in election.manifest.contests:
         seats = outcome.seats[contest.id]
@@ -329,10 +342,19 @@ def _count_outside_record(
     shares, refused = posted or read_posted_shares(directory, closing)
     if not shares:  # only trustees who dispute a cancellation count after it
         verify_not_cancelled(closing.election)
+    closing = with_unlogged_paper(directory, closing)
+    verify_paper_counted(closing.election, closing.paper)
     verify_quorum(closing, shares, refused)
     outcome = Outcome(directory / paths.OPENED, ended=False, refused=refused, unlogged=unlogged)
     derived = _derive(directory, closing, shares, outcome)
-    documents = {**_sum_files(closing), **_share_files(shares), **_result_files(outcome.results), **derived}
+    paper = {paths.paper_path(act.number): act for act in closing.paper}
+    documents = {
+        **paper,
+        **_sum_files(closing),
+        **_share_files(shares),
+        **_result_files(outcome.results),
+        **derived,
+    }
     for name, document in documents.items():  # `fallback_count_folder` looks for the last one
         write_durably(outcome.folder / name, document.to_bytes())
     return outcome

@@ -43,8 +43,9 @@ def decide_contests(
         for name, subject in ties.items():
             table = DrawingTable(directory, subject)
             drawing = table.drawn()
-            if drawing is None:
+            if drawing is None or election.manifest.paper:  # a correction removes the calls
                 call_for_tie(directory, subject)
+            if drawing is None:
                 waiting.append(table)
             else:
                 drawings[name] = drawing

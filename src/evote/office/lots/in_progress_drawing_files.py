@@ -34,6 +34,7 @@ from evote.storage.files import (
     make_folder,
     paths_in,
     read_document,
+    remove_file,
     write_durably,
 )
 
@@ -263,6 +264,12 @@ def call_for_tie(directory: Location, subject: DrawingSubject) -> None:
     """
     path = directory / FOLDER / f"tie-{subject.contest}.json"
     write_durably(path, TieCall.make(subject=subject).to_bytes())
+
+
+def forget_called_ties(directory: Location) -> None:
+    """Remove the calls for lots after a change of the figures; the next count makes those that it needs."""
+    for path in paths_in(directory / FOLDER, "tie-*.json"):
+        remove_file(path)
 
 
 def called_tie(directory: Location, contest: str) -> DrawingSubject | None:

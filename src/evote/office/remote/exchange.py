@@ -37,7 +37,7 @@ from evote.office.remote.stored_state import (
 )
 from evote.office.remote.used_keys import UsedKeys
 from evote.phrases import Phrase
-from evote.record import Amendment, Event
+from evote.record import Amendment, Event, PaperAct, PaperContest
 from evote.record.roll import Roll
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.storage.files import lock_file, write_durably
@@ -286,10 +286,23 @@ class Exchange:
         with advance_lock(self._office.folder):
             return self._office.abandon_vote(reason=reason)
 
+    def enter_paper(
+        self,
+        contests: Sequence[PaperContest],
+        *,
+        opened: datetime | int | None = None,
+        closed: datetime | int | None = None,
+        reason: str = "",
+    ) -> PaperAct:
+        """Do `Office.enter_paper`, between two steps of `advance`."""
+        with advance_lock(self._office.folder):
+            return self._office.enter_paper(contests, opened=opened, closed=closed, reason=reason)
+
     def end_log(self) -> None:
         """Close the remarks in the chair's place, so that `advance` ends the log.
 
-        Raises `StateError` until a quorum has signed the minutes (RMT-18).
+        Raises `StateError` until a quorum has signed the minutes (RMT-18). With paper votes, a server that holds the
+        key waits for this call before it signs them, so that the figures can still be corrected.
         """
         try:
             close_remarks(self._snapshot)

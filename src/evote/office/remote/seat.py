@@ -137,6 +137,7 @@ class Seat:
             "remarks_closed": status.remarks_closed,
             "destruction_requested": is_destruction_requested(self._directory),
             "abandoned": status.abandoned,
+            "paper": status.paper,
             "vote": _vote_state(snapshot) if status.stage in ("scheduled", "voting") else None,
         }
         revision = sha256(json.dumps([state, stamp]).encode()).hexdigest()[:32]

@@ -99,7 +99,9 @@ class Snapshot(ElectionFacts):
     def can_end(self) -> bool:
         """Whether only the chair's word is missing for the log to end."""
         is_open = self.stage is ElectionStage.MINUTES and not self.state.remarks_closed
-        return is_open and not self.restriction and self.has_quorum(MINUTES)
+        if not is_open or self.restriction or self.paper_proposal:
+            return False
+        return (self.is_server_held and self.has_paper_votes) or self.has_quorum(MINUTES)
 
     def duties_of(self, participant: Participant) -> list[RemoteDuty]:
         """Return what a participant is asked to do now, most urgent first."""

@@ -80,7 +80,7 @@ class ExchangeStatus:
     Attributes:
         stage: `preparation` (no key), `key` (it is being made), `drill`, `ready` (to be submitted), `seal`, `opening`
             (to be signed), `scheduled`, `voting`, `closing`, `decryption`, `tie` (lots must be drawn), `minutes`,
-            `ended` or `cancelled`.
+            `ended` or `cancelled`. With paper votes, `paper` takes the place of `closing`.
         event: The election's name.
         mode: `REAL` or `TEST`.
         participants: The trustees, then the observers; no trustee if the server holds the key.
@@ -107,6 +107,7 @@ class ExchangeStatus:
         checking_until: In stage `decryption`, the earliest end of the checking period, in POSIX seconds; otherwise 0.
             It only times reminders: the deadline is in the trustees' list.
         restriction: What a restore still imposes: `halted`, `cancel-only`, `read-only` or "".
+        paper: Whether the paper count is `awaited`, it or a correction is `proposed`, or it is `counted`; else "".
     """
 
     stage: ExchangeStage
@@ -135,6 +136,7 @@ class ExchangeStatus:
     abandoned: str = ""
     checking_until: int = 0
     restriction: str = ""
+    paper: str = ""
 
 
 def read_status(snapshot: Snapshot) -> ExchangeStatus:
@@ -178,14 +180,23 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
         alerts=tuple(_alerts(snapshot)),
         can_close_early=snapshot.stage is ElectionStage.VOTING and _can_close_early(snapshot),
         can_cancel=may_end
-        and _passes(lambda: endings.verify_cancellable(snapshot.directory, snapshot.election)),
+        and _passes(lambda: endings.verify_cancellable(snapshot.directory, snapshot.election, snapshot.now)),
         can_abandon=may_abandon
         and not abandonment
         and _passes(lambda: endings.verify_abandonable(snapshot.directory, snapshot.election, snapshot.now)),
         abandoned=abandonment.reason if abandonment else "",
         checking_until=_checking_until(snapshot) if snapshot.stage is ElectionStage.DECRYPTION else 0,
         restriction=snapshot.restriction,
+        paper=_paper_state(snapshot) if snapshot.has_paper_votes else "",
     )
+
+
+def _paper_state(snapshot: Snapshot) -> str:
+    if snapshot.paper_proposal:
+        return "proposed"
+    if snapshot.stage is ElectionStage.PAPER:
+        return "awaited"
+    return "" if snapshot.lacks_paper_count else "counted"
 
 
 def _passes(verify: Callable[[], None]) -> bool:

@@ -24,6 +24,8 @@ from evote.box.election_phase import voters_finishing
 from evote.errors import StateError
 from evote.manifest.trustee_threshold_policy import SERVER
 from evote.office.amendments import is_too_late
+from evote.office.count.count_stage_publishing import UnwritableLog
+from evote.office.count.paper_acts import apply_paper, is_obsolete
 from evote.office.lifecycle import SHARE_CHECK_SECONDS, ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote import key_meeting, remarks, server_key, submission
@@ -86,6 +88,8 @@ class Steps:
                 return now
             moments += [hours.opens - SHARE_CHECK_SECONDS, hours.opens, hours.closes]
             moments += [self._next_comparison, read_status(snapshot).checking_until]
+            if paper := snapshot.election.in_force.paper:
+                moments += [paper.opens, paper.ends]
             if snapshot.is_proposed(OPEN):
                 moments.append(snapshot.acts.read(OPEN, Opening).time)
         return min((moment for moment in moments if moment > now), default=math.inf)
@@ -140,6 +144,8 @@ class Steps:
             yield from self._opening()
         elif snapshot.acts.has(OPEN) or not state.key_registered:
             yield "finish-opening", self._finish_opening
+        if snapshot.paper_proposal and is_obsolete(snapshot.acts, snapshot.paper_proposal):
+            yield "withdraw-paper", partial(self.office.withdraw, snapshot.paper_proposal)
         if snapshot.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
             yield from self._closing()
         elif snapshot.phase == Phase.CLOSED:
@@ -233,12 +239,23 @@ class Steps:
         snapshot = self.snapshot
         if snapshot.acts.has(CLOSE) or snapshot.stage is ElectionStage.CLOSING_UNFINISHED:  # interrupted
             yield "close", self.office.close_vote
+        elif paper := snapshot.paper_proposal:
+            if snapshot.acts.is_in_force(paper) or snapshot.has_quorum(paper):
+                yield "paper", self._apply_paper
+        elif snapshot.stage is ElectionStage.PAPER:
+            return
         elif snapshot.stage is ElectionStage.MINUTES:
             yield from self._ending()
         elif not snapshot.stage.has_reached(ElectionStage.DECRYPTION):
             yield "start-count", self._start_count
         elif snapshot.stage is ElectionStage.COUNT:
             yield "count", self._count
+
+    def _apply_paper(self) -> None:
+        try:
+            apply_paper(self.office.folder, actor=self.office.actor, now=self.snapshot.now, signed=True)
+        except UnwritableLog as unwritable:
+            raise unwritable.reason from None
 
     def _start_count(self) -> None:
         if self.snapshot.stage is ElectionStage.WITNESSES:

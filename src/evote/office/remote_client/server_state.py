@@ -20,10 +20,11 @@ MAX_STATE_BYTES: Final = 4 << 20
 _MAX_ITEMS: Final = 1000
 _ID: Final = "[a-z0-9][a-z0-9_-]{0,63}"
 _STAGE: Final = (
-    "preparation|key|drill|ready|seal|opening|scheduled|voting|closing|decryption|tie|minutes|ended|cancelled"
+    "preparation|key|drill|ready|seal|opening|scheduled|voting|closing|paper|decryption|tie|"
+    "minutes|ended|cancelled"
 )
 _STEP: Final = "join|drill|sign|decrypt|check|end|destroy"
-_ACT: Final = "|seal|open|close|minutes|amend-[1-9][0-9]{0,2}"
+_ACT: Final = "|seal|open|close|minutes|paper-(?:[1-9]|10)|amend-[1-9][0-9]{0,2}"
 Value = TypeVar("Value")
 
 

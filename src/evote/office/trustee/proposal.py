@@ -11,18 +11,19 @@ from dataclasses import dataclass, field
 from typing import Final, Self
 
 from evote._internal.clock import Clock, system_clock
-from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
+from evote.board.acts_awaiting_signatures import SEAL, ActsFolder, paper_name
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.unsealed_key_record_reader import is_key_dealt
 from evote.documents.signed_act_text import describe_act
 from evote.errors import StateError, VerificationError
 from evote.languages import Language, translate
+from evote.office.count.paper_acts import is_obsolete, with_unlogged_paper
 from evote.office.trustee.decisions import read_decisions
 from evote.phrases import Phrase, utc
 from evote.protocol.seal_verification import verify_proposed_seal, verify_sealed_circle
 from evote.protocol.sum_verification import VerifiedClosing
-from evote.record import Amendment, Closing, MinutesAct, Opening, paths
+from evote.record import Amendment, Closing, MinutesAct, Opening, PaperAct, paths
 from evote.record.amendments import amendment_deadline
 from evote.record.log_entry import Kind
 from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
@@ -33,6 +34,7 @@ from evote.verify.claims.proposed_acts import (
     verify_proposed_closing,
     verify_proposed_minutes,
     verify_proposed_opening,
+    verify_proposed_paper,
 )
 from evote.verify.local_workers import options_with_cache, workers_for
 from evote.verify.log_audit import Progress
@@ -50,7 +52,7 @@ class Proposal:
     It was checked against the record. Show the trustee its `summary` before they sign.
 
     Attributes:
-        name: `seal`, `open`, `amend-1`, `close` or `minutes`.
+        name: `seal`, `open`, `amend-1`, `close`, `paper-1` or `minutes`.
         act: What would be signed.
         election: For a seal, the election that it would seal.
         lines: Sentences and digests that describe the act.
@@ -118,7 +120,8 @@ def is_verified(proposal: Proposal) -> bool:
 def read_verified_closing(directory: Location, workers: int | None, progress: Progress) -> VerifiedClosing:
     """Verify the public record up to the closing of the vote, and add up its encrypted ballots; needs no key share."""
     with options_with_cache(workers_for(directory, workers)) as means:
-        return verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
+        closing = verify_closing(ElectionFolder(directory).record.path, progress=progress, means=means)
+    return with_unlogged_paper(directory, closing)
 
 
 def verify_is_election(directory: Location) -> None:
@@ -182,6 +185,11 @@ def verify_pending_act(
     elif isinstance(act, Closing):
         election = verify_proposed_closing(record.path, act, means=means, progress=progress)
         _verify_clock(name, act.time, record.read(paths.OPEN, Opening).time, now)
+    elif isinstance(act, PaperAct):
+        if name != paper_name(act.number) or is_obsolete(folder, name) or not (closing := folder.closing()):
+            raise StateError("This paper count is out of date; it can no longer be signed.", check="PAP-3")
+        election = verify_proposed_paper(record.path, act, closing, means=means, progress=progress)
+        _verify_clock(name, act.time, closing.time, now)
     elif isinstance(act, MinutesAct):
         election = verify_proposed_minutes(record.path, act, means=means, progress=progress)
         _verify_clock(name, act.time, record.read(paths.CLOSE, Closing).time, now)
@@ -250,7 +258,7 @@ def verify_not_lapsed(election: PublicElection, act: Amendment, now: float) -> N
     """
     if (
         act.change.what == "hours"
-        and act.version == 4
+        and act.closes_early
         and now >= amendment_deadline(election.timetable, act.change)
     ):
         raise StateError(

@@ -7,7 +7,9 @@ Spec: ACT-8
 from __future__ import annotations
 
 from evote.errors import StateError
+from evote.protocol.paper_count import verify_paper_act
 from evote.record.log_entry import Kind
+from evote.record.paper import PaperAct
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, MinutesAct, Opening
 from evote.storage.file_location_type import RecordSource
@@ -84,6 +86,27 @@ def verify_proposed_closing(
     """
     _, state = _verify_record_before_act(path, "open", Kind.CLOSE, means, progress)
     verify_closing_act(state.election, state.opening, act, state.ballots, state.tallies, signed=False)
+    return state.election
+
+
+def verify_proposed_paper(
+    path: RecordSource,
+    act: PaperAct,
+    closing: Closing,
+    *,
+    means: VerifyOptions | None = None,
+    progress: Progress = no_progress,
+) -> PublicElection:
+    """Verify a record with all its ballots, and check that an untrusted act is its next paper count.
+
+    The untrusted `closing` is used only if the record has none yet: trustees sign both at one meeting.
+
+    Spec: PAP-3, PAP-4
+    """
+    _, state = _verify_record_before_act(path, "open", Kind.END, means, progress)
+    if state.closing is None:
+        verify_closing_act(state.election, state.opening, closing, state.ballots, state.tallies, signed=False)
+    verify_paper_act(state.election, state.closing or closing, act, len(state.paper) + 1, signed=False)
     return state.election
 
 

@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Verifying the paper acts of a record.
+
+Spec: PAP-3 to PAP-5, BRD-9
+"""
+
+from __future__ import annotations
+
+from evote.board.acts_awaiting_signatures import paper_name
+from evote.errors import BoardInconsistency
+from evote.protocol.paper_count import verify_paper_act
+from evote.record import PaperAct, paths
+from evote.record.log_entry import Kind
+from evote.verify.endings import COUNTED
+from evote.verify.event_chain_check import verify_not_withdrawn
+from evote.verify.options_and_state import AuditState
+from evote.verify.paper_text import describe_paper_notes, describe_paper_trust, describe_small_paper_counts
+from evote.verify.report import Report
+
+
+def audit_paper(report: Report, state: AuditState) -> None:
+    """Verify every paper act, and set `state.paper` if all are valid."""
+    if not state.election.manifest.paper or state.closing is None:
+        return
+    logged, acts = state.digests(Kind.PAPER), []
+    is_early = not {Kind.SUM, *COUNTED}.isdisjoint(state.kinds_before(Kind.PAPER))
+    if not logged and not is_early:
+        return
+    with report.step("The paper figures are the bureau's, and are consistent", "PAP") as step:
+        if is_early:
+            step.fail(
+                BoardInconsistency(
+                    "The electronic count began before the paper count was logged.", check="BRD-9"
+                ),
+                paths.PAPER,
+            )
+        for number, digest in enumerate(logged[: paths.MAX_PAPER_ACTS + 1], 1):
+            with step.finding(path := paths.paper_path(number)):
+                act = state.folder.read_if_present(path, PaperAct)
+                if act is None or act.digest() != digest:
+                    raise BoardInconsistency(
+                        "The paper counts, or their order, do not match the log.", check="PAP-3"
+                    )
+                verify_paper_act(state.election, state.closing, act, number)
+                events = state.kinds_before(Kind.PAPER, digest).count(Kind.EVENT)
+                verify_not_withdrawn(paper_name(number), act, state.withdrawn[:events])
+                acts.append(act)
+    if not step.failures:
+        state.paper = tuple(acts)
+
+
+def add_paper_verdict(report: Report, state: AuditState) -> None:
+    """Say what a verified record proves of its paper ballots, and what it does not."""
+    if not state.paper or state.closing is None or report.failures:
+        return
+    election, acts = state.election, state.paper
+    report.paper_ballots = sum(count.envelopes for count in acts[-1].contests)
+    report.paper += describe_paper_trust(election, state.closing, acts, counted=report.stage == "end")
+    report.paper += describe_paper_notes(election.manifest, acts)
+    report.remarks += describe_small_paper_counts(election.manifest, acts[-1])
