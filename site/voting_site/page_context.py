@@ -33,6 +33,7 @@ from voting_site.elections.registry import ServedElection, served_elections
 from voting_site.endings import Ending, early_closing_reason, ending_of
 from voting_site.middleware import TEXT_SIZES
 from voting_site.page_memo import once_per_page
+from voting_site.paper_notices import PaperNotices
 from voting_site.question_text import Subject, subject_of
 from voting_site.restore_notices import RestoreState, restore_notice, restore_state
 from voting_site.result_publishing import shows_provisional_result
@@ -60,6 +61,7 @@ class VoteStatus:
         closed_early: The published reason for which its closing was brought forward.
         provisional: Whether it is "counted", but its minutes are not signed.
         restore: What a restore means for its voters. If "stopped", the phase is "closed".
+        paper: Its paper channels with the hours in force, if it has any.
     """
 
     phase: str
@@ -72,6 +74,13 @@ class VoteStatus:
     closed_early: str = ""
     provisional: bool = False
     restore: RestoreState = ""
+    paper: PaperNotices | None = None
+
+    @property
+    def open_paper(self) -> PaperNotices | None:
+        """`paper`, as long as people can vote that way or will be able to."""
+        is_off = self.ending or self.interrupted or self.missed or self.phase == "counted"
+        return self.paper if self.paper and not self.paper.is_over and not is_off else None
 
     @property
     def interrupted(self) -> bool:
@@ -90,7 +99,9 @@ class VoteStatus:
 
     @property
     def until(self) -> datetime | None:
-        """When the election's current phase (before voting, open, grace period) ends; None in the later phases."""
+        """When the election's current phase (before voting, open, grace period, paper) ends; None in later ones."""
+        if self.phase == "closed" and (paper := self.open_paper):
+            return from_timestamp(paper.voting.ends)
         return {"before": self.opens, "open": self.closes, "grace": self.grace_ends}.get(self.phase)
 
     @property
@@ -110,10 +121,11 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
     public = served.public
     hours = public.timetable
     opens, closes, grace_ends = map(from_timestamp, (hours.opens, hours.closes, hours.grace_ends))
+    paper = PaperNotices(public.in_force.paper) if public.in_force.paper else None
     if ending := ending_of(served.folder, public):
-        return VoteStatus("closed", opens, closes, grace_ends, ending=ending)
+        return VoteStatus("closed", opens, closes, grace_ends, ending=ending, paper=paper)
     if (restore := restore_state(served.folder, public)) == "stopped":
-        return VoteStatus("closed", opens, closes, grace_ends, restore=restore)
+        return VoteStatus("closed", opens, closes, grace_ends, restore=restore, paper=paper)
     phase = {
         Phase.DRAFT: "before",
         Phase.SEALED: "before",
@@ -138,6 +150,7 @@ def vote_status_of(served: ServedElection) -> VoteStatus:
         early_closing_reason(public),
         provisional,
         restore,
+        paper,
     )
 
 

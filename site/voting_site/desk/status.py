@@ -24,6 +24,7 @@ from voting_site.desk.election_folders import STEPS, DeskElection, DeskNotes
 from voting_site.desk.stage import DeskStage
 from voting_site.endings import Ending, ending_of
 from voting_site.form_validation import translated
+from voting_site.paper_notices import PaperNotices
 from voting_site.suspended_contests import is_wholly_suspended
 from voting_site.time_formatting import day, day_and_time, from_timestamp, time_of_day
 from voting_site.votes import Vote
@@ -214,6 +215,14 @@ class ElectionStatus(ABC):
         desk_election = self.desk_election
         return (desk_election.office.election if desk_election.was_opened else self.election).timetable
 
+    @cached_property
+    def paper_notices(self) -> PaperNotices | None:
+        """What voters are told of paper voting, by the hours in force; None if there is none."""
+        paper = self.election.paper
+        if paper and self.desk_election.was_opened:
+            paper = self.desk_election.office.election.in_force.paper
+        return PaperNotices(paper) if paper else None
+
     @property
     def grace_minutes(self) -> int:
         """How long after the closing voters who have begun may finish."""
@@ -243,6 +252,8 @@ class ElectionStatus(ABC):
             opens, closes = from_timestamp(hours.opens), from_timestamp(hours.closes)
             if day(opens) == day(closes):
                 found |= {"day": day(opens), "first": time_of_day(opens), "last": time_of_day(closes)}
+            if self.paper_notices:
+                found["paper"] = self.paper_notices.hours
             count = time_of_day(from_timestamp(hours.grace_ends + 59))  # never a minute that is too early
             return found | {"count": count, "zone": translated(zone_in_words(display_zone()))}
 

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Final, Literal
@@ -118,6 +119,8 @@ def _queue_invitations(mailing: Mailing) -> None:
     hours = f"{sealed.timetable.opens} {sealed.timetable.closes}" + " codes" * bool(sealed.issuer)
     hours += " link" * signs_in_by_link()
     hours += "e" * bool(sealed.early_closing) + f"c{sealed.checking_minutes}" * bool(sealed.checking_minutes)
+    if sealed.paper:  # too long for the column
+        hours = hashlib.sha256(f"{hours} {sealed.paper.model_dump_json()}".encode()).hexdigest()[:32]
     if hours != mailing.hours:
         with transaction.atomic():
             control.lock_mailings()

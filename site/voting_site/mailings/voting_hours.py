@@ -13,7 +13,7 @@ from voting_site.page_context import VoteStatus, event_suspensions, overall_stat
 from voting_site.time_formatting import day_and_time, time_with_zone, zone_words
 
 
-def current_hours(*, closing_only: bool = False) -> str:
+def current_hours(*, closing_only: bool = False, with_paper: bool = True) -> str:
     """Return the current vote's hours, by election if they differ, suspended ballots, and how it may end."""
     hours = [
         (served.manifest.title, _hours_of(vote_status_of(served), closing_only=closing_only))
@@ -29,7 +29,22 @@ def current_hours(*, closing_only: bool = False) -> str:
         lines += counting_notices(
             (served.manifest for served in served_elections()), is_closed=bool(overall_status().closed_early)
         )
-    return "\n".join(lines)
+    return "\n".join(lines + paper_lines() if with_paper else lines)
+
+
+def paper_lines() -> list[str]:
+    """Return what voters are told of paper voting while it is possible, by election if that differs."""
+    papers = [(served.manifest.title, vote_status_of(served).open_paper) for served in served_elections()]
+    differ = len({paper and paper.hours for _title, paper in papers}) > 1
+    lines = (f"{title} – " * differ + line for title, paper in papers if paper for line in paper.lines)
+    return list(dict.fromkeys(lines))
+
+
+def closed_notice(status: VoteStatus) -> str:
+    """Say that online ballots are no longer taken; "" if they are, or will be."""
+    if status.phase in ("before", "open"):
+        return ""
+    return _("Online voting is closed") + "." if status.open_paper else _("Voting is over.")
 
 
 def continued_phases() -> set[str]:
@@ -42,8 +57,8 @@ def _hours_of(status: VoteStatus, *, closing_only: bool = False) -> str:
     closing = {"time": time_with_zone(status.closes)}
     if status.interrupted:
         return status.restore_notice
-    if status.phase not in ("before", "open"):
-        return _("Voting is over.")
+    if closed := closed_notice(status):
+        return closed
     if status.suspended:
         return _("Voting is suspended for now. It is due to close on %(time)s.") % closing
     if status.missed:

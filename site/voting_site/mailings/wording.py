@@ -21,11 +21,18 @@ from voting_site.counting_notices import counting_notices
 from voting_site.elections.registry import served_elections
 from voting_site.languages import if_offered
 from voting_site.letters import Letter, joined_pdf, letters_pdf
-from voting_site.mailings.voting_hours import continued_phases, current_hours, planned_hours
+from voting_site.mailings.voting_hours import (
+    closed_notice,
+    continued_phases,
+    current_hours,
+    paper_lines,
+    planned_hours,
+)
 from voting_site.outbox.content import Route
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import Mailing
-from voting_site.page_context import has_voting_codes, overall_phase, overall_status, topics_of
+from voting_site.page_context import has_voting_codes, overall_status, topics_of
+from voting_site.paper_notices import PaperNotices
 from voting_site.restore_notices import restore_notice
 from voting_site.setting_dependent_phrases import link_warning, support_contact
 from voting_site.sign_in.codes import letter_password
@@ -88,7 +95,9 @@ def invitation_preview(invitation: Mailing, draft: Election) -> Route:
     account, timetable = example_account(), draft.timetable
     with in_its_language(invitation, account):
         hours = planned_hours(from_timestamp(timetable.opens), from_timestamp(timetable.closes))
-        hours = _lines(hours, *counting_notices([draft]))
+        hours = _lines(
+            hours, *counting_notices([draft]), *(PaperNotices(draft.paper).lines if draft.paper else ())
+        )
         by_link = draft.sign_in == "link"
         link = example_link(account, signs_in=by_link)
         wording = _invitation(invitation, account, [draft], hours, link, by_link=by_link)
@@ -201,7 +210,7 @@ def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
 def _letters_in_one_language(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
     letterhead = Letterhead.current()
     with in_its_language(invitation, accounts[0]):
-        over = "" if overall_phase() in ("before", "open") else _("Voting is over.")
+        over = closed_notice(overall_status())
         letters = [
             Letter(
                 account.user.get_full_name(),
@@ -220,8 +229,8 @@ def _letters_in_one_language(invitation: Mailing, accounts: Sequence[Account]) -
         return letters_pdf(
             letters,
             event=letterhead.event,
-            hours=current_hours(),
-            text=invitation.text,
+            hours=current_hours(with_paper=False),  # its frame is too small for that
+            text="\n\n".join(filter(None, [invitation.text, _lines(*paper_lines())])),
             needs_voting_code=has_voting_codes(),
             test_notice=letterhead.test_notice,
         )

@@ -49,6 +49,9 @@ def _listed(vote: Vote) -> ListedVote:
         return ListedVote(vote, vote.path, _("This vote cannot be shown at the moment"))
     hours, now = public.timetable, time.time()
     is_past = closed or bool(ending) or now >= hours.closes
+    takes_paper = (
+        not (ending or finished) and opened and (paper := public.in_force.paper) and now < paper.ends
+    )
     with using_vote(vote):
         opens, closes = (time_with_zone(from_timestamp(moment)) for moment in (hours.opens, hours.closes))
     if ending:
@@ -57,6 +60,11 @@ def _listed(vote: Vote) -> ListedVote:
         state = _("The results are in")
     elif is_interrupted:
         state = _("Voting is interrupted")
+    elif is_past and takes_paper:
+        state, is_past = (
+            _("Online voting has ended, but you can still vote on paper if you have not voted."),
+            False,
+        )
     elif is_past:
         state = _("Voting is closed")
     elif opened and is_wholly_suspended(public):

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
         FEW_RANKING_VOTERS, MAX_PROFESSION_BYTES, WorksCouncil, follows_first_round, in_drawn_order,
         reelection_errors, reelection_warnings, small_ranking_warnings,
     )  # fmt: skip
+    from evote.office.setup.pre_sealing_checklist import short_station_warnings
     from evote.office.setup.pre_sealing_checklist import small_publication_warnings
     from evote.office.setup.candidates_on_roll import ineligibility_warnings
     from evote.office.setup.ballot_box_size import large_box_warnings
@@ -65,6 +66,7 @@ __all__ = [
     "reelection_errors",
     "reelection_warnings",
     "reserved_seat_warnings",
+    "short_station_warnings",
     "small_list_election",
     "small_publication_warnings",
     "small_ranking_warnings",

@@ -18,7 +18,7 @@ from voting_site.desk.hosted import contact_form, language_form, lots_form, trus
 from voting_site.desk.hosted.election import INVITING_STAGES, HostedElection
 from voting_site.desk.hosted.scheduler import retry_now
 from voting_site.desk.hosted.status import SIGNING_MINUTES, is_checking
-from voting_site.desk.prepare import timetable_form
+from voting_site.desk.prepare import paper_fields, timetable_form
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, collect_errors, parse_text
 from voting_site.mailings.control import repeat_invitations
@@ -163,7 +163,9 @@ def _extend(status: ElectionStatus, form: Form) -> None:
     if closes <= old:
         raise FormError(_("Choose a time after the present closing."), "closes_day")
     timetable_form.verify_duration(office.election.timetable.opens, closes)
-    office.extend_vote(closes, reason=reason)
+    grace_ends = office.election.timetable.grace_ends + closes - old
+    paper = paper_fields.postponed(office.election.in_force.paper, form, grace_ends)
+    office.extend_vote(closes, reason=reason, paper=paper)
 
 
 def _close_early(status: ElectionStatus, form: Form) -> None:

@@ -9,6 +9,7 @@ from evote.frontend.files import is_file, read_bounded, read_restored
 from evote.record import Amendment, CancelChange, HoursChange, ResumeChange, SoftwareChange, SuspendChange
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.status import ElectionStatus
+from voting_site.paper_notices import PaperNotices
 from voting_site.time_formatting import day_and_time, from_timestamp
 
 
@@ -40,6 +41,8 @@ def describe_pending_amendment(status: ElectionStatus) -> str:
             what = _("Close the vote on %(closes)s.") % {
                 "closes": day_and_time(from_timestamp(change.closes))
             }
+            if change.paper:
+                what += f" {PaperNotices(change.paper).hours}"
         case SuspendChange() | ResumeChange():
             words = (
                 _("Suspend voting in “%(ballots)s”.")

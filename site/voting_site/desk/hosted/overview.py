@@ -36,7 +36,7 @@ from voting_site.desk.hosted.close_file import closure_of
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.scheduler import failures_of, last_change
 from voting_site.desk.hosted.status import SIGNING_MINUTES, HostedStatus
-from voting_site.desk.prepare import timetable_form
+from voting_site.desk.prepare import paper_fields, timetable_form
 from voting_site.desk.prepare.key_policy_form import quorum_in_words, role_label
 from voting_site.desk.prepare.optimistic_locking import digest_of
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
@@ -189,6 +189,7 @@ def _voting_context(status: ElectionStatus) -> dict[str, Any]:
         "suspensions": [
             (titles[contest], reason) for contest, reason in suspension_reasons(election).items()
         ],
+        "paper_hours": paper_fields.to_fields(election.in_force.paper),
         "closing": timetable_form.fields_of("closes", election.timetable.closes),
     }
 

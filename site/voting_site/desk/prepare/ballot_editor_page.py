@@ -29,6 +29,7 @@ from voting_site.desk.prepare.candidates_table import fill_from_table, sample_na
 from voting_site.desk.prepare.candidates_upload import CandidatesUpload, earlier_menus
 from voting_site.desk.prepare.draft_pdf_attachments import is_stored, save_pdf
 from voting_site.desk.prepare.optimistic_locking import digest_of, verify_current
+from voting_site.desk.prepare.paper_fields import with_small_counts
 from voting_site.desk.prepare.setup_step_decorator import setup_step
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
@@ -251,7 +252,7 @@ def _save(desk_election: DeskElection, old: Draft, new: Draft) -> None:
     verify_election(new)
     if table:
         desk_election.mark_step("electors", done=False)
-    desk_election.office.revise(new)
+    desk_election.office.revise(with_small_counts(new))
     if table:
         voter_import.import_table(desk_election, table)
         if voter_import.rules_differ(desk_election):

@@ -15,7 +15,7 @@ from evote.manifest import verify_election
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import with_mode
-from voting_site.desk.prepare import timetable_form
+from voting_site.desk.prepare import paper_fields, timetable_form
 from voting_site.desk.prepare.draft_views import parse_names
 from voting_site.desk.prepare.election_copy import copied_draft, create_copy
 from voting_site.desk.prepare.repeated_forms import form_id, replacing_untouched_draft
@@ -58,6 +58,9 @@ def _initial_fields(status: ElectionStatus) -> dict[str, object]:
     return {
         **timetable_form.to_fields(draft),
         **timetable_form.counting_fields(draft),
+        **paper_fields.to_fields(draft.paper),
+        "paper_opens_day": "",
+        "paper_ends_day": "",
         "opens_day": "",
         "closes_day": "",
         "title": draft.event,
@@ -71,7 +74,7 @@ def _copy(source: DeskElection, form: Mapping[str, Any]) -> DeskElection:
     (name, organiser), timed = collect_errors(
         partial(parse_names, form), partial(timetable_form.with_hours, source.office.draft, form)
     )
-    draft = with_mode(copied_draft(source, timed, name, organiser), form)
+    draft = with_mode(copied_draft(source, paper_fields.with_paper(timed, form), name, organiser), form)
     with using_zone(form["zone"]):
         verify_election(draft)
     with replacing_untouched_draft(form):

@@ -20,7 +20,7 @@ from voting_site.desk import second_round
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection, create, list_elections
 from voting_site.desk.election_templates import TEMPLATES, first_draft, new_origin, titles_of, with_mode
-from voting_site.desk.prepare import candidates_table, key_policy_form, timetable_form
+from voting_site.desk.prepare import candidates_table, key_policy_form, paper_fields, timetable_form
 from voting_site.desk.prepare.ballot_editor_page import initial_form
 from voting_site.desk.prepare.optimistic_locking import locking_context, verify_current
 from voting_site.desk.prepare.repeated_forms import form_id, replacing_untouched_draft
@@ -140,7 +140,7 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
     typed = timetable_form.to_fields(draft)
     if desk_election.holds_samples("hours"):
         typed = {"zone": typed["zone"], "opens_hour": "09:00", "closes_hour": "17:00"}
-    typed |= timetable_form.counting_fields(draft)
+    typed |= timetable_form.counting_fields(draft) | paper_fields.to_fields(draft.paper)
     grace = int(typed["grace"])
     count = timetable_form.minutes_after((request.POST or typed).get("closes_hour", ""), grace)
     context |= {
@@ -153,9 +153,11 @@ def hours_page(request: HttpRequest, status: ElectionStatus, context: dict[str, 
         "publishes_early": bool(draft.publication.times),
     }
     if request.POST:
-        changed = timetable_form.with_hours(draft, request.POST)
+        changed = paper_fields.with_paper(timetable_form.with_hours(draft, request.POST), request.POST)
         if changed != draft:
             verify_current(request, desk_election, "hours")
+        if bool(changed.paper) != bool(draft.paper):
+            desk_election.mark_step("review", done=False)  # it says what happens if very few people vote
         with using_zone(request.POST["zone"]):
             desk_election.office.revise(changed)
         desk_election.update_notes(zone=request.POST["zone"])

@@ -32,6 +32,7 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
         desk_election.election.timetable,
         desk_election.election.checking_minutes,
         desk_election.election.early_closing,
+        desk_election.election.paper,
         desk_election.notes.zone,
     ),
     "electors": lambda desk_election: (

@@ -30,6 +30,7 @@ from evote.frontend.drafts import (
     reelection_errors,
     reelection_warnings,
     reserved_seat_warnings,
+    short_station_warnings,
     small_publication_warnings,
     small_ranking_warnings,
     spelling_variants,
@@ -39,11 +40,11 @@ from evote.frontend.text import missing_fonts
 from evote.manifest import AnswerRule, Draft, Question
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
-from voting_site.desk.prepare import issuer_files, voter_options
+from voting_site.desk.prepare import issuer_files, paper_fields, voter_options
 from voting_site.desk.prepare.ballot_form import question_kind
 from voting_site.desk.prepare.key_policy_form import quorum_in_words, role_label
 from voting_site.desk.prepare.optimistic_locking import verify_current
-from voting_site.desk.prepare.setup_step_decorator import setup_step
+from voting_site.desk.prepare.setup_step_decorator import TITLES, setup_step
 from voting_site.desk.roll import voter_import, voter_upload
 from voting_site.desk.roll.vote_weight_privacy_check import rare_weights, weights_of
 from voting_site.desk.status import ElectionStatus
@@ -81,11 +82,13 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
             for _group, member in draft.policy.members
         ],
         "quorum": quorum_in_words(draft.policy),
-        "small": request.POST.get("small", "" if must_choose else small),
+        "small": "publish" if draft.paper else request.POST.get("small", "" if must_choose else small),
         "minimum": draft.counting.minimum,
         "weighted": any(len(counts) > 1 for counts in weights.values()),
         "rare": ", ".join(map(str, rare)),
         "weights_refused": _weighted_ranking(draft, weights),
+        "paper_refusals": _paper_refusals(draft, weights),
+        "short_station": list(map(as_sentence, short_station_warnings(draft))),
         "missing_keys": issuer_files.missing_keys(desk_election),
         "changed_names": issuer_files.changed_names(desk_election),
         "no_account": voter_import.sign_in_warning(desk_election, voters),
@@ -118,6 +121,8 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
         raise FormError(_("Correct the candidates first."))
     if context["weights_refused"]:
         raise FormError(_("Correct the electors first."))
+    if context["paper_refusals"]:
+        raise FormError(_("First correct what prevents voting on paper."))
     if context["missing_keys"]:
         raise FormError(_("Every elector needs a voting code first."))
     verify_current(request, desk_election, "review")
@@ -130,6 +135,18 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
 
 
 review_page = setup_step(review)  # on the laptop; a server adds the submission
+
+
+def _paper_refusals(draft: Draft, weights: dict[str, Counter[int]]) -> list[tuple[str, str, object]]:
+    """Return what rules out paper voting, each with the name and title of the step that mends it."""
+    if draft.paper is None:
+        return []
+    refusals = {
+        "ballots": paper_fields.ballots_refusal(draft),
+        "hours": paper_fields.hours_refusal(draft.paper, draft.timetable.grace_ends),
+        "electors": paper_fields.weights_refusal(draft, weights),
+    }
+    return [(refusal, step, TITLES[step]) for step, refusal in refusals.items() if refusal]
 
 
 def _weighted_ranking(draft: Draft, weights: dict[str, Counter[int]]) -> str:

@@ -111,10 +111,10 @@ def _with_counting(draft: Draft, form: Mapping[str, Any]) -> Draft:
     )
 
 
-def verify_duration(opens: int, closes: int) -> None:
+def verify_duration(opens: int, closes: int, field: str = "closes_day") -> None:
     """Raise a FormError if the vote lasts so long that a year was probably mistyped."""
     if closes - opens > _YEAR:
-        raise FormError(_("The vote would last more than a year. Check both years."), "closes_day")
+        raise FormError(_("The vote would last more than a year. Check both years."), field)
 
 
 def _moved(times: tuple[int, ...], old: Timetable, new: Timetable) -> tuple[int, ...]:

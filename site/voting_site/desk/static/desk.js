@@ -47,7 +47,7 @@ for (const pair of all(".fraction")) pair.querySelector("select").addEventListen
 // When the count can start, as the closing time is typed.
 one("#count")?.closest("form").addEventListener("input", () => {
   const [count, closes, grace] = [one("#count"), one("#closes_hour"), one("#grace").value.trim()];
-  count.hidden = !closes.value || !/^\d\d?$/.test(grace) || Boolean(one("[name=checking]:checked")?.value);
+  count.hidden = !closes.value || !/^\d\d?$/.test(grace) || Boolean(one("[name=checking]:checked")?.value || one("[name=paper]:checked").value);
   if (count.hidden) return;
   const [hours, minutes] = new Date(closes.valueAsNumber + grace * 60_000).toISOString().slice(11, 16).split(":");
   count.querySelector("output").textContent = document.documentElement.lang === "fr" ? `${Number(hours)}\u00a0h\u00a0${minutes}`.replace(/\s00$/, "") : `${hours}:${minutes}`;

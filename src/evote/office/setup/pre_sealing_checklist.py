@@ -62,6 +62,7 @@ from evote.verify.dkg_statement_check import describe_circle
 FEW_RANKING_VOTERS = 20
 """With fewer voters than this, a pairwise table often reveals something of their rankings."""
 _MIN_VOTERS_PER_PUBLICATION = 30  # docs/explanation/unlinkability.md
+_MIN_STATION_SECONDS = 8 * 3600  # Code général de la fonction publique, R211-560
 _KEY, _DRILL = Phrase("Key"), Phrase("Drill")
 KEY_CHECKS = (_KEY, _DRILL)
 """The names of the checks that fail until the key ceremony is over."""
@@ -183,9 +184,23 @@ def small_publication_warnings(
         )
 
 
+def short_station_warnings(draft: Draft) -> Iterator[Phrase]:
+    """Yield a warning if the polling station is open for less than eight hours (PAP-1)."""
+    paper = draft.paper
+    if paper and "station" in paper.channels and paper.ends - paper.opens < _MIN_STATION_SECONDS:
+        yield Phrase(
+            "the polling station is open for less than eight hours, the minimum in the French civil service; check "
+            "that your rules allow this"
+        )
+
+
 def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
     """Run each check of an election's set-up, and yield its summary and warnings, or the error that it raised."""
-    timing = chain(odd_hours(context.directory), small_publication_warnings(draft, context.register.voters))
+    timing = chain(
+        odd_hours(context.directory),
+        short_station_warnings(draft),
+        small_publication_warnings(draft, context.register.voters),
+    )
     of_roll = chain(
         small_ranking_warnings(draft, context.register.voters),
         large_box_warnings(draft, context.register.voters),
