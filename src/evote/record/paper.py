@@ -47,7 +47,7 @@ class PaperContest(Part):
         post: Those whose postal envelope was accepted.
         represented: Only where proxies are allowed: how many of all these voted by proxy.
         set_aside: The postal envelopes that were left unopened.
-        envelopes: What the urn held, loose ballots included.
+        envelopes: What the ballot box held, loose ballots included.
         note: Explains a difference (PAP-4). It is published, so it must name no elector.
     """
 

@@ -94,7 +94,7 @@ def describe_paper_figures(manifest: Manifest, count: PaperContest) -> Iterator[
         )
     if count.represented is not None:
         yield Phrase("Votes by proxy: {number}.", number=count.represented)
-    yield Phrase("Envelopes in the urn: {number}.", number=count.envelopes)
+    yield Phrase("Envelopes in the ballot box: {number}.", number=count.envelopes)
     for question, figures in zip(questions, count.questions, strict=True):
         if len(questions) > 1:
             yield Phrase("Question: {title}", title=question.title)

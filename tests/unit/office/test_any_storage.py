@@ -33,7 +33,9 @@ from evote.office.archive.reader import audit_bundle, open_bundle, open_sealed_r
 from evote.software import software
 from evote.storage import FileInfo, MemoryStorage, Storage, StoragePath, copy_files, read_files
 from support.credentials import Issuer
+from support.hosted import HostedElection
 from support.no_io import without_io
+from support.paper import COUNT, paper_draft
 from support.second_verifier import second_report
 from support.small_election import OPENS, Clock
 
@@ -291,6 +293,12 @@ def end_without_result(election: SignedElection) -> None:
     assert office.abandonment().reason == "Codes lost"
 
 
+def count_with_paper() -> None:
+    hosted = HostedElection.create(draft=paper_draft()).run_until("paper", votes="a")
+    assert hosted.office.enter_paper([COUNT]) == hosted.office.paper_status().proposed
+    assert hosted.run_until("ended").office.verify().paper_ballots == 28
+
+
 def test_every_method_of_office_trustee_and_ballot_box_works_in_memory_without_io(
     uncalled, monkeypatch, tmp_path
 ) -> None:
@@ -306,6 +314,7 @@ def test_every_method_of_office_trustee_and_ballot_box_works_in_memory_without_i
         election.count()
         election.finish()
         end_without_result(SignedElection(MemoryStorage))
+        count_with_paper()
         second = election.office.second_round(MemoryStorage())
         assert ([contest.id for contest in second.draft.contests], second.agenda().step) == (
             ["board"],

@@ -233,11 +233,9 @@ def test_commands_can_count_a_hosted_election_whose_server_has_stopped(hosted_at
 
 def test_walks_and_projections_cover_every_stage() -> None:
     assert list(PROJECTIONS) == list(ElectionStage)
-    cancelled = {ElectionStage.CANCELLED}  # no walk to a result passes it: see test_endings.py
-    assert {ElectionStage(row[1]) for row in rows(HOSTED)} | cancelled == set(ElectionStage)
-    assert {ElectionStage(row[1]) for row in rows(LOCAL)} | cancelled == set(ElectionStage) - {
-        ElectionStage.KEY
-    }
+    others = {ElectionStage.CANCELLED, ElectionStage.PAPER}  # see test_endings.py and test_paper_acts.py
+    assert {ElectionStage(row[1]) for row in rows(HOSTED)} | others == set(ElectionStage)
+    assert {ElectionStage(row[1]) for row in rows(LOCAL)} | others == set(ElectionStage) - {ElectionStage.KEY}
 
 
 @pytest.mark.parametrize(
