@@ -7,6 +7,7 @@ from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.documents.paper_form import CountGroup, CountRow, count_as_text, count_sheet, read_count
+    from evote.protocol.paper_count import PaperProblem, paper_problems
     from evote.record.roll import weighted_contests
     from evote.manifest.candidate_checks import none_of_the_above_warnings
     from evote.manifest.none_of_the_above_names import means_none_of_the_above

@@ -13,7 +13,7 @@ from evote.office import RemoteDuty
 from evote.office.trustee.proposal import read_verified_closing
 from evote.protocol import add_paper, derive_outcomes
 from evote.protocol.sum_verification import count_contests
-from evote.record import PaperContest, QuestionMinutes
+from evote.record import PaperContest, PaperQuestion, QuestionMinutes
 from evote.verify.report import no_progress
 from support.hosted import CLOSES, CODE, HostedElection, hosted_draft
 from support.paper import COUNT, PAPER, paper_at, paper_draft
@@ -37,7 +37,10 @@ def sign(hosted, *names):
 def sheet(*votes):
     return [
         PaperContest.make(
-            contest="council", station=sum(votes), envelopes=sum(votes), questions=[{"votes": votes}]
+            contest="council",
+            station=sum(votes),
+            envelopes=sum(votes),
+            questions=[PaperQuestion.make(votes=votes)],
         )
     ]
 
@@ -178,7 +181,7 @@ def test_seats_need_the_paper_votes_exactly_once(paper_at):
 def test_election_without_a_record_cannot_have_paper_votes():
     deal = deal_keys(draft := paper_draft())
     with pytest.raises(ParameterError, match="need a published record"):
-        propose_seal(draft, deal.record, run_drill(deal.record, deal.shares.values()), ["1"])
+        propose_seal(draft, deal.record, run_drill(deal), ["1"])
 
 
 def test_closing_cannot_overtake_the_station_nor_a_cancellation_follow_it(paper_at):
