@@ -289,6 +289,27 @@ class BrowserTrustee:
         """Press once: the page signs the closing, and decrypts when a quorum has signed."""
         self.press("decrypt")
 
+    def print_sheets(self) -> str:
+        """Press the button of a paper vote, without the print dialog; return the sheets' text, or "" if none were made."""
+        self.unfold("#print-sheets")
+        self.seen("print-sheets")
+        self.tab.run("window.print = () => (document.querySelector('#sheets').dataset.printed = '');")
+        self.tab.click("#print-sheets button", 0)
+        self.wait_for("#print-sheets .notice")
+        return self.text("#sheets[data-printed]")
+
+    def sign_paper_and_decrypt(self) -> None:
+        """Like `decrypt`, with the tick for the paper count unless that needs no further signature."""
+        self.wait_for("button[value=decrypt]")
+        if self.count("[name=paper-sheets]"):
+            self.tick("paper-sheets")
+        self.decrypt()
+
+    def sign_correction(self) -> None:
+        self.reaches("correction")
+        self.tick("paper-sheets")
+        self.press("sign-correction")
+
     def add_remarks(self, text: str) -> None:
         self.unfold("[name=remarks]")
         self.write("remarks", text)

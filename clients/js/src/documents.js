@@ -54,7 +54,7 @@ export function readDocument(bytes, kind) {
 export class Kind {
   /**
    * @param {string} type
-   * @param {Record<string, Shape>} fields Without `type` and `version`.
+   * @param {Record<string, Shape> | undefined} fields Of version 1, if there is one, without `type` and `version`.
    * @param {number} limit In bytes.
    * @param {Record<number, Record<string, Shape>>} [later] The fields of each later version.
    * @param {Record<number, Record<string, Shape>>} [optional] The fields that a version may also have.
@@ -62,7 +62,7 @@ export class Kind {
   constructor(type, fields, limit = 1 << 20, later = {}, optional = {}) {
     this.type = type;
     this.limit = limit;
-    const versions = Object.entries({ 1: fields, ...later });
+    const versions = Object.entries({ ...(fields && { 1: fields }), ...later });
     this.shape = either(...versions.map(([one, own]) => object({ type: oneOf(type), version: integer(+one, +one), ...own }, optional[+one])));
   }
 }

@@ -6,9 +6,9 @@ import { count, either, flag, identifier, list, matching, oneOf } from "../src/d
 import { CouldNotCheck, PASSING, Refused, ServiceError } from "../src/errors.js";
 
 /**
- * @typedef {"preparation" | "key" | "drill" | "ready" | "seal" | "opening" | "scheduled" | "voting" | "closing"
+ * @typedef {"preparation" | "key" | "drill" | "ready" | "seal" | "opening" | "scheduled" | "voting" | "closing" | "paper"
  *   | "decryption" | "tie" | "minutes" | "ended" | "cancelled"} Stage
- * @typedef {{step: "join" | "drill" | "sign" | "decrypt" | "check" | "end" | "destroy", act: string}} Duty
+ * @typedef {{step: "join" | "drill" | "print" | "sign" | "decrypt" | "check" | "end" | "destroy", act: string}} Duty
  * @typedef {{id: string, name: string}} Person
  * @typedef {number | "commit" | "reveal"} Round 0 holds the openings.
  * @typedef {Record<string, {size: number, tag: string}>} FileList
@@ -28,6 +28,9 @@ import { CouldNotCheck, PASSING, Refused, ServiceError } from "../src/errors.js"
  * @property {string[]} [signers] Those who have signed the first pending act.
  * @property {string} [abandoned] Why the organiser has declared the vote abandoned, or "".
  * @property {boolean} [destruction_requested] The organiser is closing the file.
+ * @property {"" | "awaited" | "proposed" | "counted"} [paper] How far the paper count has come.
+ * @property {boolean} [sheets_fetched] Somebody has fetched the list for the paper vote.
+ * @property {{paper: boolean, checking: boolean}} [sealed] Added by the page: whether the manifest has a paper vote, and a checking period.
  * @property {boolean} hold
  * @property {string[]} alerts
  * @property {boolean} stores_shares
@@ -72,7 +75,7 @@ const STATE = having({
   zone: text,
   you: having({ id: text, name: text, role: oneOf("trustee", "observer", "station"), chair: flag }),
   trustees: list(having({ id: identifier, name: text }), 0, 1000),
-  stage: oneOf(..."preparation key drill ready seal opening scheduled voting closing decryption tie minutes ended cancelled".split(" ")),
+  stage: oneOf(..."preparation key drill ready seal opening scheduled voting closing paper decryption tie minutes ended cancelled".split(" ")),
   attempt: either(oneOf(""), matching(/^[0-9a-f]{16}$/)),
   duties: list(having({ step: text, act: matching(/^[a-z0-9-]{0,64}$/) }), 0, 1000),
   awaited: list(text, 0, 1000),
@@ -153,7 +156,7 @@ export class Api {
     return { list: () => this.files(), read: (name, limit) => this.file(name, limit) };
   }
 
-  /** Return the bureau's list (ATT-7) of an election with voting codes. The server logs the export. */
+  /** Return the bureau's list (ATT-7) of an election with voting codes or paper votes. The server logs the export. */
   async attendance() {
     const bytes = await this.#request("POST", "attendance", { limit: ATTENDANCE_LIMIT, success: 200 });
     // A proxy's own page is not the server's list.
@@ -306,8 +309,8 @@ function escaped(name) {
   return parts.map(encodeURIComponent).join("/");
 }
 
-/** @param {Uint8Array} bytes */
-function json(bytes) {
+/** Return undefined for what is not JSON. @param {Uint8Array} bytes */
+export function json(bytes) {
   try {
     return JSON.parse(new TextDecoder().decode(bytes));
   } catch {

@@ -6,7 +6,7 @@ import { buildPage } from "../build-page.js";
 
 buildPage("trustee", {
   entry: "trustee/page/main.js",
-  styles: ["trustee/page/style.css"],
+  styles: ["trustee/page/style.css", "trustee/page/sheets.css"],
   template: "trustee/page/template.html",
   directives: [
     // A worker runs the page's own script, from a blob. Trusted types refuse any other address, and any markup from a string.

@@ -17,12 +17,12 @@ export function canonicalBytes(value: unknown): Uint8Array<ArrayBuffer>;
 export class Kind<T> {
     /**
      * @param {string} type
-     * @param {Record<string, Shape>} fields Without `type` and `version`.
+     * @param {Record<string, Shape> | undefined} fields Of version 1, if there is one, without `type` and `version`.
      * @param {number} limit In bytes.
      * @param {Record<number, Record<string, Shape>>} [later] The fields of each later version.
      * @param {Record<number, Record<string, Shape>>} [optional] The fields that a version may also have.
      */
-    constructor(type: string, fields: Record<string, Shape>, limit?: number, later?: Record<number, Record<string, Shape>>, optional?: Record<number, Record<string, Shape>>);
+    constructor(type: string, fields: Record<string, Shape> | undefined, limit?: number, later?: Record<number, Record<string, Shape>>, optional?: Record<number, Record<string, Shape>>);
     type: string;
     limit: number;
     shape: Shape;

@@ -7,7 +7,7 @@ import { sha256 } from "../../src/hashes.js";
 import { CIRCLE } from "../keys/index.js";
 import { Unchecked, prepareSigning, verifyRollList } from "../verify/index.js";
 import { checkCredentials } from "./credentials.js";
-import { contestName, describeElection, describeSoftware, digits, electionName } from "./describe_election.js";
+import { contestName, describeElection, describePaperHours, describeSoftware, digits, electionName } from "./describe_election.js";
 import { describeDifferences } from "./differences.js";
 import { button, copyButton, details, digest, element, facts, fill, h2, lead, notice, p, paper, quoted, small, strong, working } from "./dom.js";
 import { explain, sending } from "./problems.js";
@@ -19,7 +19,7 @@ import { listed, moment, t } from "./words.js";
 /** @typedef {import("../verify/index.js").Proposal} Proposal */
 /** @typedef {import("./visit.js").Visit} Visit */
 
-const LIST_LIMIT = 256 << 20;
+export const LIST_LIMIT = 256 << 20;
 
 /** Sign an act, and post the signature. @param {Visit} visit @param {import("../verify/index.js").Duty<Proposal>} duty */
 export async function sign(visit, duty) {
@@ -36,7 +36,7 @@ export async function lapsedNotice(proposal) {
   const signed = await cache.get(signatureEntry(proposal));
   if (!signed || signed === hex(proposal.digest)) return undefined;
   const why =
-    proposal.kind === "minutes"
+    proposal.kind === "minutes" && proposal.election.paperActs.length < 2
       ? t("The minutes have changed since you signed. Read the remarks above, and sign again.", "Le procès-verbal a changé depuis votre signature. Lisez les observations ci-dessus, puis signez de nouveau.")
       : t("This replaces what you signed. Read it before you sign again.", "Cet acte remplace celui que vous avez signé. Relisez-le avant de signer de nouveau.");
   return notice("wait", strong(t("Your earlier signature no longer counts", "Votre signature précédente ne vaut plus")), why);
@@ -180,7 +180,11 @@ async function signOpening(visit, signal, { act, election }, send, lapsed) {
     requireTicked([same], t("Compare the id first, then tick the box. If it differs, do not sign.", "Comparez d'abord l'identifiant, puis cochez la case. S'il diffère, ne signez pas."));
     return send();
   });
-  conclude(notice("good", strong(t("You have signed the opening", "Vous avez signé l'ouverture")), t("Keep your link and your activation code. You need both for the count, which can begin on {ends} at the latest.", "Conservez votre lien et votre code d'activation. Ils vous serviront au dépouillement, qui pourra commencer au plus tard le {ends}.", { ends: moment(election.inForce.graceEnds) })));
+  const { graceEnds, paper: onPaper } = election.inForce;
+  const next = onPaper
+    ? t("Keep your link and your activation code. One of you prints the sheets for the paper vote on {closed}. You count after {ends}.", "Conservez votre lien et votre code d'activation. L'un de vous imprimera les feuilles du vote papier le {closed}. Vous dépouillerez après le {ends}.", { closed: moment(graceEnds), ends: moment(onPaper.ends) })
+    : t("Keep your link and your activation code. You need both for the count, which can begin on {ends} at the latest.", "Conservez votre lien et votre code d'activation. Ils vous serviront au dépouillement, qui pourra commencer au plus tard le {ends}.", { ends: moment(graceEnds) });
+  conclude(notice("good", strong(t("You have signed the opening", "Vous avez signé l'ouverture")), next));
 }
 
 /** @param {AbortSignal} signal @param {Proposal & { kind: "amend" }} proposal @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
@@ -233,16 +237,19 @@ async function signCancellation(visit, signal, duty, send, lapsed) {
     return true;
   });
   if (signed) conclude(notice("good", t("You have signed the cancellation. It takes effect once enough trustees have signed.", "Vous avez signé l'annulation. Elle prend effet dès qu'assez de détenteurs l'ont signée.")));
-  else {
-    conclude(notice("plain", t("You have not signed. Tell the organiser and the other trustees. To sign after all, reload this page.", "Vous n'avez pas signé. Prévenez l'organisateur et les autres détenteurs. Pour signer malgré tout, rechargez cette page.")));
-    visit.decline(name);
-  }
+  else decline(visit, name);
+}
+
+/** @param {Visit} visit @param {string} name Of the proposal. */
+export function decline(visit, name) {
+  conclude(notice("plain", t("You have not signed. Tell the organiser and the other trustees. To sign after all, reload this page.", "Vous n'avez pas signé. Prévenez l'organisateur et les autres détenteurs. Pour signer malgré tout, rechargez cette page.")));
+  visit.decline(name);
 }
 
 /**
  * @param {Exclude<import("../../src/kinds.js").Change, { what: "cancel" }>} change
  * @param {import("../verify/index.js").ElectionFacts} election
- * @returns {{ title: import("./words.js").Phrase, effect: import("./words.js").Phrase, rows: [import("./words.js").Phrase, import("./dom.js").Content][] }}
+ * @returns {{ title: import("./words.js").Phrase, effect: import("./words.js").Phrase, rows: Parameters<typeof facts> }}
  */
 function describeChange(change, { manifest, inForce }) {
   if (change.what === "hours") {
@@ -256,6 +263,8 @@ function describeChange(change, { manifest, inForce }) {
         [t("Present closing", "Clôture actuelle"), moment(inForce.closes)],
         [t("New closing", "Nouvelle clôture"), moment(change.closes)],
         [t("Connected voters may finish until", "Les électeurs connectés peuvent terminer jusqu'au"), moment(change.grace_ends)],
+        inForce.paper && [change.paper ? t("Present paper vote", "Vote papier actuel") : t("Paper vote, unchanged", "Vote papier, inchangé"), describePaperHours(inForce.paper)],
+        change.paper && [t("Postponed paper vote", "Vote papier reporté"), describePaperHours(change.paper)],
       ],
     };
   }

@@ -5,9 +5,9 @@ import { utf8 } from "../../src/bytes.js";
 import { MAX_LIST_BYTES, decodeList } from "../verify/index.js";
 import { testNotice } from "./acts.js";
 import { describeTurnout, electionName } from "./describe_election.js";
-import { download, h2, lead, notice, p, paper, small } from "./dom.js";
+import { download, element, h2, lead, notice, p, paper, small } from "./dom.js";
 import { NOT_DUE, actionButton, sending } from "./problems.js";
-import { Mistake, ask, field, requireTicked, show, submit, tick } from "./screen.js";
+import { Mistake, add, ask, field, pause, requireTicked, show, submit, tick } from "./screen.js";
 import { moment, period, say, t } from "./words.js";
 
 /** @typedef {import("../verify/index.js").Duty<any>} Duty */
@@ -43,12 +43,14 @@ async function chosenList(input) {
 }
 
 /**
- * Resolve once the list has passed and the trustee has pressed, or as soon as a receipt shows that a ballot is missing.
+ * Resolve once the list has passed and the trustee has pressed, or as soon as a receipt shows that a ballot is missing. While the
+ * paper count is awaited there is nothing to press, and only the signal ends the screen.
  *
  * @param {AbortSignal} signal
  * @param {import("./receipts.js").ReceiptCheck} receipts Its duty is the decryption.
+ * @param {HTMLElement} [sheets] The offer to print those of a paper vote.
  */
-export async function holdCheckingPeriod(signal, receipts) {
+export async function holdCheckingPeriod(signal, receipts, sheets) {
   signal.throwIfAborted();
   const { duty } = receipts;
   const { election, box } = duty.subject;
@@ -59,6 +61,7 @@ export async function holdCheckingPeriod(signal, receipts) {
     t("Let voters check, then decrypt", "Laissez les électeurs vérifier, puis déchiffrez"),
     lead(t("The box is closed. Before it is decrypted, voters have {period} to check that their ballots are in it.", "L'urne est close. Avant son déchiffrement, les électeurs ont {period} pour vérifier que leur bulletin s'y trouve.", length)),
     testNotice(election),
+    sheets,
     paper(h2(electionName(election.manifest)), describeTurnout(election.manifest, box, duty.smallCounts)),
     paper(
       h2(t("1. One of you sends the list of tracking codes", "1. L'un de vous diffuse la liste des codes de vérification")),
@@ -68,6 +71,10 @@ export async function holdCheckingPeriod(signal, receipts) {
     ),
     paper(h2(t("2. Ask anybody who is not on it for their receipt", "2. Demandez son accusé à quiconque n'y trouve pas son code")), receipts.place(() => duty.lacksBallots && missing.abort())),
   );
+  if (duty.needs.includes("paper-act")) {
+    add(element("div", { id: "awaits-paper" }, notice("plain", NOT_DUE["no-paper-count"], t("You can close this page.", "Vous pouvez fermer cette page."))));
+    return pause(signal);
+  }
   const list = field(t("The list, as voters received it", "La liste, telle que les électeurs l'ont reçue"), t("Take it from that channel. It is read on this computer, and sent nowhere.", "Reprenez-la sur ce canal. Elle est lue sur cet ordinateur et n'est envoyée nulle part."), { type: "file", name: "checking-list" });
   const waited = tick(t("Voters have had this list for {period}, and no trustee has a complaint left open", "Les électeurs disposent de cette liste depuis {period}, et aucun détenteur n'a de réclamation en suspens", length), "no-complaints");
   const content = [

@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // The screens of the count: trustees check receipts and compare the box's fingerprint, then sign the closing and decrypt
-// (RMT-10 to RMT-12).
+// (RMT-10 to RMT-12). The same press signs a paper count (PAP-3).
 
 import { hex } from "../../src/bytes.js";
+import { signedDigest } from "../verify/acts.js";
 import { NotDue, Wrong, finalUseOf, prepareDecryption, prepareSigning, previewCount } from "../verify/index.js";
 import { lapsedNotice, testNotice, sign } from "./acts.js";
 import { holdCheckingPeriod } from "./checking.js";
 import { checkCredentials } from "./credentials.js";
 import { describeTurnout, electionName } from "./describe_election.js";
+import { describeCorrections, describePaperAct } from "./describe_paper.js";
 import { copyButton, details, digest, element, facts, fill, h2, lead, notice, p, paper, strong } from "./dom.js";
+import { prepareFigures, sheetsDuringCount, sheetsStatement } from "./paper.js";
 import { sending } from "./problems.js";
 import { ReceiptCheck, stopForMissingBallots } from "./receipts.js";
 import { Mistake, VERBATIM, ask, busy, conclude, field, report, requireTicked, retitle, show, submit, tick } from "./screen.js";
 import { reportWaiting } from "./status.js";
 import { unlock } from "./unlock.js";
-import { duration, listed, moment, t } from "./words.js";
+import { duration, listed, moment, sentences, t } from "./words.js";
 
 /** @typedef {import("./visit.js").Visit} Visit */
 /** @typedef {import("../verify/index.js").Duty<any>} Duty */
@@ -24,16 +27,19 @@ const SLOW = { seconds: 600, bytes: 100e6 };
 
 /** @param {Visit} visit @param {AbortSignal} signal */
 export async function count(visit, signal) {
-  const share = await unlock(visit, signal, t("The vote has ended, and the ballots can be counted.", "Le vote est terminé et les bulletins peuvent être dépouillés."));
+  const awaitsFigures = visit.state.paper === "awaited";
+  const purpose = awaitsFigures ? t("The online vote has ended.", "Le vote en ligne est terminé.") : t("The vote has ended, and the ballots can be counted.", "Le vote est terminé et les bulletins peuvent être dépouillés.");
+  const share = await unlock(visit, signal, purpose);
   const context = visit.context(share, signal);
   busy(t("Reading the closing…", "Lecture de l'acte de clôture…"));
   const preview = await previewCount(share, context, visit.answers);
   const { election } = preview.subject;
   if (election.inForce.cancelled) throw new NotDue("CAN-2", "cancelled");
   const hasCancelled = (await finalUseOf(context.memory, election)) === "cancelled";
-  if (hasCancelled && !visit.owes("sign", "close")) throw new NotDue("CAN-3", "signed-cancellation");
+  if (hasCancelled && !visit.owes("sign", "close") && !visit.owes("sign", "paper-1")) throw new NotDue("CAN-3", "signed-cancellation");
   const onlySigns = hasCancelled || election.manifest.checking_minutes !== undefined;
   const receipts = new ReceiptCheck(preview);
+  const sheets = sheetsDuringCount(visit, signal, context);
   const others = share.keys.trustees.filter(({ id }) => id !== share.trustee.id).map(({ name }) => name);
   /** Receipts may have been checked since the duty was prepared. @param {Duty} duty */
   const turnTo = async (duty) => {
@@ -47,7 +53,7 @@ export async function count(visit, signal) {
   while (preview.needs.includes("difference") || preview.needs.includes("fingerprints")) {
     if (preview.needs.includes("difference")) await showDifference(signal, preview);
     const refused = new AbortController();
-    const comparing = compareFingerprints(AbortSignal.any([signal, refused.signal]), receipts, others);
+    const comparing = compareFingerprints(AbortSignal.any([signal, refused.signal]), receipts, others, sheets);
     verify().then(
       () => signal.aborted || report(notice("good", t("This page has checked every ballot.", "Cette page a vérifié chaque bulletin."))),
       // Other failures wait until the fingerprints are compared, so that nothing pasted is lost.
@@ -56,24 +62,44 @@ export async function count(visit, signal) {
     await comparing;
   }
   const verified = await turnTo(await verify());
+  const figures = await prepareFigures(visit, share, verified);
 
   const signs = verified.kind === "close" && visit.owes("sign", "close");
   const pressed = `${verified.subject.closing.fingerprint} ${signs ? hex(verified.subject.digest) : ""}`;
-  // A closing that is proposed again is another act, and needs another press.
-  if (!visit.consented.startsWith(pressed) && (signs || !onlySigns)) await askToDecrypt(signal, receipts, signs, onlySigns);
+  const figuresShown = figures ? hex(await signedDigest(figures.act)) : "";
+  // A closing or a paper count that is proposed again is another act, and needs another press.
+  const hasPressed = visit.consented.startsWith(pressed) && visit.figuresRead === figuresShown && !figures?.duty?.needs.length;
+  if (!hasPressed && (signs || figures?.duty || !onlySigns)) await askToDecrypt(signal, receipts, { signs, onlySigns, figures }, sheets);
+  visit.figuresRead = figuresShown;
   visit.consented = signs ? pressed : visit.consented || pressed;
-  if (signs && visit.owes("sign", "close")) {
-    await sign(visit, verified);
+  const owed = [signs && verified, figures?.duty].flatMap((one) => (one && visit.owes("sign", one.subject.name) ? [one] : []));
+  if (owed.length) {
+    for (const one of owed) await sign(visit, one);
     const next = element("div", {});
-    const describe = () => fill(next, notice("good", afterSigning(verified, hasCancelled)));
+    const describe = () => fill(next, notice("good", sentences(describeSigned(owed), !hasCancelled && afterSigning(verified))));
     describe();
     receipts.onChange = describe;
     conclude(next);
   }
-  for (await visit.refresh(); !visit.owes("decrypt"); await visit.changed(signal)) reportWaiting(visit.state);
+  for (await visit.refresh(); !visit.owes("decrypt"); ) {
+    const { revision } = visit.state;
+    // A checking period need not wait for the paper count.
+    if (awaitsFigures && election.manifest.checking_minutes && "record/checkpoints/close" in (await context.source.list())) break;
+    reportWaiting(visit.state);
+    await visit.changed(signal, revision);
+  }
 
   const duty = await turnTo(await prepareDecryption(share, context, visit.answers));
   if (duty.subject.election.inForce.cancelled) throw new NotDue("CAN-2", "cancelled");
+  if (duty.needs.includes("paper-act")) {
+    if (awaitsFigures && election.manifest.checking_minutes) return holdCheckingPeriod(signal, receipts, sheets);
+    throw new NotDue("PAP-3", "no-paper-count");
+  }
+  // The quorum may have signed other figures than those that this trustee read.
+  const act = duty.subject.election.paperActs.at(-1);
+  const counted = act ? hex(await signedDigest(act)) : "";
+  if (counted !== visit.figuresRead && !onlySigns) await askToDecrypt(signal, receipts, { signs: false, onlySigns, figures: act && { act } });
+  visit.figuresRead = counted;
   /** Check what was pasted while the page waited. If that fails, only a new press decrypts. */
   const checkPasted = () =>
     receipts.finish().catch((error) => {
@@ -105,14 +131,18 @@ async function prepareCount(...given) {
   }
 }
 
-/** @param {Duty} duty @param {boolean} hasCancelled */
-function afterSigning({ lacksBallots, subject }, hasCancelled) {
-  if (hasCancelled) return t("You have signed the closing.", "Vous avez signé la clôture.");
-  if (lacksBallots) return t("You have signed the closing. This page does not decrypt, since a ballot is missing.", "Vous avez signé la clôture. Cette page ne déchiffre pas, car il manque un bulletin.");
-  if (subject.election.manifest.checking_minutes) return t("You have signed the closing. Keep this page open: once enough trustees have signed, it gives you the list to send to the voters.", "Vous avez signé la clôture. Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, elle vous donnera la liste à diffuser aux électeurs.");
+/** @param {Duty[]} duties */
+const describeSigned = (duties) =>
+  t("You have signed {acts}.", "Vous avez signé {acts}.", { acts: listed(duties.map(({ kind }) => (kind === "paper" ? t("the paper count", "le dépouillement papier") : t("the closing", "la clôture")))) });
+
+/** @param {Duty} duty */
+function afterSigning({ kind, lacksBallots, subject }) {
+  if (lacksBallots) return t("This page does not decrypt, since a ballot is missing.", "Cette page ne déchiffre pas, car il manque un bulletin.");
+  if (subject.election.manifest.checking_minutes && kind === "decrypt") return t("Keep this page open: once enough trustees have signed, it asks for the list that voters received.", "Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, elle vous demandera la liste reçue par les électeurs.");
+  if (subject.election.manifest.checking_minutes) return t("Keep this page open: once enough trustees have signed, it gives you the list to send to the voters.", "Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, elle vous donnera la liste à diffuser aux électeurs.");
   return subject.election.manifest.issuer
-    ? t("You have signed the closing. Keep this page open: once enough trustees have signed, you check the voters' signatures.", "Vous avez signé la clôture. Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, vous contrôlerez les signatures des électeurs.")
-    : t("You have signed the closing. Keep this page open: it decrypts by itself once enough trustees have signed.", "Vous avez signé la clôture. Laissez cette page ouverte : elle déchiffrera d'elle-même dès qu'assez de détenteurs auront signé.");
+    ? t("Keep this page open: once enough trustees have signed, you check the voters' signatures.", "Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, vous contrôlerez les signatures des électeurs.")
+    : t("Keep this page open: it decrypts by itself once enough trustees have signed.", "Laissez cette page ouverte : elle déchiffrera d'elle-même dès qu'assez de détenteurs auront signé.");
 }
 
 /**
@@ -121,8 +151,9 @@ function afterSigning({ lacksBallots, subject }, hasCancelled) {
  * @param {AbortSignal} signal
  * @param {ReceiptCheck} receipts Its duty is the preview.
  * @param {string[]} others
+ * @param {HTMLElement} [sheets] The offer to print those of a paper vote.
  */
-async function compareFingerprints(signal, receipts, others) {
+async function compareFingerprints(signal, receipts, others, sheets) {
   signal.throwIfAborted();
   const { duty } = receipts;
   const { closing: { fingerprint }, bytes, seconds } = duty.subject; // prettier-ignore
@@ -132,6 +163,7 @@ async function compareFingerprints(signal, receipts, others) {
     lead(t("You will never be asked to count a different box. If you are, refuse: two counts could reveal a person's vote.", "On ne vous demandera jamais de dépouiller une autre urne. Si cela arrive, refusez : deux dépouillements pourraient révéler le vote d'une personne.")),
     (seconds > SLOW.seconds || bytes > SLOW.bytes) &&
       notice("wait", t("Checking the ballots will download {size} MB and take about {time} on this device. Use a computer with a good connection if you can. If you are interrupted, the check resumes where it stopped.", "La vérification des bulletins téléchargera {size} Mo et prendra environ {time} sur cet appareil. Utilisez si possible un ordinateur bien connecté. En cas d'interruption, elle reprend où elle s'était arrêtée.", { size: Math.ceil(bytes / 1e6), time: duration(seconds) })),
+    sheets,
     receipts.place(),
     element(
       "div",
@@ -181,9 +213,16 @@ function showDifference(signal, duty) {
   return ask(signal, undefined, [slip], () => sending(() => duty.retractDifference()));
 }
 
-/** Return a title and a button's label. With voting codes or a missing ballot, this press does not yet decrypt. @param {boolean} signs @param {boolean} onlySigns @param {Duty} duty */
-function wordsToGoOn(signs, onlySigns, { lacksBallots, subject }) {
+/** @typedef {{ signs: boolean, onlySigns: boolean, figures?: import("./paper.js").Figures }} Press `signs` concerns the closing. */
+
+/** Return a title and a button's label. With voting codes or a missing ballot, this press does not yet decrypt. @param {Press} press @param {Duty} duty */
+function wordsToGoOn({ signs, onlySigns, figures }, { lacksBallots, subject }) {
   const hasCodes = subject.election.manifest.issuer !== undefined;
+  if (figures?.duty) {
+    const title = t("Compare with the sheets, and sign", "Comparez avec les feuilles, puis signez");
+    if (!onlySigns && !hasCodes && !lacksBallots) return [title, t("Sign and decrypt", "Signer et déchiffrer")];
+    return [title, signs ? t("Sign the closing and the paper count", "Signer la clôture et le dépouillement papier") : t("Sign the paper count", "Signer le dépouillement papier")];
+  }
   if (signs && (onlySigns || hasCodes || lacksBallots)) return [t("Sign the closing", "Signez la clôture"), t("Sign the closing", "Signer la clôture")];
   if (lacksBallots) return [t("Read the closing", "Relisez la clôture"), t("Go on without decrypting", "Poursuivre sans déchiffrer")];
   if (hasCodes) return [t("Read the closing", "Relisez la clôture"), t("Go on to the voters' signatures", "Passer aux signatures des électeurs")];
@@ -191,23 +230,25 @@ function wordsToGoOn(signs, onlySigns, { lacksBallots, subject }) {
   return [t("Decrypt the totals", "Déchiffrez les totaux"), t("Decrypt", "Déchiffrer")];
 }
 
-/** @param {AbortSignal} signal @param {ReceiptCheck} receipts Its duty has verified the box. @param {boolean} signs @param {boolean} onlySigns */
-async function askToDecrypt(signal, receipts, signs, onlySigns) {
-  const { duty } = receipts;
+/** @param {AbortSignal} signal @param {ReceiptCheck} receipts Its duty has verified the box. @param {Press} press @param {HTMLElement} [sheets] */
+async function askToDecrypt(signal, receipts, press, sheets) {
+  const [{ duty }, { signs, figures }] = [receipts, press];
   const { election, box, closing } = duty.subject;
-  const lapsed = signs && (await lapsedNotice(duty.subject));
+  const lapsed = (signs && (await lapsedNotice(duty.subject))) || (figures?.duty && (await lapsedNotice(figures.duty.subject)));
   signal.throwIfAborted();
-  const [title, action] = wordsToGoOn(signs, onlySigns, duty);
+  const [title, action] = wordsToGoOn(press, duty);
   const goOn = submit(action, "decrypt");
   const reword = () => {
-    const [newTitle, newAction] = wordsToGoOn(signs, onlySigns, duty);
+    const [newTitle, newAction] = wordsToGoOn(press, duty);
     retitle(newTitle);
     fill(goOn, newAction);
   };
   show(
     "decrypt",
     title,
-    lead(t("This page has checked every ballot, and that there are as many as voters marked on the list. Only totals are decrypted.", "Cette page a vérifié chaque bulletin, et qu'il y en a autant que d'émargements. Seuls des totaux sont déchiffrés.")),
+    election.manifest.paper
+      ? lead(t("This page has checked every electronic ballot, and that there are as many as online voters. Only totals are decrypted, once enough trustees have signed the closing and the paper count.", "Cette page a vérifié chaque bulletin électronique, et qu'il y en a autant que de votants en ligne. Seuls des totaux sont déchiffrés, une fois la clôture et le dépouillement papier signés par assez de détenteurs."))
+      : lead(t("This page has checked every ballot, and that there are as many as voters marked on the list. Only totals are decrypted.", "Cette page a vérifié chaque bulletin, et qu'il y en a autant que d'émargements. Seuls des totaux sont déchiffrés.")),
     testNotice(election),
     closing.early && notice("wait", t("The vote was stopped before its closing time.", "Le vote a été arrêté avant l'heure de clôture.")),
     paper(
@@ -215,9 +256,18 @@ async function askToDecrypt(signal, receipts, signs, onlySigns) {
       facts([t("Closing time", "Heure de clôture"), moment(election.inForce.closes)], [t("Election id", "Identifiant de l'élection"), digest(election.id)]),
       describeTurnout(election.manifest, box, duty.smallCounts),
     ),
+    describeCorrections(election),
+    figures && describePaperAct(election.manifest, figures.act),
+    signs && election.manifest.paper && !figures &&
+      notice("wait", t("Signing now lets the checking period begin. It also publishes the online turnout before the paper vote has been counted: sign only if the election's rules allow that.", "Signer maintenant permet d'ouvrir le délai de vérification, mais publie la participation en ligne avant le dépouillement papier : ne signez que si les règles de l'élection le permettent.")),
+    sheets,
     receipts.place(reword),
     !signs && p(t("The closing needs no further signature from you.", "La clôture n'attend plus votre signature.")),
     lapsed,
   );
-  await ask(signal, undefined, [goOn], () => receipts.requireRead());
+  const statement = figures?.duty && sheetsStatement(figures.duty);
+  await ask(signal, statement?.content, [goOn], async () => {
+    await receipts.requireRead();
+    await statement?.confirm();
+  });
 }

@@ -4,6 +4,7 @@
 import { hex, readBase64url } from "../../src/bytes.js";
 import { isRanked, questionsOf, scaleOf } from "../../src/questions.js";
 import { hasDisjointQuorums } from "../keys/policy.js";
+import { paperCountOf } from "../verify/paper.js";
 import { bullets, details, digest, element, facts, h2, h3, notice, p, paper, small, strong } from "./dom.js";
 import { listed, moment, number, period, plural, say, sentences, t } from "./words.js";
 
@@ -68,6 +69,12 @@ const describeCodes = ({ issuer }) =>
     ? [p(t("Used: each voter needs the voting code made by this issuer.", "Utilisés : chaque électeur a besoin du code de vote créé par ce poste émetteur.")), element("p", { class: "small", translate: "no" }, issuer)]
     : t("Not used: signing in is enough to vote. If the committee decided on voting codes, do not sign.", "Non utilisés : il suffit de se connecter pour voter. Si le bureau a prévu des codes de vote, ne signez pas.");
 
+/** @param {import("../../src/kinds.js").PaperVoting} voting */
+export const describePaperHours = ({ channels, opens, ends }) => [
+  channels.includes("station") && p(t("Polling station: from {opens} to {ends}.", "Vote à l'urne : du {opens} au {ends}.", { opens: moment(opens), ends: moment(ends) })),
+  channels.includes("post") && p(t("Postal votes: until {ends}.", "Vote par correspondance : jusqu'au {ends}.", { ends: moment(ends) })),
+];
+
 /** Everything that a seal fixes. @param {Manifest} manifest */
 export function describeElection(manifest) {
   const all = manifest.contests.flatMap((contest) => questionsOf(contest).map((question) => rulesOf(manifest, contest, question)));
@@ -102,13 +109,20 @@ export function describeSettings(manifest) {
       [t("Closes", "Clôture"), moment(timetable.closes)],
       timetable.grace_ends > timetable.closes && [t("Connected voters may finish until", "Les électeurs connectés peuvent terminer jusqu'au"), moment(timetable.grace_ends)],
       manifest.early_closing && [t("Closing early", "Clôture anticipée"), t("The committee may bring the closing forward.", "Le bureau peut avancer la clôture.")],
-      [t("Votes are counted", "Dépouillement"), manifest.checking_minutes ? t("After voters have had {period} to check that their ballots are in the box", "Après un délai de {period}, laissé aux électeurs pour vérifier que leur bulletin est dans l'urne", { period: period(manifest.checking_minutes) }) : t("At once, after the closing", "Dès la clôture")],
+      manifest.paper && [t("Paper vote", "Vote papier"), describePaperHours(manifest.paper)],
+      [t("Votes are counted", "Dépouillement"), manifest.checking_minutes ? t("After voters have had {period} to check that their ballots are in the box", "Après un délai de {period}, laissé aux électeurs pour vérifier que leur bulletin est dans l'urne", { period: period(manifest.checking_minutes) }) : manifest.paper ? t("After the paper vote", "Après le vote papier") : t("At once, after the closing", "Dès la clôture")],
       manifest.sign_in === "link" && [t("Signing in", "Connexion"), t("By the personal link alone: whoever gets a voter's link can sign in as that voter.", "Par le seul lien personnel : quiconque obtient le lien d'un électeur peut se connecter à sa place.")],
       manifest.ballot_audit === false && [t("Ballot audit", "Contrôle du bulletin"), t("Not offered: voters cannot test that their device encrypts what they chose.", "Non proposé : les électeurs ne peuvent pas tester si leur appareil chiffre bien leur choix.")],
       [t("Needed to count", "Détenteurs requis pour dépouiller"), describePolicy(manifest.policy)],
       [t("Voting codes", "Codes de vote"), describeCodes(manifest)],
       manifest.proxy_limit !== undefined && [t("Most proxies that one elector may hold", "Nombre maximal de procurations par électeur"), number(manifest.proxy_limit)],
     ),
+    manifest.paper &&
+      notice(
+        "wait",
+        t("The committee counts the paper ballots by hand. Nothing proves those figures: they rest on the trustees' signatures.", "Le bureau dépouille les bulletins papier à la main. Rien ne prouve ces chiffres : ils reposent sur la signature des détenteurs."),
+        t("Electronic and paper votes are counted separately. If very few people vote one way, online or on paper, the result may show their choice.", "Les votes électroniques et les votes papier sont dépouillés séparément. Si très peu d'électeurs votent en ligne, ou sur papier, le résultat peut révéler leur choix."),
+      ),
     hasDisjointQuorums(manifest.policy) &&
       notice("wait", t("Two separate groups of trustees could each decrypt without the other. If the server gave them different boxes, the two results could reveal a vote.", "Deux groupes distincts de détenteurs pourraient déchiffrer l'un sans l'autre. Si le serveur leur présentait des urnes différentes, les deux résultats pourraient révéler un vote.")),
     details(
@@ -275,15 +289,15 @@ function describeOption({ name, affiliation, unions, candidates, professions }) 
 const attached = ({ file }) => small(t("Attached: {file}", "Pièce jointe : {file}", { file }));
 
 /** @param {Phrase[]} headings @param {HTMLElement[]} rows */
-const table = (headings, rows) =>
+export const table = (headings, rows) =>
   element("table", {}, element("thead", {}, element("tr", {}, headings.map((one) => element("th", { scope: "col" }, one)))), element("tbody", {}, rows));
 
 /** @param {Phrase} label @param {(number | string)[]} figures @param {boolean} [within] */
-const row = (label, figures, within) =>
+export const row = (label, figures, within) =>
   element("tr", within ? { class: "within" } : {}, element("th", { scope: "row" }, label), figures.map((one) => element("td", {}, typeof one === "number" ? number(one) : one)));
 
 /** @param {Manifest} manifest @param {string} id */
-const contestOf = (manifest, id) => /** @type {Contest} */ (manifest.contests.find((contest) => contest.id === id));
+export const contestOf = (manifest, id) => /** @type {Contest} */ (manifest.contests.find((contest) => contest.id === id));
 
 /** Return a contest's title, with its college if another contest has the same title. @param {Manifest} manifest @param {string} id */
 export function contestName(manifest, id) {
@@ -296,7 +310,7 @@ const WITHHELD = t("Too few ballots: this contest is not counted, to keep the vo
 /** @param {Manifest} manifest @param {import("../verify/index.js").Box} box @param {import("../verify/index.js").Box["contests"]} smallCounts Those to warn of. */
 export const describeTurnout = (manifest, box, smallCounts) => [
   table(
-    [t("Contest", "Scrutin"), t("On the roll", "Inscrits"), t("Ballots", "Bulletins")],
+    [t("Contest", "Scrutin"), t("On the roll", "Inscrits"), manifest.paper ? t("Online votes", "Votes en ligne") : t("Ballots", "Bulletins")],
     box.contests.map(({ contest, registered, ballots }) => row(contestName(manifest, contest), [registered, ballots])),
   ),
   ...box.contests.filter((one) => one.withheld).map((one) => notice("wait", strong(contestName(manifest, one.contest)), WITHHELD)),
@@ -319,16 +333,17 @@ function describeExposure({ ballots, fewest }) {
  *
  * @param {Pick<import("../verify/index.js").Proposal & { kind: "minutes" }, "election" | "box" | "results" | "stated">} minutes
  */
-export const describeResults = ({ election: { manifest }, box, results, stated }) =>
+export const describeResults = ({ election: { manifest, paperActs }, box, results, stated }) =>
   results.map((result, order) => {
     const contest = contestOf(manifest, result.contest);
     const { registered, ballots } = box.contests.filter((one) => one.contest === contest.id)[0];
     const questions = questionsOf(contest);
     const units = manifest.counting.units.filter((unit) => unit.contest === contest.id).map(({ id }) => id);
     const weight = manifest.roll.reduce((sum, roll) => sum + (units.includes(roll.unit) ? roll.weight : 0), 0);
+    const onPaper = paperCountOf(paperActs.at(-1), contest.id);
     return paper(
       h2(contestName(manifest, contest.id)),
-      small(t("On the roll: {registered}. Voted: {ballots}.", "Inscrits : {registered}. Votants : {ballots}.", { registered, ballots })),
+      small(t("On the roll: {registered}. Voted: {ballots}.", "Inscrits : {registered}. Votants : {ballots}.", { registered, ballots: ballots + (onPaper?.envelopes ?? 0) })),
       result.withheld && p(WITHHELD),
       !result.withheld && weight !== registered &&
         small(t("The totals for each choice count votes, not people. Turnout in votes: {cast} of {weight}.", "Le total de chaque choix compte des voix, et non des personnes. Participation en voix : {cast} sur {weight}.", { cast: result.weight, weight })),
@@ -336,7 +351,7 @@ export const describeResults = ({ election: { manifest }, box, results, stated }
         const question = questions[place];
         return [
           question.title !== contest.title && h3(question.title),
-          counts.table ? describeTable(question, counts.table, counts.blank) : describeVotes(question, counts),
+          counts.table ? describeTable(question, counts.table, counts.blank) : onPaper ? describeChannels(question, counts, onPaper.questions[place]) : describeVotes(question, counts),
           describeOutcome(contest, question, stated[order].questions?.[place] ?? stated[order]),
         ];
       }),
@@ -353,6 +368,25 @@ function describeVotes(question, { blank, votes, struck }) {
   if (question.blank) rows.push(row(t("Blank", "Votes blancs"), inVotes(blank)));
   return table([t("Choice", "Choix"), t("Votes", "Voix"), ...(question.strike ? [t("Strike-outs", "Ratures")] : [])], rows);
 }
+
+/**
+ * @param {import("../../src/kinds.js").Question} question
+ * @param {import("../verify/index.js").ContestResult["questions"][0]} online
+ * @param {import("../verify/kinds.js").PaperContest["questions"][0]} onPaper
+ */
+function describeChannels(question, online, onPaper) {
+  const withTotal = (/** @type {number} */ one, /** @type {number} */ other) => [one, other, one + other];
+  const rows = question.options.flatMap(({ name, candidates }, i) => [
+    row(name, withTotal(online.votes[i], onPaper.votes[i])),
+    ...(online.struck[i] ?? []).map((times, j) => row(struckOut(candidates[j].name), withTotal(times, onPaper.struck[i][j]), true)),
+  ]);
+  if (question.blank || onPaper.blank) rows.push(row(t("Blank", "Votes blancs"), withTotal(online.blank, onPaper.blank)));
+  rows.push(row(t("Void", "Votes nuls"), ["–", onPaper.void, onPaper.void]));
+  return table([t("Choice", "Choix"), t("Online", "En ligne"), t("Paper", "Papier"), "Total"], rows);
+}
+
+/** @param {string} name */
+export const struckOut = (name) => t("Struck out: {name}", "Ratures : {name}", { name });
 
 /** A pairwise table, or merit profiles. @param {import("../../src/kinds.js").Question} question @param {number[][]} cells @param {number} blank */
 function describeTable(question, cells, blank) {

@@ -5,6 +5,7 @@ import { findingsAgainstCount, prepareSigning } from "../verify/index.js";
 import { lapsedNotice, testNotice, sign } from "./acts.js";
 import { missingStatements, ownRemarks, withStatements } from "./decisions.js";
 import { describeResults, electionName } from "./describe_election.js";
+import { describeCorrections, describePaperTrust } from "./describe_paper.js";
 import { details, download, h2, language, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
 import { actionButton, sending } from "./problems.js";
 import { Mistake, add, ask, busy, conclude, field, show, shown, submit } from "./screen.js";
@@ -71,9 +72,14 @@ export async function signMinutes(visit, signal) {
   show(
     "minutes",
     t("Read the results, and sign the minutes", "Lisez les résultats et signez le procès-verbal"),
-    shown() === "minutes" && notice("wait", t("The remarks have changed, so everybody signs again.", "Les observations ont changé : tout le monde signe de nouveau.")),
-    lead(t("These are the results of “{name}”. This page has checked that the votes follow from the ballots.", "Voici les résultats de « {name} ». Cette page a vérifié que les nombres de voix découlent des bulletins.", { name: electionName(election.manifest) })),
+    shown() === "minutes" && notice("wait", election.paperActs.length > 1 ? t("The minutes have changed, so everybody signs again.", "Le procès-verbal a changé : tout le monde signe de nouveau.") : t("The remarks have changed, so everybody signs again.", "Les observations ont changé : tout le monde signe de nouveau.")),
+    lead(
+      t("These are the results of “{name}”.", "Voici les résultats de « {name} ».", { name: electionName(election.manifest) }),
+      !election.manifest.paper && [" ", t("This page has checked that the votes follow from the ballots.", "Cette page a vérifié que les nombres de voix découlent des bulletins.")],
+    ),
     testNotice(election),
+    describePaperTrust(election, proposal.box),
+    describeCorrections(election),
     describeResults(proposal),
     small(t("This page does not check how the votes give seats and winners. Anybody can, from the published record.", "Cette page ne vérifie pas le passage des voix aux sièges et aux décisions. Chacun peut le faire à partir du dossier public.")),
     describeRemarks(act.remarks),

@@ -69,6 +69,8 @@ const UNCHECKED = {
 export const NOT_DUE = {
   cancelled: t("Cancelled by the committee: no result.", "Vote annulé par le bureau : aucun résultat."),
   "signed-cancellation": t("You have signed a cancellation of this vote, so this page never decrypts it. If too few other trustees can, the vote has to be cancelled.", "Vous avez signé une annulation de ce vote : cette page ne le déchiffrera donc jamais. Si les autres détenteurs ne suffisent pas, le vote devra être annulé."),
+  "paper-ended": t("The paper vote has ended, so its result may be known. This page no longer signs a cancellation.", "Le vote papier est terminé et son résultat peut être connu. Cette page ne signe donc plus d'annulation."),
+  "no-paper-count": t("This page does not decrypt until enough trustees have signed the paper count.", "Cette page ne déchiffre pas tant qu'assez de détenteurs n'ont pas signé le dépouillement papier."),
   "not-a-list": t("This file is not a list of tracking codes. Choose the text file that voters received.", "Ce fichier n'est pas une liste de codes de vérification. Choisissez le fichier texte reçu par les électeurs."),
   "list-of-another": t("This list belongs to another election. If it is the one that voters received, save a new list and send it.", "Cette liste concerne une autre élection. Si c'est celle que les électeurs ont reçue, enregistrez-en une nouvelle et diffusez-la."),
   "other-codes": t("The tracking codes in this list are not those of the box. Tell every trustee. Voters need a new list, and the whole period to check it.", "Les codes de vérification de cette liste ne sont pas ceux de l'urne. Prévenez tous les détenteurs. Il faut aux électeurs une nouvelle liste, et tout le délai pour la consulter."),
@@ -79,6 +81,7 @@ export const NOT_DUE = {
 function notDue({ code, time }) {
   const when = { time: moment(time) };
   if (code === "too-early") return t("By this computer's clock, the vote does not close until {time}. The page does not count before then.", "D'après l'horloge de cet ordinateur, le vote ne sera clos que le {time}. La page ne dépouille pas avant.", when);
+  if (code === "paper-open") return t("By this computer's clock, the paper vote does not end until {time}. The page does not sign its count before then.", "D'après l'horloge de cet ordinateur, le vote papier ne prendra fin que le {time}. La page n'en signe pas le dépouillement avant.", when);
   if (code === "dated-ahead") return t("The act is dated {time}, which is in the future by this computer's clock. Check your clock.", "L'acte est daté du {time}, ce qui est dans le futur d'après l'horloge de cet ordinateur. Vérifiez votre horloge.", when);
   if (code === "too-late") return t("This change of hours had to be signed before {time}. The closing time stays as it was.", "Ce changement d'horaire devait être signé avant le {time}. L'heure de clôture reste inchangée.", when);
   if (code === "checking") return t("This is the right list, but voters have until {time} to check it. Come back then.", "C'est la bonne liste, mais les électeurs ont jusqu'au {time} pour la consulter. Revenez à ce moment-là.", when);

@@ -22,6 +22,7 @@ const STAGES = {
   scheduled: t("The opening is signed, and the vote opens by itself at its hour.", "L'ouverture est signée et le vote s'ouvrira de lui-même à l'heure prévue."),
   voting: t("The vote is under way.", "Le vote est en cours."),
   closing: t("The closing awaits signatures.", "La clôture attend des signatures."),
+  paper: t("The closing and the paper count await signatures.", "La clôture et le dépouillement papier attendent des signatures."),
   decryption: t("The totals are being decrypted.", "Les totaux sont en cours de déchiffrement."),
   tie: t("There is a tie. The organiser must hold a drawing of lots before the minutes can be signed.", "Il y a égalité. L'organisateur doit procéder à un tirage au sort avant la signature du procès-verbal."),
   minutes: t("The minutes await signatures.", "Le procès-verbal attend des signatures."),
@@ -30,10 +31,13 @@ const STAGES = {
 };
 
 /** @param {State} state */
-function describeStage({ stage, hold, vote }) {
+function describeStage({ stage, hold, vote, paper, sealed }) {
+  if (paper === "awaited") return t("The paper count has yet to be entered. Come back then, with your link, your code and the signed sheets.", "Le dépouillement papier reste à saisir. Revenez alors avec votre lien, votre code et les feuilles signées.");
+  if (paper === "proposed" && stage !== "paper") return t("A correction of the paper count awaits signatures.", "Une rectification du dépouillement papier attend des signatures.");
   if (!vote) return STAGES[stage];
   const hours = { ends: moment(vote.grace_ends) };
   if (stage === "voting" && vote.finishing) {
+    if (sealed?.paper) return t("The online vote has closed, but voters who were connected may finish until {ends}. The sheets for the paper vote can be printed then at the latest.", "Le vote en ligne est clos, mais les électeurs déjà connectés peuvent terminer jusqu'au {ends}. Les feuilles du vote papier pourront être imprimées au plus tard à cette heure.", hours);
     return t("The vote has closed, but voters who were connected may finish until {ends}. The count can begin then at the latest. This page goes on by itself.", "Le vote est clos, mais les électeurs déjà connectés peuvent terminer jusqu'au {ends}. Le dépouillement pourra commencer au plus tard à cette heure. Cette page continuera d'elle-même.", hours);
   }
   return sentences(
@@ -41,8 +45,10 @@ function describeStage({ stage, hold, vote }) {
     : stage === "voting" && vote.suspended ? t("Voting is suspended in at least one contest.", "Le vote est suspendu pour au moins un scrutin.")
     : STAGES[stage],
     t("You can close this page.", "Vous pouvez fermer cette page."),
-    t("Come back for the count on {ends}, with your link and your code.", "Revenez pour le dépouillement le {ends}, avec votre lien et votre code.", hours),
-    vote.grace_ends > vote.closes &&
+    sealed?.paper
+      ? t("One of you comes back on {ends}, with their link and their code, to print the sheets for the paper vote.", "L'un de vous reviendra le {ends}, avec son lien et son code, imprimer les feuilles du vote papier.", hours)
+      : t("Come back for the count on {ends}, with your link and your code.", "Revenez pour le dépouillement le {ends}, avec votre lien et votre code.", hours),
+    !sealed?.paper && vote.grace_ends > vote.closes &&
       t("It can begin up to {grace} earlier, if no voter is still connected after the closing.", "Il pourra commencer jusqu'à {grace} plus tôt, si aucun électeur n'est encore connecté après la clôture.", { grace: duration(vote.grace_ends - vote.closes) }),
   ); // prettier-ignore
 }
@@ -55,7 +61,7 @@ export function reportWaiting(state) {
   const hasSigned = (/** @type {string} */ id) => stage === "minutes" && signers.includes(id);
   const names = trustees.filter(({ id }) => id !== you.id && awaited.includes(id) && !hasSigned(id)).map(({ name }) => name);
   const text = sentences(describeStage(state), names.length > 0 && t("Waiting for {names}…", "En attente de {names}…", { names: listed(names) }));
-  const settled = stage === "scheduled" || stage === "voting" || stage === "ended" || stage === "cancelled";
+  const settled = state.paper === "awaited" || stage === "scheduled" || stage === "voting" || stage === "ended" || stage === "cancelled";
   report(settled ? notice("plain", text) : working(text));
 }
 

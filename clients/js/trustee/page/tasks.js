@@ -11,6 +11,7 @@ import { offerToDestroy } from "./destruction.js";
 import { lead, notice } from "./dom.js";
 import { meet } from "./meeting.js";
 import { offerFinalMinutes, offerToEnd, signMinutes } from "./minutes.js";
+import { printSheets, signCorrection } from "./paper.js";
 import { present } from "./problems.js";
 import { add, ask, busy, conclude, pause, show, shown, submit } from "./screen.js";
 import { showStatus } from "./status.js";
@@ -40,11 +41,17 @@ function dueTask(visit) {
   if (stage === "key" && attempt && visit.state.meeting !== "laptop") return { id: `meeting ${attempt}`, run: meet, attended: true };
   if (visit.owes("drill")) return { id: `drill ${attempt}`, run: drill, attended: true };
   if (act === "minutes") return { id: `minutes ${visit.proposals.minutes}`, run: signMinutes };
-  if (act && act !== "close") return { id: `${act} ${visit.proposals[act]}`, run: (_, signal) => signAct(visit, signal, act) };
+  // The first paper count is signed with the closing.
+  if (act && act !== "close" && act !== "paper-1") {
+    const run = act.startsWith("paper-") ? signCorrection : signAct;
+    return { id: `${act} ${visit.proposals[act]}`, run: (_, signal) => run(visit, signal, act) };
+  }
   if (visit.owes("destroy") && !visit.owes("decrypt") && !act) return { id: `destroy ${visit.state.destruction_requested}`, run: offerToDestroy, optional: true };
   // Between signing the closing and decrypting there is no duty, but the count goes on.
-  const awaitsClosing = stage === "closing" && you.role === "trustee" && !visit.state.destruction_requested && shown() !== "cancel";
-  if (act || awaitsClosing || visit.owes("decrypt")) return { id: `count ${visit.proposals.close}`, run: count, attended: true };
+  const awaitsClosing = (stage === "closing" || stage === "paper") && you.role === "trustee" && !visit.state.destruction_requested && shown() !== "cancel";
+  const awaitsFigures = visit.state.paper === "awaited";
+  if (awaitsFigures && !act && (awaitsClosing || visit.owes("print")) && !visit.state.sealed?.checking) return { id: "sheets", run: awaitPaperCount, optional: true };
+  if (act || awaitsClosing || visit.owes("decrypt")) return { id: `count ${visit.proposals.close} ${awaitsFigures || visit.proposals["paper-1"]}`, run: count, attended: true };
   if (visit.owes("check")) return { id: "check", run: checkShare };
   if (visit.owes("end")) return { id: "end", run: offerToEnd, optional: true };
   return { id: "wait", run: wait, optional: true };
@@ -131,16 +138,27 @@ function lockDuringCheckingPeriod(signal) {
   let used = performance.now();
   for (const type of ["input", "click"]) addEventListener(type, () => (used = performance.now()), { signal });
   const timer = setInterval(() => {
-    if (shown() !== "checking" || !document.querySelector("form")) used = performance.now();
+    if (shown() !== "checking" || !document.querySelector("form, #awaits-paper")) used = performance.now();
     else if (performance.now() - used > UNATTENDED) location.reload();
   }, 1000);
   signal.addEventListener("abort", () => clearInterval(timer));
 }
 
 /** @param {Visit} visit @param {AbortSignal} signal */
+function dropShareWhileIdle(visit, signal) {
+  const forget = setInterval(() => (visit.share = undefined), UNATTENDED);
+  signal.addEventListener("abort", () => clearInterval(forget));
+}
+
+/** @param {Visit} visit @param {AbortSignal} signal */
+function awaitPaperCount(visit, signal) {
+  dropShareWhileIdle(visit, signal);
+  return printSheets(visit, signal);
+}
+
+/** @param {Visit} visit @param {AbortSignal} signal */
 async function wait(visit, signal) {
-  const forget = setTimeout(() => (visit.share = undefined), UNATTENDED);
-  signal.addEventListener("abort", () => clearTimeout(forget));
+  dropShareWhileIdle(visit, signal);
   const follow = async () => {
     for (; ; await visit.changed(signal)) {
       showStatus(visit.state);

@@ -3,7 +3,8 @@
 
 import { ServiceError } from "../../src/errors.js";
 import { sha256 } from "../../src/hashes.js";
-import { KEYS } from "../../src/kinds.js";
+import { KEYS, MANIFEST } from "../../src/kinds.js";
+import { json } from "../api.js";
 import { Answers } from "../verify/index.js";
 import { byId, fill, notice, quoted, strong, update } from "./dom.js";
 import { busy } from "./screen.js";
@@ -34,6 +35,8 @@ export class Visit extends EventTarget {
   answers = new Answers();
   /** The box's fingerprint and the closing's digest, once the trustee pressed to sign and decrypt. */
   consented = "";
+  /** The digest of the paper act that was on the screen at that press. */
+  figuresRead = "";
   /** Remarks that are typed and not yet sent. @type {string | undefined} */
   remarks;
   /** Whether the server has refused the link. */
@@ -77,6 +80,7 @@ export class Visit extends EventTarget {
       }
       if (this.share) this.#unknownKey = false;
       else if (state.stage !== this.state?.stage) this.#unknownKey = await this.#isKeyUnknown(state);
+      state.sealed = state.stage === this.state?.stage ? this.state.sealed : await this.#sealedOptions(state);
       this.state = state;
     } catch (error) {
       reached = false;
@@ -92,6 +96,13 @@ export class Visit extends EventTarget {
     if (you.role !== "trustee" || stage === "preparation" || stage === "key") return false;
     const keys = await this.api.file("ceremony/keys.json", KEYS.limit);
     return keys !== undefined && !(await cache.get(shareEntry(await sha256(keys), you.id)));
+  }
+
+  /** Unverified, like the state. A manifest that is wrong gets its verdict from the verifier. @param {import("../api.js").State} state */
+  async #sealedOptions({ stage, you }) {
+    if (you.role !== "trustee" || !["scheduled", "voting", "paper"].includes(stage)) return undefined;
+    const manifest = json((await this.api.file("record/manifest.json", MANIFEST.limit)) ?? new Uint8Array());
+    return { paper: Boolean(manifest?.paper), checking: Boolean(manifest?.checking_minutes) };
   }
 
   /** Wait until the state's revision is another than `since`. @param {AbortSignal} signal @param {string} [since] @returns {Promise<void>} */

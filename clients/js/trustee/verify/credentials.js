@@ -49,8 +49,7 @@ export async function verifyCredentials(inputs, context) {
   const files = await readIssuerFiles(issuerFiles, context);
   const ownRoll = roll && readRollFile(election.manifest, roll);
   ensure(files.issuer === election.manifest.issuer, "ELG-5", "issuer", "other-issuer");
-  // One damaged download is no verdict (ANS-1).
-  const lines = await readLines(inputs, context).catch((error) => (error instanceof Wrong ? readLines(inputs, context) : Promise.reject(error)));
+  const lines = await fetchList(inputs, context);
   verifyKeys(election.manifest.origin, lines, files);
   const counts = await verifySignatures(election, marks ? lines.filter((line) => line.voted) : [], files, context);
   if (ownRoll) compareRolls(lines, ownRoll);
@@ -58,7 +57,10 @@ export async function verifyCredentials(inputs, context) {
   return { ...counts, voters: votersOf(lines).length, notes, rollCompared: ownRoll !== undefined };
 }
 
-/** @param {CredentialInputs} inputs @param {Context} context @returns {Promise<Line[]>} */
+/** Fetch the bureau's list, and check it (ATT-8, ATT-9). One damaged download is no verdict (ANS-1). @type {typeof readLines} */
+export const fetchList = (inputs, context) => readLines(inputs, context).catch((error) => (error instanceof Wrong ? readLines(inputs, context) : Promise.reject(error)));
+
+/** @param {Pick<CredentialInputs, "election" | "marks" | "readList">} inputs @param {Context} context @returns {Promise<Line[]>} */
 async function readLines({ election, marks, readList }, { pool, signal }) {
   const list = await readList().catch((error) => {
     throw error instanceof Refused ? new Unchecked("unreadable", "attendance", error) : error; // too long for this page

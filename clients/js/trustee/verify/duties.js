@@ -15,7 +15,7 @@ import { MAX_RECEIPT_CHARACTERS } from "./receipts.js";
 /** @typedef {import("./index.js").Closed} Closed */
 /** @typedef {import("./index.js").Preview} Preview */
 /** @typedef {Pick<import("../keys/index.js").KeyShare, "trustee" | "signAct" | "decrypt">} Share */
-/** @typedef {"missing-ballots" | "difference" | "fingerprints" | "voting-codes" | "nobody-decrypted" | "checking-list" | "no-complaints"} Need */
+/** @typedef {"missing-ballots" | "difference" | "fingerprints" | "voting-codes" | "nobody-decrypted" | "checking-list" | "no-complaints" | "paper-sheets" | "paper-act"} Need */
 /** @typedef {Pick<Wrong, "check" | "code" | "subject" | "voters">} Refusal */
 
 /** Below this, a count is worth a warning even if the sealed minimum allows it. */
@@ -24,7 +24,7 @@ const FEW_BALLOTS = 5;
 /** The rule that stops the share while a need is open. @type {Record<Need, string>} */
 const RULES = {
   "missing-ballots": "CKP-3", difference: "RMT-11", fingerprints: "RMT-11", "voting-codes": "ELG-11",
-  "nobody-decrypted": "CAN-3", "checking-list": "CKP-5", "no-complaints": "CKP-5",
+  "nobody-decrypted": "CAN-3", "checking-list": "CKP-5", "no-complaints": "CKP-5", "paper-sheets": "PAP-3", "paper-act": "PAP-3",
 }; // prettier-ignore
 
 /** What a trustee has seen and answered during one visit. It outlasts a duty, and is never stored. */
@@ -45,6 +45,8 @@ export class Answers {
   listed = "";
   /** The same, once the trustee states that voters have had that list, and that no complaint is open. */
   uncontested = "";
+  /** The digest of the paper act whose closing and figures the trustee found on the sheets. */
+  sheets = "";
 }
 
 /** In the specification's order. A check throws, or returns its open need. @type {{ before: string[], run: (duty: Duty<any>) => Promise<Need | void> }[]} */
@@ -59,6 +61,7 @@ export const CHECKS = [
   { before: ["close", "decrypt"], run: findSmallCounts },
   { before: ["cancel"], run: checkNobodyDecrypted },
   { before: ["decrypt"], run: checkPeriodHeld },
+  { before: ["paper", "decrypt"], run: checkPaperCounted },
 ];
 
 /** 1. @param {Duty<Proposal>} duty */
@@ -125,6 +128,7 @@ async function findSmallCounts(duty) {
 /** 9. The server could hide the closing, so this browser's clock and memory count too. @param {Duty<Proposal & { kind: "amend" }>} duty @returns {Promise<Need | void>} */
 async function checkNobodyDecrypted({ subject: { election, digest, isClosed }, context, answers }) {
   ensure((await finalUseOf(context.memory, election)) !== "decrypted", "CAN-3", "", "decrypted");
+  if (clockOf(context) >= (election.inForce.paper?.ends ?? Infinity)) throw new NotDue("CAN-3", "paper-ended");
   const hasShownBox = answers.shown || (await read(context.memory, entries.fingerprint(election)));
   const mayBeClosed = isClosed || hasShownBox || clockOf(context) >= election.inForce.closes;
   if (mayBeClosed && answers.nobodyDecrypted !== hex(digest)) return "nobody-decrypted";
@@ -135,6 +139,15 @@ async function checkPeriodHeld({ subject: { election, closing }, answers }) {
   if (!election.manifest.checking_minutes) return;
   if (answers.listed !== closing.fingerprint) return "checking-list";
   if (answers.uncontested !== closing.fingerprint) return "no-complaints";
+}
+
+/** 11. No answer meets `paper-act`. It is no refusal, since a checking period may begin meanwhile. @param {Duty<Proposal | Closed | Preview>} duty @returns {Promise<Need | void>} */
+async function checkPaperCounted({ subject, context, answers }) {
+  const { manifest, inForce: { paper }, paperActs } = subject.election; // prettier-ignore
+  if (!paper) return;
+  if (!("digest" in subject)) return paperActs.length ? undefined : "paper-act";
+  if (manifest.mode === "REAL" && clockOf(context) < paper.ends) throw new NotDue("PAP-3", "paper-open", paper.ends);
+  if (answers.sheets !== hex(subject.digest)) return "paper-sheets";
 }
 
 /**
@@ -311,6 +324,12 @@ export class Duty {
   /** The trustee states that nobody who sent them a fingerprint has decrypted (CAN-3). */
   async stateNobodyDecrypted() {
     if ("digest" in this.subject) this.answers.nobodyDecrypted = hex(this.subject.digest);
+    await this.review();
+  }
+
+  /** The trustee states that the closing's digest and the figures are those of the sheets (PAP-3). */
+  async stateSheetsMatch() {
+    if ("digest" in this.subject) this.answers.sheets = hex(this.subject.digest);
     await this.review();
   }
 

@@ -4,6 +4,7 @@
 // A function resolves if everything is right. Otherwise it rejects with `Wrong`, `Unchecked` or `NotDue`, or with the
 // reason of `context.signal`.
 
+export { verifyAttendance } from "./attendance.js";
 export { MAX_LIST_BYTES, decodeList } from "./checking-list.js";
 export { Answers, Duty, findingsAgainstCount, prepareDecryption, prepareSigning, previewCount } from "./duties.js";
 export { MAX_ISSUER_FILE_BYTES } from "./issuer-files.js";
@@ -60,6 +61,7 @@ export { verifyRollList } from "./roll.js";
  * @property {import("../../src/kinds.js").Keys} keys
  * @property {Uint8Array} keysDigest
  * @property {import("../../src/election.js").InForce} inForce Before the proposed act.
+ * @property {import("./kinds.js").PaperAct[]} paperActs Those in force. The last one counts.
  * @property {boolean} remembered Whether this browser had verified this election's log before (RMT-8).
  */
 
@@ -68,6 +70,7 @@ export { verifyRollList } from "./roll.js";
  *
  * @typedef {object} ClosingFacts
  * @property {string} fingerprint RMT-11, 64 lower-case hexadecimal digits.
+ * @property {string} digest What trustees sign, in hexadecimal. It is printed on the sheets of a paper vote.
  * @property {boolean} early
  * @property {string[]} signers Trustees' ids; verified only if the closing is in force.
  * @property {(text: string) => Promise<import("./receipts.js").Receipt[]>} checkReceipts
@@ -88,7 +91,7 @@ export { verifyRollList } from "./roll.js";
  */
 
 /**
- * The verified counts of a contest. A contest of lists has one question, with the contest's id.
+ * The verified counts of a contest's electronic ballots. A contest of lists has one question, with the contest's id.
  *
  * @typedef {object} ContestResult
  * @property {string} contest
@@ -108,6 +111,7 @@ export { verifyRollList } from "./roll.js";
  *   | { kind: "open", act: { time: number, early: boolean } }
  *   | { kind: "amend", act: import("../../src/kinds.js").Amendment, isClosed: boolean }
  *   | { kind: "close", act: { time: number, early: boolean }, box: Box, closing: ClosingFacts }
+ *   | { kind: "paper", act: import("./kinds.js").PaperAct }
  *   | { kind: "minutes", act: { time: number, remarks: string }, box: Box, results: ContestResult[],
  *       stated: import("./kinds.js").Seats[] }
  * )} Proposal

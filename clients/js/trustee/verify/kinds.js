@@ -42,6 +42,27 @@ export const EVENT = new Kind("evote/event", {
   ),
 }, 16 << 10, { 4: { ...LOGGED, operation: oneOf("abandoned") } }); // prettier-ignore
 
+/**
+ * @typedef {{ contest: string, station: number, post: number, represented?: number, set_aside: number, envelopes: number, note: string,
+ *   questions: { blank: number, void: number, votes: number[], struck: number[][] }[] }} PaperContest
+ * @typedef {{ election: string, time: number, number: number, reason: string, closing: string, opened: number, closed: number,
+ *   contests: PaperContest[], signatures: ActSignature[] }} PaperAct
+ */
+
+const FIGURE = integer(0, 1e9);
+const PAPER_CONTEST = object({
+  contest: identifier, station: FIGURE, post: FIGURE, set_aside: FIGURE, envelopes: FIGURE, note: either(words, empty),
+  questions: list(object({ blank: FIGURE, void: FIGURE, votes: list(FIGURE, 0, 255), struck: list(list(FIGURE, 0, 1000), 0, 255) }), 0, 50),
+}, { represented: FIGURE }); // prettier-ignore
+
+/** @type {Kind<PaperAct>} */
+export const PAPER_ACT = new Kind("evote/paper", undefined, 16 << 20, {
+  4: {
+    election: digest, time, number: integer(1, 10), reason: either(words, empty), closing: digest, opened: time, closed: time,
+    contests: list(PAPER_CONTEST, 0, 1000), signatures: SIGNATURES,
+  },
+}); // prettier-ignore
+
 const OPENED = { election: digest, contest: identifier, value: bytes(), nonce: bytes() };
 /** @type {Shape} */
 const SUM_NAME = (value) => typeof value === "string" && list(identifier, 1, 2)(value.split("."));

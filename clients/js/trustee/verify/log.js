@@ -16,14 +16,14 @@ import { checking, ensure } from "./outcomes.js";
 export const TILE_WIDTH = 256;
 const MAX_NOTE_BYTES = 131_072;
 const MAX_ENTRY_BYTES = 64;
-const ENTRY = /^evote\/(ballot|seal|open|amend|close|sum|share|result|event|end)\/v1 ([A-Za-z0-9_-]{42}[AEIMQUYcgkosw048])\n$/;
+const ENTRY = /^evote\/(ballot|seal|open|amend|close|paper|sum|share|result|event|end)\/v1 ([A-Za-z0-9_-]{42}[AEIMQUYcgkosw048])\n$/;
 
 /** For each phase, the kinds of entry that stay in it, and the kind that ends it (BRD-9). */
 const PHASES = [
   { stay: [], end: "seal" },
   { stay: ["amend", "event"], end: "open" },
   { stay: ["ballot", "amend", "event"], end: "close" },
-  { stay: ["sum", "share", "result", "amend", "event"], end: "end" },
+  { stay: ["paper", "sum", "share", "result", "amend", "event"], end: "end" },
   { stay: /** @type {string[]} */ ([]), end: "" },
 ];
 

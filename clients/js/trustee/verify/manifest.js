@@ -4,8 +4,9 @@
 import { base64url, concat, hex, readBase64, utf8 } from "../../src/bytes.js";
 import { KEY_NAME } from "../../src/characters.js";
 import { isUsableKey } from "../../src/ed25519.js";
+import { followsOnlineVote } from "../../src/election.js";
 import { sha256 } from "../../src/hashes.js";
-import { Plan, isRanked, questionsOf } from "../../src/questions.js";
+import { Plan, isPreferential, isRanked, questionsOf } from "../../src/questions.js";
 import { verifyListOrder } from "./drawing.js";
 import { isDistinct, isSame, total } from "./kinds.js";
 import { ensure } from "./outcomes.js";
@@ -72,7 +73,7 @@ export function weightsAddUp({ voters, weight, weights }) {
 /**
  * Check the timetable, the counting plan, the roll's commitments, the witnesses and the order of the lists.
  *
- * Spec: MAN-1 to MAN-6, MAN-12 to MAN-14, QST-5, QST-6, WGT-1, WGT-7, WGT-8
+ * Spec: MAN-1 to MAN-6, MAN-12 to MAN-14, PAP-1, QST-5, QST-6, WGT-1, WGT-7, WGT-8
  *
  * @param {Manifest} manifest It passed `Election.read`.
  * @param {import("../../src/questions.js").Sizes} sizes
@@ -88,9 +89,22 @@ export async function verifyManifest(manifest, sizes) {
   for (const roll of manifest.roll) ensure(canWeigh(roll.voters, roll.weight) && weightsAddUp(roll), "MAN-12", roll.unit);
   for (const unit of units)
     ensure(manifest.contests.some((contest) => contest.id === unit.contest) && !RESERVED_UNIT.test(unit.id), "MAN-4", unit.id);
+  verifyPaperVoting(manifest);
   for (const contest of manifest.contests) verifyCounting(manifest, countingOf(manifest, sizes, contest));
   await witnessesOf(manifest);
   await verifyListOrder(manifest);
+}
+
+/** @param {import("../../src/kinds.js").Contest} contest */
+export const hasCandidates = (contest) => questionsOf(contest).every(({ options }) => options.length > 0);
+
+/** Spec: PAP-1. @param {Manifest} manifest */
+function verifyPaperVoting({ paper, timetable, roll, contests }) {
+  if (!paper) return;
+  ensure(["station", "post", "station,post"].includes(paper.channels.join()) && followsOnlineVote(paper, timetable.grace_ends), "PAP-1", "paper");
+  for (const { unit, voters, weight } of roll) ensure(weight === voters, "PAP-1", unit);
+  for (const contest of contests)
+    ensure(!questionsOf(contest).some(isPreferential) && (contest.accept_small || !hasCandidates(contest)), "PAP-1", contest.id);
 }
 
 /** @param {Manifest} manifest @param {Counting} counting */

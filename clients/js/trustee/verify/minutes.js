@@ -9,6 +9,7 @@ import { countsOf } from "./count.js";
 import { AT_ONCE, digestOf, mapBounded } from "./files.js";
 import { SEATS, isSame, total } from "./kinds.js";
 import { ensure } from "./outcomes.js";
+import { addPaper, paperCountOf } from "./paper.js";
 import { belongsTo } from "./setup.js";
 
 /** @typedef {import("./manifest.js").Counting} Counting */
@@ -31,9 +32,11 @@ export async function verifyMinutes(record, { results, machines }, act, name) {
     const { id } = counting.contest;
     const { document: seats } = await record.files.read(`record/seats/${id}.json`, SEATS);
     const isOfContest = belongsTo(record, seats) && seats.version === counting.version && seats.contest === id;
-    ensure(isOfContest && statesCounts(seats, counting, results[i]), "RES-4", `record/seats/${id}.json`);
+    const paper = paperCountOf(record.paperActs.at(-1), id);
+    ensure(isOfContest && statesCounts(seats, counting, addPaper(results[i], paper)), paper ? "PAP-6" : "RES-4", `record/seats/${id}.json`);
     const minutes = await record.files.bytes(`record/minutes/${id}.json`, MAX_MINUTES_BYTES);
-    ensure(equal(minutes, canonicalBytes(minutesOf(record, counting, seats, machines))), "MIN-1", `record/minutes/${id}.json`);
+    const electronic = minutesOf(record, counting, seats, machines);
+    ensure(equal(minutes, canonicalBytes(paper ? withPaper(electronic, results[i], record.paperActs, paper) : electronic)), "MIN-1", `record/minutes/${id}.json`);
     return { entry: { contest: id, digest: await digestOf(minutes) }, seats };
   });
   const entries = adopted.map(({ entry }) => entry);
@@ -65,6 +68,24 @@ function statesCounts(seats, { contest }, result) {
   const ordersAll = (/** @type {import("../../src/kinds.js").Question} */ question, /** @type {number} */ q) =>
     isSame(stated[q].order?.flat().sort() ?? [], isPreferential(question) ? question.options.map(({ id }) => id).sort() : []);
   return seats.withheld === result.withheld && isSame(found, expected) && questions.every(ordersAll);
+}
+
+/**
+ * Return the minutes of version 4, which add the paper vote.
+ *
+ * @param {ReturnType<typeof minutesOf>} minutes
+ * @param {import("./index.js").ContestResult} result Of the electronic ballots.
+ * @param {import("./kinds.js").PaperAct[]} acts
+ * @param {import("./kinds.js").PaperContest} count In the last of them.
+ */
+function withPaper(minutes, result, acts, { contest, envelopes }) {
+  const voters = minutes.voters + envelopes;
+  const paper = {
+    ballots: minutes.voters,
+    electronic: result.questions.map(({ blank, votes, struck }) => ({ blank, void: 0, votes, struck })),
+    acts: acts.map((act) => ({ number: act.number, time: act.time, reason: act.reason, opened: act.opened, closed: act.closed, count: paperCountOf(act, contest) })),
+  };
+  return { ...minutes, version: 4, voters, weight: minutes.weight + envelopes, participation: { ...minutes.participation, numerator: voters }, paper };
 }
 
 /**

@@ -13,11 +13,12 @@ import { estimateBallots, verifyBallots } from "./ballots.js";
 import { trackingCodes } from "./checking-list.js";
 import { verifyCount } from "./count.js";
 import { withRereading } from "./files.js";
-import { CLOSING, MINUTES_ACT, OPENING, isSame, total } from "./kinds.js";
+import { CLOSING, MINUTES_ACT, OPENING, PAPER_ACT, isSame, total } from "./kinds.js";
 import { readLog } from "./log.js";
 import { verifyOnlyBox } from "./memory.js";
 import { verifyMinutes } from "./minutes.js";
 import { NotDue, checking, ensure } from "./outcomes.js";
+import { verifyPaperAct } from "./paper.js";
 import { receiptChecker } from "./receipts.js";
 import { deadlineOf, readRecord, verifyAmendment } from "./record.js";
 import { keysDigestOf, readSetup, verifyKey } from "./setup.js";
@@ -37,16 +38,16 @@ export const clockOf = ({ now }) => (now ? now() : Date.now() / 1000);
 /**
  * Verify a proposed act against the record that it will enter.
  *
- * @param {string} name `seal`, `open`, `amend-<n>`, `close` or `minutes`.
+ * @param {string} name `seal`, `open`, `amend-<n>`, `close`, `paper-<n>` or `minutes`.
  * @param {Context} context
  * @returns {Promise<Proposal>}
  */
 export function verifyProposal(name, context) {
-  const number = Number(/^amend-([1-9][0-9]{0,2})$/.exec(name)?.[1] ?? 0);
+  const [, series, number] = /^(amend|paper)-([1-9][0-9]{0,2})$/.exec(name) ?? [];
+  const stem = series ? `${series === "amend" ? "amendments" : series}/${number}` : name;
   return withRereading(context, async (files) => {
-    if (name !== "seal" && files.has(number ? `record/amendments/${number}.json` : `record/${name}.json`))
-      throw new NotDue("ACT-8", "in-force");
-    const verify = number ? proposedAmendment : PROPOSALS.get(name);
+    if (name !== "seal" && files.has(`record/${stem}.json`)) throw new NotDue("ACT-8", "in-force");
+    const verify = series === "amend" ? proposedAmendment : series === "paper" ? proposedPaperAct : PROPOSALS.get(name);
     if (!verify || !files.has(`acts/${name}.json`)) throw new NotDue("ACT-8", "no-proposal");
     return verify(files, context, name);
   });
@@ -65,7 +66,7 @@ async function proposedSeal(files, context) {
   ensure(manifest.version > 1 && (keys.ceremony === "dealer" || act.circle), "ACT-1", "acts/seal.json");
   await verifyKey(files, context, setup);
   const rollDigest = hex(await framedDigest("evote/v1/roll", manifest.roll.map(canonicalBytes)));
-  const election = { id: "", seal: act, sealDigest: hex(digest), manifest, keys, keysDigest, inForce, remembered: false };
+  const election = { id: "", seal: act, sealDigest: hex(digest), manifest, keys, keysDigest, inForce, paperActs: [], remembered: false };
   return { kind: "seal", name: "seal", digest, act, election, rollDigest, former };
 }
 
@@ -106,6 +107,7 @@ async function proposedAmendment(files, context, name) {
   await verifyAmendment(record, structuredClone(inForce), act, `acts/${name}.json`);
   const deadline = deadlineOf(act);
   if (record.log.has(deadline.kind) || record.log.has("result")) throw new NotDue(deadline.rule, "in-force");
+  if (act.change.what === "cancel" && record.log.has("paper")) throw new NotDue("CAN-2", "paper-ended");
   verifyNotAhead(act, 0, context);
   verifyNotLapsed(proposal, context);
   return { kind: "amend", ...proposal, isClosed: record.closing !== undefined };
@@ -126,6 +128,41 @@ async function readProposedClosing(record) {
   ensure(record.opening, "ACT-3", "acts/close.json");
   await verifyClosingAct(record, record.log, record.opening, proposal.act, "acts/close.json");
   return { ...proposal, opened: record.opening.time };
+}
+
+/** Return the closing in force, or else the proposed one. @param {VerifiedRecord} record */
+async function closingOf(record) {
+  if (!record.closing && !record.files.has("acts/close.json")) throw new NotDue("END-1", "not-closed");
+  return record.closing ?? (await readProposedClosing(record)).act;
+}
+
+/** @param {ServerFiles} files @param {Context} context @param {string} name @returns {Promise<Proposal>} */
+async function proposedPaperAct(files, context, name) {
+  const record = await verifyRecord(files, context);
+  if (record.log.has("end") || files.has("record/minutes.json")) throw new NotDue("PAP-3", "in-force");
+  const proposal = await readProposal(record, name, PAPER_ACT);
+  const closing = await closingOf(record);
+  ensure(name === `paper-${proposal.act.number}`, "PAP-3", `acts/${name}.json`);
+  await verifyPaperAct(record, closing, proposal.act, record.paperActs.length + 1, `acts/${name}.json`);
+  verifyNotAhead(proposal.act, record.closing?.time ?? 0, context);
+  return { kind: "paper", ...proposal };
+}
+
+/**
+ * Verify every ballot against the closing, proposed or signed, before the attendance list is printed (PAP-2).
+ *
+ * @param {Context} context
+ */
+export function verifyVotingEnded(context) {
+  return withRereading(context, async (files) => {
+    const record = await verifyRecord(files, context);
+    const { cancelled, closes } = record.election.inForce;
+    if (cancelled) throw new NotDue("CAN-2", "cancelled");
+    const act = await closingOf(record);
+    if (!act.early && clockOf(context) < closes) throw new NotDue("RMT-10", "too-early", closes);
+    await verifyBox(record, act, context);
+    return { election: record.facts, act, digest: hex(await signedDigest(act)) };
+  });
 }
 
 /** @param {ServerFiles} files @param {Context} context @returns {Promise<Proposal>} */
@@ -155,17 +192,17 @@ export const verifyElection = (context) => withRereading(context, async (files) 
 export function previewBox(context) {
   return withRereading(context, async (files) => {
     const record = await readRecord(files, context);
-    if (!record.closing && !files.has("acts/close.json")) throw new NotDue("END-1", "not-closed");
-    const closing = await closingFacts(record, record.closing ?? (await readProposedClosing(record)).act);
+    const closing = await closingFacts(record, await closingOf(record));
     return { election: record.facts, closing, root: record.closed?.root, ...(await estimateBallots(record, context)) };
   });
 }
 
 /** @param {VerifiedRecord} record @param {import("./kinds.js").Closing} act It passed `verifyClosingAct`. @returns {Promise<import("./index.js").ClosingFacts>} */
-const closingFacts = async (record, { ballots, early, signatures }) => ({
-  fingerprint: await boxFingerprint(record.election.id, ballots),
-  early,
-  signers: signatures.map(({ trustee }) => trustee),
+const closingFacts = async (record, act) => ({
+  fingerprint: await boxFingerprint(record.election.id, act.ballots),
+  digest: hex(await signedDigest(act)),
+  early: act.early,
+  signers: act.signatures.map(({ trustee }) => trustee),
   checkReceipts: receiptChecker(record),
   trackingCodes: () => trackingCodes(record),
 });

@@ -9,10 +9,11 @@ import { AMENDMENT } from "../../src/kinds.js";
 import { questionsOf } from "../../src/questions.js";
 import { signedDigest, verifyClosingAct, verifyOpening, withdrawalOf } from "./acts.js";
 import { AT_ONCE, digestOf, mapBounded } from "./files.js";
-import { CLOSING, EVENT, OPENING } from "./kinds.js";
+import { CLOSING, EVENT, OPENING, PAPER_ACT } from "./kinds.js";
 import { readCosigned, readLog } from "./log.js";
 import { followElection, followLog } from "./memory.js";
 import { NotDue, Unchecked, checking, ensure } from "./outcomes.js";
+import { verifyPaperAct } from "./paper.js";
 import { verifyOnce } from "./saved-work.js";
 import { belongsTo, keysDigestOf, readSetup } from "./setup.js";
 import { sumNames } from "./sums.js";
@@ -32,6 +33,7 @@ import { sumNames } from "./sums.js";
  * @typedef {object} ActsInForce
  * @property {import("./kinds.js").Opening} [opening]
  * @property {import("./kinds.js").Closing} [closing] Its marks are still to be checked by `verifyMarks`.
+ * @property {import("./kinds.js").PaperAct[]} paperActs
  * @property {Incident[]} incidents
  * @property {Map<string, number>} indices The index of each act's entry, by the detail that would withdraw it.
  * @property {number[]} closesAtEvent The closing time in force at each event.
@@ -52,6 +54,8 @@ const README_DIGEST = "fb2e4b94c786d8786249e4d5832965bd813c334218cecf3405dd111d2
 const MAX_FILE_BYTES = 64 << 20;
 const NUMBERED = /^(amendments\/([1-9][0-9]?|100)|events\/([1-9][0-9]{0,4}|100000))\.json$/;
 const OF_COUNT = /^record\/(shares|results|seats|lots|minutes|destroyed|end)[/.]/;
+const AFTER_PAPER = ["sum", "share", "result", "end"];
+const MAX_PAPER_ACTS = 10;
 const OF_LOG = /^(tile\/(entries|[0-9])|ballots)\/(x[0-9]{3}\/)*[0-9]{3}(\.p\/[0-9]{1,3})?$/;
 
 /**
@@ -81,13 +85,13 @@ export async function readRecord(files, context) {
   await verifyFiles(files, setup, log, context);
   const closed = acts.closing && (await readClosingCheckpoint(files, setup, log));
   const { manifest, keys, inForce } = election;
-  return { ...setup, ...acts, files, log, withdrawn, abandoned, closed, facts: { id, seal, sealDigest, manifest, keys, keysDigest, inForce, remembered } };
+  return { ...setup, ...acts, files, log, withdrawn, abandoned, closed, facts: { id, seal, sealDigest, manifest, keys, keysDigest, inForce, paperActs: acts.paperActs, remembered } };
 }
 
 /**
  * Check the acts in the order of the log, each against the hours then in force, and apply the amendments to `setup.election`.
  *
- * Spec: ACT-2, ACT-3, ACT-7, ACT-8, AMD, REC-3
+ * Spec: ACT-2, ACT-3, ACT-7, ACT-8, AMD, BRD-9, PAP-3, PAP-4, REC-3
  *
  * @param {ServerFiles} files
  * @param {Setup} setup
@@ -98,7 +102,7 @@ async function verifyActs(files, setup, log) {
   const everyContest = manifest.contests.map((contest) => contest.id);
   const resealing = { incident: { what: "resealed", number: 0, time: 0, reason: seal.reason }, contests: everyContest };
   /** @type {ActsInForce} */
-  const acts = { incidents: seal.supersedes.length ? [resealing] : [], indices: new Map(), closesAtEvent: [] };
+  const acts = { paperActs: [], incidents: seal.supersedes.length ? [resealing] : [], indices: new Map(), closesAtEvent: [] };
   /**
    * @template {{ signatures: import("../../src/kinds.js").ActSignature[] }} T
    * @param {number} index @param {string} proposal @param {string} name @param {import("../../src/documents.js").Kind<T>} kind
@@ -122,6 +126,15 @@ async function verifyActs(files, setup, log) {
     } else if (kind === "close" && acts.opening) {
       acts.closing = await readAct(index, "close", "record/close.json", CLOSING);
       await verifyClosingAct(setup, log, acts.opening, acts.closing, "record/close.json");
+    } else if (kind === "paper" && acts.closing) {
+      const number = acts.paperActs.length + 1;
+      const name = `record/paper/${number}.json`;
+      ensure(manifest.paper, "REC-1", name);
+      const act = await readAct(index, `paper-${number}`, name, PAPER_ACT);
+      await verifyPaperAct(setup, acts.closing, act, number, name);
+      acts.paperActs.push(act);
+    } else if (AFTER_PAPER.includes(kind)) {
+      ensure(!manifest.paper || kindsSoFar.has("paper"), "BRD-9", `entry ${index}`);
     } else if (kind === "amend") {
       const { inForce } = election;
       const [number, { suspended }] = [inForce.amendments.length + 1, inForce];
@@ -147,7 +160,7 @@ export function deadlineOf({ change: { what } }) {
 
 /** Spec: CAN-2. @param {ServerFiles} files @param {Log} log Its last amendment is a cancellation. */
 function verifyCancelled(files, log) {
-  ensure(!log.has("result") && log.entries.slice(log.sizeAt("amend")).every(({ kind }) => kind === "event"), "CAN-2", "record/checkpoint");
+  ensure(!log.has("result") && !log.has("paper") && log.entries.slice(log.sizeAt("amend")).every(({ kind }) => kind === "event"), "CAN-2", "record/checkpoint");
   for (const name of files.below("record/")) ensure(!OF_COUNT.test(name), "CAN-2", name);
 }
 
@@ -235,18 +248,20 @@ async function verifyFiles(files, setup, log, context) {
     ...bundles,
     ...["open", "close"].filter((kind) => log.has(kind)).map((kind) => `record/${kind}.json`),
     ...log.ofKind("amend").map((_, i) => `record/amendments/${i + 1}.json`),
+    ...log.ofKind("paper").map((_, i) => `record/paper/${i + 1}.json`),
     ...log.ofKind("event").map((_, i) => `record/events/${i + 1}.json`),
   ]);
-  const prefixes = ["tile/", "ballots/", "open.json", "close.json", "amendments/", "events/"];
+  const prefixes = ["tile/", "ballots/", "open.json", "close.json", "amendments/", "paper/", "events/"];
   const unlogged = prefixes.flatMap((prefix) => files.below(`record/${prefix}`)).find((name) => !logged.has(name));
   if (unlogged) throw new Unchecked("changed", unlogged);
 }
 
 /** Return the files with fixed names that a record of this election may have, apart from professions de foi. @param {Setup} setup */
-function allowedFiles({ election: { keys }, countings }) {
+function allowedFiles({ election: { keys }, manifest, countings }) {
   const trustees = keys.groups.flatMap((group) => group.trustees.map((trustee) => trustee.id));
   const stems = ["seal", "manifest", "keys", "drill", "open", "close", "minutes", "end", ...trustees.map((id) => `destroyed/${id}`)];
   if (keys.ceremony === "distributed") stems.push("circle");
+  if (manifest.paper) stems.push(...Array.from({ length: MAX_PAPER_ACTS }, (_, i) => `paper/${i + 1}`));
   for (const { contest, units, plan } of countings) {
     const questions = contest.questions?.map((question) => `${contest.id}.${question.id}`) ?? [contest.id];
     stems.push(`seats/${contest.id}`, `minutes/${contest.id}`, ...questions.map((name) => `lots/${name}`));

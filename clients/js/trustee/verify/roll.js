@@ -17,8 +17,9 @@ import { plainWords, readRollFile } from "./roll-file.js";
 
 /**
  * A line of the list. `entry` (ATT-2) is in hexadecimal; `key` and `signature` are in base64url, or "" without voting codes.
+ * `holder` is the id of whoever holds the voter's proxy, or ""; nothing sealed fixes it.
  *
- * @typedef {RollLine & { salt: string, voted: boolean, key: string, number: number, signature: string, entry: string }} SealedLine
+ * @typedef {RollLine & { salt: string, voted: boolean, key: string, number: number, signature: string, holder: string, entry: string }} SealedLine
  */
 
 const COLUMNS = ["voter_id", "name", "contest", "section", "weight", "minute", "salt"];
@@ -50,7 +51,7 @@ export async function verifyRollList(manifest, list, roll) {
  * @returns {Promise<SealedLine[]>}
  */
 export async function verifyList(manifest, list, closing) {
-  const lines = readList(list, manifest.issuer !== undefined);
+  const lines = readList(list, manifest);
   const unitOf = new Map(manifest.counting.units.flatMap((unit) => unit.sections.map((section) => [`${unit.contest} ${section}`, unit.id])));
   /** @type {Map<string | undefined, typeof lines>} */
   const members = new Map(manifest.roll.map(({ unit }) => [unit, []]));
@@ -79,23 +80,25 @@ export async function verifyList(manifest, list, closing) {
 /** @param {RollLine} line */
 const placeOf = ({ contest, voter }) => JSON.stringify([contest, voter]);
 
-/** Spec: ATT-7, ELG-10. @param {Uint8Array} list @param {boolean} hasCodes */
-function readList(list, hasCodes) {
+/** Spec: ATT-7, ELG-10. @param {Uint8Array} list @param {import("../../src/kinds.js").Manifest} manifest */
+function readList(list, manifest) {
   let text = "";
   try {
     text = new TextDecoder("utf-8", { fatal: true }).decode(list);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
   }
-  const columns = hasCodes ? [...COLUMNS, ...CREDENTIAL_COLUMNS] : COLUMNS;
   const [header, ...rows] = readCsv(text, ",") ?? [];
+  const [hasCodes, hasHolders] = [manifest.issuer !== undefined, manifest.paper && manifest.proxy_limit && header?.at(-1) === "holder"];
+  const columns = [...COLUMNS, ...(hasCodes ? CREDENTIAL_COLUMNS : []), ...(hasHolders ? ["holder"] : [])];
   ensure(header?.length === columns.length && header.join() === columns.join(), "ATT-7", "", DIFFERS);
   return rows.map((row, i) => {
-    const [voter, name, contest, section, weight, minute, salt, key = "", number = "1", signature = ""] = row;
+    const [voter, name, contest, section, weight, minute, salt, key = "", number = "1", signature = ""] = hasHolders ? row.slice(0, -1) : row;
+    const holder = hasHolders ? row[row.length - 1] : "";
     const isValid = row.length === columns.length && voter && [...voter].length <= MAX_VOTER_ID_LENGTH && /^[0-9]{1,15}$/.test(weight);
     ensure(isValid && /^(\d{4}-\d\d-\d\dT\d\d:\d\dZ)?$/.test(minute) && digest(salt), "ATT-7", String(i + 2), DIFFERS);
     if (hasCodes) ensure(digest(key) && /^[1-9][0-9]{0,5}$/.test(number) && (minute ? SIGNATURE(signature) : !signature), "ATT-7", String(i + 2), DIFFERS);
-    return { voter, name, contest, section, weight: Number(weight), salt, voted: minute !== "", key, number: Number(number), signature, entry: "" };
+    return { voter, name, contest, section, weight: Number(weight), salt, voted: minute !== "", key, number: Number(number), signature, holder, entry: "" };
   });
 }
 
