@@ -302,7 +302,7 @@ class HostedElection:
             if manifest.mode == "REAL":
                 self.clock.now += 60 * (manifest.checking_minutes or 0)
             task = task.with_checking_list(sent).with_no_complaints()
-        holder.perform(task)
+        holder.perform(task.with_paper_sheets())
 
     def destruction_statement(self, trustee: str) -> bytes:
         """Return a trustee's statement for the sealed election (KEY-12), even if the share is still needed."""

@@ -123,12 +123,14 @@ class Inputs:
         fingerprint: The one that Bruno has sent.
         receipts: The name of a file of them.
         accepts_missing: Whether the bureau accepts the risk of missing ballots.
+        matches_sheets: Whether she finds a paper count to match the sheets.
     """
 
     letters: str = "letters"
     fingerprint: str = ""
     receipts: str = ""
     accepts_missing: bool = False
+    matches_sheets: bool = False
 
 
 def act_through(front_end: str, hosted: HostedElection, name: str, inputs: Inputs) -> str:
@@ -152,7 +154,7 @@ def act_through(front_end: str, hosted: HostedElection, name: str, inputs: Input
 def _command(hosted: HostedElection, name: str, inputs: Inputs) -> str:
     options = [*share(hosted), *(("--letters", inputs.letters) if inputs.letters else ())]
     if name != "decrypt":
-        return evote("sign", "copy", *options, status=None)
+        return evote("sign", "copy", *options, *["--matches-sheets"] * inputs.matches_sheets, status=None)
     options += ("--receipts", inputs.receipts) if inputs.receipts else ()
     options += ("--accept-missing", DECISION) if inputs.accepts_missing else ()
     return evote(
@@ -172,6 +174,7 @@ def _python(hosted: HostedElection, remote: RemoteElection, name: str, inputs: I
             task = task.with_fingerprints([inputs.fingerprint] if inputs.fingerprint else [])
         if "voting-codes" in task.needs and inputs.letters:
             task = task.with_issuer_files(inputs.letters, remote.fetch_attendance)
+        task = task.with_paper_sheets() if inputs.matches_sheets else task
         said = task.summary()
         Trustee.open("copy", hosted.share_file("alice"), CODE).perform(task)
     except EvoteError as error:
@@ -200,6 +203,8 @@ def sit(
         raise QuitSession
 
     def confirm(question) -> bool:
+        if "match the sheets" in str(question):
+            return inputs.matches_sheets
         return "Did you paste" not in str(question) and (accepts or "findings" not in str(question))
 
     def ask(question) -> str:

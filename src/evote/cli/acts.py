@@ -22,6 +22,7 @@ from evote.office.organiser_api import Office
 from evote.office.remote_client.local_copy import is_trustees_own_copy
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import DECRYPT
+from evote.office.trustee.proposal import signable_acts
 from evote.office.trustee.task import Task, verify_settled
 from evote.phrases import Phrase
 from evote.record import Amendment
@@ -40,7 +41,7 @@ from evote.wizard.share_operations import verify_duty
     "only",
     default="",
     metavar="NAME",
-    help="Sign this act only: seal, open, amend-1, close, minutes.",
+    help="Sign this act only: seal, open, amend-1, close, paper-1, minutes.",
 )
 @click.option(
     "--out", type=options.FOLDER_PATH, help="Write the signature to this folder if DIR is read-only."
@@ -87,7 +88,7 @@ def sign(
 
 def _pending(folder: ActsFolder[Path]) -> tuple[str, ...]:
     """Return the acts to sign: a cancellation alone, if there is one."""
-    names = folder.proposed()
+    names = signable_acts(folder)
     amendments = filter(amendment_number, names)
     return tuple(name for name in amendments if folder.read(name, Amendment).change.what == "cancel") or names
 
@@ -149,8 +150,8 @@ def _verify_writable(folder: Path) -> None:
 def withdraw(directory: Path, name: str, reason: str, actor: str) -> None:
     """Withdraw an act awaiting signatures, along with any it already has.
 
-    ACT is seal, open, amend-1, close or minutes; evote status lists the pending ones. An act that a lawful quorum has
-    signed cannot be withdrawn. After a closing is withdrawn, the vote continues.
+    ACT is seal, open, amend-1, close, paper-1 or minutes; evote status lists the pending ones. An act that a lawful
+    quorum has signed cannot be withdrawn. After a closing is withdrawn, the vote continues.
 
     Example: evote withdraw election close --reason "The server clock was wrong"
     """

@@ -24,9 +24,16 @@ from evote.errors import VerificationError
 from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.checking_list import MAX_LIST_BYTES
 from evote.office.trustee.credentials import export_list
-from evote.office.trustee.duties import NOBODY_DECRYPTED, no_complaints_statement
+from evote.office.trustee.duties import MATCHES_SHEETS, NOBODY_DECRYPTED, no_complaints_statement
 from evote.office.trustee.receipts import MAX_RECEIPTS_BYTES
-from evote.office.trustee.task import Task, facts_of, may_decide_on_codes, meet_need, verify_settled
+from evote.office.trustee.task import (
+    Task,
+    facts_of,
+    may_decide_on_codes,
+    meet_need,
+    verify_paper_counted,
+    verify_settled,
+)
 from evote.phrases import printable
 from evote.protocol.ballot_box_fingerprint import parse_fingerprint
 from evote.record.sealed_election_data import PublicElection
@@ -39,6 +46,7 @@ from evote.wizard.duty_dialogue import (
     compare_fingerprints,
     confirm_no_complaints,
     confirm_nobody_decrypted,
+    confirm_paper_sheets,
     explain_difference,
     show_box_fingerprint,
     show_news,
@@ -160,6 +168,7 @@ class BoxOptions:
                 verify_settled(task)
             decided = task.with_decision(self.accept_missing, "missing-ballots", language=language_in_use())
             task = show_news(task, decided)
+        verify_paper_counted(task)
         if "checking-list" in task.needs:  # only now, so that a receipt can be checked during the period
             raise Refusal(
                 "This vote has a checking period. One trustee sends electors the file that evote tally list writes. "
@@ -235,16 +244,19 @@ def box_options(command: Callable[..., None]) -> Callable[..., None]:
 
 @dataclass(frozen=True, slots=True)
 class SigningOptions:
-    """What the options of `evote sign` give for a closing or a cancellation."""
+    """What the options of `evote sign` give for a closing, a paper count or a cancellation."""
 
     fingerprints: tuple[str, ...] | None
     cancel: bool
     nobody_decrypted: bool
+    matches_sheets: bool
 
     def settle(self, task: Task) -> Task:
-        """Meet the needs of a closing or a cancellation, or raise."""
+        """Meet the needs of a closing, a paper count or a cancellation, or raise."""
         if facts_of(task).cancels:
             return self._settle_cancellation(task)
+        if "paper-sheets" in task.needs:
+            return self._settle_paper(task)
         if task.fingerprint and (self.fingerprints is not None or task.election.manifest.checking_minutes):
             return _settle_fingerprints(task, self.fingerprints)
         if "fingerprints" not in task.needs:
@@ -252,6 +264,17 @@ class SigningOptions:
         if facts_of(task).place == "server":
             show_box_fingerprint(task)
         return meet_need(task, "fingerprints")  # this command runs unattended; decrypting asks for them
+
+    def _settle_paper(self, task: Task) -> Task:
+        if self.matches_sheets:
+            return task.with_paper_sheets()
+        if not is_interactive():
+            raise Refusal(
+                "{statement} To confirm this, add: {option}",
+                statement=MATCHES_SHEETS,
+                option="--matches-sheets",
+            )
+        return confirm_paper_sheets(task)
 
     def _settle_cancellation(self, task: Task) -> Task:
         # A script that signs whatever is pending must not give up its share's use.
@@ -279,10 +302,18 @@ def signing_options(command: Callable[..., None]) -> Callable[..., None]:
     )
     @click.option("--nobody-decrypted", is_flag=True,
                   help="To cancel a closed vote: state that the other trustees have not decrypted.")  # fmt: skip
+    @click.option("--matches-sheets", is_flag=True,
+                  help="To sign a paper count: state that fingerprint and figures match the sheets.")  # fmt: skip
     @wraps(command)
     def with_options(
-        fingerprints: tuple[str, ...], *, cancel: bool, nobody_decrypted: bool, **others: object
+        fingerprints: tuple[str, ...],
+        *,
+        cancel: bool,
+        nobody_decrypted: bool,
+        matches_sheets: bool,
+        **others: object,
     ) -> None:
-        command(signing=SigningOptions(_parse_fingerprints(fingerprints), cancel, nobody_decrypted), **others)
+        received = _parse_fingerprints(fingerprints)
+        command(signing=SigningOptions(received, cancel, nobody_decrypted, matches_sheets), **others)
 
     return with_options

@@ -256,5 +256,9 @@ def _may_destroy(facts: ElectionFacts, trustee: str) -> bool:
     """On a server a remark can still change signed minutes, so shares are needed until the log has ended."""
     stage = stage_of(facts)
     if stage is ElectionStage.MINUTES and not facts.is_hosted and not facts.paper_proposal:
+        if (
+            facts.has_paper_votes and MINUTES in facts.pending_acts
+        ):  # a correction may come until their quorum
+            return facts.has_quorum(MINUTES)
         return MINUTES not in facts.pending_acts or not _owes_signature(facts, trustee, MINUTES)
     return stage.has_reached(ElectionStage.ENDED)

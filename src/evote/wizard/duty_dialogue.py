@@ -19,13 +19,19 @@ from evote.languages import describe_error
 from evote.manifest.voting_options import describe_period
 from evote.office.organiser_api import Office
 from evote.office.trustee.credentials import ListSource, export_list
-from evote.office.trustee.duties import MISSING_BALLOT, NOBODY_DECRYPTED, no_complaints_statement
+from evote.office.trustee.duties import (
+    MATCHES_SHEETS,
+    MISSING_BALLOT,
+    NOBODY_DECRYPTED,
+    no_complaints_statement,
+)
 from evote.office.trustee.task import (
     Task,
     facts_of,
     following,
     may_decide_on_codes,
     meet_need,
+    verify_paper_counted,
     verify_settled,
 )
 from evote.phrases import Phrase
@@ -49,7 +55,7 @@ from evote.wizard.ui import GoBack, current_ui
 
 NONE_RECEIVED: Final = ("none", "aucune", "aucun")
 CHECK_RECEIPTS: Final = Phrase("Check receipts: yours, and any you were given")
-_SAVE: Final = Phrase("Save the list of tracking codes, to send it to electors")
+SAVE_LIST: Final = Phrase("Save the list of tracking codes, to send it to electors")
 _OPEN: Final = Phrase("The deadline has passed: open the list as electors received it")
 _CHECK: Final = Phrase("Check with the issuer's folder")
 _DECIDE: Final = Phrase("The bureau has decided to go on regardless: enter its decision")
@@ -85,6 +91,7 @@ class DutyDialogue:
             QuitSession: The user does not go on.
         """
         verify_not_cancelled(task.election)  # whatever the server asks for; a dispute takes a command
+        verify_paper_counted(task)
         is_new_box = task.fingerprint and (self._last is None or self._last.fingerprint != task.fingerprint)
         task = following(task, self._last) if self._last else task
         if "checking-list" in task.needs:  # first: whoever only saves the list needs nothing else
@@ -98,10 +105,12 @@ class DutyDialogue:
             "voting-codes": self._check_voting_codes,
             "nobody-decrypted": confirm_nobody_decrypted,
             "no-complaints": confirm_no_complaints,
+            "paper-sheets": confirm_paper_sheets,
         }
         while needs := task.needs:
             task = steps[needs[0]](task)
-        self._last = task
+        if task.fingerprint or not (self._last and self._last.fingerprint):  # what was said of a box stays
+            self._last = task
         return task
 
     def _check_voting_codes(self, task: Task) -> Task:
@@ -141,10 +150,10 @@ def _settle_list(task: Task) -> Task:
         period=describe_period(task.election.manifest.checking_minutes or 0),
     )
     while "checking-list" in task.needs:
-        chosen = choose_or_quit([_SAVE, CHECK_RECEIPTS, _OPEN, LATER])
+        chosen = choose_or_quit([SAVE_LIST, CHECK_RECEIPTS, _OPEN, LATER])
         try:
             with suppress(GoBack):
-                if chosen is _SAVE:
+                if chosen is SAVE_LIST:
                     save_list(task, ask_folder("Folder for the list:", "exchange"))
                 elif chosen is CHECK_RECEIPTS:
                     task = check_receipts(task)
@@ -170,6 +179,12 @@ def confirm_no_complaints(task: Task) -> Task:
     """Ask for the statement of CKP-5; raise `StateError` if it is not made."""
     _require_statement(task, no_complaints_statement(task.election))
     return task.with_no_complaints()
+
+
+def confirm_paper_sheets(task: Task) -> Task:
+    """Ask for the statement of PAP-3; raise `StateError` if it is not made."""
+    _require_statement(task, MATCHES_SHEETS)
+    return task.with_paper_sheets()
 
 
 def _require_statement(task: Task, statement: Phrase) -> None:

@@ -18,8 +18,8 @@ if TYPE_CHECKING:  # every command loads this module
     from evote.verify.log_audit import Progress
     from evote.verify.report import Report
 
-PathPurpose = Literal["roll", "exchange", "share"]
-"""What a path is for: the roll's file, a folder for public files on a USB drive, or one for a trustee's share."""
+PathPurpose = Literal["roll", "exchange", "share", "paper"]
+"""What a path is for: the roll's file, a folder on a USB drive, one for a trustee's share, or a paper count's table."""
 ShareFinder = Callable[[Path], Path | None]
 """Searches a folder for the share file that is needed, and returns it or None."""
 

@@ -18,8 +18,8 @@ from evote.crypto.signed_notes import NoteSigner
 from evote.crypto.signing import SigningKey
 from evote.keys.dealer import deal_keys
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
-from evote.manifest import Draft, Manifest, RollCommitment
-from evote.record import paths
+from evote.manifest import Draft, Manifest, PaperVoting, RollCommitment
+from evote.record import PaperAct, PaperContest, PaperQuestion, paths
 from evote.record.amendments import Amendment, Change, ReferenceKeyChange
 from evote.record.attendance import AttendanceLine, unit_trees
 from evote.record.ballot import Slot
@@ -47,6 +47,7 @@ SIGNERS: Final = ("lefevre", "garnier")
 """They sign every act. A test has a third trustee, `moreau`."""
 OTHER_ISSUER: Final = NoteSigner(f"{ORIGIN}/issuer", key_of("other issuer"))
 ISSUER: Final = NoteSigner(f"{ORIGIN}/issuer", key_of("issuer"))
+PAPER_ENDS: Final = CLOSES + 36_000
 _CONTEST: Final = "committee"
 _MEMBERS: Final = (
     {"index": 1, "id": "lefevre", "name": "Anne Lefevre", "role": "president"},
@@ -99,7 +100,8 @@ class Copies:
     """One election, in which the first `ballots` voters vote. With `endings` it may close early, and has 15 minutes to check.
 
     Attributes:
-        stages: The files by path, for `seal`, `open` and `close` (that act is proposed) and for `closed`.
+        stages: The files by path, for `seal`, `open` and `close` (that act is proposed) and for `closed`. With `paper`,
+            also for `paper-1` (proposed with the closing), `closed/proposed`, `closed/counted` and `paper-2`.
         fingerprint: Of the box, computed as RMT-11 specifies.
         root: Of the closing checkpoint.
     """
@@ -114,8 +116,9 @@ class Copies:
         closes: int = CLOSES,
         stolen: bool = False,
         endings: bool = False,
+        paper: bool = False,
     ) -> None:
-        self._has_endings = endings
+        self._has_endings, self._has_paper = endings, paper
         self._key, self._has_codes, self._voted = _key(mode), codes, VOTERS[:ballots]
         SOURCE.begin(f"duties/{name}")
         names = {"log_key": "", "reference_key": "/reference", "register_key": "/register"}
@@ -210,6 +213,33 @@ class Copies:
         self._write(paths.CLOSING_CHECKPOINT, self._log.signed_checkpoint())
         self.root = self._log.checkpoint.root.hex()
         self.stages["closed"] = self._files()
+        if self._has_paper:
+            self._count_paper(closing)
+
+    def _count_paper(self, closing: Closing) -> None:
+        def act(number: int, reason: str, blank: int) -> PaperAct:
+            question = PaperQuestion.make(blank=blank, votes=(1 - blank,))
+            return PaperAct.make(
+                election=self.election.id,
+                time=PAPER_ENDS,
+                number=number,
+                reason=reason,
+                closing=closing.signed_bytes(),
+                opened=CLOSES + 3600,
+                closed=PAPER_ENDS,
+                contests=(
+                    PaperContest.make(contest=_CONTEST, station=1, envelopes=1, questions=(question,)),
+                ),
+                signatures=(),
+            )
+
+        first = act(1, "", 0)
+        proposed = {"acts/paper-1.json": first.to_bytes()}
+        self.stages["paper-1"] = self.stages["close"] | proposed
+        self.stages["closed/proposed"] = self.stages["closed"] | proposed
+        self._enact(Kind.PAPER, paths.paper_path(1), first)
+        self.stages["closed/counted"] = self._files()
+        self.stages["paper-2"] = self._files() | {"acts/paper-2.json": act(2, "It was blank.", 1).to_bytes()}
 
     def _manifest(self) -> Manifest:
         draft = self._key.draft
@@ -223,6 +253,9 @@ class Copies:
             roll = RollCommitment.of(_CONTEST, trees.weights, trees.roll_root, sealed=True)
         if self._has_endings:
             fields |= {"version": 4, "checking_minutes": 15, "early_closing": True}
+        if self._has_paper:
+            paper = PaperVoting.make(channels=("station",), opens=CLOSES + 3600, ends=PAPER_ENDS)
+            fields |= {"version": 4, "paper": paper}
         return Manifest.make(**fields, roll=(roll,), software=TOY.manifest.software)
 
     def _trees(self) -> Any:

@@ -58,12 +58,13 @@ class Cases:
         warning: bool = False,
     ) -> None:
         """Add an accepted case. `after` is what changes in the memory, apart from the fingerprint that is shown."""
+        act = stage.partition("/")[0]
         remembered = {"decrypted": None, **NOTHING, **(before or {})}
-        shown = {"shown": self.elections[election].fingerprint} if stage in BOTH else {}
+        shown = {"shown": self.elections[election].fingerprint} if act in BOTH else {}
         given = {
             "record": self.record(election, stage),
-            "duty": "decrypt" if stage == "closed" else "sign",
-            "act": "" if stage == "closed" else stage.partition("/")[0],
+            "duty": "decrypt" if act == "closed" else "sign",
+            "act": "" if act == "closed" else act,
             "trustee": trustee,
             "now": now or (CLOSES + 60 if stage in BOTH else OPENS - 3600),
             "remembered": remembered,
@@ -75,6 +76,8 @@ class Cases:
             "nobody-decrypted": "CAN-3",
             "checking-list": "CKP-5",
             "no-complaints": "CKP-5",
+            "paper-sheets": "PAP-3",
+            "paper-act": "PAP-3",
             "fingerprints": "RMT-11",
             "voting-codes": "ELG-5" if stage == "open" else "ELG-11",
         }

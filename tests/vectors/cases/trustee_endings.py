@@ -64,7 +64,7 @@ def _cancellation(cases: Cases) -> None:
     cases.file.reject("CAN-3", "3: the share has signed a cancellation", ["remembered", "decrypted"], signed)
 
 
-def _text(copies: Copies, codes: Sequence[str] | None = None, deadline: int = DEADLINE) -> str:
+def list_text(copies: Copies, codes: Sequence[str] | None = None, deadline: int = DEADLINE) -> str:
     lines = [
         "If your code is not here, tell two trustees before the deadline.",
         f"Election: {copies.election.id.hex()}",
@@ -76,7 +76,7 @@ def _text(copies: Copies, codes: Sequence[str] | None = None, deadline: int = DE
 
 def _list(cases: Cases) -> None:
     copies = cases.elections["period"]
-    text, codes = _text(copies), copies.tracking_codes()
+    text, codes = list_text(copies), copies.tracking_codes()
     opened, quoted = {"checking_list": text}, {"checking_list": "\ufeff> " + text.replace("\n", "\r\n> ")}
     cases.add("10: sign the closing without the list", "period", "close", COMPARED, needs=[])
     cases.add(
@@ -93,10 +93,10 @@ def _list(cases: Cases) -> None:
     cases.add("10: a quoted list", "period", "closed", COMPARED, quoted, NO_COMPLAINTS, needs=[])
     cases.add("10: a test does not wait", "period", "closed", COMPARED, opened, NO_COMPLAINTS, needs=[])
     for change, wrong in {
-        "a code is left out": _text(copies, codes[1:]),
-        "a code is added": _text(copies, [*codes, "ZZZZ-ZZZZ-ZZZZ"]),
-        "a code is repeated": _text(copies, [*codes, codes[-1]]),
-        "the codes are not sorted": _text(copies, codes[::-1]),
+        "a code is left out": list_text(copies, codes[1:]),
+        "a code is added": list_text(copies, [*codes, "ZZZZ-ZZZZ-ZZZZ"]),
+        "a code is repeated": list_text(copies, [*codes, codes[-1]]),
+        "the codes are not sorted": list_text(copies, codes[::-1]),
         "a code stands among the words": f"See also djjk-xmzx-xeqe.\n{text}",
         "a code is joined to another": f"{text}-ZZZZ-ZZZZ",
         "another election": text.replace(copies.election.id.hex(), OTHER),
@@ -108,10 +108,10 @@ def _list(cases: Cases) -> None:
 
 def _deadline(cases: Cases) -> None:
     copies = cases.elections["real-period"]
-    inputs = COMPARED, {"checking_list": _text(copies)}, NO_COMPLAINTS
+    inputs = COMPARED, {"checking_list": list_text(copies)}, NO_COMPLAINTS
     cases.add("10: a real election at the deadline", "real-period", "closed", *inputs, now=DEADLINE, needs=[])
     cases.file.reject("CKP-5", "10: one second before", ["now"], DEADLINE - 1)
-    short = _text(copies, deadline=DEADLINE - 1)
+    short = list_text(copies, deadline=DEADLINE - 1)
     cases.file.reject(
         "CKP-5", "10: a deadline that leaves less than the period", ["inputs", 1, "checking_list"], short
     )

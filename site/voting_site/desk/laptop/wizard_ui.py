@@ -33,6 +33,7 @@ from voting_site.form_validation import translated
 
 _MISMATCH = Phrase("The entries do not match; type both again.")
 _YES_OR_NO = (_("Yes"), _("No"))
+_PAGE_BY_PURPOSE = {"roll": "electors", "paper": "paper"}  # the desk has its own forms for these
 _SHAPES_TO_ACKNOWLEDGE = ("digest", "list", "right", "wrong")
 
 
@@ -93,7 +94,11 @@ class WebWizardUI(WizardUI):
             self.show_list([report.phrase for report in step.shortened])
         for remark in report.remarks:
             self.show_text(Phrase("Note: {note}", note=remark))
-        self.show_text(Phrase("VERIFIED") if report.verified else Phrase("NOT VERIFIED"))
+        if report.verified and report.paper:
+            for sentence in (Phrase("Verified, except for the paper ballots."), *report.paper):
+                self.show_text(sentence)
+        else:
+            self.show_text(Phrase("VERIFIED") if report.verified else Phrase("NOT VERIFIED"))
 
     @contextmanager
     def waiting(self, title: Phrase) -> Iterator[None]:
@@ -186,8 +191,8 @@ class WebWizardUI(WizardUI):
                 self.show_failure(error.phrase)
 
     def ask_path(self, question: Phrase, purpose: PathPurpose) -> Path:
-        if purpose == "roll":  # its page also makes the accounts
-            self._wizard.onward = self._wizard.desk_election, "electors"
+        if purpose in _PAGE_BY_PURPOSE:
+            self._wizard.onward = self._wizard.desk_election, _PAGE_BY_PURPOSE[purpose]
             raise QuitSession
         while True:
             answer = self._wizard.ask("folder", question, wanted=purpose)

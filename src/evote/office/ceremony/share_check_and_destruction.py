@@ -73,6 +73,13 @@ def verify_share_not_needed(
         report = audit_record(record.path, until="sealed", progress=progress, means=means)
         if report.verified and report.abandoned:
             return
+    if election.manifest.paper:
+        raise StateError(
+            "This share is still needed: the paper count can be corrected until enough trustees have signed the "
+            "minutes. Destroy it then, with an up-to-date copy of the election.",
+            check="KEY-12",
+            subject=share.trustee.id,
+        )
     raise StateError(
         "This share is still needed: the count is not finished, or the record here is not verified. Destroy "
         "it when you have signed the minutes, or when the record is complete.",
@@ -84,11 +91,16 @@ def verify_share_not_needed(
 def _has_adopted_minutes(folder: ActsFolder, election: PublicElection, share: KeyShare) -> bool:
     """Tell whether the trustee, or a lawful quorum, has signed an act that adopts the minutes of this election.
 
-    Only the signatures are checked, since the signers have verified the figures.
+    Only the signatures are checked, since the signers have verified the figures. With paper it takes the quorum:
+    until then a correction can call for new signatures (PAP-3).
     """
     acts = (act for act in _minutes_acts(folder) if act.election == election.id)
     signers = (set(_signers(folder, election, act)) for act in acts)
-    return any(share.trustee.id in signed or not election.keys.still_needed(signed) for signed in signers)
+    is_own_enough = election.manifest.paper is None
+    return any(
+        (is_own_enough and share.trustee.id in signed) or not election.keys.still_needed(signed)
+        for signed in signers
+    )
 
 
 def _signers(folder: ActsFolder, election: PublicElection, act: MinutesAct) -> Iterator[str]:

@@ -43,8 +43,8 @@ from evote.storage.files import (
     write_durably,
 )
 
-WAIVED_NEEDS: Final[tuple[Need, ...]] = ("fingerprints", "voting-codes", "nobody-decrypted")
-"""There is no other trustee, nobody brings the issuer's files, and the server would only be checking itself."""
+WAIVED_NEEDS: Final[tuple[Need, ...]] = ("fingerprints", "voting-codes", "nobody-decrypted", "paper-sheets")
+"""There is no other trustee, nobody brings the issuer's files or the sheets, and the server would only check itself."""
 _MAX_CODE_BYTES: Final = 1024
 _FOLDER: Final = "exchange/server-key"  # in the private folder and in the spare
 

@@ -64,6 +64,7 @@ class RemoteState:
         remarks: Each trustee's remarks for the minutes, by id.
         abandoned: The organiser's reason for declaring the vote abandoned, or "". It binds no trustee.
         destruction_requested: Whether the organiser has closed the file, and asks for the shares' destruction.
+        paper: Whether the paper count is `awaited`, it or a correction is `proposed`, or it is `counted`; else "".
     """
 
     revision: str
@@ -87,6 +88,7 @@ class RemoteState:
     remarks_closed: bool
     abandoned: str = ""
     destruction_requested: bool = False
+    paper: str = ""
 
 
 def is_over(state: RemoteState) -> bool:
@@ -154,6 +156,7 @@ def parse_state(data: bytes, shown: Callable[[str], str]) -> RemoteState:
             meeting=_matching(found["meeting"], "|online|laptop"),
             abandoned=text(found.get("abandoned", "")),
             destruction_requested=_of_type(found.get("destruction_requested", False), bool),
+            paper=_matching(found.get("paper", ""), "|awaited|proposed|counted"),
             alerts=tuple(map(text, _items(found["alerts"]))),
             remarks={_matching(one["trustee"], _ID): remark(one["text"]) for one in _items(found["remarks"])},
             **{

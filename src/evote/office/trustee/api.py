@@ -35,7 +35,9 @@ from evote.office.trustee.proposal import (
     is_cancellation,
     is_verified,
     read_verified_closing,
+    signable_acts,
     verify_is_election,
+    verify_no_correction,
     verify_not_lapsed,
 )
 from evote.office.trustee.share_usage import NO_BOX, FileShareUsageLog
@@ -147,7 +149,7 @@ class Trustee(Generic[LocationT_co]):
 
     def acts(self, *, workers: int | None = 1, progress: Progress = no_progress) -> list[Proposal]:
         """Verify and return all acts that await signatures: a seal, opening, amendment, closing or minutes."""
-        names = ActsFolder(self.folder).proposed()
+        names = signable_acts(ActsFolder(self.folder))
         return [
             Proposal.read(self.folder, name, workers=workers, progress=progress, clock=self.clock)
             for name in names
@@ -208,6 +210,7 @@ class Trustee(Generic[LocationT_co]):
             proposal if is_verified(proposal) else Proposal.read(self.folder, proposal.name, clock=self.clock)
         )
         Remarks(self.folder).verify_no_draft()
+        verify_no_correction(ActsFolder(self.folder), proposal.name)
         for act in (read.act, proposal.act):
             ActsFolder(self.folder).verify_still_pending(proposal.name, act)
         if (

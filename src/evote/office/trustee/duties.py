@@ -4,7 +4,7 @@
 Every front end reaches them through `prepare_duty`, and `Trustee` makes them again before it uses the share. They come
 after the verification of the record and of the act (`proposal.py`), and are cheap.
 
-Spec: RMT-10, RMT-11, RMT-22, SHR-5, CKP-3, CKP-5, CAN-3, ELG-5, ELG-11, BAK-23
+Spec: RMT-10, RMT-11, RMT-22, SHR-5, CKP-3, CKP-5, CAN-3, ELG-5, ELG-11, BAK-23, PAP-3
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import Final, Literal
 
 from evote._internal.clock import Clock
-from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL
+from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, paper_number
 from evote.documents.signed_act_text import describe_small_counts
 from evote.errors import CouldNotCheck, StateError
 from evote.languages import hour_in_words
@@ -40,7 +40,10 @@ Need = Literal[
     "dispute",
     "checking-list",
     "no-complaints",
+    "paper-sheets",
+    "paper-act",
 ]
+MATCHES_SHEETS: Final = Phrase("The closing's fingerprint and the figures both match the sheets.")
 NOBODY_DECRYPTED: Final = Phrase(
     "Every trustee who sent me a fingerprint tells me that they have not decrypted."
 )
@@ -71,6 +74,7 @@ class DutyFacts:
         cancels: Whether the act to sign cancels the vote.
         has_closing: Then, whether this copy of the record has a closing.
         deadline: That of the electors' list, once it has been found to be this box's.
+        has_paper_act: To decrypt: whether a quorum has signed a paper count.
     """
 
     name: str
@@ -90,6 +94,7 @@ class DutyFacts:
     cancels: bool = False
     has_closing: bool = False
     deadline: int | None = None
+    has_paper_act: bool = False
 
     @property
     def fingerprint(self) -> str:
@@ -227,6 +232,12 @@ def _nobody_has_decrypted(facts: DutyFacts) -> Findings:
         return
     if facts.usage:
         facts.usage.verify_allows(election.keys.digest(), election.id, NO_BOX)
+    if (paper := election.in_force.paper) and facts.clock() >= paper.ends:
+        raise StateError(
+            "The paper vote ended {ends}, so its count may be known. The vote can no longer be cancelled.",
+            ends=hour_in_words(paper.ends),
+            check="CAN-3",
+        )
     # A server may hide the closing from this trustee.
     may_be_closed = facts.has_closing or facts.memory.shown or facts.clock() >= election.timetable.closes
     if may_be_closed and "nobody-decrypted" not in facts.met:
@@ -254,6 +265,28 @@ def _electors_have_checked(facts: DutyFacts) -> Findings:
         yield OpenNeed("no-complaints", "CKP-5", _to_confirm(no_complaints_statement(facts.election)))
 
 
+def _paper_is_counted_first(facts: DutyFacts) -> Findings:
+    """11. Nobody may know the electronic result while paper is cast or counted; that count rests on signatures."""
+    if (paper := facts.election.in_force.paper) is None:
+        return
+    # No refusal: the same task makes the electors' list, and checks receipts, during the paper vote.
+    if facts.name == DECRYPT and not facts.has_paper_act:
+        sentence = Phrase("Nothing is decrypted until enough trustees have signed the paper count.")
+        yield OpenNeed("paper-act", "PAP-3", sentence)
+    if not paper_number(facts.name):
+        return
+    if facts.election.manifest.mode == "REAL" and facts.clock() < paper.ends:
+        raise StateError(
+            "The paper vote ends {ends}, and this machine's clock shows {now}. Its count cannot be signed before "
+            "then. If the clock is wrong, correct it and try again.",
+            ends=hour_in_words(paper.ends),
+            now=hour_in_words(int(facts.clock())),
+            check="PAP-3",
+        )
+    if "paper-sheets" not in facts.met:
+        yield OpenNeed("paper-sheets", "PAP-3", _to_confirm(MATCHES_SHEETS))
+
+
 def no_complaints_statement(election: PublicElection) -> Phrase:
     """Return what a trustee confirms at the end of the checking period."""
     return Phrase(
@@ -278,6 +311,7 @@ CHECKS: Final[tuple[Check, ...]] = (
     _small_counts_are_known,
     _nobody_has_decrypted,
     _electors_have_checked,
+    _paper_is_counted_first,
 )
 
 

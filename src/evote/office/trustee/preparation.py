@@ -44,7 +44,8 @@ def prepare_duty(
 
     Args:
         folder: The election folder, or a copy from `Office.export` or `RemoteElection.sync`; untrusted.
-        duty: From `Trustee.duties`; or `decrypt`, or an act's name: `seal`, `open`, `amend-1`, `close`, `minutes`.
+        duty: From `Trustee.duties`; or `decrypt`, or an act's name: `seal`, `open`, `amend-1`, `close`, `paper-1`,
+            `minutes`.
         share_file: The trustee's. None on a machine that several use, such as the office's: `Trustee.perform` then
             makes the checks that concern the share.
 
@@ -116,4 +117,4 @@ def gather_facts(
     facts = DutyFacts(name, election, place, clock, memory, closing, box, root, trustee, usage)
     if isinstance(subject, Proposal) and is_cancellation(subject):
         return replace(facts, cancels=True, has_closing=ElectionFolder(folder).record.has(paths.CLOSE))
-    return facts
+    return replace(facts, has_paper_act=isinstance(subject, VerifiedClosing) and bool(subject.paper))

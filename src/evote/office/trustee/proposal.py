@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import Final, Self
 
 from evote._internal.clock import Clock, system_clock
-from evote.board.acts_awaiting_signatures import SEAL, ActsFolder, paper_name
+from evote.board.acts_awaiting_signatures import MINUTES, SEAL, ActsFolder, paper_name
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.board.unsealed_key_record_reader import is_key_dealt
@@ -177,6 +177,7 @@ def verify_pending_act(
     if folder.is_in_force(name):
         raise StateError("The act {name} is already in force.", name=name, check="ACT-8", subject=name)
     folder.verify_not_withdrawn(name)
+    verify_no_correction(folder, name)
     if record.is_cancelled():
         verify_not_cancelled(record.election())
     if isinstance(act, Opening):
@@ -202,6 +203,26 @@ def verify_pending_act(
     else:
         election = _verify_pending_seal(folder)
     return act, election
+
+
+def signable_acts(folder: ActsFolder) -> tuple[str, ...]:
+    """Return the names of the proposed acts, without minutes that a proposed correction would replace."""
+    return tuple(name for name in folder.proposed() if not _awaits_correction(folder, name))
+
+
+def verify_no_correction(folder: ActsFolder, name: str) -> None:
+    """Refuse to sign the minutes while a correction of the paper count is proposed: their quorum would void it."""
+    if _awaits_correction(folder, name):
+        raise StateError(
+            "A correction of the paper count is proposed. It must be counted or withdrawn before the minutes are "
+            "signed.",
+            check="PAP-3",
+        )
+
+
+def _awaits_correction(folder: ActsFolder, name: str) -> bool:
+    paper = folder.paper_proposal() if name == MINUTES else ""
+    return bool(paper) and not folder.is_in_force(paper) and not is_obsolete(folder, paper)
 
 
 def _logged_kinds(record: RecordFolder) -> set[Kind]:

@@ -78,7 +78,8 @@ class Task:
 
         `missing-ballots` is met by `with_decision`; `difference` by `with_mistake_declared`; `fingerprints` by
         `with_fingerprints`; `voting-codes` by `with_issuer_files` or `with_decision`; `nobody-decrypted`,
-        `dispute`, `checking-list` and `no-complaints` by the `with_` method of that name.
+        `dispute`, `checking-list`, `no-complaints` and `paper-sheets` by the `with_` method of that name.
+        Nothing meets `paper-act`: prepare the duty again once a quorum has signed the paper count.
         """
         return tuple(found.need for found in _open_needs(self._facts))
 
@@ -190,6 +191,10 @@ class Task:
     def with_no_complaints(self) -> Task:
         """State, after `with_checking_list`, that electors have had it for the period, and no complaint is open."""
         return meet_need(self, "no-complaints")
+
+    def with_paper_sheets(self) -> Task:
+        """To sign a paper count: state that the closing's digest and the figures both match the sheets."""
+        return meet_need(self, "paper-sheets")
 
     def with_nobody_decrypted(self) -> Task:
         """To cancel: state that every trustee who sent this one a fingerprint says that they have not decrypted."""
@@ -309,6 +314,13 @@ def verify_settled(task: Task) -> None:
     verify_ready(facts_of(task))
 
 
+def verify_paper_counted(task: Task) -> None:
+    """Raise `StateError` for the one need that no answer can meet, so that nothing is asked in vain."""
+    for found in _open_needs(facts_of(task)):
+        if found.need == "paper-act":
+            raise StateError(found.sentence, check=found.check)
+
+
 def meet_need(task: Task, need: Need, lines: Iterable[Phrase] = ()) -> Task:
     """Count a need as met. Outside this module, only the exceptions of docs/spec/duties.md may call it."""
     facts = facts_of(task)
@@ -328,8 +340,10 @@ def with_supplied(facts: DutyFacts, task: Task) -> DutyFacts:
 
 
 def following(task: Task, earlier: Task) -> Task:
-    """Spare the trustee the questions that they have just answered for an earlier task."""
-    return updated(task, (), with_supplied(facts_of(task), earlier))
+    """Spare the trustee the questions that they have just answered for an earlier task, except on its figures."""
+    facts = with_supplied(facts_of(task), earlier)
+    met = (facts.met - {"paper-sheets"}) | (facts_of(task).met & {"paper-sheets"})
+    return updated(task, (), replace(facts, met=met))
 
 
 def may_decide_on_codes(task: Task) -> bool:

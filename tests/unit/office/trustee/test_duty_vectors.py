@@ -24,12 +24,12 @@ from evote.office.trustee.task import verify_settled
 from evote.storage import MemoryStorage, StoragePath
 from evote.verify.report import no_progress
 
-DUTIES, ENDINGS = (
+DUTIES, ENDINGS, PAPER = (
     json.loads((Path(__file__).parents[3] / "vectors" / f"trustee-{name}.json").read_bytes())
-    for name in ("duties", "endings")
+    for name in ("duties", "endings", "paper")
 )
-VECTORS = {key: DUTIES[key] + ENDINGS[key] for key in ("accepted", "rejected")} | {
-    key: DUTIES[key] | ENDINGS[key] for key in ("records", "files")
+VECTORS = {key: DUTIES[key] + ENDINGS[key] + PAPER[key] for key in ("accepted", "rejected")} | {
+    key: DUTIES[key] | ENDINGS[key] | PAPER[key] for key in ("records", "files")
 }
 ACCEPTED = {case["name"]: case for case in VECTORS["accepted"]}
 
@@ -64,6 +64,7 @@ def supply(task, given: dict):
         return task.with_checking_list(given["checking_list"])
     statements = {
         "pasted_by_mistake": task.with_mistake_declared,
+        "paper_sheets": task.with_paper_sheets,
         "no_complaints": task.with_no_complaints,
         "nobody_decrypted": task.with_nobody_decrypted,
     }
