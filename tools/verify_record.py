@@ -17,7 +17,8 @@ Compare the election id that it prints with the one that the bureau announced, o
 
 What a record cannot show is not verified: who was on the roll and who voted, what a voter's device did, and
 whether the dealer forgot the keys. Times are what those who signed them say. With voter credentials, the
-bureau can check the voters' signatures with verify_attendance.py."""
+bureau can check the voters' signatures with verify_attendance.py. Figures for paper ballots are checked for
+consistency and added; that they match the papers rests on the signatures."""
 
 import argparse
 import base64
@@ -51,6 +52,7 @@ FILES = {
     "event": "events/",
     "open": "open.json",
     "close": "close.json",
+    "paper": "paper/",
     "sum": "sums/",
     "share": "shares/",
     "result": "results/",
@@ -242,7 +244,7 @@ def note_key(text: str, algorithm: int, about: str) -> Object:
 # `3-5` a whole number from 3 to 5, `=a|b` one of these words; what ends in `?` may be empty. Documents, whose
 # names begin with `evote/`, have `type` and `version`, too. After a colon stands the version or the sort of
 # an object; a version has the fields of the one before as well, unless its line gives them another kind, or `-`.
-# The fields in OPTIONAL may be left out, and so may `table` and `order` of a question's outcome.
+# The fields in OPTIONAL may be left out, and so may those that `optional` names.
 
 TABLE = """
 evote/seal  digest manifest keys drill; text log_key reference_key register_key; digest*0-1 supersedes; text?
@@ -253,11 +255,12 @@ evote/manifest  =REAL|TEST mode; text parameters event title; origin origin; =fr
     timetable; publication publication; =register|letters eligibility; contest*1-1000 contests; policy policy;
     counting counting; witness*0-50 witnesses; 0-50 witness_quorum; roll*0-1000 roll; software software;
     1-100 proxy_limit; text issuer; 5-10080 checking_minutes; true early_closing; =link sign_in;
-    false ballot_audit
+    false ballot_audit; channels paper
 evote/manifest:2  roll:2*0-1000 roll
 evote/manifest:3  3-3 version
 evote/manifest:4  4-4 version
 timetable  time opens closes grace_ends
+channels  =station|post*1-2 channels; time opens ends
 publication  time*0-1000 times; =bureau|public audience; 0-86400 delay
 contest  id id; text title body college; =list ballot; list*1-255 lists; evote/drawing*0-1 drawing; 1-1000
     seats; =highest-average|largest-remainder method; tie*1-4 tie_rule; =vacant|second incomplete;
@@ -338,13 +341,17 @@ evote/amend  digest election; 1-100 number; time time; text reason; change chang
 evote/amend:4  change change
 change:cancel  =cancel what
 change:reference-key  =reference-key what; text key; =lost|stolen cause
-change:hours  =hours what; time closes grace_ends
+change:hours  =hours what; time closes grace_ends; channels paper
 change:software  =software what; software software
 change:suspend  =suspend what; id*0-1000 contests
 change:resume  =resume what; id*0-1000 contests
 evote/event  1-100000 number; digest previous; minute time; text actor; operation operation; text? reason
     detail
 evote/event:4  =abandoned operation
+evote/paper  4-4 version; digest election closing; 1-10 number; text? reason; time time opened closed;
+    sheet*0-1000 contests; signature*0-200 signatures
+sheet  id contest; figure station post represented set_aside envelopes; text? note; figures*1-50 questions
+figures  figure blank void; figure*0-255 votes; strikes*0-255 struck
 evote/sum  digest election closing_root; count closing_size ballots weight; id contest unit; id*1-1000 units;
     modn2 ciphertext
 evote/share  digest election closing_root; count closing_size; id unit trustee; =own|common machine; proven
@@ -368,6 +375,9 @@ evote/minutes  digest election closing_root manifest keys; =REAL|TEST mode; text
     participation quotient; cell*1-400 turnout; part*1-255 shares; evote/seats outcome; incident*0-101
     incidents; opener*0-600 key_holders
 evote/minutes:2  - quotient shares
+evote/minutes:4  fraction quotient; part*1-255 shares; breakdown paper
+breakdown  count ballots; figures*1-50 electronic; entered*1-10 acts
+entered  1-10 number; time time opened closed; text? reason; sheet count
 fraction  count numerator denominator
 part  id list; text name; fraction share
 incident  id what; count number; time time; text reason
@@ -389,7 +399,7 @@ for line in TABLE.strip().replace("\n    ", " ").split("\n"):
     fields = OBJECTS.get(f"{first}:2", OBJECTS[first]) | fields if sort.isdigit() else fields
     OBJECTS[title] = {field: kind for field, kind in fields.items() if kind != "-"}
 SORTS = {"change": "what", "contest": "ballot", "decision": "rule"}  # the field that tells the sort
-INNER_LISTS = {"struck": "count*1-1000", "row": "count*2-255", "tier": "id*1-255"}
+INNER_LISTS = {"struck": "count*1-1000", "strikes": "figure*1-1000", "row": "count*2-255", "tier": "id*1-255"}
 PREFERENTIAL = ("ranking", "judgment")  # the rules of RNK
 OPTIONAL = {
     "issuer",
@@ -403,12 +413,13 @@ OPTIONAL = {
     "category",
 }  # ENC-5: only from version 3 of a manifest
 OPTIONAL_4 = {"reserved_to", "quorum_of", "none_of_the_above"}  # only in version 4
-OPTIONAL_4 |= {"checking_minutes", "early_closing", "sign_in", "ballot_audit"}
+OPTIONAL_4 |= {"checking_minutes", "early_closing", "sign_in", "ballot_audit", "paper"}
 LIMITS = {
     "manifest": 2**22,
     "drill": 2**26,
     "close": 2**25,
     "event": 2**14,
+    "paper": 2**24,
     "seats": 2**24,
     "minutes": 2**25,
     "end": 2**26,
@@ -416,6 +427,7 @@ LIMITS = {
 NUMBERS = {
     "count": f"0-{MAX}",
     "positive": f"1-{MAX}",
+    "figure": "0-1000000000",
     "time": "0-253118303999",
     "minute": "0-253118303999/60",
     "hour": "0-253118303999/3600",
@@ -438,7 +450,8 @@ PATTERNS["dotted"] = rf"{PATTERNS['id']}(\.{PATTERNS['id']})?"
 
 def optional(kind: str) -> set[str]:
     """ENC-5, RNK-9: the fields that an object of this kind may lack."""
-    return {"table", "order"} if kind == "decided" else OPTIONAL | OPTIONAL_4
+    own = {"decided": {"table", "order"}, "evote/minutes:4": {"quotient", "shares"}}
+    return own.get(kind, OPTIONAL | OPTIONAL_4)
 
 
 def typed(kind: str, value: Any, bits: int, at: str) -> Any:
@@ -501,7 +514,7 @@ def shape(kind: str) -> str:
         return rf"\[(?>(?:{shape(kind)},?){{0,{size.split('-')[1]}}})\]"
     sorts = [
         "".join(
-            f'(?:"{name}":{shape(fields[name])},?)' + "?" * (name in optional(kind))
+            f'(?:"{name}":{shape(fields[name])},?)' + "?" * (name in optional(title))
             for name in sorted(fields)
         )
         for title, fields in OBJECTS.items()
@@ -541,6 +554,8 @@ def parse(data: bytes, kind: str, bits: int, at: str) -> Object:
     found = typed(f"evote/{kind}", plain, bits, at)
     if kind == "amend" and found.change.what != "hours":
         check((found.version == 4) == (found.change.what == "cancel"), f"ENC-5 {at} (version)")
+    if kind == "amend" and "paper" in found.change:
+        check(found.version == 4, f"ENC-5 {at} (version)")
     check(is_canonical, f"ENC-1 {at}")
     found.sha, found.data = sha(data), data
     return found
@@ -1138,6 +1153,45 @@ def audience(contests: list[Object]) -> dict[str, tuple[Fraction, Fraction]]:
     }
 
 
+def paper_hours_fit(paper: Object, grace_ends: int) -> bool:
+    """PAP-1: whether paper comes after the last electronic ballot; only a station has hours of its own."""
+    return grace_ends <= paper.opens <= paper.ends and (
+        "station" in paper.channels or paper.opens == paper.ends
+    )
+
+
+def figures_add_up(q: Object, found: Object, envelopes: int) -> bool:
+    """PAP-4: whether so many paper ballots can give these figures for a question."""
+    valid = envelopes - found.blank - found.void
+    return (
+        len(found.votes) == len(q.options)
+        and [*map(len, found.struck)] == [len(x.candidates) for x in q.options if q.strike]
+        and max(found.votes) <= valid
+        and q.least * valid <= sum(found.votes) <= q.most * valid
+        and (q.least > 0 or found.blank == 0)
+        and all(max(row) <= b and sum(row) <= (len(row) - 1) * b for row, b in zip(found.struck, found.votes))
+    )
+
+
+def paper_counts(c: Object, sheet: Object) -> Counter:
+    """PAP-6: what a contest's paper ballots add to each counter. A void ballot counts as a blank one."""
+    counts = Counter(weight=sheet.envelopes, ballots=sheet.envelopes)
+    for q, found in zip(c.questions, sheet.questions):
+        counts[q.id, "blank"] = found.blank + found.void
+        for name, votes, row in zip(ids(q.options), found.votes, found.struck or repeat([])):
+            counts.update({(q.id, name): votes} | {(q.id, name, i): times for i, times in enumerate(row)})
+    return counts
+
+
+def figures_of(q: Object, counts: Counter) -> dict[str, Any]:
+    """RES-4: the blank votes, votes and strike-outs of a question."""
+    return {
+        "blank": counts[q.id, "blank"],
+        "votes": [counts[q.id, x.id] for x in q.options],
+        "struck": [[counts[q.id, x.id, i] for i in range(len(x.candidates))] for x in q.options if q.strike],
+    }
+
+
 # ---- The steps, in the order of «Record, verifying» --------------------------------------------------------
 
 
@@ -1150,6 +1204,7 @@ class Verifier:
         """`run` is map, or that of a pool of processes: it computes powers, and nothing else. `tell` takes a line."""
         self.record, self.until, self.wanted, self.run, self.tell = record, until, election, run, tell
         self.cancelled = self.abandoned = ""  # the reason that was published
+        self.paper = []  # the paper acts; the last one counts
         self.unchecked = ""  # why, if something kept this program from judging
         self.findings, self.notes, self.announced, self.counted, self.election = [], [], {}, False, b""
 
@@ -1427,6 +1482,20 @@ class Verifier:
                 items[i], items[x] = items[x], items[i]
             check(items == d.order, f"LOT-4 {about}")
 
+    def paper_rules(self) -> None:
+        """2. Paper votes, if allowed, come last and can be counted by hand."""
+        m = self.manifest
+        if "paper" not in m:
+            return
+        check(m.paper.channels in (["station"], ["post"], ["station", "post"]), "PAP-1 channels")
+        check(paper_hours_fit(m.paper, m.timetable.grace_ends), "PAP-1 hours")
+        for c in m.contests:
+            check(c.weight == c.voters, f"PAP-1 {c.id} (weights)")
+            check(
+                all(q.result.rule not in PREFERENTIAL for q in c.questions), f"PAP-1 {c.id} (kind of ballot)"
+            )
+            check(c.accept_small or not c.questions[0].options, f"PAP-1 {c.id} (accept_small)")
+
     def policy_rules(self) -> None:
         """2. So do those who hold the key, and the witnesses."""
         m, policy, members = self.manifest, self.manifest.policy, self.members
@@ -1624,9 +1693,10 @@ class Verifier:
                 check(digest, f"BRD-8 entry {len(entries)}")
                 entries.append((entry[1], digest))
                 leaves.append(sha(b"\0" + line))
+        first = "( amend| event)*($| paper)" * ("paper" in self.manifest)  # before anything of the count
         order = (
             "( seal( amend| event)*( open( ballot| amend| event)*"
-            "( close( sum| share| result| amend| event)*( end)?)?)?)?"
+            f"( close{first}( paper| sum| share| result| amend| event)*( end)?)?)?)?"
         )
         check(re.fullmatch(order, "".join(f" {kind}" for kind, _ in entries)), "BRD-9 log")
         hashes = leaves
@@ -1733,9 +1803,10 @@ class Verifier:
         return math.prod(pow(c[k], x, self.nn) if k else 1 + x * self.n for k, x in form.items()) % self.nn
 
     def acts(self) -> None:
-        """7. Seal, amendments, opening and closing are the bureau's, and may be what they are."""
+        """7. Seal, amendments, opening, closing and paper acts are the bureau's, and may be what they are."""
         now, number, latest, seen = Object(self.manifest.timetable), 0, 0, set()
         now.software, now.suspended, keys = self.manifest.software, set(), list(self.seal_keys)
+        now.paper = self.manifest.get("paper")
         self.by_bureau(self.seal, "seal")
         self.closing_times = []  # in force at each entry
         resealed = {"what": "resealed", "number": 0, "time": 0, "reason": self.seal.reason}
@@ -1756,6 +1827,13 @@ class Verifier:
                 check(act.time <= now.grace_ends if kind == "open" else act.time >= self.open.time, about)
                 setattr(self, kind, act)
                 self.last = min(act.time, now.grace_ends)
+            elif kind == "paper" and now.paper:  # without it in the manifest, step 8 finds the file
+                name = f"paper-{len(self.paper) + 1}"
+                at = f"paper/{len(self.paper) + 1}.json"
+                act = same(self.read(at, "paper", "PAP-3"), {"sha": digest}, f"PAP-3 {at}")
+                self.taken[self.by_bureau(act, name)] = place
+                self.paper_act(act, len(self.paper) + 1, now.paper, at)
+                self.paper.append(act)
             elif kind == "amend":
                 number += 1
                 at = f"amendments/{number}.json"
@@ -1775,7 +1853,7 @@ class Verifier:
     def amend(self, act: Object, now: Object, keys: list, seen: set[str], at: str) -> list[str]:
         """AMD, CAN-2: apply an amendment to the terms and keys in force; return the contests that it concerns."""
         change, what, concerned = act.change, act.change.what, [*self.contests]
-        check(what != "cancel" or "share" not in seen, f"CAN-2 {at}")
+        check(what != "cancel" or not {"share", "paper"} & seen, f"CAN-2 {at}")
         late = {"result"} if what in ("reference-key", "software", "cancel") else {"close"}
         check(not late & seen, f"AMD-4 {at}")
         if what == "reference-key":
@@ -1785,7 +1863,7 @@ class Verifier:
             keys.append(new)
         elif what == "cancel":
             self.cancelled, self.counted = act.reason, False
-        elif what == "hours" and act.version == 4:
+        elif what == "hours" and act.version == 4 and "paper" not in change:
             check(
                 "early_closing" in self.manifest
                 and max(act.time, now.opens) < change.closes < now.closes
@@ -1800,6 +1878,11 @@ class Verifier:
                 f"AMD-1 {at}",
             )
             now.closes, now.grace_ends = change.closes, change.grace_ends
+            if "paper" in change:
+                old, new = now.paper, change.paper
+                check(old and old != new and old.channels == new.channels, f"AMD-1 {at}")
+                check(old.opens <= new.opens and old.ends <= new.ends, f"AMD-1 {at}")
+                now.paper = new
         elif what == "software":
             check(now.software != change.software, f"AMD-2 {at}")
             now.software = change.software
@@ -1808,7 +1891,32 @@ class Verifier:
             concerned = change.contests or able
             check(concerned and concerned == [c for c in able if c in concerned], f"AMD-3 {at}")
             now.suspended ^= {*concerned}
+        check(not now.paper or paper_hours_fit(now.paper, now.grace_ends), f"PAP-1 {at}")
         return concerned
+
+    def paper_act(self, act: Object, number: int, paper: Object, at: str) -> None:
+        """PAP-3, PAP-4: the act belongs to the closing, and its figures are consistent. `paper` is in force."""
+        m, closing = self.manifest, statement(self.close, "act", "signatures")
+        same(act, {"election": self.election, "closing": closing, "number": number}, f"PAP-3 {at}")
+        check(bool(act.reason) == (number > 1), f"PAP-3 {at} (reason)")
+        check(act.opened <= act.closed, f"PAP-3 {at} (hours)")
+        check(
+            m.mode == "TEST" or act.time >= max(paper.ends, act.closed, self.close.time), f"PAP-3 {at} (time)"
+        )
+        contests = [c for c in m.contests if c.questions[0].options]
+        check([sheet.contest for sheet in act.contests] == ids(contests), f"PAP-4 {at} (contests)")
+        for c, sheet in zip(contests, act.contests):
+            about, signatures = f"PAP-4 {at}, {c.id}", sheet.station + sheet.post
+            check("station" in paper.channels or not sheet.station, f"{about} (no station)")
+            check("post" in paper.channels or not sheet.post + sheet.set_aside, f"{about} (no postal votes)")
+            check(("represented" in sheet) == ("proxy_limit" in m), f"{about} (represented)")
+            check(sheet.get("represented", 0) <= signatures, f"{about} (represented)")
+            check(len(sheet.questions) == len(c.questions), f"{about} (questions)")
+            for q, found in zip(c.questions, sheet.questions):
+                check(figures_add_up(q, found, sheet.envelopes), f"{about} (figures of {q.id})")
+            online = sum(mark.voters for mark in self.close.marks if mark.unit in ids(c.units))
+            usual = sheet.envelopes == signatures <= c.voters - online
+            check(usual or sheet.note.strip(" "), f"{about} (a difference without a note)")
 
     def by_bureau(self, act: Object, name: str) -> str:
         """ACT-8: a lawful quorum signed; in a test, or nobody. ACT-11: how an event takes this act back."""
@@ -1875,6 +1983,39 @@ class Verifier:
         needless = self.until in ("sealed", "open") or self.until == "end" and self.cancelled
         check(cosigned >= self.manifest.witness_quorum or needless, f"ACT-6 {at}")
 
+    def paper_ballots(self) -> int | None:
+        """The envelopes of all contests, by the paper act that counts; None without one."""
+        return sum(sheet.envelopes for sheet in self.paper[-1].contests) if self.paper else None
+
+    def paper_verdict(self) -> list[str]:
+        """What a verified record shows of its paper ballots and what it cannot; then notes and corrections."""
+        if not self.paper:
+            return []
+        last, online = self.paper[-1], sum(box.ballots for box in self.boxes.values())
+        signers = [self.trustees[s.trustee] for s in last.signatures]
+        alone = not signers or [*self.trustees] == ["server"]
+        basis = (
+            "rest on the organiser's word alone"
+            if alone
+            else f"were signed by {', '.join(t.name for t in signers)}"
+        )
+        told = [f"The count of the {online} electronic ballots is proved."] * self.counted
+        told += [
+            f"The figures for {self.paper_ballots()} paper ballots {basis}{', and are added correctly' * self.counted}.",
+            "This record cannot show that they match the papers, or that nobody voted both online and on paper.",
+            f"That rests on {'that word' if alone else 'those signatures'}, and on the lists and ballots that the bureau keeps.",
+        ]
+        for sheet in last.contests:
+            few = 0 < sheet.envelopes < self.manifest.counting.minimum
+            told += [f"{sheet.contest}: {sheet.envelopes} paper ballots, so few that choices may show"] * few
+            told += [f"{sheet.contest}: the bureau notes: {sheet.note}"] * bool(sheet.note.strip(" "))
+        for old, new in pairwise(self.paper):
+            told.append(f"Corrected when the electronic result could already be known: {new.reason}")
+            told += [
+                f"Former figures: {canonical(x).decode()}" for x in old.contests if x not in new.contests
+            ]
+        return told
+
     def known_files(self) -> None:
         """8. Every file is known and committed."""
         known = {f"{name}.json" for name in "seal manifest keys drill open close minutes end".split()}
@@ -1888,6 +2029,7 @@ class Verifier:
         known |= {f"lots/{q.name}.json" for q in self.questions}
         known |= {f"destroyed/{trustee}.json" for trustee in self.trustees}
         known |= {f"amendments/{number}.json" for number in range(1, 101)}
+        known |= {f"paper/{number}.json" for number in range(1, 11) if "paper" in self.manifest}
         known |= {f"events/{number}.json" for number in range(1, 100001)}
         for path in self.files:
             check(path in known, f"REC-1 {path}")
@@ -2059,11 +2201,9 @@ class Verifier:
         present = counts["weight"] if rule.rule == "answer" else valid  # SEA-15
         present, roll = (counts["ballots"], c.voters) if "quorum_of" in rule else (present, c.weight)
         found = Object(
+            figures_of(q, counts),
             question=q.id,
-            blank=blank,
             votes_cast=valid,
-            votes=[counts[q.id, x.id] for x in q.options],
-            struck=[[counts[q.id, x.id, i] for i in range(len(x.candidates))] for x in q.options if q.strike],
             quorum=not c.withheld and ("quorum" not in rule or present >= ratio(rule.quorum) * roll),
             lists=[],
             steps=[],
@@ -2108,13 +2248,32 @@ class Verifier:
             withheld=c.withheld,
         )
 
+    def add_paper(self, c: Object) -> Object | None:
+        """PAP-6: add the last paper act to a contest's counts; return `paper` of its minutes, if they have it."""
+        online, fields = self.counts[c.id], ("number", "time", "reason", "opened", "closed")
+        acts = [
+            Object({name: act[name] for name in fields}, count=sheet)
+            for act in self.paper
+            for sheet in act.contests
+            if sheet.contest == c.id
+        ]
+        if not acts:
+            return None
+        self.counts[c.id] = online + paper_counts(c, acts[-1].count)
+        electronic = [figures_of(q, online) | {"void": 0} for q in c.questions]
+        return Object(ballots=online["ballots"], electronic=electronic, acts=acts)
+
     def seats_and_minutes(self) -> None:
         """13. Seats and minutes follow from counts, manifest and acts."""
         m = self.manifest
         for c in sorted(m.contests, key=lambda c: "substitutes_of" in c):  # SEA-19: full members first
-            outcome, of_lists = self.outcome(c), {}
+            paper = self.add_paper(c)
+            envelopes = paper.acts[-1].count.envelopes if paper else 0
+            outcome, of_lists = self.outcome(c), {"quotient": None, "shares": None}
             self.derived(f"seats/{c.id}.json", "seats", "SEA-9", **outcome)
-            voters, weight = (sum(mark[field] for mark in c.marks) for field in ("voters", "weight"))
+            voters, weight = (
+                envelopes + sum(mark[field] for mark in c.marks) for field in ("voters", "weight")
+            )
             if c.version == 1:
                 of_lists = {
                     "quotient": {"numerator": outcome.votes_cast, "denominator": c.seats},
@@ -2133,7 +2292,8 @@ class Verifier:
                 "MIN-1",
                 **self.closed,
                 **of_lists,
-                version=c.version,
+                version=4 if paper else c.version,
+                paper=paper,
                 mode=m.mode,
                 event=m.event,
                 body=c.body,
@@ -2258,7 +2418,11 @@ def main() -> int:
     unchecked = f"COULD NOT BE CHECKED, which says nothing of the record: {verifier.unchecked}"
     if verified and verifier.cancelled:
         tell("Cancelled by the bureau: no result.")
-    tell("VERIFIED" if verified else unchecked if verifier.unchecked else "NOT VERIFIED")
+    paper = verifier.paper_verdict() if verified else []
+    for line in paper:
+        tell(line)
+    accepted = "VERIFIED, EXCEPT FOR THE PAPER BALLOTS" if paper else "VERIFIED"
+    tell(accepted if verified else unchecked if verifier.unchecked else "NOT VERIFIED")
     if options.json:
         failures = [dict(zip(("check", "subject", "sentence"), finding)) for finding in verifier.findings]
         print(
@@ -2267,6 +2431,8 @@ def main() -> int:
                     "verified": None if verifier.unchecked else verified,
                     "election": found,
                     "cancelled": verifier.cancelled if verified else "",
+                    "paper_ballots": verifier.paper_ballots() if verified else None,
+                    "paper": paper,
                     "notes": verifier.notes,
                     "failures": failures,
                     "unchecked": verifier.unchecked,
