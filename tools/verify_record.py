@@ -1993,17 +1993,18 @@ class Verifier:
             return []
         last, online = self.paper[-1], sum(box.ballots for box in self.boxes.values())
         signers = [self.trustees[s.trustee] for s in last.signatures]
-        alone = not signers or [*self.trustees] == ["server"]
+        alone = not signers or [(x.id, x.role) for x in self.members] == [("server", "technician")]
         basis = (
             "rest on the organiser's word alone"
             if alone
             else f"were signed by {', '.join(t.name for t in signers)}"
         )
+        added, word = ", and are added correctly" * self.counted, "that word" if alone else "those signatures"
         told = [f"The count of the {online} electronic ballots is proved."] * self.counted
         told += [
-            f"The figures for {self.paper_ballots()} paper ballots {basis}{', and are added correctly' * self.counted}.",
+            f"The figures for {self.paper_ballots()} paper ballots {basis}{added}.",
             "This record cannot show that they match the papers, or that nobody voted both online and on paper.",
-            f"That rests on {'that word' if alone else 'those signatures'}, and on the lists and ballots that the bureau keeps.",
+            f"That rests on {word}, and on the lists and ballots that the bureau keeps.",
         ]
         for sheet in last.contests:
             few = 0 < sheet.envelopes < self.manifest.counting.minimum

@@ -21,6 +21,7 @@ from evote.encoding import Document
 from evote.keys.dkg.session_parameters import AbsentTrusteeKeys, Invitation
 from evote.manifest import Draft, Drawing, Manifest
 from evote.record import (
+    PaperAct,
     amendments,
     attendance,
     ballot,
@@ -39,7 +40,7 @@ DIALECT = "https://json-schema.org/draft/2020-12/schema"
 DOCUMENTS: tuple[type[Document], ...] = (
     # files of a record
     signed_acts.Seal, Manifest, keys.KeyRecord, keys.CircleRecord, keys.Drill,
-    signed_acts.Opening, amendments.Amendment, ballot.Ballot, signed_acts.Closing,
+    signed_acts.Opening, amendments.Amendment, ballot.Ballot, signed_acts.Closing, PaperAct,
     tally.Sum, tally.DecryptionShare, tally.Result, Drawing, tally.SeatsRecord, minutes.Minutes, signed_acts.MinutesAct,
     tally.QuestionsRecord, minutes.QuestionMinutes, share_statements.ShareDestruction,
     operations_audit_log.Event, signed_acts.End,

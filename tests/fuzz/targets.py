@@ -51,6 +51,7 @@ from evote.office.archive.reader import audit_bundle, open_bundle
 from evote.office.setup.list_import import import_lists
 from evote.office.setup.roll_import import parse_roll
 from evote.proofs.ballot_validity import SelectionWitness, verify_selection
+from evote.record import PaperAct
 from evote.record.archive import Archive, ArchivedFile
 from evote.record.attendance_list import read_attendance_list, write_attendance_list
 from evote.record.ballot import Ballot
@@ -78,8 +79,10 @@ from records.honest import Election, questions
 from support.credentials import Issuer
 from support.dkg import Attempt, absentee, invited, seeded
 from support.questions import contest, judgment, ranking
+from support.second_verifier import ELECTIONS as SECOND_ELECTIONS
+from support.second_verifier import answer
 from support.simulator import OPENS
-from vectors.library_outputs import ANSWERS, resealed
+from vectors.library_outputs import ANSWERS, plain, resealed
 
 NOW = OPENS + 60
 
@@ -426,7 +429,7 @@ def documents(data: bytes) -> None:
 
 WITH_DOCUMENTS = (
     "acts", "amendments", "attendance-proofs", "closings", "decryption-shares", "drills", "drawings", "elections", "events",
-    "key-records", "manifests", "openings", "results", "statements", "sums",
+    "key-records", "manifests", "openings", "paper-hours", "results", "statements", "sums",
 )  # fmt: skip
 
 
@@ -453,6 +456,20 @@ def evidence(data: bytes) -> None:
         return
     if known:
         ANSWERS[name.decode()](given)
+
+
+@target(lambda: as_bytes(given["act"] for given in vectors("paper-acts")))
+def paper_acts(data: bytes) -> None:
+    """A proposed paper act: of those that can be read, both verifiers accept the same."""
+    act, cases = plain(PaperAct.from_bytes(data)), vectors("paper-acts")
+    closest = max(cases, key=lambda given: sum(given["act"][name] == act[name] for name in act))
+    given, election = closest | {"act": act}, elections()[closest["election"]]
+    SECOND_ELECTIONS[given["election"]] = {name: plain(getattr(election, name)) for name in ("seal", "manifest", "keys")}
+    second, first = answer("paper-acts", given), None
+    try:
+        first = ANSWERS["paper-acts"](given)
+    finally:
+        assert first == (None if isinstance(second, str) else second)
 
 
 @target(lambda: as_bytes(given["file"] for given in vectors("share-files")), changes=100)

@@ -111,6 +111,7 @@ def judged(manifest: Any) -> Judge:
     judge.take_up("manifest")
     judge.manifest_rules()
     judge.contest_rules()
+    judge.paper_rules()
     judge.policy_rules()
     return judge
 
@@ -308,13 +309,49 @@ def question_outcomes(given: Given) -> Gives:
 def contest_outcomes(given: Given) -> Gives:
     judge, seats = judged(given["manifest"]), {}
     judge.election = bytes(32)
+    judge.paper = [SECOND.typed("evote/paper", given["act"], 0, "act")] if "act" in given else []
     for contest in sorted(judge.manifest.contests, key=lambda one: "substitutes_of" in one):
         contest.withheld = False
         counts = question_counts(contest, given["counts"][contest.id])
         counts["ballots"] = given.get("ballots", {}).get(contest.id, 0)
-        seats[contest.id] = json.loads(seats_file(judge, contest, counts, {}))
+        judge.counts = {contest.id: counts}
+        judge.add_paper(contest)
+        seats[contest.id] = json.loads(seats_file(judge, contest, judge.counts[contest.id], {}))
     audience = SECOND.audience(judge.manifest.contests)
     return {"seats": seats, "audience": {name: list(map(str, both)) for name, both in audience.items()}}
+
+
+def in_force(judge: Judge, given: Given) -> Any:
+    """Return the hours after a case's amendments."""
+    now = SECOND.Object(judge.manifest.timetable, paper=judge.manifest.get("paper"))
+    for act in given.get("amendments", ()):
+        judge.amend(SECOND.parse(SECOND.canonical(act), "amend", 0, "amendment"), now, [], set(), "amendment")
+    return now
+
+
+def of_manifest(given: Given) -> Judge:
+    """Return the judge of the election that a case names, without its key."""
+    sealed = ELECTIONS[given["election"]]
+    judge = judged(sealed["manifest"])
+    judge.election = SECOND.sha(SECOND.canonical(sealed["seal"]))
+    return judge
+
+
+def paper_hours(given: Given) -> Gives:
+    now = in_force(of_manifest(given), given)
+    return {name: now[name] for name in ("closes", "grace_ends", "paper")}
+
+
+def paper_acts(given: Given) -> Gives:
+    judge = of_manifest(given)
+    judge.close = SECOND.parse(SECOND.canonical(given["closing"]), "close", 0, "closing")
+    act = SECOND.parse(SECOND.canonical(given["act"]), "paper", 0, "act")
+    judge.paper_act(act, given["number"], in_force(judge, given).paper, "act")
+    return {"signed": urlsafe_b64encode(SECOND.statement(act, "act", "signatures")).decode().rstrip("=")}
+
+
+def paper_totals(given: Given) -> Gives:
+    return contest_outcomes(given)
 
 
 def sealed_circles(given: Given) -> None:
@@ -347,7 +384,7 @@ def credential_lists(given: Given) -> Gives:
 
 ANSWERS: Mapping[str, Callable[[Given], Gives | None]] = {
     one.__name__.replace("_", "-"): one
-    for one in (texts, documents, signatures, manifests, key_records, moduli, drills, note_keys, checkpoints, drawings, merges, seats_records, selections, ballots, ballot_plans, question_outcomes, contest_outcomes, sealed_circles, credential_manifests, credential_notes, credential_lists)
+    for one in (texts, documents, signatures, manifests, key_records, moduli, drills, note_keys, checkpoints, drawings, merges, seats_records, selections, ballots, ballot_plans, question_outcomes, contest_outcomes, sealed_circles, credential_manifests, credential_notes, credential_lists, paper_hours, paper_acts, paper_totals)
 }  # fmt: skip
 """File name without `.json` -> what raises `SECOND.Refused` where a case must be refused."""
 

@@ -82,6 +82,7 @@ from evote.protocol.ballot_verification import BallotAuditor, square_digest
 from evote.protocol.drill_verification import drill_contexts, drill_seed, verify_drill
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome_derivation import counting_order, derive_outcome
+from evote.protocol.paper_count import add_paper, verify_paper_act
 from evote.protocol.roll_inclusion_check import verify_slot
 from evote.protocol.seal_verification import verify_sealed_circle
 from evote.protocol.sum_verification import (
@@ -93,6 +94,7 @@ from evote.protocol.sum_verification import (
     sum_context,
     verify_result,
 )
+from evote.record import PaperAct
 from evote.record.amendments import Amendment
 from evote.record.attendance import AttendanceProof, attendance_mark, roll_entry
 from evote.record.attendance_list import read_attendance_list
@@ -344,6 +346,21 @@ def amendments(given: Given) -> Gives:
         "software": plain(now.software),
         "suspended": sorted(now.suspended),
     }
+
+
+def paper_hours(given: Given) -> Gives:
+    now = election_of(given).in_force
+    return {"closes": now.timetable.closes, "grace_ends": now.timetable.grace_ends, "paper": plain(now.paper)}
+
+
+def paper_acts(given: Given) -> Gives:
+    act = read(PaperAct, given["act"])
+    verify_paper_act(election_of(given), read(Closing, given["closing"]), act, given["number"], signed=False)
+    return {"signed": text_of(act.signed_bytes())}
+
+
+def paper_totals(given: Given) -> Gives:
+    return contest_outcomes(given)
 
 
 def events(given: Given) -> Gives:
@@ -852,6 +869,8 @@ def contest_outcomes(given: Given) -> Gives:
         )
         for one in manifest.contests
     ]
+    if "act" in given:
+        counts = add_paper(counts, read(PaperAct, given["act"]))
     for counted in counting_order(counts, outcomes):
         outcomes[counted.contest.id] = derive_outcome(election, counted, {}, outcomes)
     audience = union_audience(manifest, outcomes)
@@ -1015,6 +1034,7 @@ ANSWERS: dict[str, Callable[[Given], Gives]] = {
         sums, decryption, decryption_proofs, decryption_shares, openings, results, seats, unions, seats_records, minutes, drawings,
         ballot_plans, question_ballots, seeded_ballots, ballot_audits, question_outcomes, contest_outcomes, circles, sealed_circles,
         circle_sizes, circle_numbers, typed_numbers, box_fingerprints, new_share_files, drill_shares, act_signatures, signed_shares,
+        paper_hours, paper_acts, paper_totals,
     )
 }  # fmt: skip
 """File name without `.json` -> what the library makes of a case."""

@@ -31,6 +31,7 @@ def main(*arguments: str) -> int:
         format_version_4,
         keys,
         log,
+        paper,
         questions,
         rankings,
         remote_trustees,
@@ -50,6 +51,7 @@ def main(*arguments: str) -> int:
             files[one.name] = one
     rankings.extend(files)
     format_version_4.extend(files)
+    paper.extend(files)
     made = {FOLDER / f"{name}.json": one.to_text().encode() for name, one in files.items()}
     before = {path: path.read_bytes() for path in FOLDER.glob("*.json")}
     if "--check" not in arguments:
