@@ -7,6 +7,7 @@ from __future__ import annotations
 import hashlib
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 
 from evote.ballot import Choice
@@ -21,6 +22,7 @@ from evote.manifest import (
     KeyPolicy,
     Member,
     MostVotesRule,
+    PaperVoting,
     Partner,
     Profession,
     ReservedSeats,
@@ -45,6 +47,7 @@ from evote.record.keys import CircleRecord
 from evote.record.signed_acts import Closing, Opening
 from evote.verify.report import no_progress
 from records.dkg_keys import made_in_a_circle
+from records.paper import COUNCIL, STATION_AND_POST, SWAPPED, enter
 from records.unchecked_tally import Count, Twist, as_it_is
 from support import preference_forgery
 from support.questions import contest as asking
@@ -78,12 +81,14 @@ class Election(World):
         trustees: Who decrypts.
         cosigners: Witnesses who cosign the closing.
         tied: Between which lists of which contest lots are drawn.
+        after_decrypting: What happens between the results and the seats.
         finished: Whether `finish` was called; what it did may be undone since.
     """
 
     trustees: Sequence[str] = LAWFUL
     cosigners: Sequence[WitnessSigner] = ()
     tied: Mapping[str, tuple[str, ...]] = {}
+    after_decrypting: Sequence[Callable[[World], None]] = ()
     finished = False
 
     def vote(self, votes: Votes, weight: int = 1) -> None:
@@ -139,7 +144,7 @@ class Election(World):
         if not self.record.has(paths.END):
             subjects = {one: tie_subject(self.election, one, lists) for one, lists in self.tied.items()}
             drawings = {one: draw_lots(self.folder, subject) for one, subject in subjects.items()}
-            Count(self, twist).run(self.trustees, drawings)
+            Count(self, twist).run(self.trustees, drawings, self.after_decrypting)
 
 
 def small_bureau() -> KeyPolicy:
@@ -236,16 +241,17 @@ def resealed(folder: Path) -> Election:
     return world
 
 
-def real(folder: Path) -> Election:
+def real(folder: Path, roll: People = (5, 5), **plan: object) -> Election:
     """A real election, not a test: keys of 2048 bits, lists in a drawn order, a substitute among the signers."""
     world = sealed(
         folder,
-        {"one-all": (5, 5)},
+        {"one-all": roll},
         (drawn(contest("one", lists=2, seats=1)),),
         ("garnier", "noel"),
         parameters="evote-2048",
         mode="REAL",
         policy=small_bureau(),
+        **plan,
     )
     world.trustees = ("lefevre", "noel")
     world.open()
@@ -631,6 +637,32 @@ def abandoned_and_counted(folder: Path) -> Election:
     return world
 
 
+def before_paper(folder: Path, voting: PaperVoting | None = STATION_AND_POST) -> Election:
+    """An open vote that paper will follow: one contest with strike-outs, one without candidates, and one of lists."""
+    council = question([3, 3], strike=True)
+    contests = (asking(council, id="council"), asking(council.replace(options=()), id="empty"), contest("one", 2, seats=1))
+    world = sealed(folder, {f"{one.id}-all": Counter({1: 12}) for one in contests}, contests, paper=voting)
+    world.open()
+    world.answer({"council-all": ("o1:2", "o1", "o2", "blank")})
+    world.vote({"one-all": "aab"})
+    return world
+
+
+def paper(folder: Path) -> Election:
+    """The paper votes put the second list ahead in both contests."""
+    world = before_paper(folder)
+    enter(world)
+    return world
+
+
+def paper_corrected(folder: Path) -> Election:
+    """The same, after a first act in which two figures were swapped."""
+    world = before_paper(folder)
+    enter(world, COUNCIL, SWAPPED)
+    world.after_decrypting = [partial(enter, number=2, reason="Two figures were swapped.")]
+    return world
+
+
 RIGHT: Mapping[str, Callable[[Path], Election]] = {
     "plain": plain,
     "merged": merged,
@@ -663,6 +695,8 @@ RIGHT: Mapping[str, Callable[[Path], Election]] = {
     "cancelled": cancelled,
     "cancelled-closed": cancelled_closed,
     "abandoned-and-counted": abandoned_and_counted,
+    "paper": paper,
+    "paper-corrected": paper_corrected,
     "nobody": nobody,
     "under-way": plain,
 }

@@ -54,6 +54,7 @@ from records.honest import (
     WithProxies,
     abstention,
     attachment,
+    before_paper, paper, paper_corrected,
     borda,
     cancelled,
     circle,
@@ -80,6 +81,9 @@ from records.honest import (
     weights_sealed,
     witnessed,
 )
+from records import paper_forgeries as on_paper
+from records.paper import COUNCIL, LISTS, SWAPPED, enter, figures, sheet
+from records.paper_forgeries import entering
 from records.unchecked_tally import Count, Twist, as_it_is
 from records.weights import (
     exchange_weights,
@@ -904,6 +908,7 @@ class Lie:
 
 
 ENDINGS = "A vote is shortened or cancelled"
+PAPER = "Paper figures are unsigned, out of order, inconsistent or added wrongly"
 STUFFED = "The box is stuffed"
 MOVED = "A ballot is moved to another contest"
 SWAPPED = "The board moves ballots between units or swaps weights"
@@ -1043,6 +1048,32 @@ LIES: tuple[Lie, ...] = (
     Lie("seats-of-a-cancelled-vote", ENDINGS, "CAN-2", lambda world: world.write("seats/one.json", b"{}"), cancelled),
     Lie("abandoned", ENDINGS, "END-1", leave_abandoned, may_close_early),
     Lie("abandoned-too-soon", ENDINGS, "CAN-5", lambda world: world.abandon(CLOSES - 60), may_close_early),
+    Lie("paper-not-sealed", PAPER, "REC-1", enter, on_paper.without_paper, "closed"),
+    Lie("paper-missing", PAPER, "BRD-9", start=before_paper),
+    Lie("paper-before-closing", PAPER, "BRD-9", on_paper.enter_before_the_closing, paper, "closed"),
+    Lie("paper-after-a-sum", PAPER, "BRD-9", on_paper.enter_after_a_sum, paper),
+    Lie("paper-without-a-quorum", PAPER, "ACT-8", entering(signers=("moreau", "roux")), before_paper),
+    Lie("paper-withdrawn", PAPER, "ACT-11", on_paper.enter_a_withdrawn_act, before_paper),
+    Lie("paper-other-election", PAPER, "PAP-3", entering(election=bytes(32)), before_paper),
+    Lie("paper-other-closing", PAPER, "PAP-3", entering(closing=bytes(32)), before_paper),
+    Lie("paper-too-soon", PAPER, "PAP-3", on_paper.enter_too_soon, on_paper.real_with_paper),
+    Lie("paper-number-skipped", PAPER, "PAP-3", entering(number=3, reason="A recount."), paper, "closed"),
+    Lie("paper-without-a-reason", PAPER, "PAP-3", entering(COUNCIL, SWAPPED, number=2), paper),
+    Lie("paper-contest-missing", PAPER, "PAP-4", entering(COUNCIL), before_paper, "closed"),
+    Lie("paper-contest-repeated", PAPER, "PAP-4", entering(COUNCIL, LISTS, LISTS), before_paper, "closed"),
+    Lie("paper-without-post", PAPER, "PAP-4", enter, on_paper.without_post),
+    Lie("paper-extra-vote", PAPER, "PAP-4", entering(COUNCIL, LISTS.replace(questions=[figures(2, 3, void=1)])), before_paper, "closed"),
+    Lie("paper-name-struck", PAPER, "PAP-4", on_paper.striking(4, 0, 0), before_paper),
+    Lie("paper-list-struck", PAPER, "PAP-4", on_paper.striking(3, 2, 2), before_paper),
+    Lie("paper-without-a-note", PAPER, "PAP-4", entering(COUNCIL.replace(note=""), LISTS), before_paper),
+    Lie("paper-beyond-the-roll", PAPER, "PAP-4", entering(COUNCIL, sheet("one", 10, 0, figures(0, 10))), before_paper),
+    Lie("paper-not-added", PAPER, "SEA-9", on_paper.omit_paper, paper),
+    Lie("paper-former-figures", PAPER, "SEA-9", on_paper.use_the_corrected_act, paper_corrected),
+    Lie("paper-void-as-valid", PAPER, "SEA-9", on_paper.count_void_as_valid, paper),
+    Lie("paper-correction-hidden", PAPER, "MIN-1", on_paper.hide_the_correction, paper_corrected),
+    Lie("paper-then-cancelled", PAPER, "CAN-2", Election.cancel, paper),
+    Lie("paper-and-weights", PAPER, "PAP-1", start=on_paper.paper_and_weights, until="sealed"),
+    Lie("paper-and-ranking", PAPER, "PAP-1", start=on_paper.paper_and_ranking, until="sealed"),
     Lie("unfinished", VALUE, "END-1", cut_the_end),
     Lie("another-election", "Names of lists are swapped after the vote", "ACT-1", start=weighted, expected=True),
 )  # fmt: skip

@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable
 from pathlib import Path
+from unittest.mock import patch
 
 from evote.board import Kind
 from evote.encoding import Document
@@ -56,7 +57,8 @@ def enter_too_soon(world: Election) -> None:
 
 def enter_before_the_closing(world: Election) -> None:
     *earlier, closing, act = world.items()
-    world.carry_upwards([*earlier, act, closing])
+    with patch("evote.board.log_writer.phase_after", lambda phase, *_, **__: phase):
+        world.carry_upwards([*earlier, act, closing])
 
 
 def enter_after_a_sum(world: Election) -> None:

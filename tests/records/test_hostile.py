@@ -74,6 +74,12 @@ def test_elections_used_to_build_forged_records_verify_before_forgery(tmp_path) 
     crooked = {lie.start for lie in LIES} - set(RIGHT.values())
     assert {one.__name__ for one in crooked} == {
         "may_close_early",  # `shortened` before its amendment
+        "before_paper",  # `paper` before its act; `test_paper_records` finishes the next three honestly
+        "real_with_paper",
+        "without_paper",
+        "without_post",
+        "paper_and_ranking",  # these two break PAP-1 alone
+        "paper_and_weights",
         "only_sealed",
         "three_weights",
         "with_a_lone_voter",  # these two break WGT alone: `test_company` has them with `accept_small`

@@ -47,6 +47,7 @@ OF_REAL_SIZE = {
     "closed-early",
     "one-share-twice",
     "cancelled-alone",
+    "paper-too-soon",
 }
 
 
