@@ -399,7 +399,7 @@ for line in TABLE.strip().replace("\n    ", " ").split("\n"):
     fields = OBJECTS.get(f"{first}:2", OBJECTS[first]) | fields if sort.isdigit() else fields
     OBJECTS[title] = {field: kind for field, kind in fields.items() if kind != "-"}
 SORTS = {"change": "what", "contest": "ballot", "decision": "rule"}  # the field that tells the sort
-INNER_LISTS = {"struck": "count*1-1000", "strikes": "figure*1-1000", "row": "count*2-255", "tier": "id*1-255"}
+INNER_LISTS = {"struck": "count*1-1000", "strikes": "figure*0-1000", "row": "count*2-255", "tier": "id*1-255"}
 PREFERENTIAL = ("ranking", "judgment")  # the rules of RNK
 OPTIONAL = {
     "issuer",
@@ -1988,7 +1988,7 @@ class Verifier:
         return sum(sheet.envelopes for sheet in self.paper[-1].contests) if self.paper else None
 
     def paper_verdict(self) -> list[str]:
-        """What a verified record shows of its paper ballots and what it cannot; then notes and corrections."""
+        """PAP-7: what a verified record shows of its paper ballots and what it cannot; then notes and corrections."""
         if not self.paper:
             return []
         last, online = self.paper[-1], sum(box.ballots for box in self.boxes.values())
@@ -2008,10 +2008,12 @@ class Verifier:
         ]
         for sheet in last.contests:
             few = 0 < sheet.envelopes < self.manifest.counting.minimum
-            told += [f"{sheet.contest}: {sheet.envelopes} paper ballots, so few that choices may show"] * few
+            told += [f"{sheet.contest}: only {sheet.envelopes} paper ballots, so choices may show"] * few
             told += [f"{sheet.contest}: the bureau notes: {sheet.note}"] * bool(sheet.note.strip(" "))
         for old, new in pairwise(self.paper):
             told.append(f"Corrected when the electronic result could already be known: {new.reason}")
+            if (old.opened, old.closed) != (new.opened, new.closed):
+                told.append(f"Former hours: {old.opened} to {old.closed}, in seconds since 1970")
             told += [
                 f"Former figures: {canonical(x).decode()}" for x in old.contests if x not in new.contests
             ]
@@ -2406,8 +2408,8 @@ def main() -> int:
         parser.error(mistake)
     sys.stdout.reconfigure(errors="backslashreplace")
 
-    def tell(line: str) -> None:
-        shown = "".join(c if c.isprintable() else "?" for c in line[:1000])
+    def tell(line: str, most: int = 1000) -> None:
+        shown = "".join(c if c.isprintable() else "?" for c in line[:most])
         print(shown, flush=True) if not options.json else None
 
     with ProcessPoolExecutor(initializer=signal.signal, initargs=(signal.SIGINT, signal.SIG_IGN)) as pool:
@@ -2421,8 +2423,8 @@ def main() -> int:
         tell("Cancelled by the bureau: no result.")
     paper = verifier.paper_verdict() if verified else []
     for line in paper:
-        tell(line)
-    accepted = "VERIFIED, EXCEPT FOR THE PAPER BALLOTS" if paper else "VERIFIED"
+        tell(line, len(line))
+    accepted = "Verified, except for the paper ballots." if paper else "VERIFIED"
     tell(accepted if verified else unchecked if verifier.unchecked else "NOT VERIFIED")
     if options.json:
         failures = [dict(zip(("check", "subject", "sentence"), finding)) for finding in verifier.findings]

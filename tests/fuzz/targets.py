@@ -464,7 +464,9 @@ def paper_acts(data: bytes) -> None:
     act, cases = plain(PaperAct.from_bytes(data)), vectors("paper-acts")
     closest = max(cases, key=lambda given: sum(given["act"][name] == act[name] for name in act))
     given, election = closest | {"act": act}, elections()[closest["election"]]
-    SECOND_ELECTIONS[given["election"]] = {name: plain(getattr(election, name)) for name in ("seal", "manifest", "keys")}
+    SECOND_ELECTIONS[given["election"]] = {
+        name: plain(getattr(election, name)) for name in ("seal", "manifest", "keys")
+    }
     second, first = answer("paper-acts", given), None
     try:
         first = ANSWERS["paper-acts"](given)

@@ -46,7 +46,9 @@ def any_question(source: random.Random, name: str, kind: str) -> Json:
     if "of" in rule:
         rule["of"] = source.choice(("valid", "voters", "registered"))
     if kind == "answer":
-        rule |= source.choice(({}, {"quorum_of": "people"})) | source.choice(({}, {"abstentions": [last["id"]]}))
+        rule |= source.choice(({}, {"quorum_of": "people"})) | source.choice(
+            ({}, {"abstentions": [last["id"]]})
+        )
     if kind == "most-votes" and source.random() < 0.3:
         rule["tie_rule"] = ["run-off"]
     if kind == "most-votes" and source.random() < 0.3:
@@ -62,7 +64,9 @@ def any_question(source: random.Random, name: str, kind: str) -> Json:
 def random_manifest(source: random.Random, electors: int) -> Manifest:
     def asking(name: str, *kinds: str, **fields: str) -> QuestionContest:
         questions = [any_question(source, f"q{number}", kind) for number, kind in enumerate(kinds)]
-        return QuestionContest.from_edited_text(canonical_json(EMPTY | {"id": name, "questions": questions} | fields))
+        return QuestionContest.from_edited_text(
+            canonical_json(EMPTY | {"id": name, "questions": questions} | fields)
+        )
 
     contests = (
         asking("substitutes", "council", substitutes_of="full"),  # many of its names stand in both
@@ -99,7 +103,9 @@ def count_online(manifest: Manifest, contest: AnyContest, ballots: Ballots) -> C
     return ContestCount(contest, counts, manifest.weight_of(contest.id), False, len(ballots))
 
 
-def count_question_by_hand(source: random.Random, asked: Question, answers: Sequence[Answer]) -> PaperQuestion:
+def count_question_by_hand(
+    source: random.Random, asked: Question, answers: Sequence[Answer]
+) -> PaperQuestion:
     votes, unmarked = Counter(), Counter()
     struck = {option.id: [0] * len(option.candidates) for option in asked.options if asked.strike}
     for answer in answers:
@@ -134,7 +140,9 @@ def decide(manifest: Manifest, counts: Sequence[ContestCount]) -> tuple[dict[str
     return tuple({name: one.to_bytes() for name, one in files.items()} for files in (outcomes, lots))
 
 
-def second_seats(manifest: Manifest, online: Sequence[ContestCount], act: PaperAct, lots: dict) -> dict[str, bytes]:
+def second_seats(
+    manifest: Manifest, online: Sequence[ContestCount], act: PaperAct, lots: dict
+) -> dict[str, bytes]:
     judge, seats = judged(manifest.to_bytes()), {}
     judge.election = bytes(32)
     sheets = {one.contest: one for one in SECOND.parse(act.to_bytes(), "paper", 0, "paper").contests}
@@ -143,7 +151,9 @@ def second_seats(manifest: Manifest, online: Sequence[ContestCount], act: PaperA
         for asked, found in zip(contest.questions, paper.questions, strict=True):
             assert SECOND.figures_add_up(asked, found, paper.envelopes)
         contest.withheld = False
-        counts = question_counts(contest, [*map(asdict, counted.questions)]) + Counter(ballots=counted.ballots)
+        counts = question_counts(contest, [*map(asdict, counted.questions)]) + Counter(
+            ballots=counted.ballots
+        )
         seats[contest.id] = seats_file(judge, contest, counts + SECOND.paper_counts(contest, paper), lots)
     return seats
 
@@ -152,7 +162,9 @@ def changed_by_paper(contest: AnyContest, without: bytes, total: bytes) -> Itera
     """Yield the parts of the result that the electronic ballots alone would have given otherwise."""
     before, after = (json.loads(one).get("questions", [json.loads(one)]) for one in (without, total))
     for asked, old, new in zip(contest.questions, before, after, strict=True):
-        changed = [name for name in ("quorum", "winners", "tied", "lots", "median") if old.get(name) != new.get(name)]
+        changed = [
+            name for name in ("quorum", "winners", "tied", "lots", "median") if old.get(name) != new.get(name)
+        ]
         yield from (f"{asked.result.rule}: {name}" for name in changed)
         if "quorum" in changed and getattr(asked.result, "quorum_of", None):
             yield "quorum of people"
@@ -177,21 +189,28 @@ def check_split(seed: int) -> set[str]:
         sheets.append(count_by_hand(source, contest, ballots[cut:]))
         seen |= {{0: "only paper", voters: "no paper"}.get(cut, "both")}
         seen |= {"void" for one in sheets[-1].questions if one.void}
-    marks = [UnitMarks.of(f"{one.contest.id}-all", Counter([1] * one.ballots), bytes(32), sealed=True) for one in online]
+    marks = [
+        UnitMarks.of(f"{one.contest.id}-all", Counter([1] * one.ballots), bytes(32), sealed=True)
+        for one in online
+    ]
     closing = Closing.model_construct(marks=tuple(marks))
     assert not [problem for one in sheets for problem in paper_problems(manifest, closing, one)], seed
     times = dict.fromkeys(("time", "opened", "closed"), STATION_AND_POST.ends)
-    act = PaperAct.make(election=bytes(32), closing=bytes(32), number=1, reason="", contests=sheets, signatures=(), **times)
+    act = PaperAct.make(
+        election=bytes(32), closing=bytes(32), number=1, reason="", contests=sheets, signatures=(), **times
+    )
 
-    seats, lots = decide(manifest, everybody)
+    online_only = manifest.replace(paper=None)
+    seats, lots = decide(online_only, everybody)
     assert decide(manifest, add_paper(online, act)) == (seats, lots), seed
     assert second_seats(manifest, online, act, lots) == seats, seed
-    without, _ = decide(manifest, online)
+    without, _ = decide(online_only, online)
     return seen.union(*(changed_by_paper(one, without[one.id], seats[one.id]) for one in manifest.contests))
 
 
 @pytest.mark.parametrize(
-    "number", [25, pytest.param(400, marks=pytest.mark.e2e), pytest.param(10_000, marks=pytest.mark.exhaustive)]
+    "number",
+    [25, pytest.param(400, marks=pytest.mark.e2e), pytest.param(10_000, marks=pytest.mark.exhaustive)],
 )
 def test_result_does_not_depend_on_the_split_between_channels(number: int) -> None:
     seen = set().union(*map(check_split, range(number)))

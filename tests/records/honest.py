@@ -640,7 +640,11 @@ def abandoned_and_counted(folder: Path) -> Election:
 def before_paper(folder: Path, voting: PaperVoting | None = STATION_AND_POST) -> Election:
     """An open vote that paper will follow: one contest with strike-outs, one without candidates, and one of lists."""
     council = question([3, 3], strike=True)
-    contests = (asking(council, id="council"), asking(council.replace(options=()), id="empty"), contest("one", 2, seats=1))
+    contests = (
+        asking(council, id="council"),
+        asking(council.replace(options=()), id="empty"),
+        contest("one", 2, seats=1),
+    )
     world = sealed(folder, {f"{one.id}-all": Counter({1: 12}) for one in contests}, contests, paper=voting)
     world.open()
     world.answer({"council-all": ("o1:2", "o1", "o2", "blank")})

@@ -43,6 +43,7 @@ from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Closing, Opening, turnout_span
 from evote.record.tally import DecryptionShare, Result, SeatsRecord, Sum
 from evote.verify.report import Stage
+from records import paper_forgeries as on_paper
 from records.dkg_keys import made_in_a_circle
 from records.evidence import FORGED_KEY
 from records.honest import (
@@ -54,7 +55,7 @@ from records.honest import (
     WithProxies,
     abstention,
     attachment,
-    before_paper, paper, paper_corrected,
+    before_paper,
     borda,
     cancelled,
     circle,
@@ -65,6 +66,8 @@ from records.honest import (
     none_of_the_above,
     only_sealed,
     paired,
+    paper,
+    paper_corrected,
     plain,
     preferences,
     proxies,
@@ -81,8 +84,7 @@ from records.honest import (
     weights_sealed,
     witnessed,
 )
-from records import paper_forgeries as on_paper
-from records.paper import COUNCIL, LISTS, SWAPPED, enter, figures, sheet
+from records.paper import COUNCIL, LISTS, enter, figures, sheet
 from records.paper_forgeries import entering
 from records.unchecked_tally import Count, Twist, as_it_is
 from records.weights import (
@@ -1058,7 +1060,7 @@ LIES: tuple[Lie, ...] = (
     Lie("paper-other-closing", PAPER, "PAP-3", entering(closing=bytes(32)), before_paper),
     Lie("paper-too-soon", PAPER, "PAP-3", on_paper.enter_too_soon, on_paper.real_with_paper),
     Lie("paper-number-skipped", PAPER, "PAP-3", entering(number=3, reason="A recount."), paper, "closed"),
-    Lie("paper-without-a-reason", PAPER, "PAP-3", entering(COUNCIL, SWAPPED, number=2), paper),
+    Lie("paper-without-a-reason", PAPER, "PAP-3", entering(number=2), paper),
     Lie("paper-contest-missing", PAPER, "PAP-4", entering(COUNCIL), before_paper, "closed"),
     Lie("paper-contest-repeated", PAPER, "PAP-4", entering(COUNCIL, LISTS, LISTS), before_paper, "closed"),
     Lie("paper-without-post", PAPER, "PAP-4", enter, on_paper.without_post),

@@ -14,14 +14,18 @@ from support.simulator import CLOSES, World, signed_by
 STATION_AND_POST = PaperVoting.make(channels=["station", "post"], opens=CLOSES + 3600, ends=CLOSES + 9 * 3600)
 
 
-def figures(*votes: int, blank: int = 0, void: int = 0, struck: Sequence[Sequence[int]] = ()) -> PaperQuestion:
+def figures(
+    *votes: int, blank: int = 0, void: int = 0, struck: Sequence[Sequence[int]] = ()
+) -> PaperQuestion:
     return PaperQuestion.make(blank=blank, void=void, votes=votes, struck=tuple(map(tuple, struck)))
 
 
 def sheet(contest: str, station: int, post: int, *questions: PaperQuestion, **fields: object) -> PaperContest:
     """Return a contest's count; by default it has an envelope for each signature."""
     usual = {"envelopes": station + post, "set_aside": 0, "note": ""}
-    return PaperContest.make(contest=contest, station=station, post=post, questions=questions, **usual | fields)
+    return PaperContest.make(
+        contest=contest, station=station, post=post, questions=questions, **usual | fields
+    )
 
 
 VOTES = figures(1, 3, blank=1, void=1, struck=[[0, 0, 0], [2, 0, 0]])

@@ -5,7 +5,9 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from typing import TypeVar
+from unittest.mock import patch
 
 from evote.board import Entry, Kind, LogWriter
 from evote.crypto.big_integer_arithmetic import power
@@ -15,6 +17,7 @@ from evote.office.trustee.share_usage import FileShareUsageLog
 from evote.protocol.encrypted_unit_totals import Tallies, UnitTally, empty_tallies
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes, key_holders
 from evote.protocol.outcome_derivation import counting_order, derive_outcome
+from evote.protocol.paper_count import add_paper
 from evote.protocol.sum_verification import (
     ClosingPoint,
     VerifiedClosing,
@@ -89,12 +92,18 @@ class Count:
                 log.append(lines)
         return written
 
-    def run(self, trustees: Sequence[str] = LAWFUL, drawings: Mapping[str, Drawing] | None = None) -> None:
+    def run(
+        self,
+        trustees: Sequence[str] = LAWFUL,
+        drawings: Mapping[str, Drawing] | None = None,
+        after_decrypting: Sequence[Callable[[World], None]] = (),
+    ) -> None:
         """Count to the end.
 
         Args:
             trustees: Who decrypts.
             drawings: Contest id -> lots that were drawn for a tie.
+            after_decrypting: What happens between the results and the seats.
         """
         sums = {
             one.unit: one
@@ -119,12 +128,16 @@ class Count:
             )
             for unit, total in sums.items()
         }
-        self._allocate(sums, tuple(self.publish(results, Kind.RESULT).values()), told, drawings or {})
+        opened = tuple(self.publish(results, Kind.RESULT).values())
+        for step in after_decrypting:
+            step(self.world)
+        self._allocate(sums, opened, told, drawings or {})
         self._end()
 
     def _decrypt(self, closing: VerifiedClosing, trustee: str) -> Sequence[DecryptionShare]:
         memory = FileShareUsageLog((self.world.folder / f"{trustee}.served",))
-        return decrypt_sums(closing, self.world.shares[trustee], memory, CLOSES + 86_400)
+        with patch("evote.tally.decrypt.verify_paper_counted", lambda *_: None):
+            return decrypt_sums(closing, self.world.shares[trustee], memory, CLOSES + 86_400)
 
     def _allocate(
         self,
@@ -133,9 +146,13 @@ class Count:
         shares: Sequence[DecryptionShare],
         drawings: Mapping[str, Drawing],
     ) -> None:
-        course = MinutesContext(*self.acts, self.point, key_holders(self.election, shares))
         self.publish({paths.lots_path(contest): one for contest, one in drawings.items()})
         counts, outcomes = count_contests(self.election, sums, {one.unit: one for one in results}), {}
+        if paper := self.record.paper_acts():
+            counts = add_paper(counts, paper[-1])
+        elif self.election.manifest.paper:  # pass the electronic counts off as totals
+            counts = [replace(one, electronic=one.questions) for one in counts]
+        course = MinutesContext(*self.acts, self.point, key_holders(self.election, shares), paper, counts)
         for counted in counting_order(counts, outcomes):
             contest, name = counted.contest, paths.seats_path(counted.contest.id)
             seats = derive_outcome(self.election, counted, drawings, outcomes)
@@ -150,7 +167,7 @@ class Count:
         files = {one.path: one.digest for one in committed_files(self.record)}
         act = MinutesAct.make(
             election=self.election.id,
-            time=self.acts[1].time + 3600,
+            time=max(one.time for one in (self.acts[1], *self.record.paper_acts())) + 3600,
             minutes=tuple(
                 ContestMinutes.make(contest=one, digest=files[paths.minutes_path(one)]) for one in contests
             ),

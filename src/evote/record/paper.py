@@ -16,6 +16,7 @@ from evote.record.signatures import SignedAct
 
 MAX_FIGURE: Final = 10**9
 _Figure = Annotated[Count, Field(le=MAX_FIGURE)]
+_StrikeOuts = Annotated[tuple[_Figure, ...], Field(max_length=1000)]
 _Number = Annotated[Count, Field(ge=1, le=MAX_PAPER_ACTS)]
 
 
@@ -28,7 +29,7 @@ class PaperQuestion(Part):
     blank: _Figure
     void: _Figure
     votes: Annotated[tuple[_Figure, ...], Field(max_length=MAX_OPTIONS - 1)]
-    struck: Annotated[tuple[tuple[_Figure, ...], ...], Field(max_length=MAX_OPTIONS - 1)]
+    struck: Annotated[tuple[_StrikeOuts, ...], Field(max_length=MAX_OPTIONS - 1)]
 
     @classmethod
     def usual(cls, _fields: Mapping[str, Any], /) -> dict[str, Any]:

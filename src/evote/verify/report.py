@@ -16,6 +16,7 @@ from typing import Final, Literal, LiteralString
 from evote.errors import REFUSALS, EvoteError, TooEarly, VerificationError
 from evote.phrases import Phrase, printable
 from evote.record.amendments import CANCELLED
+from evote.verify.paper_text import EXCEPT_PAPER
 
 Stage = Literal["nothing", "sealed", "open", "closed", "end"]
 _MAX_FINDINGS_SHOWN: Final = 10
@@ -163,6 +164,15 @@ class Report:
             values: The values for a template.
         """
         self.remarks.append(Phrase(sentence, **values) if isinstance(sentence, str) else sentence)
+
+    @property
+    def verdict(self) -> list[Phrase]:
+        """The sentences with which a front end closes the report: any reservations, then the verdict itself."""
+        if not self.verified:
+            return [Phrase("NOT VERIFIED")]
+        if self.paper:
+            return [*self.paper, EXCEPT_PAPER]
+        return [*([CANCELLED] if self.cancelled else []), Phrase("VERIFIED")]
 
     @property
     def notes(self) -> list[str]:

@@ -14,6 +14,7 @@ from scripts.make.schemas import main as make_schemas
 
 from evote.record.amendments import HoursChange
 from records.honest import questions
+from records.selftest_archive import unpacked
 from support.simulator import CLOSES, World, small_world
 
 ROOT = Path(__file__).parents[3]
@@ -26,7 +27,8 @@ VECTORS = ROOT / "tests" / "vectors"
 def validate(document: Any) -> str:
     """Validate a document against the schema of its type, and return that."""
     name = document["type"].removeprefix("evote/")
-    name += "-2" if document.get("version") == 2 and f"{name}-2" in SCHEMAS else ""
+    version = document.get("outcome", document).get("version")  # minutes of either kind can have version 4
+    name += "-2" if version == 2 and f"{name}-2" in SCHEMAS else ""
     Draft202012Validator(SCHEMAS[name]).validate(document)
     return name
 
@@ -84,6 +86,11 @@ def test_record_files_of_question_contests_match_json_schemas(tmp_path) -> None:
     held.finish()
     files = [*held.ballots, *(path.read_bytes() for path in held.record.path.rglob("*.json"))]
     assert {validate(json.loads(data)) for data in files} >= {"ballot", "drawing", "seats-2", "minutes-2"}
+
+
+def test_record_with_paper_votes_matches_json_schemas() -> None:
+    files = (unpacked()[0] / "paper-corrected").glob("[mp]*/*.json")
+    assert {validate(json.loads(path.read_bytes())) for path in files} == {"paper", "minutes", "minutes-2"}
 
 
 def test_accepted_vector_documents_match_json_schemas() -> None:

@@ -83,13 +83,21 @@ def _manifests(file: VectorFile) -> None:
     file.reject("PAP-1", "weights", ["manifest", "roll", 0], by_post["roll"][0] | weights)
 
 
-def _amendment(election: str, delay: int, paper: PaperVoting | None, version: int = 4, number: int = 1) -> Any:
+def _amendment(
+    election: str, delay: int, paper: PaperVoting | None, version: int = 4, number: int = 1
+) -> Any:
     """Return a signed act that moves the electronic closing by `delay` seconds."""
     sealed = ELECTIONS[election]
     hours = sealed.timetable
     change = HoursChange.make(closes=hours.closes + delay, grace_ends=hours.grace_ends + delay, paper=paper)
     act = Amendment.make(
-        version=version, election=sealed.id, number=number, time=OPENS, reason="Why.", change=change, signatures=()
+        version=version,
+        election=sealed.id,
+        number=number,
+        time=OPENS,
+        reason="Why.",
+        change=change,
+        signatures=(),
     )
     return plain((LARGE if sealed.manifest.mode == "REAL" else TOY).signed(act))
 
@@ -102,7 +110,9 @@ def _hours() -> VectorFile:
     )
     sealed, first = STATION_AND_POST, ["amendments", 0]
     gap, later = sealed.opens - GRACE_ENDS, sealed.replace(opens=sealed.opens + 60, ends=ENDS + 60)
-    file.accept("up to the station's opening", election="paper", amendments=[_amendment("paper", gap, None, 1)])
+    file.accept(
+        "up to the station's opening", election="paper", amendments=[_amendment("paper", gap, None, 1)]
+    )
     file.reject("PAP-1", "a second more", first, _amendment("paper", gap + 1, None, 1))
     file.accept("both are postponed", election="paper", amendments=[_amendment("paper", gap + 60, later)])
     file.reject("ENC-5", "it claims version 1", [*first, "version"], 1)
@@ -121,8 +131,12 @@ def _hours() -> VectorFile:
     moved = POST.replace(opens=ENDS + 60, ends=ENDS + 60)
     file.reject("AMD-1", "with later paper hours", first, _amendment(name, -60, moved))
     file.accept("the post is postponed", election=name, amendments=[_amendment(name, 60, moved)])
-    file.reject("PAP-1", "opening hours without a station", first, _amendment(name, 60, moved.replace(opens=ENDS)))
-    file.reject("AMD-1", "then the same hours again", ["amendments", 1], _amendment(name, 120, moved, number=2))
+    file.reject(
+        "PAP-1", "opening hours without a station", first, _amendment(name, 60, moved.replace(opens=ENDS))
+    )
+    file.reject(
+        "AMD-1", "then the same hours again", ["amendments", 1], _amendment(name, 120, moved, number=2)
+    )
     return file
 
 
@@ -147,7 +161,11 @@ def _given(election: str, *sheets: Any, closing_time: int = GRACE_ENDS, **fields
     closing = _closing(election, closing_time)
     usual = {"number": 1, "reason": "", "time": ENDS, "opened": STATION_AND_POST.opens, "closed": ENDS}
     act = PaperAct.make(
-        election=closing.election, closing=closing.signed_bytes(), contests=sheets, signatures=(), **usual | fields
+        election=closing.election,
+        closing=closing.signed_bytes(),
+        contests=sheets,
+        signatures=(),
+        **usual | fields,
     )
     return {"election": election, "closing": plain(closing), "number": act.number, "act": plain(act)}
 
@@ -178,10 +196,20 @@ def _acts() -> VectorFile:
         ("PAP-4", "strike-outs where there are none", [*LISTS, "questions", 0, "struck"], [[0], [0]]),
         ("PAP-4", "a vote too many", [*ASKED, "votes", 1], 2),
         ("PAP-4", "a vote too few", [*ASKED, "votes", 1], 0),
-        ("PAP-4", "more void ballots than envelopes", [*MEETING, "questions", 1], plain(figures(0, 0, void=5))),
+        (
+            "PAP-4",
+            "more void ballots than envelopes",
+            [*MEETING, "questions", 1],
+            plain(figures(0, 0, void=5)),
+        ),
         ("PAP-4", "an option has more votes than ballots", [*MEETING, "questions", 0, "votes", 0], 4),
         ("PAP-4", "more marks than allowed", [*MEETING, "questions", 0, "votes"], [3, 3, 1]),
-        ("PAP-4", "a blank where no mark is needed", [*MEETING, "questions", 1], plain(figures(3, 0, blank=1))),
+        (
+            "PAP-4",
+            "a blank where no mark is needed",
+            [*MEETING, "questions", 1],
+            plain(figures(3, 0, blank=1)),
+        ),
         ("PAP-4", "a ballot has all its names struck", [*ASKED, "struck", 0, 1], 2),
         ("PAP-4", "proxies that are not allowed", [*FIRST, "represented"], 0),
         ("PAP-4", "fewer signatures than envelopes", [*FIRST, "station"], 3),
@@ -228,7 +256,13 @@ def _totals() -> VectorFile:
 
     def add(name: str, manifest: Manifest, *sheets: Any, **counts: Any) -> None:
         ballots = {one: first["blank"] + first["valid"] for one, (first, *_) in counts.items()}
-        file.accept(name, manifest=plain(manifest), counts=counts, ballots=ballots, act=_given("paper", *sheets)["act"])
+        file.accept(
+            name,
+            manifest=plain(manifest),
+            counts=counts,
+            ballots=ballots,
+            act=_given("paper", *sheets)["act"],
+        )
 
     paper = figures(6, 11, 8, blank=1, void=2, struck=[[2, 0, 0, 0], [0] * 4, [0] * 4])
     add(

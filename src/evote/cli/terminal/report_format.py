@@ -9,7 +9,6 @@ from evote.cli.terminal.console import console
 from evote.cli.terminal.i18n import escape_controls, translated
 from evote.cli.terminal.prompts import tell
 from evote.phrases import Phrase
-from evote.record.amendments import CANCELLED
 from evote.verify import Finding, Report, Stage
 
 _STATES: dict[Stage, Phrase] = {
@@ -24,9 +23,8 @@ _STATES: dict[Stage, Phrase] = {
 def print_report(report: Report) -> None:
     """Print a verification report: its steps with counts and times, its findings, and the verdict."""
     print_steps(report)
-    if report.cancelled and report.verified:
-        tell(CANCELLED)
-    tell("VERIFIED" if report.verified else "NOT VERIFIED")
+    for sentence in report.verdict:
+        tell(sentence)
 
 
 def print_steps(report: Report) -> None:
@@ -73,6 +71,8 @@ def report_data(report: Report) -> dict[str, object]:
         "election": report.election,
         "cancelled": report.cancelled,
         "abandoned": report.abandoned,
+        "paper_ballots": report.paper_ballots if report.verified else None,
+        "paper": [str(sentence) for sentence in report.paper if report.verified],
         "left_alone": report.left_alone,
         "notes": report.notes,
         "steps": [

@@ -177,6 +177,8 @@ def explain(rule: str, record: Path | None, until: Stage, workers: int | None, *
             print_finding(finding)
         if not wrong:
             say("No violation of {rule} was found.", rule=rule)
+        for sentence in report.paper if report.verified else ():
+            say(sentence)
         if others := {finding.check for finding in report.failures if finding not in wrong}:
             say("The record fails other checks: {checks}.", checks=", ".join(sorted(others)))
     return int(record is not None and not report.verified)

@@ -40,6 +40,7 @@ _KINDS: Final = {
     "evote/open": Phrase("The act that opened the vote (ACT-2)."),
     "evote/close": Phrase("The act that closed the vote, with the attendance marks of each unit (ACT-3)."),
     "evote/amend": Phrase("An amendment: something that the bureau changed after the seal (AMD)."),
+    "evote/paper": Phrase("The bureau's count of the paper ballots, which rests on its signatures (PAP)."),
     "evote/ballot": Phrase("An encrypted ballot, with the proof that it holds one vote (BAL, SEL)."),
     "evote/sum": Phrase(
         "The product of all encrypted ballots of a group of units: their encrypted sum (SUM)."
@@ -54,7 +55,7 @@ _KINDS: Final = {
     "evote/event": Phrase("An operation on the system: who, when, why (EVT)."),
     "evote/end": Phrase("The end of the record: every file with its SHA-256 (END)."),
 }
-_TIMES: Final = {"time", "times", "opens", "closes", "grace_ends", "opened", "closed", "start", "end"}
+_TIMES: Final = {"time", "times", "opens", "closes", "grace_ends", "opened", "closed", "start", "end", "ends"}
 _MAX_ITEMS: Final = 6
 _SHORT_BYTES: Final = 16
 _INDENT: Final = "  "
