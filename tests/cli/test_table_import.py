@@ -16,11 +16,11 @@ import pytest
 from openpyxl import Workbook
 
 from evote.board.manifest_draft_file import read_draft
-from evote.cli.attendance import _compare_with_file
 from evote.errors import ParameterError
 from evote.office.setup.election_folder_creation import import_roll
 from evote.office.setup.list_import import import_lists
 from evote.office.setup.roll_import import parse_roll
+from evote.office.trustee.paper_sheets import compare_with_roll_file
 from support.spreadsheets import as_csv, as_xlsx, saved
 
 from .conftest import present_draft, run, succeed
@@ -280,7 +280,7 @@ def test_verbatim_roll_import_keeps_voter_ids_and_names_unchanged() -> None:
     data = as_csv([ROLL[0], ["12.345", "Jean  Roux", "one"], ["aB", "", "one"], ["Ab", "-", "one"]]).encode()
     roll = parse_roll(data, present_draft(), verbatim=True)
     assert [(one.id, one.name) for one in roll.entries] == [("12.345", "Jean  Roux"), ("aB", ""), ("Ab", "-")]
-    _compare_with_file([*roll.lines(bytes(32))], data, present_draft())
+    compare_with_roll_file([*roll.lines(bytes(32))], data, present_draft())
 
 
 def test_lists_import_accepts_french_spreadsheet_and_sorts_rows_by_position(at) -> None:

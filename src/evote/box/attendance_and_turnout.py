@@ -8,13 +8,15 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final, Literal
 
 from evote.board.operations_journal import Journal, election_detail
+from evote.board.paper_sheets_marker import mark_sheets_fetched
 from evote.box import locks
 from evote.box.casting import settled_state
 from evote.box.election_phase import Phase, is_past_grace
+from evote.box.proxies import holder_of, read_proxies
 from evote.box.roll_proofs import build_unit_trees, is_closed, prove_mark, prove_roll_entry
 from evote.box.service_keys import REGISTER_KEY
 from evote.box.shared_box_resources import BoxContext
@@ -34,6 +36,7 @@ from evote.record.attendance import (
 from evote.record.attendance_list import write_attendance_list
 from evote.record.roll import Roll
 from evote.record.signed_acts import Closing, ContestTurnout, merge_hours
+from evote.storage.file_location_type import Location
 from evote.verify.claims.attendance_proof_checks import verify_attendance
 
 VoterStatus = Literal["not voted", "in progress", "voted"]
@@ -126,11 +129,25 @@ def export_attendance(context: BoxContext, *, actor: str, reason: str) -> bytes:
         )
     context.verify_sealed()
     with locks.sequencer_lock(context.private):  # stops the vote from opening meanwhile
-        if context.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING) and not _is_abandoned(context):
-            raise StateError("Attendance cannot be exported while the vote is open.", check="ATT-11")
-        context.record_operation("attendance-exported", actor=actor, reason=reason)
+        log_export(context, actor=actor, reason=reason)
         trees = build_unit_trees(context)
-    return attendance_csv(context.manifest, trees)
+    return attendance_csv(context.manifest, trees, context.private)
+
+
+def log_export(context: BoxContext, *, actor: str, reason: str, detail: str = "") -> None:
+    """Publish that the list is about to leave, or refuse. The caller holds the sequencer's lock.
+
+    With paper voting, a proposed closing is enough, and online voting ends for good: the marker stops this folder from
+    taking ballots, and the longer log stops any earlier backup from continuing (BAK-4).
+
+    Spec: ATT-11, PAP-2
+    """
+    closing = context.acts.closing() if context.manifest.paper else None
+    if context.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING) and not (closing or _is_abandoned(context)):
+        raise StateError("Attendance cannot be exported while the vote is open.", check="ATT-11")
+    context.record_operation("attendance-exported", actor=actor, reason=reason, detail=detail)
+    if closing:
+        mark_sheets_fetched(context.private, closing)
 
 
 def _is_abandoned(context: BoxContext) -> bool:
@@ -141,11 +158,13 @@ def _is_abandoned(context: BoxContext) -> bool:
     return event is not None and event.detail == election_detail(context.election.id)
 
 
-def attendance_csv(election: Election, trees: Mapping[str, UnitTrees]) -> bytes:
+def attendance_csv(election: Election, trees: Mapping[str, UnitTrees], private: Location) -> bytes:
     """Return the secret attendance list, ordered by contest and voter. The caller logs the export (ATT-7)."""
     order = {contest.id: place for place, contest in enumerate(election.contests)}
     lines = [line for tree in trees.values() for line in tree.lines]
     lines.sort(key=lambda line: (order[line.contest], line.voter))
+    if election.paper and (proxies := read_proxies(private)):
+        lines = [replace(line, holder=holder_of(proxies, line.voter, line.contest) or "") for line in lines]
     return write_attendance_list(lines)
 
 

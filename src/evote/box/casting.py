@@ -11,6 +11,7 @@ from contextlib import suppress
 from typing import Final, cast
 
 from evote.board.handed_over_marker import verify_not_handed_over
+from evote.board.paper_sheets_marker import are_sheets_fetched
 from evote.board.restore_marker import verify_unrestricted
 from evote.board.spare_folder import verify_not_restored_elsewhere
 from evote.box import locks
@@ -204,6 +205,8 @@ def _verify_voting_hours(context: BoxContext) -> Phase:
     hours, now = context.election.timetable, context.clock()
     if is_past_grace(hours, now):
         raise NotOpen("The vote is over.", check="BOX-8")
+    if context.manifest.paper and are_sheets_fetched(context.private):
+        raise NotOpen("The vote is closed.", check="PAP-2")
     if now < hours.opens and context.manifest.mode == "REAL":
         raise NotOpen("The vote is not open yet.", check="BOX-8")
     return phase

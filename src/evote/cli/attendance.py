@@ -3,27 +3,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from pathlib import Path
 
 import click
 
 from evote._internal.translatable_count_phrases import voters_in_words
 from evote.board.record_folder import ElectionFolder
-from evote.box.attendance_and_turnout import export_attendance, prove_attendance, verify_roll_file
+from evote.box.attendance_and_turnout import export_attendance, prove_attendance
 from evote.box.shared_box_resources import BoxContext
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_each, say_json
 from evote.cli.terminal.i18n import Misuse, language_chosen, usage_error
 from evote.credentials import MAX_FILE_BYTES, IssuerNote, VoterKeys, read_notes
+from evote.documents.attendance_list import ONLINE_ONLY
 from evote.errors import REFUSALS, CouldNotCheck, ParameterError, TooEarly
-from evote.manifest import Manifest
 from evote.manifest.validation import issuer_key
 from evote.office.organiser_api import Office
-from evote.office.setup.roll_import import MAX_ROLL_BYTES, parse_roll
+from evote.office.setup.roll_import import MAX_ROLL_BYTES
+from evote.office.trustee.paper_sheets import compare_with_roll_file
 from evote.phrases import Phrase, printable
 from evote.record import paths
-from evote.record.attendance import ATTENDANCE_NOTE_HEADER, AttendanceLine, AttendanceNote, AttendanceProof
+from evote.record.attendance import ATTENDANCE_NOTE_HEADER, AttendanceNote, AttendanceProof
 from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
 from evote.record.sealed_election_data import PublicElection, verify_usable
 from evote.storage.files import read_bounded, write_durably
@@ -110,6 +111,7 @@ def _print_attendance(
     if as_json:
         answer = {"election": election.id.hex(), "contest": contest_id, "voter": voter, "present": present}
         answer |= {"minute": minute} if minute else {}
+        answer |= {"online_only": True} if election.manifest.paper else {}
         say_json(answer)
         return
     contest = election.manifest.contest(contest_id)
@@ -124,6 +126,7 @@ def _print_attendance(
         say("This voter is marked as having voted.")
     else:
         say("This voter is not marked as having voted.")
+    say_each([ONLINE_ONLY] if election.manifest.paper else ())
 
 
 @attendance.command(short_help="Write the bureau's attendance list; secret.")
@@ -214,7 +217,7 @@ def check_list(
     else:
         marked = Phrase("The vote is not closed, so no mark was checked")
     if roll_file is not None:
-        _compare_with_file(lines, read_bounded(roll_file, MAX_ROLL_BYTES), election.manifest)
+        compare_with_roll_file(lines, read_bounded(roll_file, MAX_ROLL_BYTES), election.manifest)
     say_digest(election.id, "Election:")
     say(
         "The list matches the sealed roll, {lines}, nobody twice in a contest.",
@@ -231,6 +234,7 @@ def check_list(
             voters=voters_in_words(len(marks)),
             marked=sum(marks),
         )
+    say_each([ONLINE_ONLY] if closing and election.manifest.paper else ())
     say_each(report.describe() if report else ())
 
 
@@ -253,11 +257,3 @@ def _read_issuer_files(
         return keys, read_notes(read_bounded(notes_file, MAX_FILE_BYTES), keys.issuer)
     except REFUSALS as error:
         raise Misuse(error) from None
-
-
-def _compare_with_file(lines: Sequence[AttendanceLine], data: bytes, manifest: Manifest) -> None:
-    """Check that an attendance list has the voters of an electoral roll file, read verbatim or as on import."""
-    try:
-        verify_roll_file(lines, parse_roll(data, manifest, verbatim=True))
-    except REFUSALS:
-        verify_roll_file(lines, parse_roll(data, manifest))

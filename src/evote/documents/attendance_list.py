@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from typing import Final
 
 from evote.documents.building_blocks import (
     Cell,
@@ -27,6 +28,9 @@ from evote.record.attendance import AttendanceLine
 from evote.record.sealed_election_data import PublicElection
 
 HolderOf = Callable[[AttendanceLine], str | None]
+ONLINE_ONLY: Final = Phrase(
+    "This covers online votes only. Paper votes are recorded on the attendance list that is signed by hand."
+)
 
 
 def attendance_printout(
@@ -59,6 +63,7 @@ def attendance_printout(
                 "and any proxies come from the register.",
                 zone=ZoneName(),
             ),
+            *_online_only(manifest),
             summary,
         ),
         chapters=[
@@ -66,6 +71,17 @@ def attendance_printout(
             for contest, own in by_contest.items()
         ],
     )
+
+
+def _online_only(manifest: Manifest) -> list[Paragraph]:
+    return [Paragraph(ONLINE_ONLY, kind="strong")] if manifest.paper else []
+
+
+def bureau_signatures(manifest: Manifest) -> Signatures:
+    """Return a box for each trustee's signature; two without names if the server holds the key."""
+    policy = manifest.policy
+    signers = ["", ""] if policy.is_server_held else [member.name for _group, member in policy.members]
+    return Signatures(tuple((name, "", "") for name in signers))
 
 
 def _chapter(
@@ -77,7 +93,7 @@ def _chapter(
         yield from (line.voter, line.name)
         yield from [line.weight] * is_weighted
         if not line.voted:
-            yield from (Phrase("Did not vote"), "")
+            yield from (Phrase("Did not vote online") if manifest.paper else Phrase("Did not vote"), "")
             return
         if holder := holder_of(line):
             yield Phrase("Represented by {holder}", holder=f"{names[holder]} ({holder})")
@@ -97,18 +113,13 @@ def _chapter(
             Phrase("Electors"), [Table(Phrase("Electors"), columns, [tuple(cells(line)) for line in lines])]
         )
     ]
-    signers = (
-        ["", ""]
-        if manifest.policy.is_server_held
-        else [member.name for _group, member in manifest.policy.members]
-    )
-    sections.append(Section(Phrase("Signatures"), [Signatures(tuple((name, "", "") for name in signers))]))
+    sections.append(Section(Phrase("Signatures"), [bureau_signatures(manifest)]))
     title = Phrase("Attendance list")
     return Chapter(
         title,
         contest.title,
         (contest.body, contest.college),
-        (),
+        _online_only(manifest),
         sections,
         contest_name(manifest, contest.id),
     )

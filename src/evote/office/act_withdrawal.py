@@ -19,6 +19,7 @@ from evote.board.acts_awaiting_signatures import (
     paper_number,
 )
 from evote.board.operations_journal import SERVICE, Journal
+from evote.board.paper_sheets_marker import are_sheets_fetched
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
 from evote.box.shared_box_resources import BoxContext
@@ -29,10 +30,12 @@ from evote.office.ceremony.share_check_and_destruction import read_destructions
 from evote.office.count.paper_acts import is_obsolete
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.setup.sealing import PROPOSED_KEYS
+from evote.record import Closing
 from evote.record.operations_audit_log import withdrawal
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree
 
+_MAX_CLOCK_SKEW: Final = 300  # seconds; trustees refuse an act that is dated later (ACT-12)
 _COMMANDS: Final = {SEAL: "seal", OPEN: "open", CLOSE: "close", MINUTES: "tally finish"}
 
 
@@ -62,6 +65,8 @@ def withdraw_act(
                 check="ACT-8",
                 subject=name,
             )
+        if name == CLOSE:
+            _verify_no_sheets(folder, moment)
         if name == MINUTES:
             _verify_no_share_destroyed(folder)
             Remarks(directory).save_for_next_proposal()
@@ -76,6 +81,22 @@ def withdraw_act(
         folder.clear(name)
         if name == SEAL:
             remove_tree(private / PROPOSED_KEYS)
+
+
+def _verify_no_sheets(folder: ActsFolder, now: float) -> None:
+    """Keep a closing whose digest is on the sheets of a paper vote, unless nobody could sign or apply it (PAP-2)."""
+    closing, directory = folder.read(CLOSE, Closing), folder.directory
+    if (
+        are_sheets_fetched(ElectionFolder(directory).private, closing)
+        and closing.time <= now + _MAX_CLOCK_SKEW
+        and not folder.is_withdrawn(CLOSE)
+        and _can_be_put_into_force(directory, CLOSE, now)
+    ):
+        raise StateError(
+            "The attendance list for the paper vote was made from this closing, so it cannot be withdrawn.",
+            check="PAP-2",
+            subject=CLOSE,
+        )
 
 
 def _verify_no_share_destroyed(folder: ActsFolder) -> None:

@@ -24,6 +24,7 @@ from evote.board.acts_awaiting_signatures import (
 )
 from evote.board.log_writer_state import STATE_FILE
 from evote.board.manifest_draft_file import read_draft
+from evote.board.paper_sheets_marker import are_sheets_fetched
 from evote.board.record_folder import ElectionFolder
 from evote.board.restore_marker import restriction
 from evote.board.trustee_inbox import CHECKED, DESTROYED, inbox_folder
@@ -276,6 +277,12 @@ class ElectionFacts:
     def has_paper_votes(self) -> bool:
         """Whether an opened election also takes votes on paper."""
         return self.is_opened and self.election.manifest.paper is not None
+
+    @cached_property
+    def sheets_fetched(self) -> bool:
+        """Whether anybody has obtained the attendance list for the paper vote, under the present closing."""
+        closing = self.acts.closing() if are_sheets_fetched(self.folder.private) else None
+        return closing is not None and are_sheets_fetched(self.folder.private, closing)
 
     @cached_property
     def paper_proposal(self) -> str:

@@ -201,6 +201,13 @@ def trustee_duties(facts: ElectionFacts, trustee: str) -> Iterator[tuple[DutySte
         yield "destroy", ""
 
 
+def awaits_sheets(facts: ElectionFacts) -> bool:
+    """Tell whether a server asks its trustees to `print` the sheets of a paper vote, which needs no share (PAP-2)."""
+    if stage_of(facts) is not ElectionStage.PAPER or facts.is_server_held or facts.restriction:
+        return False
+    return not (facts.paper_proposal or facts.sheets_fetched or is_destruction_requested(facts.directory))
+
+
 def _has_signed_cancellation(facts: ElectionFacts, trustee: str) -> bool:
     """Tell whether a trustee has signed a cancellation that is not yet in force; nothing more is asked of them."""
     return facts.is_cancellation_proposed and trustee in facts.signatures(facts.next_amendment).act.signers

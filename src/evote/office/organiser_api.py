@@ -327,6 +327,18 @@ class Office(Generic[LocationT_co]):
         with BoxContext.open(self.folder, clock=self.clock) as context:
             return print_attendance(context, actor=self.actor, reason=reason, language=language, pdf=pdf)
 
+    def paper_sheets(
+        self, *, language: Language | None = None, pdf: bool = False, roll: bytes | None = None
+    ) -> bytes:
+        """Return the attendance list and count sheets of a paper vote, as HTML or PDF, once the closing is proposed.
+
+        They are confidential. The export is logged, and ends online voting for good (PAP-2). With `roll`, the contents
+        of the bureau's own roll file, the names are checked too. A trustee uses `prepare_paper_sheets`.
+        """
+        from evote.office.trustee.paper_sheets import office_sheets
+
+        return office_sheets(self.folder, self.actor, self.clock, roll).render(language, pdf=pdf)
+
     def connected_voters(self) -> int:
         """Return how many voters have signed in and not finished; they may vote until the grace period ends."""
         with BoxContext.open(self.folder) as context:

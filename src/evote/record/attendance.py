@@ -54,6 +54,7 @@ class AttendanceLine:
         key: With voting codes, the voter's sealed public key; otherwise empty.
         number: The number of the issuer's note in force at the cast; 1 for the sealed key.
         signature: With voting codes, the signature of a voter who has voted (ELG-7).
+        holder: With paper voting, the id of the elector who casts this ballot by proxy, or ""; not committed to.
 
     Spec: ATT-7, ELG-10
     """
@@ -68,6 +69,7 @@ class AttendanceLine:
     key: bytes = field(default=b"", repr=False)
     number: int = field(default=1, repr=False)
     signature: bytes = field(default=b"", repr=False)
+    holder: str = field(default="", repr=False)
 
     @property
     def voted(self) -> bool:

@@ -27,6 +27,7 @@ from evote.record.attendance import MAX_VOTER_ID_LENGTH, AttendanceLine
 MAX_LIST_BYTES: Final = 1 << 30
 _COLUMNS: Final = ["voter_id", "name", "contest", "section", "weight", "minute", "salt"]
 _CREDENTIAL_COLUMNS: Final = [*_COLUMNS, "key", "number", "signature"]
+_HOLDER: Final = "holder"
 _MINUTE: Final = "%Y-%m-%dT%H:%MZ"
 _SALT_BYTES: Final = 32
 _MAX_DIGITS: Final = 15
@@ -41,14 +42,15 @@ def write_attendance_list(lines: Iterable[AttendanceLine]) -> bytes:
     writer = csv.writer(text, lineterminator="\n")
     lines = list(lines)
     has_keys = any(line.key for line in lines)
-    writer.writerow(_CREDENTIAL_COLUMNS if has_keys else _COLUMNS)
+    has_holders = any(line.holder for line in lines)
+    writer.writerow((_CREDENTIAL_COLUMNS if has_keys else _COLUMNS) + [_HOLDER] * has_holders)
     for line in lines:
         minute = datetime.fromtimestamp(line.minute, UTC).strftime(_MINUTE) if line.minute else ""
         salt = encode_base64url(line.salt)
         row = [line.voter, line.name, line.contest, line.section, line.weight, minute, salt]
         if has_keys:
             row += [encode_base64url(line.key), line.number, encode_base64url(line.signature)]
-        writer.writerow(row)
+        writer.writerow(row + [line.holder] * has_holders)
     return text.getvalue().encode()
 
 
@@ -71,9 +73,10 @@ def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
         raise _refuse("Not an attendance list: line {line}: not UTF-8.", line=line) from None
     reader = csv.reader(io.StringIO(text, newline=""), strict=True)
     try:
-        if (header := next(reader, [])) not in (_COLUMNS, _CREDENTIAL_COLUMNS):
+        header = next(reader, [])
+        if (header[:-1] if header[-1:] == [_HOLDER] else header) not in (_COLUMNS, _CREDENTIAL_COLUMNS):
             raise ParameterError("the first line must be {columns}", columns=",".join(_COLUMNS))
-        return tuple(_read_row(row, len(header)) for row in reader)
+        return tuple(_read_row(row, header) for row in reader)
     except (ValueError, csv.Error) as error:
         raise _refuse(
             "Not an attendance list: line {line}: {error}.", line=max(reader.line_num, 1), error=error
@@ -85,25 +88,34 @@ def _refuse(sentence: LiteralString, /, **values: object) -> EncodingError:
     return EncodingError(sentence, check="ATT-7", subject="list", **values)
 
 
-def _read_row(row: list[str], columns: int) -> AttendanceLine:
+def _read_row(row: list[str], header: list[str]) -> AttendanceLine:
     """Parse one CSV row of the attendance list; raise `ParameterError` with the reason if it is malformed."""
-    if len(row) != columns:
+    if len(row) != len(header):
         raise ParameterError(
             Phrase(
                 "{number} column instead of {expected}",
                 "{number} columns instead of {expected}",
                 len(row),
-                expected=columns,
+                expected=len(header),
             )
         )
     voter, name, contest, section, weight, minute, salt, *rest = row
+    holder = rest.pop() if header[-1] == _HOLDER else ""
     if not 0 < len(voter) <= MAX_VOTER_ID_LENGTH:
         raise ParameterError("the voter id must have 1 to {limit} characters", limit=MAX_VOTER_ID_LENGTH)
     if not (weight.isascii() and weight.isdigit() and len(weight) <= _MAX_DIGITS):
         raise ParameterError("the weight is not a number")
     credential = _read_credential(*rest, voted=bool(minute)) if rest else (b"", 1, b"")
     return AttendanceLine(
-        voter, name, contest, section, int(weight), _read_minute(minute), _read_salt(salt), *credential
+        voter,
+        name,
+        contest,
+        section,
+        int(weight),
+        _read_minute(minute),
+        _read_salt(salt),
+        *credential,
+        holder,
     )
 
 

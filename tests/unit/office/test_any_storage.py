@@ -140,6 +140,8 @@ class SignedElection:
         assert office.proxies() == {}
         with pytest.raises(StateError, match="once the vote is closed"):
             office.attendance_list(reason="Too early")
+        with pytest.raises(StateError):
+            office.paper_sheets()
         drawing = office.drawing("council")
         for name in ("Ada", "Bea"):
             drawing.commit(name, "words")

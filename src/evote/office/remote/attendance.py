@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The bureau's list for a remote trustee, who checks the voters' keys and signatures with it.
+"""The bureau's list for a remote trustee, who checks the voters' keys and signatures with it, or prints it.
 
-Spec: RMT-17, ATT-7, ATT-11
+Spec: RMT-17, ATT-7, ATT-11, PAP-2
 """
 
 from __future__ import annotations
@@ -9,21 +9,27 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from evote.board.operations_journal import Journal, election_detail
+from evote.board.paper_sheets_marker import are_sheets_fetched
 from evote.board.record_folder import ElectionFolder
-from evote.box.attendance_and_turnout import attendance_csv
+from evote.box import locks
+from evote.box.attendance_and_turnout import attendance_csv, log_export
 from evote.box.election_phase import Phase
 from evote.box.roll_proofs import build_unit_trees
 from evote.box.shared_box_resources import BoxContext
 from evote.languages import translate
+from evote.office.lifecycle import ElectionStage
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_state import state_lock
+from evote.office.trustee.paper_sheets import EXPORT_REASON
 from evote.phrases import Phrase
 
 
 def export_list(read_snapshot: Callable[[], Snapshot], participant: str) -> bytes:
     """Return the secret attendance list as CSV, after logging that a participant has it."""
     snapshot = read_snapshot()
+    if _is_for_sheets(snapshot):
+        return _export_for_sheets(snapshot, participant)
     entry = _log_entry(snapshot)
     with BoxContext.open(snapshot.directory) as context:
         trees = build_unit_trees(context)
@@ -31,7 +37,37 @@ def export_list(read_snapshot: Callable[[], Snapshot], participant: str) -> byte
     if _log_entry(read_snapshot()) != entry:
         raise _not_now()
     _log_once(snapshot, participant, *entry)
-    return attendance_csv(snapshot.election.manifest, trees)
+    return attendance_csv(snapshot.election.manifest, trees, ElectionFolder(snapshot.directory).private)
+
+
+def _is_for_sheets(snapshot: Snapshot) -> bool:
+    if (
+        snapshot.phase not in (Phase.CLOSING, Phase.CLOSED)
+        or not (manifest := snapshot.election.manifest).paper
+    ):
+        return False
+    return snapshot.stage is ElectionStage.PAPER or not manifest.issuer
+
+
+def _export_for_sheets(snapshot: Snapshot, actor: str) -> bytes:
+    """Publish a participant's first export before it leaves. Later ones take no lock, since no mark can change."""
+    election = snapshot.election
+    reason, detail = translate(election.manifest.languages[0], EXPORT_REASON), election_detail(election.id)
+    with BoxContext.open(snapshot.directory, clock=lambda: snapshot.now) as context:
+
+        def is_first() -> bool:
+            if (closing := context.acts.closing()) is None:  # withdrawn meanwhile
+                raise _not_now()
+            private = context.private
+            return not (
+                are_sheets_fetched(private, closing) and _is_logged(Journal(private), actor, reason, detail)
+            )
+
+        if is_first():
+            with locks.sequencer_lock(context.private):
+                if is_first():
+                    log_export(context, actor=actor, reason=reason, detail=detail)
+        return attendance_csv(election.manifest, build_unit_trees(context), context.private)
 
 
 def _log_entry(snapshot: Snapshot) -> tuple[str, str]:
@@ -58,6 +94,10 @@ def _log_once(snapshot: Snapshot, actor: str, reason: str, detail: str) -> None:
     """Write to the journal alone. The server's next step publishes it, so no file changes while trustees verify."""
     journal = Journal(ElectionFolder(snapshot.directory).private)
     with state_lock(snapshot.directory):
-        exports = (event for event in journal.events() if event.operation == "attendance-exported")
-        if not any((event.actor, event.reason, event.detail) == (actor, reason, detail) for event in exports):
+        if not _is_logged(journal, actor, reason, detail):
             journal.record("attendance-exported", actor=actor, now=snapshot.now, reason=reason, detail=detail)
+
+
+def _is_logged(journal: Journal, actor: str, reason: str, detail: str) -> bool:
+    exports = (event for event in journal.events() if event.operation == "attendance-exported")
+    return any((event.actor, event.reason, event.detail) == (actor, reason, detail) for event in exports)

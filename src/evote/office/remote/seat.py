@@ -138,6 +138,7 @@ class Seat:
             "destruction_requested": is_destruction_requested(self._directory),
             "abandoned": status.abandoned,
             "paper": status.paper,
+            "sheets_fetched": status.sheets_fetched,
             "vote": _vote_state(snapshot) if status.stage in ("scheduled", "voting") else None,
         }
         revision = sha256(json.dumps([state, stamp]).encode()).hexdigest()[:32]
@@ -164,6 +165,7 @@ class Seat:
         """Return the bureau's secret list (ATT-7) of an election with voting codes, for ELG-5 or ELG-11.
 
         It is given between the sealing and the opening, and after the closing. Each is logged once.
+        With paper voting, it is given for the sheets once the closing is proposed, which makes that final (PAP-2).
         """
         self._require_role("trustee", "station")
         return attendance.export_list(self._snapshot, self.participant.id)

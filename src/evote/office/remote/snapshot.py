@@ -12,7 +12,7 @@ from typing import Final, Literal
 
 from evote.board.acts_awaiting_signatures import MINUTES
 from evote.office.election_facts import ElectionFacts
-from evote.office.lifecycle import ElectionStage, stage_of, trustee_duties
+from evote.office.lifecycle import ElectionStage, awaits_sheets, stage_of, trustee_duties
 from evote.office.remote.relay import FileRelay
 from evote.storage.file_location_type import Location
 
@@ -43,12 +43,12 @@ class RemoteDuty:
     """Something that a participant in a hosted election is asked to do now.
 
     Attributes:
-        step: `join` the key meeting, `drill`, `sign`, `check` that the share still opens, `decrypt`, `end` the log, or
-            `destroy` the share.
+        step: `join` the key meeting, `drill`, `sign`, `check` that the share still opens, `decrypt`, `end` the log,
+            `destroy` the share, or `print` the sheets of a paper vote.
         act: The name of the act to sign, if any.
     """
 
-    step: Literal["join", "drill", "sign", "decrypt", "check", "end", "destroy"]
+    step: Literal["join", "drill", "sign", "decrypt", "check", "end", "destroy", "print"]
     act: str = ""
 
 
@@ -109,6 +109,8 @@ class Snapshot(ElectionFacts):
             is_invited = (participant.role == "station") == (self.meeting == "laptop")
             return [RemoteDuty("join")] if is_invited else []
         duties = self.trustee_duties(participant.id) if participant.role == "trustee" else []
+        if participant.role != "observer" and awaits_sheets(self):
+            duties.insert(0, RemoteDuty("print"))
         if (participant.chair or participant.role == "station") and self.can_end:
             duties.append(RemoteDuty("end"))
         return duties

@@ -108,6 +108,7 @@ class ExchangeStatus:
             It only times reminders: the deadline is in the trustees' list.
         restriction: What a restore still imposes: `halted`, `cancel-only`, `read-only` or "".
         paper: Whether the paper count is `awaited`, it or a correction is `proposed`, or it is `counted`; else "".
+        sheets_fetched: Whether anybody has obtained the attendance list for the paper vote.
     """
 
     stage: ExchangeStage
@@ -137,6 +138,7 @@ class ExchangeStatus:
     checking_until: int = 0
     restriction: str = ""
     paper: str = ""
+    sheets_fetched: bool = False
 
 
 def read_status(snapshot: Snapshot) -> ExchangeStatus:
@@ -188,6 +190,7 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
         checking_until=_checking_until(snapshot) if snapshot.stage is ElectionStage.DECRYPTION else 0,
         restriction=snapshot.restriction,
         paper=_paper_state(snapshot) if snapshot.has_paper_votes else "",
+        sheets_fetched=snapshot.has_paper_votes and snapshot.sheets_fetched,
     )
 
 

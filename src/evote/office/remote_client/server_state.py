@@ -23,7 +23,7 @@ _STAGE: Final = (
     "preparation|key|drill|ready|seal|opening|scheduled|voting|closing|paper|decryption|tie|"
     "minutes|ended|cancelled"
 )
-_STEP: Final = "join|drill|sign|decrypt|check|end|destroy"
+_STEP: Final = "join|drill|sign|decrypt|check|end|destroy|print"
 _ACT: Final = "|seal|open|close|minutes|paper-(?:[1-9]|10)|amend-[1-9][0-9]{0,2}"
 Value = TypeVar("Value")
 
@@ -64,6 +64,7 @@ class RemoteState:
         remarks: Each trustee's remarks for the minutes, by id.
         abandoned: The organiser's reason for declaring the vote abandoned, or "". It binds no trustee.
         destruction_requested: Whether the organiser has closed the file, and asks for the shares' destruction.
+        sheets_fetched: Whether anybody has obtained the attendance list for the paper vote.
         paper: Whether the paper count is `awaited`, it or a correction is `proposed`, or it is `counted`; else "".
     """
 
@@ -88,6 +89,7 @@ class RemoteState:
     remarks_closed: bool
     abandoned: str = ""
     destruction_requested: bool = False
+    sheets_fetched: bool = False
     paper: str = ""
 
 
@@ -157,6 +159,7 @@ def parse_state(data: bytes, shown: Callable[[str], str]) -> RemoteState:
             abandoned=text(found.get("abandoned", "")),
             destruction_requested=_of_type(found.get("destruction_requested", False), bool),
             paper=_matching(found.get("paper", ""), "|awaited|proposed|counted"),
+            sheets_fetched=_of_type(found.get("sheets_fetched", False), bool),
             alerts=tuple(map(text, _items(found["alerts"]))),
             remarks={_matching(one["trustee"], _ID): remark(one["text"]) for one in _items(found["remarks"])},
             **{

@@ -1,0 +1,162 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`prepare_paper_sheets`: from a verified closing and the bureau's list to the sheets of a paper vote.
+
+Spec: PAP-2, ATT-8 to ATT-11, PRX-4
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from typing import Final, cast
+
+from evote._internal.clock import Clock, system_clock
+from evote.board.acts_awaiting_signatures import CLOSE, ActsFolder
+from evote.board.record_folder import ElectionFolder
+from evote.box.attendance_and_turnout import export_attendance, verify_roll_file
+from evote.box.shared_box_resources import BoxContext
+from evote.documents.building_blocks import Printout
+from evote.documents.paper_sheets import sheets_printout
+from evote.errors import REFUSALS, CouldNotCheck, StateError, VerificationError
+from evote.languages import Language, translate
+from evote.manifest import Manifest, PaperVoting
+from evote.office.remote_client.local_copy import is_copy_from_server
+from evote.office.setup.roll_import import parse_roll
+from evote.office.trustee.proposal import Proposal, verify_is_election
+from evote.phrases import Phrase
+from evote.record import Closing, paths
+from evote.record.attendance import AttendanceLine
+from evote.record.attendance_list import MAX_LIST_BYTES, read_attendance_list
+from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
+from evote.storage.file_location_type import Location, LocationLike, as_location
+from evote.storage.files import read_bounded
+from evote.verify.audit import run_audit
+from evote.verify.claims.attendance_proof_checks import read_closing, verify_attendance_list
+from evote.verify.local_workers import options_with_cache, workers_for
+from evote.verify.log_audit import Progress
+from evote.verify.report import no_progress, raise_first_finding
+from evote.verify.signed_acts import verify_closing_form
+
+EXPORT_REASON: Final = Phrase("Attendance list and count sheets")
+
+
+@dataclass(frozen=True, slots=True)
+class PaperSheets:
+    """The attendance list and count sheets of a paper vote, as `prepare_paper_sheets` has checked them; confidential.
+
+    Attributes:
+        digest: The closing's, which is on every page and in the act with the paper figures.
+    """
+
+    digest: bytes
+    _printout: Printout = field(repr=False)
+
+    def render(self, language: Language | None = None, *, pdf: bool = False) -> bytes:
+        """Return them as one HTML or PDF file, by default in the election's first language. PDF needs typst."""
+        from evote.documents.render import render_printout
+
+        return render_printout(self._printout, language, pdf=pdf)
+
+
+def prepare_paper_sheets(
+    folder: LocationLike,
+    attendance: Callable[[], bytes] | LocationLike | None = None,
+    *,
+    roll: bytes | None = None,
+    workers: int | None = 1,
+    progress: Progress = no_progress,
+    clock: Clock = system_clock,
+) -> PaperSheets:
+    """Verify the closing, even if only proposed, with all ballots, and check the list against it; needs no key share.
+
+    Args:
+        folder: The election folder, or a copy from `Office.export` or `RemoteElection.sync`; untrusted.
+        attendance: The bureau's list as a file, or a function such as `RemoteElection.fetch_attendance`; untrusted.
+            The office's machine needs none.
+        roll: The contents of the bureau's own roll file. Names are not sealed, so only this checks them.
+
+    Raises:
+        StateError: There is no paper voting (PAP-2) or no closing (ATT-11), or the vote is cancelled.
+        VerificationError: The record or the closing is invalid, or the list does not match (ATT-8 to ATT-10, PRX-4).
+
+    Spec: PAP-2
+    """
+    directory = as_location(folder)
+    election, paper, closing = _read_due(directory)
+    if attendance is None and (is_copy_from_server(directory) or not ElectionFolder(directory).is_office):
+        raise CouldNotCheck("A copy of the election lacks the bureau's list; give it too.", check="ATT-7")
+    if (record := ElectionFolder(directory).record).has(paths.CLOSE):
+        with options_with_cache(workers_for(directory, workers)) as means:
+            raise_first_finding(run_audit(record.path, "closed", means, progress)[0])
+        closing = read_closing(record, election)
+    else:
+        closing = cast(
+            "Closing", Proposal.read(directory, CLOSE, workers=workers, progress=progress, clock=clock).act
+        )
+    # Only now, since an export makes the closing final.
+    if attendance is None:
+        data = _export(directory, "office", clock)
+    else:
+        data = attendance() if callable(attendance) else read_bounded(as_location(attendance), MAX_LIST_BYTES)
+    return _checked_sheets(election, paper, closing, data, roll)
+
+
+def office_sheets(directory: Location, actor: str, clock: Clock, roll: bytes | None) -> PaperSheets:
+    """Return the sheets from the office's own register. Its box has verified the ballots; see `Office.paper_sheets`."""
+    election, paper, closing = _read_due(directory)
+    verify_closing_form(election, closing, signed=False)
+    return _checked_sheets(election, paper, closing, _export(directory, actor, clock), roll)
+
+
+def compare_with_roll_file(lines: Sequence[AttendanceLine], data: bytes, manifest: Manifest) -> None:
+    """Check that an attendance list has the voters of a roll file, read verbatim or as on import (ATT-10)."""
+    try:
+        verify_roll_file(lines, parse_roll(data, manifest, verbatim=True))
+    except REFUSALS:
+        verify_roll_file(lines, parse_roll(data, manifest))
+
+
+def _read_due(directory: Location) -> tuple[PublicElection, PaperVoting, Closing]:
+    """Return the unverified election, paper hours and closing; refuse if there are no sheets to print."""
+    verify_is_election(directory)
+    election = ElectionFolder(directory).election()
+    if (paper := election.in_force.paper) is None:
+        raise StateError("This election has no paper voting.", check="PAP-2")
+    verify_not_cancelled(election)
+    if (closing := ActsFolder(directory).closing()) is None:
+        raise StateError(
+            "The sheets can be printed once the closing of the online vote is proposed.", check="ATT-11"
+        )
+    return election, paper, closing
+
+
+def _export(directory: Location, actor: str, clock: Clock) -> bytes:
+    with BoxContext.open(directory, clock=clock) as context:
+        return export_attendance(
+            context, actor=actor, reason=translate(context.manifest.languages[0], EXPORT_REASON)
+        )
+
+
+def _checked_sheets(
+    election: PublicElection, paper: PaperVoting, closing: Closing, data: bytes, roll: bytes | None
+) -> PaperSheets:
+    lines = read_attendance_list(data)
+    verify_attendance_list(election, closing, lines)
+    _verify_holders(election.manifest, closing, lines)
+    if roll is not None:
+        compare_with_roll_file(lines, roll, election.manifest)
+    printout = sheets_printout(election, paper, closing, lines, names_checked=roll is not None)
+    return PaperSheets(closing.signed_bytes(), printout)
+
+
+def _verify_holders(manifest: Manifest, closing: Closing, lines: Sequence[AttendanceLine]) -> None:
+    """Check what can be checked of the proxies, of which the closing has only the number used."""
+    possible = {line.voter for line in lines if manifest.proxy_limit}
+    used = Counter(line.contest for line in lines if line.voted and line.holder)
+    if any(line.holder and line.holder not in possible for line in lines) or any(
+        used[turnout.contest] != (turnout.represented or 0) for turnout in closing.turnout
+    ):
+        raise VerificationError(
+            "The proxies in the list do not match the roll or the closing.", check="PRX-4"
+        )
