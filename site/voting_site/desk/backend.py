@@ -12,6 +12,8 @@ from django.conf import settings
 from django.http import HttpRequest
 from django.utils.module_loading import import_string
 
+from evote import Office
+from evote.office import Exchange
 from voting_site.votes import Vote
 
 if TYPE_CHECKING:
@@ -57,6 +59,10 @@ class DeskBackend(ABC):
     def corrected_contacts(self, desk_election: DeskElection) -> dict[str, dict[str, str]]:
         """Return, by voter, the contact details that the help desk has changed since they were imported."""
         return {}
+
+    def paper_office(self, desk_election: DeskElection) -> Office | Exchange:
+        """Return what takes an election's paper count."""
+        return desk_election.office
 
     def drives(self) -> list[Path]:
         """Return the removable drives that may hold trustees' copies of elections."""

@@ -162,6 +162,22 @@ class ElectionStatus(ABC):
             and self.desk_election.folder != settings.DESK
         )
 
+    @property
+    def holds_paper_count(self) -> bool:
+        """Whether the election has paper voting, and its figures are entered on this desk."""
+        desk_election = self.desk_election
+        if not self.election.paper or desk_election.is_copy or self.notes.away:
+            return False
+        is_cancelled = (
+            self.ending and self.ending.kind == "cancelled"
+        )  # an abandoned vote can still be counted
+        return desk_election.was_opened and not (is_cancelled or desk_election.is_file_closed)
+
+    @property
+    def prints_paper_sheets(self) -> bool:
+        """Whether this desk prints the attendance list for the paper vote (PAP-2)."""
+        return self.holds_paper_count and self.election_stage is ElectionStage.PAPER
+
     @cached_property
     def election_stage(self) -> ElectionStage:
         """The election's stage, as the library has it."""
@@ -196,6 +212,8 @@ class ElectionStatus(ABC):
             return self.ending.label
         if self.is_suspended:
             return _("Vote suspended")
+        if self.holds_paper_count and self.election_stage is ElectionStage.PAPER:
+            return _("Paper vote")
         return {
             DeskStage.PREPARATION: _("In preparation"),
             DeskStage.SEALING: _("Ready for the committee"),

@@ -6,6 +6,7 @@ from __future__ import annotations
 from typing import Any
 
 from voting_site.desk import rendering, transfer_views, views
+from voting_site.desk.paper import views as paper_views
 from voting_site.desk.prepare import (
     ballot_editor_page,
     copy_page,
@@ -43,6 +44,11 @@ COMMON_ROUTES: list[tuple[str, Any, str]] = [
     ("elections/<slug:name>/second-round/", draft_views.begin_second_round, "second-round"),
     ("elections/<slug:name>/council/", council_page.details_page, "council"),
     ("elections/<slug:name>/council/cerfa.<slug:form>", council_page.sheets, "council-sheets"),
+    ("elections/<slug:name>/paper/", paper_views.start, "paper"),
+    ("elections/<slug:name>/paper/count/<str:contest>/", paper_views.contest_page, "paper-contest"),
+    ("elections/<slug:name>/paper/review/", paper_views.review_page, "paper-review"),
+    ("elections/<slug:name>/paper/withdraw/", paper_views.withdraw, "paper-withdraw"),
+    ("elections/<slug:name>/paper/sheets/", paper_views.sheets, "paper-sheets"),
     ("elections/<slug:name>/delete/", views.delete, "delete"),
     ("elections/<slug:name>/files/<str:file>", views.file, "file"),
     ("elections/<slug:name>/receive/", transfer_views.receive, "receive"),

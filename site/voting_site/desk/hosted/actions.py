@@ -18,6 +18,7 @@ from voting_site.desk.hosted import contact_form, language_form, lots_form, trus
 from voting_site.desk.hosted.election import INVITING_STAGES, HostedElection
 from voting_site.desk.hosted.scheduler import retry_now
 from voting_site.desk.hosted.status import SIGNING_MINUTES, is_checking
+from voting_site.desk.paper.entry import locked_entry
 from voting_site.desk.prepare import paper_fields, timetable_form
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, collect_errors, parse_text
@@ -53,6 +54,8 @@ def offered_actions(status: ElectionStatus) -> set[str]:
     has_begun = bool(progress.meeting or progress.frozen or status.has_key)
     terms = desk_election.office.election.in_force if stage == "voting" and not progress.act else None
     contests = {contest.id for contest in status.election.contests if contest.has_candidates}
+    may_end = progress.can_end and not progress.remarks_closed
+    confirms_paper = progress.server_held and progress.paper
     conditions = {
         "key-meeting": has_bureau and not has_begun,
         "new-key": has_bureau and is_before and bool(progress.meeting or status.has_key),
@@ -72,14 +75,15 @@ def offered_actions(status: ElectionStatus) -> set[str]:
         "continue": progress.restriction == "halted" and not progress.act,
         "suspend": terms and contests - terms.suspended,
         "resume": terms and terms.suspended,
-        "software": stage in (*INVITING_STAGES, "closing", "decryption")
+        "software": stage in (*INVITING_STAGES, "closing", "paper", "decryption")
         and not progress.act.startswith("amend-")
         and desk_election.office.election.in_force.software != software(),
         "withdraw": progress.act.startswith("amend-"),
         "lots": stage == "tie",
         "correct-lots": (status.may_change or (stage == "minutes" and has_trustees))
         and lots_form.correctable(desk_election),
-        "end": progress.can_end and not progress.remarks_closed,
+        "end": may_end and not confirms_paper,
+        "confirm": may_end and confirms_paper,
         "close-early": terms and progress.can_close_early,
         "cancel": progress.can_cancel and not progress.act.startswith("amend-"),
         # A server-held key signs a cancellation at once, unless the server has lost it.
@@ -223,6 +227,16 @@ def _correct_lots(status: ElectionStatus, form: Form) -> None:
         trustee_mail.notify(status, status.notes.trustee_emails, "minutes")
 
 
+def _confirm_minutes(status: ElectionStatus, form: Form) -> None:
+    """Let the server sign the minutes, unless the paper count has changed since the organiser read the result."""
+    with locked_entry(status) as entry:
+        if form.get("figures") != entry.act_revision:
+            raise out_of_date()
+        if entry.has_unsent_changes:
+            raise FormError(_("First finish or discard your changes to the paper count."))
+        status.desk_election.exchange.end_log()
+
+
 ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
     "put-online": _put_online,
     "key-meeting": _open_key_meeting,
@@ -250,6 +264,7 @@ ACTIONS: Final[dict[str, Callable[[ElectionStatus, Form], object]]] = {
     "withdraw": _withdraw,
     "lots": _record_lots,
     "correct-lots": _correct_lots,
+    "confirm": _confirm_minutes,
     "end": lambda status, _form: status.desk_election.exchange.end_log(),
 }
 NEXT_PAGES: Final = {"unfreeze": "review", "hours": "hours"}

@@ -11,6 +11,7 @@ from django.conf import settings
 from django.http import HttpRequest
 
 from evote.frontend.files import detach_spare
+from evote.office import Exchange
 from voting_site import site_settings
 from voting_site.backup_state import record_erasure
 from voting_site.desk.backend import DeskBackend
@@ -85,6 +86,10 @@ class HostedBackend(DeskBackend):
                 }
                 for account in active_accounts().exclude(imported={})
             }
+
+    def paper_office(self, desk_election: DeskElection) -> Exchange:
+        """Return the exchange, whose lock keeps the trustees' signatures from arriving meanwhile."""
+        return desk_election.exchange
 
     def vote_of(self, folder: Path) -> Vote | None:
         """Look the folder up among the site's votes."""

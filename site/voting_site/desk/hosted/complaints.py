@@ -17,7 +17,7 @@ from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_form_error, parse_text
 from voting_site.time_formatting import from_timestamp
 
-_STAGES: Final = ("voting", "closing", "decryption", "tie")
+_STAGES: Final = ("voting", "closing", "paper", "decryption", "tie")
 
 
 @election_view

@@ -25,6 +25,7 @@ from evote.office import Exchange
 from voting_site.desk.election_folders import LAPTOP, SERVER, DeskElection, read_json, write_json
 from voting_site.desk.hosted import minutes_notes, trustee_mail, voter_invitations
 from voting_site.desk.hosted.amendment_text import pending_amendment
+from voting_site.desk.hosted.paper_steps import paper_notice
 from voting_site.desk.hosted.status import HostedStatus, is_checking
 from voting_site.desk.roll import voter_import
 from voting_site.desk.second_round import discard_spent_birth_dates
@@ -40,7 +41,7 @@ from voting_site.votes import put_online, using_vote, vote_of
 ACCOUNTS_FILE: Final = "accounts-loaded.json"
 """Names the sealed election whose accounts are in the site's database."""
 INVITING_STAGES: Final = ("opening", "scheduled", "voting")
-_SEALED_STAGES: Final = (*INVITING_STAGES, "closing", "decryption", "tie", "minutes", "ended")
+_SEALED_STAGES: Final = (*INVITING_STAGES, "closing", "paper", "decryption", "tie", "minutes", "ended")
 
 
 @dataclass(frozen=True)
@@ -240,6 +241,9 @@ class HostedElection:
         ]
         if amendment:
             kind, trustees = "amend", [trustee for trustee in everybody if trustee not in progress.signers]
+        elif progress.paper in ("awaited", "proposed"):
+            kind = paper_notice(status, is_checking=is_checking(progress))
+            trustees = everybody if kind else []
         elif progress.stage == "closing":
             kind, trustees = "close" if status.election.checking_minutes else "count", everybody
         elif progress.checking_until:
@@ -251,7 +255,9 @@ class HostedElection:
             kind, trustees = "check", checking
         else:
             return
-        subject = amendment.signed_bytes() if amendment else self.desk_election.office.election.id
+        office = self.desk_election.office
+        act = amendment or (office.paper_status().latest if progress.paper else None)
+        subject = act.signed_bytes() if act else office.election.id
         trustee_mail.notify(status, trustees, kind, f"{kind} {subject.hex()}")
 
 

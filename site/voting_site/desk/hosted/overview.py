@@ -36,6 +36,7 @@ from voting_site.desk.hosted.close_file import closure_of
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.scheduler import failures_of, last_change
 from voting_site.desk.hosted.status import SIGNING_MINUTES, HostedStatus
+from voting_site.desk.paper.entry import PaperEntry
 from voting_site.desk.prepare import paper_fields, timetable_form
 from voting_site.desk.prepare.key_policy_form import quorum_in_words, role_label
 from voting_site.desk.prepare.optimistic_locking import digest_of
@@ -108,6 +109,7 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         "offered": offered,
         "closure": closure_of(status),
         "typed": request.POST,
+        "paper": progress.paper and PaperEntry.of(status),
         "signing_minutes": SIGNING_MINUTES,
         "server_held": status.election.policy.is_server_held,
         "alerts": list(alerts_of(status, offered)),
@@ -120,7 +122,7 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
     elif desk_election.was_opened and not status.ending and "results" not in context:
         with suppress(*DISPLAYED_ERRORS):  # a vote whose database is lost must still be cancellable
             context["turnout"] = views.turnout(desk_election)
-    if offered & {"end", "provisional"}:
+    if offered & {"end", "confirm", "provisional"}:
         context["results"] = views.contest_results(desk_election)
         context["unsigned"] = [
             member.name

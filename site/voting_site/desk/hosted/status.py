@@ -14,6 +14,7 @@ from evote.office import Alert, ElectionStage, ExchangeStatus
 from voting_site.counting_notices import period_in_words
 from voting_site.desk.election_folders import LAPTOP, STEPS
 from voting_site.desk.hosted.after_restore import next_after_restore
+from voting_site.desk.hosted.paper_steps import describe_paper_step
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus, NextStep, add_missing_keys
 from voting_site.form_validation import translated
@@ -69,6 +70,18 @@ class HostedStatus(ElectionStatus):
         # Before the opening, `is_test` reads the draft, which may differ from what was sealed.
         return not desk_election.is_sealed or desk_election.office.election.manifest.mode == "TEST"
 
+    @property
+    def holds_paper_count(self) -> bool:
+        """Whether paper figures are entered here, which needs an election that this desk runs."""
+        if not super().holds_paper_count:
+            return False
+        return bool(self.vote and self.vote.desk_id) and not self.progress.restriction
+
+    @property
+    def prints_paper_sheets(self) -> bool:
+        """Whether the organiser prints the attendance list, for want of trustees who would check it (PAP-2)."""
+        return super().prints_paper_sheets and self.progress.server_held
+
     @cached_property
     def stage(self) -> DeskStage:
         """The election's place in the progress bar; it is in preparation until it is submitted."""
@@ -83,7 +96,7 @@ class HostedStatus(ElectionStatus):
             return super().state
         if self.progress.restriction:
             return _("Vote halted")
-        if is_checking(self.progress):
+        if is_checking(self.progress) and self.progress.stage != "paper":
             return _("Checking period")
         return _("Submitted") if self.stage is DeskStage.SEALING else super().state
 
@@ -115,7 +128,7 @@ class HostedStatus(ElectionStatus):
             return next_after_restore(self)
         if self.progress.stage == "ended" and is_published(self.desk_election.folder):
             return NextStep(_("The results and the minutes are published."))
-        return NextStep(_waiting_for(self) % self.hours)
+        return NextStep(describe_paper_step(self) or _waiting_for(self) % self.hours)
 
 
 def _next_in_preparation(status: ElectionStatus) -> NextStep:
@@ -178,6 +191,8 @@ def tie_notice(progress: ExchangeStatus) -> str:
 def _while_voting(status: ElectionStatus) -> str:
     if status.election_stage is ElectionStage.GRACE:
         if not status.is_in_grace:
+            if status.election.paper:
+                return _("Online voting is over.")
             return _("Voting is over. The server is closing the ballot box.")
         return _(
             "The closing time has passed, but some voters had begun and have not finished. They may finish, even if "

@@ -40,6 +40,22 @@ _NOTICES: Final = {
     "close": gettext_lazy(
         "Voting is over. Please join the other trustees on a call, to sign the closing. The checking period follows."
     ),
+    "print": gettext_lazy(
+        "Online voting is over. Before any paper ballot is accepted, one of you must print the attendance list and "
+        "count sheets. Agree on who does, so that there is only one copy."
+    ),
+    "close-before-paper": gettext_lazy(
+        "You can sign the closing now, on a call, so that the checking period runs during the paper vote. "
+        "That publishes the online turnout: if your rules forbid this, wait for the paper count."
+    ),
+    "paper": gettext_lazy(
+        "The figures of the paper count are ready, and replace any earlier ones. Please join the other trustees, "
+        "with the count sheets, to check and sign them."
+    ),
+    "correction": gettext_lazy(
+        "The organiser proposes a correction of the paper count. Please compare it with the count sheets, and sign it "
+        "if you agree."
+    ),
     "list": gettext_lazy(
         "The box is closed. One of you must press “Save the list” and give that file to all voters and trustees, "
         "without going through this site. The checking period runs from then."
@@ -195,6 +211,15 @@ def _people_and_dates(status: ElectionStatus) -> Iterator[str]:
             _("All must attend the key meeting, before the vote opens on %(opens)s (%(zone)s).")
             % status.hours
         )
+    if status.election.paper:
+        yield (
+            _(
+                "One of you must print the attendance list once online voting closes, on %(closes)s (%(zone)s). "
+                "You are needed for the count after the paper vote."
+            )
+            % status.hours
+        )
+        return
     yield _("You are needed for the count once voting closes, on %(closes)s (%(zone)s).") % status.hours
 
 

@@ -12,6 +12,7 @@ from django.views.decorators.http import require_GET
 from voting_site.desk import encrypted_election_transfer
 from voting_site.desk.laptop import local_test_site, station_link
 from voting_site.desk.laptop.status import LaptopStatus
+from voting_site.desk.paper.entry import PaperEntry
 from voting_site.desk.rehearsal import MANUAL_VOTERS
 from voting_site.desk.rendering import election_view, render_page
 from voting_site.desk.roll import voter_import
@@ -33,6 +34,7 @@ def election(request: HttpRequest, status: LaptopStatus) -> HttpResponse:
     context = results_context(desk_election) | _trial_site_context(status)
     context["rehearsal"] = desk_election.rehearsal.exists and desk_election.rehearsal
     context["left_together"] = ", ".join(desk_election.office.unclaimed_shares())
+    context["paper"] = PaperEntry.of(status)
     context["second"] = "site" in context or status.needs_rehearsal
     if status.notes.away:
         context["password"] = encrypted_election_transfer.password_of(desk_election)

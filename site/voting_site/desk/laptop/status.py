@@ -7,6 +7,7 @@ from functools import cached_property
 
 from django.utils.translation import gettext as _
 
+from evote.office import ElectionStage
 from voting_site.desk.laptop.wizard_thread import running_wizard
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus, NextStep, add_missing_keys
@@ -114,6 +115,17 @@ def _next_by_stage(status: LaptopStatus) -> NextStep:
         case DeskStage.VOTING:
             text = _("The vote is open. Voters reach it once the site has it.")
             return NextStep(text, hand_over, action="hand-over")
+        case DeskStage.COUNT if status.election_stage is ElectionStage.PAPER and not (
+            status.desk_election.office.paper_status().latest
+        ):
+            sentences = (
+                _("Online voting is over."),
+                _("Print the attendance list, which shows who may still vote on paper."),
+                _("Once the paper ballots are counted, enter the figures here."),
+            )
+            # Signing the closing at once lets a checking period run during the paper vote.
+            action = "tally" if status.election.checking_minutes else ""
+            return NextStep(" ".join(sentences), action and _("Resume the session"), action=action)
         case DeskStage.COUNT:
             action = "count-rehearsal" if status.notes.rehearsal else "tally"
             text = _("Bring the committee together to count, with their sticks and activation codes.")

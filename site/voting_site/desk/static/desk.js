@@ -84,6 +84,22 @@ for (const form of all("[data-guarded]")) {
   form.addEventListener("submit", () => (form.dataset.guarded = ""));
   addEventListener("beforeunload", (event) => form.dataset.guarded && event.preventDefault());
 }
+// A count by hand can outlast the session. Until the desk has saved the form, which changes its revision, the tab keeps it.
+for (const form of all("[data-kept-in-tab]")) {
+  const [fields, revision] = [[...form.querySelectorAll("input:not([type=hidden]), textarea")], form.elements.revision.value];
+  try {
+    const kept = JSON.parse(sessionStorage.getItem(location.pathname));
+    if (kept?.revision === revision) for (const field of fields) field.value = kept.values[field.name] ?? field.value;
+    else sessionStorage.removeItem(location.pathname);
+    form.addEventListener("input", () => {
+      const values = Object.fromEntries(fields.map(({ name, value }) => [name, value]));
+      sessionStorage.setItem(location.pathname, JSON.stringify({ revision, values }));
+    });
+  } catch {
+    // The browser allows no storage.
+  }
+}
+one("[name=discard]")?.addEventListener("click", () => sessionStorage.clear());
 for (const field of all("[data-saved-as-typed]")) {
   let saving = Promise.resolve();
   field.addEventListener("input", () => {
