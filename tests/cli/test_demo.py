@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import shlex
 import sys
 import time
@@ -235,3 +236,18 @@ def test_scripted_bureau_draws_lots_for_full_members_and_then_for_their_substitu
     monkeypatch.setattr(demo, "plan_answers", tied_plan)
     assert "VERIFIED" in last_screen(run_demo("--template", "works-council"))
     assert len(list(Path("my vote/record").glob("lots/*"))) == 2
+
+
+@pytest.mark.e2e
+@pytest.mark.usefixtures("without_typst", "shared_key")
+def test_paper_demo_elects_on_the_totals_and_says_what_is_not_proved() -> None:
+    result = run_demo("--paper")
+    assert (result.exit_code, result.stderr) == (0, "")
+    seats = json.loads(Path("my vote/record/seats/titulaires.json").read_bytes())
+    assert [won["elected"] for won in seats["questions"][0]["lists"]] == [["A2", "A3"], ["B1"], ["C1"]]
+    screen = " ".join(last_screen(result))
+    assert "except for the paper ballots" in screen
+    assert "28 paper ballots were signed by" in screen
+    assert "120 electors, 80 voters" in screen
+    assert "Voted online" in Path("my vote/sheets-en.html").read_text()
+    assert run_demo("--paper", "--voters", "9").exit_code == 2

@@ -27,6 +27,7 @@ from support.dkg import bureau_of
 from support.honest_server import tree
 from support.hosted import CODE
 from support.hosted_stages import with_endings_at
+from support.paper import paper_at
 from support.ports import reserved_port
 from support.trustees_on_a_call import past_election
 from support.waiting import DEADLINE
@@ -34,7 +35,7 @@ from voting_site.command import main as site_commands
 
 from .conftest import TRUSTEES, VOTES, code_of, present_draft, run, share_options, succeed
 
-__all__ = ["with_endings_at"]
+__all__ = ["paper_at", "with_endings_at"]
 EXAMPLES = Path(__file__).parents[2] / "examples"
 SENTENCE = "This needs Linux or macOS; on Windows, evote only checks records and does a trustee's part."
 READING = {
@@ -56,7 +57,7 @@ READING = {
 }
 """Command that needs no more than a finished election -> its arguments, and words that it prints."""
 TESTED_APART = {
-    *("trustee", "sync", "tally list"),
+    *("trustee", "sync", "tally list", "paper"),
     *("check", "sign", "share check", "share recode", "share destroy", "tally decrypt", "tally guided"),
     *(f"ceremony {step}" for step in ("check", "guided", "expect", "join", "fetch", "open")),
     *(f"draw {step}" for step in ("commit", "accept", "reveal")),
@@ -111,6 +112,22 @@ def test_trustee_on_windows_writes_the_list_for_electors(with_endings_at, reques
     with_endings_at("decryption").office.export(tmp_path / "stick")
     request.getfixturevalue("without_flock")
     assert "tracking-codes-" in succeed("tally", "list", "stick", "--workers", 1)
+
+
+@pytest.mark.e2e
+def test_trustee_on_windows_prints_the_paper_sheets_but_enters_no_count(
+    paper_at, request, tmp_path: Path
+) -> None:
+    office = paper_at("paper").office
+    succeed("attendance", "export", office.folder, "--reason", "sheets", "--out", tmp_path / "list")
+    office.export(tmp_path / "stick")
+    request.getfixturevalue("without_flock")
+    printing = ("paper", "stick", "--print", "sheets.html", "--workers", 1, "--lang", "en")
+    assert "--attendance" in run(*printing).output
+    succeed(*printing, "--attendance", "list")
+    assert "Voted online" in Path("sheets.html").read_text()
+    assert "entered by the organiser" in run("paper", "stick", "--enter", "list").output
+    assert SENTENCE in run("paper", office.folder, "--enter", "list").output
 
 
 @pytest.mark.e2e

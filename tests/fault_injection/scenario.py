@@ -10,7 +10,7 @@ import shlex
 import shutil
 from collections.abc import Callable, Iterator
 from contextlib import chdir, contextmanager, nullcontext
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from io import FileIO
 from pathlib import Path
 from unittest.mock import patch
@@ -23,12 +23,14 @@ import evote
 from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.cli import main
 from evote.crypto.password_encryption import TOY_COST
+from evote.documents.paper_table import write_count_table
 from evote.errors import REFUSALS
 from evote.frontend.files import restore_election
 from evote.keys.dkg.session_parameters import Invitation
-from evote.manifest import Publication, Timetable
+from evote.manifest import PaperVoting, Publication, Timetable
 from evote.manifest.templates import small_list_election
 from evote.office.ceremony.dealer_key_generation import save_deal
+from evote.record import PaperContest, PaperQuestion
 from evote.storage.files import file_names
 from evote.wizard.dkg_steps import read_absent_keys
 from support.dkg import Attempt
@@ -214,17 +216,38 @@ def _write_draft_with_proxies(_: StepResult) -> None:
     Path("passphrase").write_text("walnut harbour fiddle crayon\n")
 
 
-def _open_vote_with_endings(_: StepResult) -> None:
-    plan = hosted_draft(POLICY, opens=NOW - 60, early_closing=True, checking_minutes=15)
-    office = evote.Office.create("short", plan, clock=lambda: NOW)
+def _open_vote(name: str, plan: evote.Draft) -> None:
+    office = evote.Office.create(name, plan, clock=lambda: NOW)
     office.import_roll({"voter_id": number, "name": f"Voter {number}"} for number in range(5))
     codes = {one: f"hidden words number {n}" for n, one in enumerate(TRUSTEES)}
-    files = office.deal_keys(codes, "short-shares")
-    office.drill(evote.Trustee.open("short", files[one], codes[one]) for one in TRUSTEES)
+    files = office.deal_keys(codes, f"{name}-shares")
+    office.drill(evote.Trustee.open(name, files[one], codes[one]) for one in TRUSTEES)
     office.seal()
     office.open_vote()
+
+
+def _open_vote_with_endings(_: StepResult) -> None:
+    _open_vote("short", hosted_draft(POLICY, opens=NOW - 60, early_closing=True, checking_minutes=15))
     copy_folder("short", "restored")
     assert restore_election(Path("restored"), [Path("short")], backup_time=NOW, clock=lambda: NOW) == "halted"
+
+
+def _open_vote_with_paper(_: StepResult) -> None:
+    plan = hosted_draft(POLICY, opens=NOW - 60, origin="vote.example.org/mixed")
+    ends = plan.timetable.grace_ends
+    _open_vote("mixed", plan.with_paper(PaperVoting.make(channels=["post"], opens=ends, ends=ends)))
+
+
+def _fill_in_counts(_: StepResult) -> None:
+    for name, votes in (("count.csv", [2, 1]), ("correction.csv", [1, 2])):
+        question = PaperQuestion.make(votes=votes)
+        count = PaperContest.make(contest="council", post=3, envelopes=3, questions=[question])
+        Path(name).write_bytes(write_count_table(evote.Office("mixed").election, [count], "en"))
+
+
+def _sign_paper(trustee: str) -> Step:
+    files = f"--share mixed-shares/{trustee}.share --code-file {trustee}.code"
+    return Step(f"sign mixed --matches-sheets --workers 1 {files}")
 
 
 _ISSUER = "--out issuer --passphrase-file passphrase"
@@ -368,7 +391,24 @@ STEPS = [
     Step("tally list short --workers 1"),
     Step("abandon short --reason why", at=NOW + 300),
     Step("cancel short --reason why"),
-    Step("amend apply short"),
+    Step("amend apply short", then=_open_vote_with_paper),
+    Step("close mixed --signed"),
+    Step("paper mixed --print sheets.html"),
+    Step("paper mixed --sheet empty.csv", then=_fill_in_counts),
+    Step("paper mixed --enter correction.csv"),
+    Step("paper mixed --enter count.csv"),
+    replace(
+        _sign_paper(FIRST_TRUSTEE), then=lambda _: [_sign_paper(TRUSTEES[1]).run(), Step("close mixed").run()]
+    ),
+    Step(
+        "tally start mixed --workers 1", then=lambda _: Step("tally finish mixed --signed --workers 1").run()
+    ),
+    Step(
+        "paper mixed --enter correction.csv --reason why",
+        then=lambda _: [_sign_paper(one).run() for one in TRUSTEES[:2]],
+    ),
+    Step("tally finish mixed --signed --workers 1", 1),
+    Step("paper mixed"),
     Step("purge e --delete --yes", at=NOW + 10**8),
 ]
 

@@ -58,6 +58,7 @@ _SECTIONS: Final = {
     },
     Phrase("After the vote"): {
         "close": ("lifecycle", Phrase("Close the vote.")),
+        "paper": ("paper", Phrase("Print the sheets for paper votes; enter their count.")),
         "tally": ("tally", Phrase("Guide the bureau from the closing to the result.")),
         "minutes": ("documents", Phrase("Write the minutes as HTML, PDF or PNG.")),
         "results": ("documents", Phrase("Print the results as CSV or JSON.")),
@@ -84,7 +85,7 @@ _PORTABLE: Final = {
     *("verify", "check", "inspect", "selftest", "events", "board monitor"),
     *("minutes", "results", "lists print"),
     *("attendance check", "attendance check-list", "archive verify", "archive open-roll"),
-    *("trustee", "sync"),
+    *("trustee", "sync", "paper"),
     *("share", "sign", "tally guided", "tally list", "tally decrypt"),
     *("draw commit", "draw reveal", "draw accept"),
     *(f"ceremony {step}" for step in ("guided", "codes", "check", "join", "expect", "fetch", "open")),

@@ -12,10 +12,12 @@ import click
 from evote.board.acts_awaiting_signatures import ActsFolder, amendment_name
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal.console import say
-from evote.cli.terminal.i18n import translated
-from evote.cli.terminal.options import OrderedGroup, actor_option, folder_argument, signed_option
+from evote.cli.terminal.i18n import translated, usage_error
+from evote.cli.terminal.options import OrderedGroup, actor_option, combined, folder_argument, signed_option
+from evote.cli.terminal.paper_voting import say_paper_hours
 from evote.documents.signed_act_text import describe_act, local_and_utc_time, name_contests
 from evote.languages import display_zone, utc_offset_warning
+from evote.manifest import PaperVoting
 from evote.notices import notice
 from evote.office.organiser_api import Office
 from evote.record.amendments import (
@@ -72,6 +74,22 @@ class TimeParameter(click.ParamType[int]):
         return int(found.timestamp())
 
 
+paper_hours_options = combined(
+    click.option("--paper-opens", type=TimeParameter(), help="When the polling station opens."),
+    click.option("--paper-ends", type=TimeParameter(), help="When all paper voting ends."),
+)
+
+
+def with_paper_hours(paper: PaperVoting, opens: int | None, ends: int | None) -> PaperVoting:
+    """Apply those of `paper_hours_options` that were given."""
+    ends = paper.ends if ends is None else ends
+    if "station" in paper.channels:
+        return paper.replace(opens=paper.opens if opens is None else opens, ends=ends)
+    if opens is not None:
+        raise usage_error("There is no polling station: omit --paper-opens.")
+    return paper.replace(opens=ends, ends=ends)
+
+
 @click.group(cls=OrderedGroup)
 def amend() -> None:
     """Amendments to a sealed election, signed by the bureau."""
@@ -124,15 +142,28 @@ def continue_(directory: Path) -> None:
     type=TimeParameter(),
     help="Deadline for connected voters to finish; by default the grace period keeps its length.",
 )
+@paper_hours_options
 @reason_option
-def hours(directory: Path, closes: int, grace_ends: int | None, reason: str) -> None:
+def hours(
+    directory: Path,
+    closes: int,
+    grace_ends: int | None,
+    paper_opens: int | None,
+    paper_ends: int | None,
+    reason: str,
+) -> None:
     """Propose an act that postpones the closing. It cannot be moved once it has passed.
 
     Times without an offset are Paris time, unless EVOTE_ZONE sets another zone.
 
     Example: evote amend hours election --closes "2024-06-18 18:00" --reason "No network from 10 to 11"
     """
-    _say_proposed(directory, Office(directory).extend_vote(closes, reason=reason, grace_ends=grace_ends))
+    office, paper = Office(directory), None
+    if paper_opens is not None or paper_ends is not None:
+        if (former := office.election.in_force.paper) is None:
+            raise usage_error("This election has no paper votes.")
+        paper = with_paper_hours(former, paper_opens, paper_ends)
+    _say_proposed(directory, office.extend_vote(closes, reason=reason, grace_ends=grace_ends, paper=paper))
 
 
 @amend.command(name="close-early", short_help="Bring the closing forward.")
@@ -236,6 +267,8 @@ def _say_change(election: PublicElection, change: Change) -> None:
             say("  {key}", key=change.key)
         case HoursChange():
             say("The vote closes {hour}", hour=local_and_utc_time(election.timetable.closes))
+            if change.paper:
+                say_paper_hours(change.paper)
         case SoftwareChange():
             say("The software of the election is release {release}.", release=election.software.release)
         case SuspendChange() | ResumeChange():

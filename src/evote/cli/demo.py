@@ -9,8 +9,9 @@ import shlex
 import sys
 import tempfile
 import time
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from shutil import which
 from typing import Final, LiteralString
@@ -23,8 +24,10 @@ from evote.box import BallotBox
 from evote.cli.terminal.console import console, format_digest, format_time, progress_bar, say, spinner
 from evote.cli.terminal.i18n import Unchecked, language_in_use, translated, usage_error
 from evote.cli.terminal.options import FOLDER_PATH
+from evote.cli.terminal.prompts import tell
 from evote.cli.terminal.report_format import print_steps
 from evote.demo import VotingPlan, cast_all, plan_2024, scripted_bureau
+from evote.demo.paper_example import PAPER_COUNT, paper_draft, plan_online_votes
 from evote.demo.scripted_bureau import plan_answers, plan_voters
 from evote.documents.minutes import minutes_printout
 from evote.documents.outcome_text import describe_verdict
@@ -42,9 +45,12 @@ from evote.office.count.pipeline import Outcome
 from evote.office.organiser_api import Office
 from evote.params import DEFAULT_PARAMETERS, PARAMETER_NAMES
 from evote.phrases import Phrase
+from evote.protocol import ContestCount, add_paper
+from evote.record import PaperAct
 from evote.record.tally import QuestionOutcome
 from evote.storage.files import exists, write_durably
 from evote.verify import Engine, Report, VerifyOptions, audit_record, local_engine
+from evote.verify.paper_text import describe_paper_figures
 from evote.wizard.results_summary import show_contest_result, show_results
 
 REPLAYS = ("cspm-2024",)
@@ -72,6 +78,7 @@ def _timed_section(title: LiteralString | Phrase, **values: object) -> Iterator[
 @click.option(
     "--template", type=click.Choice(sorted(QUESTION_TEMPLATES)), help="Hold an election of another kind."
 )
+@click.option("--paper", is_flag=True, help="Hold a works council election, online and on paper.")
 @click.option(
     "--voters",
     type=click.IntRange(1, 100_000),
@@ -92,8 +99,10 @@ def _timed_section(title: LiteralString | Phrase, **values: object) -> Iterator[
 )
 def demo(
     directory: Path | None,
+    *,
     replay: str | None,
     template: str | None,
+    paper: bool,
     voters: int | None,
     lists: int | None,
     parameters: str,
@@ -111,6 +120,8 @@ def demo(
         raise usage_error("A replay uses its election's lists: omit --lists.")
     if template and (replay or lists):
         raise usage_error("A template has its own questions: omit --replay and --lists.")
+    if paper and (replay or template or lists or voters):
+        raise usage_error("--paper has its own election: omit --replay, --template, --lists and --voters.")
     if directory is not None and exists(directory / DRAFT_FILE):
         raise StateError("{directory} already holds an election; choose a new folder.", directory=directory)
     opens = int(time.time()) - 60
@@ -119,6 +130,8 @@ def demo(
         draft = replay_2024(opens, parameters)
         plan = plan_2024(draft, voters, source.shuffle)
         say(REPLAY_DISCLAIMER)
+    elif paper:
+        draft, plan = paper_draft(opens, parameters), plan_online_votes()
     elif template:
         draft = (
             works_council(opens, lists=5, seats=12)
@@ -158,11 +171,14 @@ def _run_election(folder: Path, draft: Draft, plan: VotingPlan, engine: Engine, 
         references = cast_all(folder, plan, engine, bar)
     with _timed_section("Close"):
         _close_vote(folder, references)
+    if draft.paper:
+        with _timed_section("Polling station and postal votes"):
+            _hold_paper_vote(office, engine)
     with _timed_section(
         "Tally by the secretary and two delegates: {names}", names=", ".join(scripted_bureau.QUORUM)
     ):
         outcome = hold_tally(folder, engine)
-        _verify_counts(draft, plan, outcome)
+        _verify_counts(draft, plan, outcome, office.paper_status().latest)
     if replay:
         _print_replay(manifest, outcome)
     else:
@@ -179,12 +195,14 @@ def _run_election(folder: Path, draft: Draft, plan: VotingPlan, engine: Engine, 
     say()
     right = _say_winners(manifest, outcome, replay=replay)
     say()
-    say("VERIFIED")
+    for sentence in report.verdict:
+        tell(sentence)
+    on_paper = report.paper_ballots or 0
     say(
         "{electors}, {voters}, {ballots}. {seconds:.0f} s in all.",
         electors=electors,
-        voters=Phrase("{number:,} voter", "{number:,} voters", voters),
-        ballots=ballots,
+        voters=Phrase("{number:,} voter", "{number:,} voters", voters + on_paper),
+        ballots=Phrase("{number:,} ballot", "{number:,} ballots", plan.ballots + on_paper),
         seconds=time.monotonic() - start,
     )
     say("Minutes: {file}", file=minutes)
@@ -208,14 +226,30 @@ def _set_up_election(folder: Path, draft: Draft, plan: VotingPlan, electors: Phr
 
 
 def _write_minutes(office: Office, report: Report) -> Path:
-    """Write the minutes of a verified record, as PDF if typst is installed or else as HTML; return the path."""
-    paper, language = minutes_printout(read_record(office.record, report)), language_in_use()
+    """Write the minutes of a verified record, and return the path."""
+    minutes = minutes_printout(read_record(office.record, report))
+    return _write_document(office.folder, "minutes", partial(render_printout, minutes))
+
+
+def _write_document(folder: Path, name: str, render: Callable[..., bytes], mode: int = 0o644) -> Path:
+    """Write a document as PDF if typst is installed, or else as HTML; return the path."""
+    language = language_in_use()
     try:
-        form, data = "pdf", render_printout(paper, language, pdf=True)
+        form, data = "pdf", render(language=language, pdf=True)
     except StateError:
-        form, data = "html", render_printout(paper, language, pdf=False)
-    write_durably(path := office.folder / f"minutes-{language}.{form}", data)
+        form, data = "html", render(language=language, pdf=False)
+    write_durably(path := folder / f"{name}-{language}.{form}", data, mode=mode)
     return path
+
+
+def _hold_paper_vote(office: Office, engine: Engine) -> None:
+    """Print the sheets, enter the example's paper count, and have a quorum sign it."""
+    sheets = _write_document(office.folder, "sheets", office.paper_sheets, mode=0o600)
+    say("   Attendance list and count sheets: {file}", file=sheets)
+    office.enter_paper([PAPER_COUNT])
+    for line in describe_paper_figures(office.election.manifest, PAPER_COUNT):
+        say("   {line}", line=line)
+    scripted_bureau.sign_paper_count(office.folder, engine.workers)
 
 
 def _say_winners(manifest: Manifest, outcome: Outcome, *, replay: bool) -> bool:
@@ -292,16 +326,24 @@ def hold_tally(folder: Path, engine: Engine) -> Outcome:
         return scripted_bureau.hold_tally(folder, progress, engine.workers)
 
 
-def _verify_counts(draft: Draft, plan: VotingPlan, outcome: Outcome) -> None:
+def _verify_counts(draft: Draft, plan: VotingPlan, outcome: Outcome, paper: PaperAct | None) -> None:
     """Check that the counts match the voters' choices, which only a demonstration can know."""
     for contest in draft.contests:
         found = outcome.seats[contest.id].questions
-        if tuple(
-            QuestionCount(
-                question.blank, question.votes_cast, question.votes, question.struck, question.table or ()
+        expected = plan.votes(contest)
+        if paper:
+            expected = add_paper([ContestCount(contest, expected, plan.electors, withheld=False)], paper)[
+                0
+            ].questions
+        if (
+            tuple(
+                QuestionCount(
+                    question.blank, question.votes_cast, question.votes, question.struck, question.table or ()
+                )
+                for question in found
             )
-            for question in found
-        ) != plan.votes(contest):
+            != expected
+        ):
             raise TallyMismatch(
                 "The counts of {contest} do not match what the synthetic voters chose.",
                 contest=contest.id,

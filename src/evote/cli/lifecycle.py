@@ -20,10 +20,11 @@ from evote.cli.operator_commands import say_cosigned
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, say, say_digest
 from evote.cli.terminal.i18n import usage_error
+from evote.cli.terminal.paper_voting import say_paper_hours, say_paper_steps
 from evote.documents.question_text import describe_seats
 from evote.documents.signed_act_text import describe_act, describe_hours, describe_minimum, describe_warnings
 from evote.errors import StateError
-from evote.manifest import JudgmentRule, RankingRule, max_options, roll_digest
+from evote.manifest import JudgmentRule, Manifest, RankingRule, max_options, roll_digest
 from evote.manifest.candidate_checks import awaiting_candidates, short_name
 from evote.manifest.hospital_election_drafts import cspm_2024
 from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
@@ -70,14 +71,14 @@ def new(directory: Path, template: str, rehearsal: Path | None, first: Path | No
         _new_second_round(directory, first)
         return
     if rehearsal is not None:
-        create_from_rehearsal(directory, rehearsal)
+        real = create_from_rehearsal(directory, rehearsal)
         say(
             "Created {directory}/manifest.json from the rehearsal {rehearsal}, in REAL mode. Edit its "
             "times. Neither roll nor key was copied: import the roll, and deal a new key.",
             directory=directory,
             rehearsal=rehearsal,
         )
-        if any(contest.accept_small for contest in read_draft(rehearsal).contests):
+        if not real.paper and any(contest.accept_small for contest in read_draft(rehearsal).contests):
             say('"accept_small" is now false: no result of fewer ballots than the minimum is opened.')
         say("Next: evote ceremony {directory}", directory=directory)
         return
@@ -119,6 +120,8 @@ def _new_second_round(directory: Path, first: Path) -> None:
         else:
             say("    Those who were not elected stand again.")
     say("The vote opens {time}. Edit the times and the candidates.", time=format_time(draft.timetable.opens))
+    if draft.paper:
+        say_paper_hours(draft.paper)
     say(
         "Next: evote lists import {directory} FILE" if empty else "Next: evote ceremony {directory}",
         directory=directory,
@@ -241,8 +244,15 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
         ask = box.phase == Phase.OPEN and early and sys.stdin.isatty()
         if ask and not confirm("It is not yet closing time (mode TEST). Close the vote for good?"):
             raise click.Abort
+        awaits_paper = bool(public.manifest.paper) and not Office(directory).paper_status().latest
         with showing_unsigned_act(directory, CLOSE):
-            act = box.close_vote(actor=actor, signed=signed)
+            try:
+                act = box.close_vote(actor=actor, signed=signed)
+            except StateError as error:
+                if not awaits_paper or (error.check, error.subject) != ("ACT-8", CLOSE):
+                    raise
+                _say_closing_proposed(directory, public.manifest)
+                return
         voters = sum(entry.voters for entry in act.marks)
         early_note = _EARLY if act.early else ""
         say(
@@ -253,6 +263,9 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
         )
         if box.phase == Phase.TALLIED:
             say("Next: evote verify {record}", record=ElectionFolder(directory).record.path)
+        elif awaits_paper:
+            say_cosigned(box)
+            say_paper_steps(directory)
         elif say_cosigned(box):
             say("Next: evote tally start {directory}", directory=directory)
         else:
@@ -261,6 +274,16 @@ def close(directory: Path, actor: str, *, signed: bool) -> None:
                 "the cosignatures:"
             )
             say("  evote board cosign {directory} FILE", directory=directory)
+
+
+def _say_closing_proposed(directory: Path, manifest: Manifest) -> None:
+    """Go on to the paper vote, which does not wait for a quorum to sign the closing (PAP-2)."""
+    say(
+        "No more online ballots are accepted. The closing is proposed; trustees sign it with the paper count."
+    )
+    if manifest.checking_minutes:
+        say("If they sign it now, the checking period can begin, but the online turnout becomes public.")
+    say_paper_steps(directory)
 
 
 @contextmanager

@@ -24,7 +24,7 @@ from evote.cli.terminal.console import format_time, say, say_json, verify_not_a_
 from evote.cli.terminal.options import folder_argument, json_option
 from evote.cli.terminal.prompts import say_mode, show_command, tell
 from evote.errors import REFUSALS, ParameterError
-from evote.manifest import Election
+from evote.manifest import Election, PaperVoting
 from evote.office.ceremony.share_handover import unclaimed_share_files
 from evote.office.election_facts import lacks_log_state
 from evote.office.organiser_api import Office
@@ -48,6 +48,7 @@ _PHASE_TEXTS = {
     Phase.CANCELLED: CANCELLED,
     Phase.TALLIED: Phrase("The count is finished; the record is complete."),
 }
+_AWAITING_PAPER = Phrase("Online voting is over; the count waits for the paper votes.")
 _LABELS = {
     "contests": Phrase("contests"),
     "voters on the roll": Phrase("voters on the roll"),
@@ -57,6 +58,9 @@ _LABELS = {
     "closes": Phrase("closes"),
     "closed": Phrase("closed"),
     "sealed closing": Phrase("sealed closing time"),
+    "station opens": Phrase("polling station opens"),
+    "paper ends": Phrase("paper voting ends"),
+    "paper count": Phrase("paper count"),
     "next publication": Phrase("next publication"),
     "witnesses": Phrase("witnesses"),
     "shares": Phrase("key shares"),
@@ -108,6 +112,8 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
     public, phase, record = box.public, box.phase, ElectionFolder(directory).record
     manifest = public.manifest
     state = _public_state(record, phase) | {"turnout": box.turnout()} | _without_candidates(manifest)
+    if paper := public.in_force.paper:
+        state |= _paper_state(directory, paper)
     if phase == Phase.SEALED and is_dealt_anew(directory, public.keys):
         state["shares"] = Phrase("a new key was dealt after sealing; the sealed one cannot be used to count")
     elif phase != Phase.TALLIED:
@@ -125,6 +131,17 @@ def _sealed_state(box: BallotBox, directory: Path) -> dict[str, Any]:
     if closed and manifest.witness_quorum:
         state["witnesses"] = count_cosignatures(record, manifest, paths.CLOSING_CHECKPOINT).phrase
     return state
+
+
+def _paper_state(directory: Path, paper: PaperVoting) -> dict[str, Any]:
+    """Return the fields of `evote status` for the hours and the count of the paper vote."""
+    count = Office(directory).paper_status()
+    settled = Phrase("in force") if count.acts else Phrase("not entered")
+    return {
+        **({"station opens": paper.opens} if "station" in paper.channels else {}),
+        "paper ends": paper.ends,
+        "paper count": Phrase("proposed, not yet in force") if count.proposed else settled,
+    }
 
 
 def _shares_in_words(shares: Availability) -> Phrase:
@@ -164,7 +181,7 @@ def status(directory: Path, *, as_json: bool) -> None:
         commands = {"next": str(agenda.command), "session": str(agenda.session or agenda.command)}
         say_json({**state, "waits": waits, **commands})
     else:
-        _say_state(state)
+        _say_state(state, agenda)
         remind_of_handover(left)
         _say_agenda(agenda, state)
 
@@ -192,14 +209,15 @@ def _recover_log(folder: ElectionFolder) -> None:
             publish_events(folder.record, Journal(folder.private), log)
 
 
-def _say_state(state: dict[str, Any]) -> None:
+def _say_state(state: dict[str, Any], agenda: Agenda) -> None:
     say_mode(state["mode"])
-    tell(RESTRICTIONS.get(state.get("restriction", "")) or _PHASE_TEXTS[Phase(state["phase"])])
+    phase = _AWAITING_PAPER if agenda.step == "enter_paper" else _PHASE_TEXTS[Phase(state["phase"])]
+    tell(RESTRICTIONS.get(state.get("restriction", "")) or phase)
     for name, value in state.items():
         if name == "closes" and ("closed" in state or "reason" in state):
             continue
         if name == "turnout":
-            _say_turnout(value, state.get("no candidates", "").split(", "))
+            _say_turnout(value, state.get("no candidates", "").split(", "), online="paper ends" in state)
         elif name in _LABELS:
             _say_row(_LABELS[name], format_time(value) if isinstance(value, int) else value)
 
@@ -223,12 +241,17 @@ def _say_agenda(agenda: Agenda, state: dict[str, Any]) -> None:
     show_command(agenda.command)
 
 
-def _say_turnout(turnout: dict[str, int], empty: list[str]) -> None:
+def _say_turnout(turnout: dict[str, int], empty: list[str], *, online: bool) -> None:
     for contest, count in turnout.items():
         if count:
-            _say_row(Phrase("turnout {contest}", contest=contest), count)
+            _say_row(
+                Phrase("online turnout {contest}" if online else "turnout {contest}", contest=contest), count
+            )
     if silent := sum(not count for contest, count in turnout.items() if contest not in empty):
-        _say_row(Phrase("no votes yet"), Phrase("{number} contest", "{number} contests", silent))
+        _say_row(
+            Phrase("no online votes" if online else "no votes yet"),
+            Phrase("{number} contest", "{number} contests", silent),
+        )
 
 
 def _say_row(name: Phrase, value: object) -> None:

@@ -78,6 +78,9 @@ def _say_closing(closing: VerifiedClosing) -> None:
         sums=sums,
         units=", ".join(to_open) or Phrase("none"),
     )
+    if closing.paper:
+        envelopes = sum(count.envelopes for count in closing.paper[-1].contests)
+        say("The paper count adds {number} ballot.", "The paper count adds {number} ballots.", envelopes)
     say_digest(closing.root, "Closing root, to compare aloud:")
 
 
@@ -110,6 +113,8 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
             "be opened. Next: evote tally finish {directory}",
             directory=directory,
         )
+    elif closing.paper:
+        say("Nobody voted online. Next: evote tally finish {directory}", directory=directory)
     else:
         say("Nobody voted. Next: evote tally finish {directory}", directory=directory)
 

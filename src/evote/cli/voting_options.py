@@ -4,15 +4,22 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import Final
 
 import click
 
 from evote.board import ElectionFolder
+from evote.cli.amend import paper_hours_options, with_paper_hours
 from evote.cli.terminal.console import say, say_each
+from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.options import folder_argument
+from evote.cli.terminal.paper_voting import say_paper_hours
+from evote.manifest import Draft, PaperVoting
 from evote.manifest.voting_options import describe_voting_options, verify_voting_options
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
+
+_CHANNELS: Final = {"station": ("station",), "post": ("post",), "both": ("station", "post"), "none": ()}
 
 
 @click.command()
@@ -29,12 +36,22 @@ from evote.phrases import Phrase
     help="With 'link', whoever gets a voter's personal link can vote.",
 )
 @click.option("--ballot-audit/--no-ballot-audit", default=None, help="Offer voters a ballot audit.")
+@click.option(
+    "--paper",
+    type=click.Choice(list(_CHANNELS)),
+    help="Let people also vote at a polling station, by post, or both.",
+)
+@paper_hours_options
 def options(
     directory: Path,
+    *,
     checking_minutes: int | None,
     early_closing: bool | None,
     sign_in: str | None,
     ballot_audit: bool | None,
+    paper: str | None,
+    paper_opens: int | None,
+    paper_ends: int | None,
 ) -> None:
     """Show or set the voting options.
 
@@ -50,10 +67,37 @@ def options(
         draft = draft.replace(sign_in="link" if sign_in == "link" else None)
     if ballot_audit is not None:
         draft = draft.replace(ballot_audit=None if ballot_audit else False)
+    if paper or paper_opens is not None or paper_ends is not None:
+        draft = _with_paper(draft, paper, paper_opens, paper_ends)
     needs_new_seal = draft != before and ElectionFolder(directory).is_sealed
     if draft != before:
         verify_voting_options(draft)
         office.revise(draft)
     say_each(list(describe_voting_options(draft)) or [Phrase("No voting option is set.")])
+    if draft.paper:
+        say_paper_hours(draft.paper)
+    if draft.contests != before.contests:
+        say(
+            '"accept_small" is now true: with paper votes, a result is opened however few its ballots.'
+            if draft.paper
+            else '"accept_small" is now false: no result of fewer ballots than the minimum is opened.'
+        )
     if needs_new_seal:
         say('Next: evote seal {directory} --reason "why"', directory=directory)
+
+
+def _with_paper(draft: Draft, choice: str | None, opens: int | None, ends: int | None) -> Draft:
+    """Set, change or remove paper voting as the options say."""
+    former, paper = draft.paper, None
+    channels = _CHANNELS[choice] if choice else former.channels if former else ()
+    if channels:
+        if opens is None and "station" in channels and not (former and "station" in former.channels):
+            raise usage_error("Say when the polling station opens, with --paper-opens.")
+        if former is None:
+            if ends is None:
+                raise usage_error("Say when paper voting ends, with --paper-ends.")
+            former = PaperVoting.make(channels=channels, opens=ends, ends=ends)
+        paper = with_paper_hours(former.replace(channels=channels), opens, ends)
+    elif opens is not None or ends is not None:
+        raise usage_error("Hours for paper voting need --paper station, post or both.")
+    return draft.with_paper(paper)

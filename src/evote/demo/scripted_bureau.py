@@ -7,6 +7,7 @@ from pathlib import Path
 from secrets import SystemRandom
 from typing import Final, Protocol
 
+from evote.board.acts_awaiting_signatures import paper_name
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.demo.synthetic_voters import FIRST_VOTER, VotingPlan
 from evote.errors import StateError
@@ -17,6 +18,7 @@ from evote.office.count.pipeline import Outcome
 from evote.office.organiser_api import Office
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.preparation import make_task
+from evote.office.trustee.proposal import Proposal
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord
 from evote.storage.files import write_durably
@@ -55,6 +57,14 @@ def _read_codes(folder: Path) -> dict[str, str]:
 
 def _open_share(folder: Path, keys: KeyRecord, trustee: str, code: str) -> Trustee:
     return Trustee.open(folder, folder / "shares" / f"{trustee}.share", code, keys=keys)
+
+
+def sign_paper_count(folder: Path, workers: int | None = None) -> None:
+    """Have `QUORUM` sign the first paper count, as if they had compared it with the sheets."""
+    codes, keys = _read_codes(folder), read_keys(folder)
+    task = make_task(folder, Proposal.read(folder, paper_name(1), workers=workers)).with_paper_sheets()
+    for trustee in QUORUM:
+        _open_share(folder, keys, trustee, codes[trustee]).perform(task)
 
 
 def hold_tally(folder: Path, progress: Progress = no_progress, workers: int | None = None) -> Outcome:

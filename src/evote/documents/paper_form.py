@@ -55,7 +55,7 @@ def count_sheet(election: Election, contest_id: str) -> tuple[CountGroup, ...]:
         )
         for index, question in enumerate(election.contest(contest_id).questions)
     )
-    label = Phrase("Explanation of any difference (it is published: name no elector)")
+    label = Phrase("Note on any difference (it is published: name no elector)")
     return (
         CountGroup("attendance", Phrase("Attendance and envelopes"), tuple(_attendance_rows(election))),
         *questions,

@@ -26,8 +26,8 @@ _COLUMNS: Final = (
     Column("contest", ("scrutin",), optional=True, tidy=str.strip),
     Column("section", ("partie",), optional=True, tidy=str.strip),
     Column("item", ("libellé",), tidy=str.strip),
-    # A placeholder such as "?" is kept, so that it is refused instead of being read as 0.
-    Column("count", ("nombre",), tidy=lambda cell: clean_cell(cell) or cell),
+    # A dash means none, but "?" must be refused instead of being read as 0.
+    Column("count", ("nombre",), tidy=lambda cell: clean_cell(cell) or "?" * ("?" in cell)),
     Column("key", ("clé",)),
 )
 

@@ -314,6 +314,13 @@ class Election(Document):
         """Return a copy of the election that uses this issuer's voting codes, or none."""
         return self.replace(issuer=issuer, eligibility="letters" if issuer else "register")
 
+    def with_paper(self, paper: PaperVoting | None) -> Self:
+        """Return a copy with paper voting and the `accept_small` that it needs (PAP-1); removing paper unsets both."""
+        if not (paper or self.paper):
+            return self
+        contests = [contest.replace(accept_small=bool(paper)) for contest in self.contests]
+        return self.replace(paper=paper, contests=contests)
+
     def unit(self, unit_id: str) -> Unit:
         """Return a counting unit by id.
 

@@ -38,7 +38,7 @@ def to_fields(paper: PaperVoting | None) -> dict[str, str]:
 def with_paper(draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the draft, which has its new timetable already, with the form's answer about paper."""
     if form.get("paper") != "yes":
-        return _with_accept_small(draft.replace(paper=None), accept=False) if draft.paper else draft
+        return draft.with_paper(None)
     if refusal := ballots_refusal(draft):
         raise FormError(refusal, "paper")
     channels = tuple(channel for channel in _CHANNELS if form.get(f"paper_{channel}"))
@@ -46,16 +46,12 @@ def with_paper(draft: Draft, form: Mapping[str, Any]) -> Draft:
         raise FormError(_("Choose a polling station, postal voting, or both."), "paper_station")
     zone, grace_ends = zone_by_name(form["zone"]), draft.timetable.grace_ends
     paper = _parse_hours(form, zone, channels, draft.paper, grace_ends)
-    return with_small_counts(draft.replace(paper=paper))
+    return draft.with_paper(paper)
 
 
 def with_small_counts(draft: Draft) -> Draft:
     """With paper, have every contest counted however few people vote (PAP-5)."""
-    return _with_accept_small(draft, accept=True) if draft.paper else draft
-
-
-def _with_accept_small(draft: Draft, *, accept: bool) -> Draft:
-    return draft.replace(contests=[contest.replace(accept_small=accept) for contest in draft.contests])
+    return draft.with_paper(draft.paper)
 
 
 def postponed(paper: PaperVoting | None, form: Mapping[str, Any], grace_ends: int) -> PaperVoting | None:

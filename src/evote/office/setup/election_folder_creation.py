@@ -210,7 +210,7 @@ def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
     """Create a real election's folder from a test election; return its draft manifest, whose times must be set.
 
     The manifest, eligibility rules and professions de foi are copied, in REAL mode, without drawings or `accept_small`
-    (which a rehearsal needs for its few voters).
+    (which a rehearsal needs for its few voters). An election with paper votes keeps `accept_small` (PAP-1).
 
     The service keys are new, and the roll, voting codes, key, drill, box and record are left behind, so
     that nothing from a rehearsal can count.
@@ -231,7 +231,10 @@ def create_from_rehearsal(directory: Location, rehearsal: Location) -> Draft:
     draft = rehearsed.with_issuer(None).replace(
         mode="REAL",
         parameters=DEFAULT_PARAMETERS if rehearsed.sizes.toy else rehearsed.parameters,
-        contests=tuple(contest.replace(accept_small=False) for contest in rehearsed.contests),
+        contests=tuple(
+            contest.replace(accept_small=contest.accept_small and bool(rehearsed.paper))
+            for contest in rehearsed.contests
+        ),
     )
     for name, question in draft.questions.items():
         draft = draft.with_question(name, question.replace(drawing=())) if question.drawing else draft

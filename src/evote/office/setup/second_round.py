@@ -26,6 +26,7 @@ from evote.manifest import (
     Draft,
     Election,
     Option,
+    PaperVoting,
     Question,
     SeatsRule,
     Timetable,
@@ -103,7 +104,9 @@ def plan_second_round(first: Location) -> SecondRound:
     filled = fill_seats(sealed, outcomes)
     remarks = tuple(double_seat_warnings(sealed, outcomes, filled))
     further = follows_first_round(first, sealed)
-    draft = second_draft(sealed, outcomes, reading.election.timetable, further=further)
+    draft = second_draft(
+        sealed, outcomes, reading.election.timetable, further=further, paper=reading.election.in_force.paper
+    )
     if draft is None:
         none = Phrase(
             "No question in {folder} left a seat vacant; there is no second round.", folder=printable(first)
@@ -173,6 +176,7 @@ def second_draft(
     hours: Timetable | None = None,
     *,
     further: bool = False,
+    paper: PaperVoting | None = None,
 ) -> Draft | None:
     """Return the draft manifest of the second round, or None if the first round left no seat vacant.
 
@@ -180,6 +184,7 @@ def second_draft(
         outcomes: The first round's outcomes, by contest id.
         hours: The first round's timetable, if it was amended.
         further: Whether `sealed` is itself a second round.
+        paper: The first round's paper voting, if its hours were amended.
     """
     filled, language = fill_seats(sealed, outcomes), sealed.languages[0]
     if not any(seats.vacant for seats in filled.values()):
@@ -211,6 +216,10 @@ def second_draft(
             units=[unit for unit in sealed.counting.units if unit.contest in contests]
         ),
     }
+    if paper := paper or sealed.paper:
+        changes["paper"] = paper.replace(
+            opens=_two_weeks_later(paper.opens), ends=_two_weeks_later(paper.ends)
+        )
     return Draft.make(**{name: getattr(sealed, name) for name in Election.model_fields} | changes)
 
 
