@@ -40,12 +40,13 @@ def main(*arguments: str) -> int:
         tally,
         trustee_duties,
         trustee_endings,
+        trustee_paper,
     )
 
     seeded_random.take_over()
     files = {}
     modules = (keys, encoding, acts, ballots, log, tally, seats, questions, circle, format_version_3)
-    trustees = (trustee_endings, trustee_duties)
+    trustees = (trustee_endings, trustee_duties, trustee_paper)
     for module in (*modules, remote_trustees, audit, credentials, *trustees, confirmations):
         for one in module.files():
             files[one.name] = one

@@ -26,6 +26,7 @@ from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.share_usage import FileShareUsageLog
 from support.hosted import HostedElection, hosted_draft
 from support.hosted_credentials import cast_signed, use_voting_codes
+from support.paper import COUNT, PAPER, paper_at
 from support.trustee_front_ends import (
     DECISION,
     DUTY_AT,
@@ -39,7 +40,7 @@ from support.trustee_front_ends import (
     sit,
 )
 
-__all__ = ["at"]
+__all__ = ["at", "paper_at"]
 OTHER_BOX = "b" * 64
 
 
@@ -107,6 +108,7 @@ SAMPLE = list(zip(ROWS, cycle(FRONT_ENDS)))
 def test_every_check_has_a_row_that_makes_it_in_the_default_tier() -> None:
     made = {row.check for row, front_end in SAMPLE if front_end not in row.exceptions}
     made |= {9, 10}  # these need another election: see test_checking_and_cancelling.py
+    made |= {11}  # likewise: see below
     assert made == set(range(1, len(duties.CHECKS) + 1))
 
 
@@ -146,6 +148,22 @@ def test_missing_ballot_is_remembered_until_the_minutes_have_the_decision(at, fr
     hosted.exchange.advance()
     remarks = Proposal.read(hosted.folder, "minutes").act.remarks
     assert remarks.endswith(f"missing from the box: 1. The bureau's decision: {DECISION}")
+
+
+@pytest.mark.usefixtures("at")
+@pytest.mark.parametrize(
+    "front_end", [pytest.param(one, marks=() if one == "command" else pytest.mark.e2e) for one in FRONT_ENDS]
+)
+def test_paper_count_is_signed_only_with_the_statement_in_every_front_end(paper_at, front_end: str) -> None:
+    hosted = paper_at("paper")
+    hosted.at(PAPER.ends)
+    hosted.exchange.enter_paper([COUNT])
+    for matches in (False, True):
+        with time_machine.travel(PAPER.ends, tick=False):
+            said = act_through(front_end, hosted, "paper-1", Inputs(letters="", matches_sheets=matches))
+        assert "Struck out: A1: 2" in said
+        assert matches or "both match the sheets" in said
+        assert (ActsFolder(hosted.folder).posted("paper-1", "alice") is not None) == matches, said
 
 
 @pytest.mark.e2e
@@ -221,6 +239,6 @@ def test_server_held_key_makes_every_check_and_waives_only_what_it_declares(monk
     cast_signed(hosted.run_until("voting"), issuer, "1", "2")
     hosted.at(hosted.office.election.timetable.grace_ends)
     assert hosted.stage == "ended"
-    assert server_key.WAIVED_NEEDS == ("fingerprints", "voting-codes", "nobody-decrypted")
+    assert server_key.WAIVED_NEEDS == ("fingerprints", "voting-codes", "nobody-decrypted", "paper-sheets")
     names = ("seal", "open", "close", "decrypt", "minutes")
     assert made >= {(name, check, frozenset(server_key.WAIVED_NEEDS)) for name in names for check in checks}

@@ -26,8 +26,14 @@ from evote.office.remote_client.server_state import is_over
 from evote.phrases import Phrase
 from evote.storage.files import is_file
 from evote.wizard.dealer_key_generation_steps import remind_of_handover
+from evote.wizard.paper_vote import awaits_signatures
 from evote.wizard.prompts import progress_bar, show_failure, show_lines, tell, waiting
-from evote.wizard.remote_stage_text import describe_awaited, describe_cancellation, describe_refused
+from evote.wizard.remote_stage_text import (
+    PAPER_AWAITED,
+    describe_awaited,
+    describe_cancellation,
+    describe_refused,
+)
 from evote.wizard.remote_station_steps import ASK_AGAIN, StationStep, StationSteps
 from evote.wizard.remote_trustee_files import TrusteeFiles
 from evote.wizard.remote_trustee_session import RemoteTrusteeSession
@@ -88,12 +94,17 @@ class _StationSession:
             state = result_with_retry(self._sync, _HELP_NETWORK)
             if step := self.steps.next_step(state):
                 self._take(step)
-            elif (state.stage in _SHORT_STAGES and not is_over(state)) or state.duties == (("join", ""),):
+            elif self._is_meeting(state) or state.duties == (("join", ""),):
                 self._wait_for_change(state)
             else:
                 break
         self._say_what_follows(state)
         remind_of_handover(unclaimed_share_files(self.directory))
+
+    def _is_meeting(self, state: RemoteState) -> bool:
+        return not is_over(state) and (
+            state.stage in _SHORT_STAGES or awaits_signatures(state, self.directory)
+        )
 
     def first_state(self) -> RemoteState:
         """Ask the server. If the network is off before the bureau has made the key, offer to make it all the same."""
@@ -153,6 +164,8 @@ class _StationSession:
                 tell(
                     "The key is ready. The bureau signs the seal once the organiser has submitted the election."
                 )
+            case "paper":
+                tell(PAPER_AWAITED)
             case "tie":
                 tell("There is a tie. Come back once the organiser has entered the drawing of lots.")
             case "cancelled":

@@ -18,6 +18,9 @@ from evote.phrases import Phrase
 from evote.record.amendments import CANCELLED
 from evote.record.operations_audit_log import ABANDONED
 
+PAPER_AWAITED: Final = Phrase(
+    "Come back with the count sheets once the organiser has entered the paper count."
+)
 _STAGES: Final = {
     "preparation": Phrase("The organiser has not opened the key meeting yet."),
     "key": Phrase("The key meeting is open."),
@@ -26,6 +29,7 @@ _STAGES: Final = {
     "seal": Phrase("The seal awaits signatures."),
     "opening": Phrase("The opening awaits signatures."),
     "closing": Phrase("The closing awaits signatures."),
+    "paper": Phrase("The paper count awaits signatures."),
     "decryption": Phrase("The count awaits the trustees' decryption."),
     "tie": Phrase("There is a tie. The organiser must have lots drawn."),
     "minutes": Phrase("The minutes await remarks and signatures."),
@@ -37,6 +41,8 @@ def describe_stage(state: RemoteState, copy: Path) -> Iterator[Phrase]:
     """Yield what the server says about the election; times come from the sealed election in an up-to-date copy."""
     if state.abandoned and state.destruction_requested:
         yield FILE_CLOSED
+    elif state.paper == "awaited":
+        yield PAPER_AWAITED
     elif state.stage in _STAGES:
         yield _STAGES[state.stage]
     elif state.stage == "cancelled":

@@ -22,6 +22,7 @@ from evote.board.acts_awaiting_signatures import (
     ActsFolder,
     act_name,
     amendment_number,
+    paper_number,
 )
 from evote.board.file_closure_markers import FILE_CLOSED
 from evote.board.manifest_draft_file import read_draft
@@ -49,6 +50,14 @@ from evote.wizard.dealer_key_generation_steps import (
 from evote.wizard.dkg_steps import HELP_WRITING, show_dkg_participants, show_key_fingerprint
 from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, agrees_to_cancel, check_receipts
 from evote.wizard.election_setup_session import show_draft
+from evote.wizard.paper_vote import (
+    PAPER_DESCRIPTION,
+    PAPER_VOTE,
+    checking_entries,
+    is_closing_awaited,
+    offer_during_paper_vote,
+    printing_entries,
+)
 from evote.wizard.prompts import MenuEntry, confirm, offer, show_lines, tell, waiting
 from evote.wizard.remote_minutes import READ_DRAFT, save_minutes
 from evote.wizard.remote_remarks import RemoteRemarks
@@ -58,12 +67,12 @@ from evote.wizard.share_operations import (
     SharePrompt,
     destroy_share,
     read_out_act,
-    sign_act,
+    sign_acts,
     take_part_in_drill,
     verify_duty,
     warn_before_destroying,
 )
-from evote.wizard.signing import AT_THIS_MACHINE, HELP_SHARES, trustee_menu, usb_drive_entry
+from evote.wizard.signing import AT_THIS_MACHINE, HELP_SHARES, is_still_pending, trustee_menu, usb_drive_entry
 from evote.wizard.ui import current_ui
 
 ASK_AGAIN: Final = Phrase("Ask the voting site again")
@@ -96,6 +105,7 @@ class StationSteps:
     _shares: SharePrompt = field(init=False)
     _opened_keys: set[bytes] = field(default_factory=set)
     _task: Task | None = None
+    _to_sign: list[Task] = field(default_factory=list)
     _done: set[str] = field(default_factory=set)
 
     def __post_init__(self) -> None:
@@ -113,8 +123,9 @@ class StationSteps:
             return self._drill_step(state)
         if state.stage == "decryption":
             may_cancel = ElectionFacts(self.directory, state.time).is_cancellation_proposed
-            return (self._signing_step(state) if may_cancel else None) or self._decryption_step(state)
-        return self._signing_step(state) or self._share_check_step(state)
+            must_sign = may_cancel or state.paper == "proposed"
+            return (self._signing_step(state) if must_sign else None) or self._decryption_step(state)
+        return self._paper_step(state) or self._signing_step(state) or self._share_check_step(state)
 
     def mode_of(self, step: StationStep) -> Mode:
         """Return the mode of what a step acts on. The server's state could pass a real election off as a test."""
@@ -179,14 +190,52 @@ class StationSteps:
             subject="key",
         )
 
-    def _signing_step(self, state: RemoteState) -> StationStep | None:
-        """Return the step for a proposed act that can be signed at this machine, or for the end of the minutes."""
+    def _paper_step(self, state: RemoteState) -> StationStep | None:
+        """Return the step that offers the sheets, and then the electors' list, each once in a session."""
+        if state.paper != "awaited":
+            return None
+        entries = (
+            printing_entries(self.directory, self.election.fetch_attendance)
+            if self._first_time("sheets")
+            else []
+        )
+        if not is_closing_awaited(self.directory) and self._first_time("electors' list"):
+            entries += checking_entries(self.directory)
+        return (
+            StationStep(PAPER_VOTE, PAPER_DESCRIPTION, partial(offer_during_paper_vote, entries))
+            if entries
+            else None
+        )
+
+    def _acts_to_sign(self, state: RemoteState) -> list[str]:
+        """Return the one act that is to be signed next, or the closing and the paper count, which go together."""
         names = [
             name for name in ActsFolder(self.directory).proposed() if f"declined {name}" not in self._done
         ]
-        name = next(filter(amendment_number, names), _ACT_BY_STAGE.get(state.stage, ""))
+        if amendments := list(filter(amendment_number, names)):
+            return amendments[:1]
+        if state.paper == "proposed" or (state.stage == "paper" and is_closing_awaited(self.directory)):
+            return [
+                name for name in names if (name == CLOSE or paper_number(name)) and not self._has_quorum(name)
+            ]
+        return [name for name in names if name == _ACT_BY_STAGE.get(state.stage)]
+
+    def _unsigned(self, state: RemoteState, names: Sequence[str]) -> set[str]:
+        """Return the ids of the awaited trustees who have yet to sign one of these acts."""
+        if state.paper not in ("awaited", "proposed"):
+            return set(state.awaited) - set(state.signers)
+        # The state lists the signers of one act only.
+        acts, keys = ActsFolder(self.directory), ElectionFolder(self.directory).election().keys
+        signers = [acts.signatures_received(name, keys).act.signers for name in names]
+        return {trustee for trustee in state.awaited if any(trustee not in signed for signed in signers)}
+
+    def _signing_step(self, state: RemoteState) -> StationStep | None:
+        """Return the step for proposed acts that can be signed at this machine, or for the end of the minutes."""
+        if not (names := self._acts_to_sign(state)):
+            return None
+        name = names[-1]
         may_end = name == MINUTES and any(step == "end" for step, _ in state.duties)
-        if name not in names or not (set(state.awaited) - set(state.signers) or may_end):
+        if not (self._unsigned(state, names) or may_end):
             return None
         if name == MINUTES and state.remarks_closed and self._has_quorum(name):
             return None  # the server is ending the log
@@ -198,24 +247,22 @@ class StationSteps:
             ),
             subject="key" if name == SEAL else "election",
         )
-        task = self._task
-        proposal = task and task.proposal
-        if not (
-            task
-            and proposal
-            and proposal.name == name
-            and ActsFolder(self.directory).is_still_pending(name, proposal.act)
-        ):
-            return step(partial(self._read_out, name))
-        if task.needs:
-            return step(partial(self._settle, task), None)
-        return step(partial(self._sign, state, task, name, may_end=may_end))
+        tasks = [task for task in self._to_sign if is_still_pending(ActsFolder(self.directory), task)]
+        if [facts_of(task).name for task in tasks] != names:
+            return step(partial(self._read_out, names))
+        self._to_sign = tasks
+        if any(task.needs for task in tasks):
+            return step(self._settle_acts, None)
+        return step(partial(self._sign, state, names, may_end=may_end))
 
-    def _read_out(self, name: str) -> None:
-        task = read_out_act(self.directory, name, None)
-        if facts_of(task).cancels and not agrees_to_cancel():
-            self._done.add(f"declined {name}")
-        self._task = task
+    def _read_out(self, names: Sequence[str]) -> None:
+        tasks = [read_out_act(self.directory, name, None) for name in names]
+        if facts_of(tasks[0]).cancels and not agrees_to_cancel():
+            self._done.add(f"declined {names[0]}")
+        self._to_sign, self._task = tasks, None
+
+    def _settle_acts(self) -> None:
+        self._to_sign = list(map(self._shares.dialogue.settle, self._to_sign))
 
     def _settle(self, task: Task) -> None:
         """Ask for what a task needs. Its step offers no retry, since a different fingerprint must end the session."""
@@ -225,7 +272,8 @@ class StationSteps:
         keys = ElectionFolder(self.directory).election().keys
         return not ActsFolder(self.directory).signatures_received(name, keys).need
 
-    def _sign(self, state: RemoteState, task: Task, name: str, *, may_end: bool) -> None:
+    def _sign(self, state: RemoteState, names: Sequence[str], *, may_end: bool) -> None:
+        name = names[-1]
         more: list[MenuEntry] = []
         if name == MINUTES and not state.remarks_closed:
             again = Phrase("Add or correct observations; anyone who has signed must sign again")
@@ -234,9 +282,9 @@ class StationSteps:
             more.append((Phrase("Nobody else will sign or add observations: end the log"), self._end_log))
         if name == MINUTES:
             more.append((READ_DRAFT, partial(save_minutes, self.directory)))
-        keys = task.election.keys
-        unsigned = [trustee for trustee in _awaited(state, keys) if trustee.id not in state.signers]
-        self._offer_turns(keys, _SIGNS, unsigned, partial(sign_act, task), more)
+        keys, due = self._to_sign[0].election.keys, self._unsigned(state, names)
+        unsigned = [trustee for trustee in keys.trustees if trustee.id in due]
+        self._offer_turns(keys, _SIGNS, unsigned, partial(sign_acts, self._to_sign), more)
 
     def _enter_remarks(self, state: RemoteState) -> None:
         draft = RemoteRemarks.of(self.directory, state)

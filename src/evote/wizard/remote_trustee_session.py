@@ -14,7 +14,15 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
-from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, ActsFolder, act_name
+from evote.board.acts_awaiting_signatures import (
+    CLOSE,
+    MINUTES,
+    OPEN,
+    ActsFolder,
+    act_name,
+    paper_name,
+    paper_number,
+)
 from evote.board.file_closure_markers import FILE_CLOSED
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
@@ -27,7 +35,7 @@ from evote.office.ceremony.share_files import finish_destruction, is_half_destro
 from evote.office.remote_client.remote_election import RemoteElection
 from evote.office.remote_client.server_state import RemoteState, is_over
 from evote.office.trustee.api import Trustee
-from evote.office.trustee.duties import DECRYPT
+from evote.office.trustee.duties import DECRYPT, MATCHES_SHEETS
 from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.proposal import is_cancellation
 from evote.office.trustee.task import Task
@@ -39,6 +47,15 @@ from evote.record.sealed_election_data import PublicElection
 from evote.wizard import dkg_steps
 from evote.wizard.dkg_key_meeting import POLL_SECONDS, KeyMeetingDialogue
 from evote.wizard.duty_dialogue import DutyDialogue, agrees_to_cancel
+from evote.wizard.paper_vote import (
+    PAPER_DESCRIPTION,
+    PAPER_VOTE,
+    awaits_signatures,
+    checking_entries,
+    is_closing_awaited,
+    offer_during_paper_vote,
+    printing_entries,
+)
 from evote.wizard.prompts import (
     BACK,
     confirm,
@@ -65,6 +82,7 @@ from evote.wizard.ui import GoBack, current_ui
 
 _WAITING_STAGES: Final = ("key", "drill", "seal", "opening", "closing", "decryption", "minutes")
 """The stages that end within a meeting. After any other, the trustee comes back later."""
+_FIRST_PAPER: Final = paper_name(1)
 _KEEP_TEXT: Final = Phrase(
     "If the remarks are closed, write yours on the printed minutes, and sign them by hand."
 )
@@ -106,15 +124,18 @@ class RemoteTrusteeSession:
         while self.state.you.role == "trustee":
             if self.state.meeting == "online":  # a new key is wanted
                 self.join()
-            elif self._do_next_duty():
+            elif self._attend_paper_vote() or self._do_next_duty():
                 self._sync()
-            elif self.state.stage in _WAITING_STAGES and not (self.state.meeting or is_over(self.state)):
+            elif self._is_meeting() and not (self.state.meeting or is_over(self.state)):
                 self._await_change()
             else:
                 break
         show_lines(describe_stage(self.state, self.files.copy))
         if self.state.stage == "ended" and self.state.you.role == "trustee":
             save_minutes(self.files.copy)
+
+    def _is_meeting(self) -> bool:
+        return self.state.stage in _WAITING_STAGES or awaits_signatures(self.state, self.files.copy)
 
     def join(self, chosen_code: str = "", *, again: bool = False) -> None:
         """Take part in the key meeting, and then in the drill."""
@@ -281,10 +302,68 @@ class RemoteTrusteeSession:
         with waiting("Computing the drill shares"):
             return any(trustee.drill())
 
-    def _sign(self, name: str) -> bool:
-        acts = ActsFolder(self.files.copy)
-        if not acts.has(name) or acts.read_any(name).signed_bytes() in self._done:
+    def _attend_paper_vote(self) -> bool:
+        """Offer the sheets, even if somebody has fetched them already, and then the electors' list; each once."""
+        if self.state.paper != "awaited" or is_over(self.state):
             return False
+        copy, entries = self.files.copy, []
+        if "print" not in self._done:
+            self._done.add("print")
+            entries += printing_entries(copy, self.election.fetch_attendance, self.workers)
+        if "list" not in self._done and not is_closing_awaited(copy):
+            self._done.add("list")
+            entries += checking_entries(copy, self.workers)
+        if entries:
+            self._begin(PAPER_VOTE, PAPER_DESCRIPTION, ElectionFolder(copy).election().manifest.mode)
+            if ("print", "") not in self.state.duties:
+                tell("The attendance list has already been fetched for printing. Only one copy may be used.")
+            offer_during_paper_vote(entries)
+        return bool(entries)
+
+    def _sign_paper(self, name: str) -> bool:
+        """Show the paper count, with the closing if that is due too, and ask once for the signatures and decryption."""
+        acts = ActsFolder(self.files.copy)
+        names = [CLOSE, name] if ("sign", CLOSE) in self.state.duties and self._is_unsigned(CLOSE) else [name]
+        tasks = [task for task in map(self._prepare, names) if task]
+        if len(tasks) < len(names):
+            return True
+        *closing, count = tasks
+        election = count.election
+        self._begin(Phrase("Signing {act}", act=act_name(name)), _VERIFIED, election.manifest.mode)
+        show_lines(line for task in closing for line in describe_task(task))
+        closing = list(map(self._dialogue.settle, closing))
+        heading = len(list(describe_election_id(election))) if closing else 0
+        show_lines(list(describe_task(count))[heading:])
+        if name in self._signed:
+            tell("This has changed since you signed, so your earlier signature no longer counts.")
+        question = (
+            Phrase("{statement} Confirm this, sign, and then decrypt?")
+            if paper_number(name) == 1 and not election.manifest.checking_minutes
+            else Phrase("{statement} Confirm this, and sign?")
+        )
+        if not confirm(question.filled(statement=MATCHES_SHEETS)):
+            tell(
+                "Nothing was signed. If anything differs from the sheets, tell the organiser and the other trustees."
+            )
+            raise QuitSession
+        for task in (*closing, count.with_paper_sheets()):
+            self._opened(election.keys).perform(task)
+        self._done.update(acts.read_any(act).signed_bytes() for act in names)
+        self._signed.update(names)
+        return self._send(Phrase("Your signature has been sent."))
+
+    def _is_unsigned(self, name: str) -> bool:
+        """Tell whether an act is proposed, and this session has neither signed nor declined it."""
+        acts = ActsFolder(self.files.copy)
+        return acts.has(name) and acts.read_any(name).signed_bytes() not in self._done
+
+    def _sign(self, name: str) -> bool:
+        if name == CLOSE and ("sign", _FIRST_PAPER) in self.state.duties and self._is_unsigned(_FIRST_PAPER):
+            name = _FIRST_PAPER
+        if not self._is_unsigned(name):
+            return False
+        if paper_number(name):
+            return self._sign_paper(name)
         task = self._prepare(name)
         if task is None or task.proposal is None:
             return True
@@ -339,12 +418,14 @@ class RemoteTrusteeSession:
             return True
         election, is_agreed = (
             task.election,
-            CLOSE in self._signed and not task.election.manifest.checking_minutes,
+            bool(self._signed & {CLOSE, _FIRST_PAPER}) and not task.election.manifest.checking_minutes,
         )
         if not is_agreed:  # the others' signatures were enough, or electors check first
             description = Phrase("Every ballot was verified on this machine, and added up here.")
             self._begin(Phrase("Decrypting"), description, election.manifest.mode)
             show_lines([*describe_election_id(election), *task.lines])
+        elif CLOSE not in self._signed:  # its warnings have not been read
+            show_lines(task.lines)
         task = self._dialogue.settle(task)
         if not is_agreed and not confirm("Decrypt your part of the count?"):
             raise QuitSession

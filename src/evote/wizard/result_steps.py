@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -72,6 +72,7 @@ class ResultSteps:
         destroyed: Whether the bureau has finished destroying shares for now.
         expert_agrees: Whether the bureau says that a works council's shares may be destroyed.
         verified: Whether this session has verified the finished record.
+        corrections: Returns the menu entries that correct a paper count.
     """
 
     office: Office
@@ -82,6 +83,7 @@ class ResultSteps:
     destroyed: bool = False
     expert_agrees: bool = False
     verified: bool = False
+    corrections: Callable[[], list[MenuEntry]] = list
 
     def steps(self, *, ended: bool) -> tuple[GuidedStep, ...]:
         """Return the tally's steps from showing the result to the last verification; `ended` if the log is complete."""
@@ -159,6 +161,7 @@ class ResultSteps:
             changes = [
                 (again, self._enter_remarks),
                 *correction_menu(self.office.folder, ties, self.office.actor),
+                *self.corrections(),
             ]
             collect_signatures(MINUTES, self.share_prompt, changes)
 

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
@@ -62,7 +62,13 @@ def take_part_in_drill(trustee: Trustee) -> None:
 
 def sign_act(task: Task, trustee: Trustee) -> None:
     """Sign a verified act, and report it."""
-    trustee.perform(task)
+    sign_acts([task], trustee)
+
+
+def sign_acts(tasks: Iterable[Task], trustee: Trustee) -> None:
+    """Sign several verified acts, and report it once."""
+    for task in tasks:
+        trustee.perform(task)
     tell("Signed by {who}.", who=describe_member(trustee.person))
 
 

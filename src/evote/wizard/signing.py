@@ -20,7 +20,7 @@ from evote.record.quorum_text import advances_quorum
 from evote.wizard.file_transfer import USB_DRIVE_LABEL, exchange_files
 from evote.wizard.prompts import MenuEntry, choose_entry, tell
 from evote.wizard.runner import QUIT_ENTRY, run_with_retry
-from evote.wizard.share_operations import ConcurrentChange, SharePrompt, read_out_act, sign_act
+from evote.wizard.share_operations import ConcurrentChange, SharePrompt, read_out_act, sign_acts
 
 HELP_SHARES = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
@@ -66,17 +66,20 @@ def with_signatures(
             return None
 
 
-def collect_signatures(name: str, share_prompt: SharePrompt, changes: Sequence[MenuEntry] = ()) -> bool:
+def collect_signatures(
+    name: str, share_prompt: SharePrompt, changes: Sequence[MenuEntry] = (), *, before: Sequence[str] = ()
+) -> bool:
     """Show a proposed act of the bureau, such as the minutes, and collect signatures until a quorum has signed.
 
-    Trustees sign that exact act, on this machine or by USB drive.
+    Trustees sign that exact act, on this machine or by USB drive. The acts named in `before` are read out first, and
+    signed with the same opening of each share.
 
     Return False if it was changed, through the `changes` menu entries or elsewhere, and must be read out again.
     """
     directory = share_prompt.directory
-    task = share_prompt.dialogue.settle(read_out_act(directory, name, 1))
+    tasks = [share_prompt.dialogue.settle(read_out_act(directory, act, 1)) for act in (*before, name)]
     try:
-        return _signature_round(ActsFolder(directory), task, share_prompt, changes)
+        return _signature_round(ActsFolder(directory), tasks, share_prompt, changes)
     except ConcurrentChange:
         tell(
             "This act was changed in another window after it was read out. Nobody signs what they have not heard."
@@ -84,16 +87,23 @@ def collect_signatures(name: str, share_prompt: SharePrompt, changes: Sequence[M
         return False
 
 
+def is_still_pending(folder: ActsFolder[Path], task: Task) -> bool:
+    """Tell whether a task's act still awaits signatures, exactly as it was read out."""
+    return task.proposal is not None and folder.is_still_pending(task.proposal.name, task.proposal.act)
+
+
 def _signature_round(
-    folder: ActsFolder[Path], task: Task, share_prompt: SharePrompt, changes: Sequence[MenuEntry]
+    folder: ActsFolder[Path], tasks: Sequence[Task], share_prompt: SharePrompt, changes: Sequence[MenuEntry]
 ) -> bool:
-    """Collect trustees' signatures on a proposed act of the bureau; raise `ConcurrentChange` if its text changes."""
-    proposal = cast("Proposal", task.proposal)
+    """Collect signatures on proposed acts until the last has a quorum; raise `ConcurrentChange` on a change."""
+    proposal = cast("Proposal", tasks[-1].proposal)
     keys, usb_drive = proposal.election.keys, usb_drive_entry(folder.directory, Phrase("evote tally FOLDER"))
 
     def verify_unchanged() -> None:
-        objected = proposal.name == MINUTES and Remarks(folder.directory).has_draft()
-        if objected or not folder.is_still_pending(proposal.name, proposal.act):
+        objected = proposal.name == MINUTES and (
+            Remarks(folder.directory).has_draft() or folder.paper_proposal()
+        )
+        if objected or not all(is_still_pending(folder, task) for task in tasks):
             raise ConcurrentChange
 
     def still_to_sign() -> list[TrusteeRecord]:
@@ -107,7 +117,7 @@ def _signature_round(
         return [trustee for trustee in keys.trustees if advances_quorum(keys, trustee, collected.act.signers)]
 
     def sign(trustee: TrusteeRecord) -> None:
-        sign_act(task, share_prompt.open_share(keys, trustee, verify_unchanged))
+        sign_acts(tasks, share_prompt.open_share(keys, trustee, verify_unchanged))
 
     while left := still_to_sign():
         signs = trustee_menu(Phrase("{who} signs, at this machine"), left, sign, HELP_SHARES)

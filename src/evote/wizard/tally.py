@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from evote._internal.translatable_count_phrases import ballots_in_words, marks_in_words
+from evote.board.acts_awaiting_signatures import CLOSE
 from evote.board.record_folder import RecordFolder
 from evote.board.witness.quorum import count_cosignatures
 from evote.documents.bureau_members_text import describe_member
@@ -30,6 +31,7 @@ from evote.record.quorum_text import advances_quorum, describe_need, describe_re
 from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.verify import VerifiedClosing
 from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, check_receipts
+from evote.wizard.paper_steps import PaperSteps
 from evote.wizard.prompts import (
     BACK,
     MenuEntry,
@@ -88,9 +90,14 @@ class TallySession:
     lost: set[str] = field(default_factory=set)
     counted: ResultSteps = field(init=False)
     _task: Task | None = None
+    _paper: PaperSteps = field(init=False)
+    _figures: bytes = b""
 
     def __post_init__(self) -> None:
         self.counted = ResultSteps(self.office, self.election, self.share_prompt)
+        self._paper = PaperSteps(self.office, self.share_prompt, self._close_vote)
+        if self.election.manifest.paper:
+            self.counted.corrections = self._paper.correction_entries
 
     def run(self) -> None:
         """Run the guided tally's unfinished steps, then mention any observations that came too late for the minutes."""
@@ -102,12 +109,21 @@ class TallySession:
         """Return the manifest and all steps of the guided tally, each marked as done or not."""
         manifest, done = self.election.manifest, agenda.done
         return manifest, (
-            self._close_step(done="closing" in done),
+            *self._closing_steps(closed="closing" in done),
             *((self._witness_step(done="witnesses" in done),) if manifest.witness_quorum else ()),
             self._verify_and_add_step(done=self.closing is not None or "end" in done),
             self._decrypt_step(counted="decryption" in done),
             *self.counted.steps(ended="end" in done),
         )
+
+    def _closing_steps(self, *, closed: bool) -> tuple[GuidedStep, ...]:
+        if not self.election.manifest.paper:
+            return (self._close_step(done=closed),)
+        status = self.office.paper_status()
+        figures = status.latest.signed_bytes() if status.latest else b""
+        if figures != self._figures:  # a correction is verified, counted and read out again
+            self._figures, self.closing, self.counted.shown = figures, None, None
+        return self._close_step(done=status.closing is not None), *self._paper.steps(status)
 
     def _close_step(self, *, done: bool) -> GuidedStep:
         def close() -> None:
@@ -116,7 +132,10 @@ class TallySession:
                 "This test election has not reached its closing time. Close the vote for good?"
             ):
                 raise QuitSession
-            with_signatures(self.share_prompt, self._close_vote)
+            if self.election.manifest.paper:
+                self._propose_closing()
+            else:
+                with_signatures(self.share_prompt, self._close_vote)
 
         return GuidedStep(
             title=Phrase("The closing of the vote"),
@@ -129,6 +148,14 @@ class TallySession:
             perform=close,
             help=Phrase("In a real election the vote is closed at the sealed time, not before."),
         )
+
+    def _propose_closing(self) -> None:
+        """Stop online voting. The closing is signed with the paper count, since it publishes the turnout."""
+        try:
+            self._close_vote()
+        except StateError as error:
+            if (error.check, error.subject) != ("ACT-8", CLOSE):
+                raise
 
     def _close_vote(self) -> None:
         with waiting("Closing"):
@@ -158,7 +185,8 @@ class TallySession:
                 "Independent witnesses certify that they have seen the whole log. The trustees' tools wait for them."
             ),
             missing="" if found.complete else found.phrase,
-            done=done,
+            # The stage `paper` lasts until the next step has published the paper count.
+            done=done or (self.election.manifest.paper is not None and found.complete),
             perform=partial(offer, "What now?", entries),
             help=Phrase("Is the network up, and are the witnesses running? They can also cosign by file."),
         )

@@ -20,6 +20,7 @@ from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.count.decryption_shares import posted_trustees
 from evote.office.election_facts import ElectionFacts
+from evote.office.lifecycle import ElectionStage, stage_of
 from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.api import Trustee, key_record_for_share
 from evote.office.trustee.pending import Duty, pending_duties
@@ -31,6 +32,7 @@ from evote.storage.files import is_file, is_folder
 from evote.wizard.dkg_menus import fetch_share_guided, trustee_dkg_menu
 from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
 from evote.wizard.duty_dialogue import DutyDialogue, agrees_to_cancel
+from evote.wizard.paper_vote import PAPER_DESCRIPTION, checking_entries, offer_during_paper_vote
 from evote.wizard.prompts import (
     MenuEntry,
     confirm,
@@ -129,6 +131,10 @@ def _perform_duties(directory: Path, path: Path, file: KeyShareFile) -> None:
             sign_act(DutyDialogue().settle(task), open_with_code(directory, path, keys, trustee))
             return
         duties = [duty for duty in duties if duty.act != facts.next_amendment]
+    if not duties and stage_of(facts) is ElectionStage.PAPER and (entries := checking_entries(directory)):
+        tell(PAPER_DESCRIPTION)
+        offer_during_paper_vote(entries)
+        return
     if not duties:
         tell("Nothing for {who} to do now.", who=describe_member(trustee))
         return

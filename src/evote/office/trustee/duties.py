@@ -273,6 +273,10 @@ def _paper_is_counted_first(facts: DutyFacts) -> Findings:
     if facts.name == DECRYPT and not facts.has_paper_act:
         sentence = Phrase("Nothing is decrypted until enough trustees have signed the paper count.")
         yield OpenNeed("paper-act", "PAP-3", sentence)
+    if facts.name == CLOSE and facts.clock() < paper.ends:
+        yield Phrase(
+            "Once signed, the closing publishes the online turnout, while people may still vote on paper."
+        )
     if not paper_number(facts.name):
         return
     if facts.election.manifest.mode == "REAL" and facts.clock() < paper.ends:
