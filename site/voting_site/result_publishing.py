@@ -7,8 +7,14 @@ import time
 from pathlib import Path
 
 from evote import Office
-from evote.frontend.files import provisional_result_time, record_provisional_result, write_durably
+from evote.frontend.files import (
+    ElectionFolder,
+    provisional_result_time,
+    record_provisional_result,
+    write_durably,
+)
 from evote.frontend.text import render_documents
+from evote.record import paths
 from evote.verify import Progress, no_progress
 
 
@@ -28,8 +34,13 @@ def show_provisional_result(election: Path) -> None:
 
 
 def shows_provisional_result(election: Path) -> bool:
-    """Tell whether `show_provisional_result` was called."""
-    return bool(provisional_result_time(election))
+    """Tell whether `show_provisional_result` was called, unless a corrected paper count awaits its new result."""
+    if not provisional_result_time(election):
+        return False
+    record = ElectionFolder(election).record
+    return not record.has(paths.paper_path(1)) or all(
+        record.has(paths.minutes_path(contest.id)) for contest in record.election().manifest.contests
+    )
 
 
 def publish(election: Path, progress: Progress = no_progress) -> bool:

@@ -34,7 +34,9 @@ from evote.manifest.roll_commitment import RollCommitment
 from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.protocol.minutes_derivation import MinutesContext, derive_minutes
 from evote.protocol.outcome_derivation import _ties_of, derive_outcome
+from evote.protocol.paper_count import add_paper
 from evote.protocol.sum_verification import ClosingPoint, ContestCount
+from evote.record import PaperAct
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import ContestTurnout, TurnoutCell, UnitMarks
 from support import sample_results
@@ -107,8 +109,13 @@ def college(
     return Held(contest, registered, [counted] if lists else [])
 
 
-def read(*held: Held, version: int = 2, title: str = "Élection") -> RecordContents:
-    """Return the reading of an election that is counted as sealed, by the rules of a format version."""
+def read(
+    *held: Held, version: int = 2, title: str = "Élection", acts: Sequence[PaperAct] = (), **fields: object
+) -> RecordContents:
+    """Return the reading of an election that is counted as sealed, by the rules of a format version.
+
+    `acts` are its paper counts, and `fields` go into its manifest.
+    """
     base, counts = _gazette(), {one.contest.id: one.counts for one in held}
     units = [Unit.make(id=one, contest=one, sections=("all",), merge_into="") for one in counts]
     roll = [
@@ -117,7 +124,7 @@ def read(*held: Held, version: int = 2, title: str = "Élection") -> RecordConte
     ]
     changes = {"version": version, "event": title, "title": title, "contests": [one.contest for one in held]}
     changes |= {"roll": roll, "counting": CountingPlan.make(minimum=3, units=units)}
-    manifest = Manifest.make(**dict(base.election.manifest) | changes)
+    manifest = Manifest.make(**dict(base.election.manifest) | changes | fields)
     seal = base.election.seal.replace(manifest=manifest.digest(), supersedes=(), reason="")
     election = PublicElection(seal, manifest, base.election.keys)
     voters = {name: found[0].blank + found[0].valid if found else 0 for name, found in counts.items()}
@@ -140,6 +147,9 @@ def read(*held: Held, version: int = 2, title: str = "Élection") -> RecordConte
     for contest, registered, found in held:
         nothing = map(no_votes, contest.questions)
         counted = ContestCount(contest, tuple(found or nothing), registered, withheld=not found)
+        if acts:
+            (counted,) = add_paper([counted], acts[-1])
+            course = replace(course, paper=acts, counts=[counted])
         drawings = {
             name: drawn_by_hand(subject, subject.items[::-1], ["Irène Peyronnet"], "Dans un chapeau.")
             for name, subject in _ties_of(election, counted, *[outcomes] * (version > 2)).items()

@@ -17,15 +17,19 @@ from django.utils.translation import ngettext
 from evote import PublicElection, RecordFolder
 from evote.frontend.drafts import is_proportional
 from evote.frontend.text import (
+    ContestResult,
     Phrase,
     QuestionResult,
     audience_title,
+    channel_tables,
     contest_name,
     decision_thresholds,
     describe_audience_basis,
     describe_candidate_tie,
     describe_list_ties,
     describe_mandates,
+    describe_paper_basis,
+    describe_paper_remarks,
     describe_strike_out_rule,
     describe_valid_votes,
     describe_verdict,
@@ -274,9 +278,23 @@ def contest_context(
         "turnout_in_votes": percent_of(reading.minutes.weight, reading.registered, quorums),
         "weighting": translated(describe_weighting()) if reading.is_weighted else "",
         "questions": questions,
+        "paper": _paper_context(election.manifest, reading),
         "mandates": _translated(describe_mandates(election.manifest, outcomes, contest.id, ties=False))
         if questions
         else [],
+    }
+
+
+def _paper_context(manifest: Manifest, reading: ContestResult) -> dict[str, Any]:
+    if reading.minutes.paper is None:
+        return {}
+    return {
+        "basis": translated(join_sentences(describe_paper_basis(manifest))),
+        "remarks": _translated(describe_paper_remarks(manifest, [reading])),
+        "tables": [
+            (translated(table.caption), [(translated(label), figures) for label, *figures in table.rows])
+            for table in channel_tables(reading)
+        ],
     }
 
 

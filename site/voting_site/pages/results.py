@@ -53,12 +53,15 @@ def results(request: HttpRequest) -> HttpResponse:
     ended = from_timestamp(max(act.time for act in acts)) if acts else None
     has_other_files = any(election["other_files"] for election in elections)
     context = {"elections": elections, "endings": endings, "ended": ended, "has_other_files": has_other_files}
+    context["has_paper"] = any(served.public.manifest.paper for served in counted)
     return render(request, "results.html", context)
 
 
 def _downloads(served: ServedElection) -> dict[str, dict[str, str]]:
     """Split the published files into the minutes, in the reader's language if they exist in it, and the rest."""
     files = {name: str(words) for name, words in FILES.items() if (served.published / name).is_file()}
+    if served.public.manifest.paper and "record.tar" in files:
+        files["record.tar"] = str(_("The public record, to verify the electronic count"))
     minutes = [name for name in files if name.startswith("minutes-")]
     preferred = [name for name in minutes if name.startswith(f"minutes-{language()}.")] or minutes
     return {

@@ -27,6 +27,7 @@ from evote.documents.building_blocks import (
     number_columns,
     prose,
 )
+from evote.documents.paper_minutes import describe_paper_timetable
 from evote.documents.question_minutes import text_blocks
 from evote.documents.question_text import (
     candidate_label,
@@ -65,11 +66,14 @@ def lists_printout(election: PublicElection, contests: Sequence[str] | None = No
 def _first_page(election: PublicElection, contests: Sequence[AnyContest]) -> Iterator[Block]:
     hours = election.timetable
     yield prose(
-        "The vote is open from {opens} to {closes} ({zone}).",
+        "The electronic vote is open from {opens} to {closes} ({zone})."
+        if election.manifest.paper
+        else "The vote is open from {opens} to {closes} ({zone}).",
         opens=DateTime(hours.opens),
         closes=DateTime(hours.closes),
         zone=ZoneName(),
     )
+    yield from map(Paragraph, describe_paper_timetable(election.in_force.paper))
     yield prose(
         "Compare this election id with the one that the voting site shows: {id}", id=Fingerprint(election.id)
     )

@@ -29,6 +29,7 @@ from evote.documents.identifier_display_names import MACHINES, ROLES, display_na
 from evote.documents.list_vote_minutes import list_sections
 from evote.documents.operations_minutes import closing_sections, incident_blocks
 from evote.documents.outcome_text import decision_thresholds, describe_verdict, describe_weighting
+from evote.documents.paper_minutes import channel_blocks, describe_paper_hours, paper_notices
 from evote.documents.question_minutes import question_blocks
 from evote.documents.question_text import contest_name, describe_second_round, fills_seats, join_sentences
 from evote.documents.record_reader import ContestResult, RecordContents
@@ -52,7 +53,8 @@ def contest_chapter(reading: RecordContents, counted: ContestResult) -> Chapter:
     if stood:
         sections = [Section(Phrase("Turnout and votes"), tuple(_turnout_blocks(reading, counted)))]
         sections += () if counted.is_withheld else _result_sections(reading, counted)
-        sections.append(Section(Phrase("Turnout by hour"), tuple(_hourly_turnout_blocks(counted))))
+        hourly = Phrase("Electronic turnout by hour" if minutes.paper else "Turnout by hour")
+        sections.append(Section(hourly, tuple(_hourly_turnout_blocks(counted))))
     else:
         sections = [Section(Phrase("Result"), tuple(_blocks_without_candidates(counted)))]
     sections += [
@@ -75,7 +77,10 @@ def contest_chapter(reading: RecordContents, counted: ContestResult) -> Chapter:
         Phrase("Minutes of the count" if stood else "Minutes of a contest without candidates"),
         minutes.title,
         (minutes.body, minutes.college),
-        tuple(map(Paragraph, (*describe_second_round(reading.election.manifest), *done))),
+        (
+            *map(Paragraph, (*describe_second_round(reading.election.manifest), *done)),
+            *paper_notices(reading, [counted]),
+        ),
         tuple(sections),
         header=contest_name(reading.election.manifest, counted.contest.id),
     )
@@ -181,10 +186,27 @@ def _describe_hours(reading: RecordContents, counted: ContestResult) -> Iterator
     if deadline // 60 > reading.closed // 60:  # times are printed to the minute
         yield Phrase("Voters who were already connected could finish until {time}.", time=DateTime(deadline))
     if frozen // 60 > deadline // 60:
-        yield Phrase("The ballot box was frozen on {time}.", time=DateTime(frozen))
+        yield Phrase(
+            "The electronic ballot box was frozen on {time}."
+            if counted.minutes.paper
+            else "The ballot box was frozen on {time}.",
+            time=DateTime(frozen),
+        )
+    if paper := list(describe_paper_hours(reading)):
+        yield join_sentences(paper)
+
+
+def _electronic_ballots(counted: ContestResult) -> int:
+    return counted.minutes.paper.ballots if counted.minutes.paper else counted.minutes.voters
 
 
 def _decryption_summary(reading: RecordContents, counted: ContestResult) -> Phrase:
+    if (paper := counted.minutes.paper) and paper.ballots < 2:
+        return Phrase(
+            "Only one electronic ballot was cast, so the result shows how that person voted."
+            if paper.ballots
+            else "No electronic ballot was cast."
+        )
     if not counted.minutes.voters:
         return Phrase("No ballot was cast.")
     if counted.outcome.withheld:
@@ -207,12 +229,18 @@ def _decryption_summary(reading: RecordContents, counted: ContestResult) -> Phra
             "one unit had a single ballot, so the record shows how that person voted."
         )
     return Phrase(
-        "After it was closed, the bureau opened the sum of the encrypted ballots; no ballot was opened individually."
+        "After it was closed, the bureau opened the sum of the encrypted ballots; none was opened individually."
+        if paper
+        else "After it was closed, the bureau opened the sum of the encrypted ballots; no ballot was opened "
+        "individually."
     )
 
 
 def _turnout_blocks(reading: RecordContents, counted: ContestResult) -> Iterator[Block]:
     minutes = counted.minutes
+    if minutes.paper:
+        yield from channel_blocks(reading, counted, turnout(counted))
+        return
     rows: list[tuple[Cell, ...]] = [
         (Phrase("Registered voters"), minutes.registered),
         *_attendance_rows(reading, counted),
@@ -242,8 +270,7 @@ def _attendance_rows(reading: RecordContents, counted: ContestResult) -> Iterato
     if not limit:
         yield Phrase("Voters (attendance marks)"), voters
         return
-    own = (turnout for turnout in reading.closing.turnout if turnout.contest == counted.contest.id)
-    represented = sum(turnout.represented or 0 for turnout in own)
+    represented = reading.represented_online(counted.contest.id)
     yield Phrase("Present (voted themselves)"), voters - represented
     yield Phrase("Represented (proxies, at most {limit} for one holder)", limit=limit), represented
     yield Phrase("Present or represented"), voters
@@ -291,7 +318,10 @@ def _why_withheld(reading: RecordContents, counted: ContestResult) -> Phrase:
 
 
 def _hourly_turnout_blocks(counted: ContestResult) -> Iterator[Block]:
-    yield Paragraph(Phrase("Hours with few voters are merged with the neighbouring ones."), kind="note")
+    note = Phrase("Hours with few voters are merged with the neighbouring ones.")
+    if counted.minutes.paper:
+        note = join_sentences([Phrase("The hourly figures count electronic ballots only."), note])
+    yield Paragraph(note, kind="note")
     yield TurnoutByDay(counted.minutes.turnout)
 
 
@@ -300,7 +330,7 @@ def _trustees(counted: ContestResult) -> Block:
     holders = tuple(
         (holder.name, display_name(ROLES, holder.role), display_name(MACHINES, holder.machine))
         for holder in minutes.key_holders
-        if minutes.voters and not counted.outcome.withheld
+        if _electronic_ballots(counted) and not counted.outcome.withheld
     )
     if holders:
         return Table(
@@ -312,6 +342,8 @@ def _trustees(counted: ContestResult) -> Block:
             ),
             holders,
         )
+    if minutes.paper:
+        return prose("This contest has no electronic ballot, so no key share was used for it.")
     return prose("No ballot of this contest was opened, so no key share was used for it.")
 
 

@@ -39,12 +39,15 @@ from evote.documents.outcome_text import (
     describe_verdict,
     describe_weighting,
 )
+from evote.documents.paper_minutes import paper_notices
+from evote.documents.paper_results_text import describe_paper_basis
 from evote.documents.question_text import (
     contest_name,
     describe_seats,
     describe_second_round,
     elects_pairs,
     fills_seats,
+    join_sentences,
     with_contest_names,
 )
 from evote.documents.record_reader import ContestResult, RecordContents
@@ -60,6 +63,7 @@ from evote.documents.works_council_results_text import (
 from evote.manifest import Question
 from evote.phrases import Phrase
 from evote.seats.trade_union_vote_shares import UnionAudience, union_audience
+from evote.verify.paper_text import EXCEPT_PAPER
 
 
 def minutes_printout(
@@ -126,7 +130,9 @@ def _first_page(reading: RecordContents) -> Iterator[Block]:
     manifest = reading.election.manifest
     course = (*describe_second_round(manifest), *describe_ending(reading), *describe_options_used(manifest))
     yield from map(Paragraph, course)
+    yield from paper_notices(reading, reading.contests)
     yield _contests_table(reading)
+    yield from _voters_by_channel(reading)
     struck = any(question.strike for question in manifest.questions.values())
     if elected := _elected_rows(reading):
         yield Table(
@@ -170,13 +176,32 @@ def _contests_table(reading: RecordContents) -> Table:
                 Phrase("Registered"),
                 Phrase("Voters"),
                 Phrase("Turnout"),
-                Phrase("Blank"),
+                Phrase("Blank\nand void" if reading.paper_entries else "Blank"),
                 Phrase("Valid votes"),
                 Phrase("Seats filled"),
             ),
         ),
         tuple(_contest_row(reading, counted) for counted in reading.contests),
     )
+
+
+def _voters_by_channel(reading: RecordContents) -> Iterator[Block]:
+    rows = [
+        (
+            contest_name(reading.election.manifest, counted.contest.id),
+            paper.ballots,
+            paper.last.count.envelopes,
+            counted.minutes.voters,
+        )
+        for counted in reading.contests
+        if (paper := counted.minutes.paper)
+    ]
+    if rows:
+        columns = (
+            Column(Phrase("Contest"), width=1),
+            *number_columns(Phrase("Electronic"), Phrase("Paper"), Phrase("Total")),
+        )
+        yield Table(Phrase("Voters (electronic ballots and envelopes)"), columns, rows)
 
 
 def _contest_row(reading: RecordContents, counted: ContestResult) -> tuple[Cell, ...]:
@@ -303,11 +328,20 @@ def proof_chapter(reading: RecordContents, *, lists_checks: bool = True) -> Chap
         (manifest.title,),
         (),
         (
-            Section(Phrase("What proves the count"), tuple(_explanation_blocks(reading))),
+            *_explanation_sections(reading),
             Section(Phrase("How to verify it"), (Items(tuple(_verification_steps(reading))),)),
             Section(Phrase("Verification of this copy"), (*checks, *_report_blocks(reading))),
         ),
     )
+
+
+def _explanation_sections(reading: RecordContents) -> Iterator[Section]:
+    basis = list(describe_paper_basis(reading.election.manifest))
+    title = Phrase("What proves the electronic count" if basis else "What proves the count")
+    yield Section(title, tuple(_explanation_blocks(reading)))
+    if basis:
+        limit = Phrase("The section above applies only to electronic ballots, and to those who voted online.")
+        yield Section(Phrase("What the record does not prove"), (Paragraph(join_sentences([limit, *basis])),))
 
 
 def _explanation_blocks(reading: RecordContents) -> Iterator[Block]:
@@ -387,7 +421,12 @@ def _checks_table(reading: RecordContents) -> Table:
 
 def _report_blocks(reading: RecordContents) -> Iterator[Block]:
     report = reading.report
-    if report.verified and reading.ended:
+    if report.verified and reading.election.manifest.paper:
+        yield Paragraph(EXCEPT_PAPER, kind="strong")
+        yield from (Paragraph(with_contest_names(reading.election.manifest, said)) for said in report.paper)
+        if not reading.ended:
+            yield prose("The election record is not final yet.")
+    elif report.verified and reading.ended:
         yield prose("Everything is correct: the record is fully verified.")
     elif report.verified:
         yield prose("Everything is correct so far; the record is not final.")

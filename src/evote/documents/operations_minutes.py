@@ -37,7 +37,8 @@ from evote.documents.identifier_display_names import (
     comma_separated,
     display_name,
 )
-from evote.documents.question_text import contest_name, with_contest_names
+from evote.documents.paper_minutes import describe_paper_timetable, paper_time_rows
+from evote.documents.question_text import contest_name, join_sentences, with_contest_names
 from evote.documents.record_reader import RecordContents
 from evote.documents.server_key_text import (
     SERVER_OPERATIONS,
@@ -48,8 +49,10 @@ from evote.documents.voting_options_text import describe_abandonment, describe_e
 from evote.manifest import Manifest
 from evote.manifest.trustee_threshold_policy import SERVER
 from evote.phrases import Phrase
+from evote.record.amendments import HoursChange
 from evote.record.operations_audit_log import Event, translate_event_detail
 from evote.record.reseal_and_amendment_incidents import Incident, incidents, incidents_of, suspensions
+from evote.record.sealed_election_data import PublicElection
 
 _LATE_SECONDS: Final = 300  # a shorter delay in opening shows in the times, and is no incident
 
@@ -90,6 +93,9 @@ def _bureau_blocks(reading: RecordContents) -> Iterator[Block]:
         yield prose(
             "The voting server alone held the key that opens the ballot box. It signed every act and decrypted the "
             "totals, with no trustee. Anybody can still verify the count."
+            if reading.election.manifest.paper is None
+            else "The voting server alone held the key that opens the ballot box. It signed every act and decrypted "
+            "the totals, with no trustee. Anybody can still verify the electronic count."
         )
         return
     groups = reading.election.manifest.policy.groups
@@ -126,8 +132,16 @@ def _timeline_blocks(reading: RecordContents) -> Iterator[Block]:
         (Column(Phrase("Act"), width=2), Column(Phrase("Date or value"), width=3)),
         (
             *_time_rows(reading),
-            (Phrase("Ballots in the box, all contests"), marks),
+            (
+                Phrase(
+                    "Electronic ballots, all contests"
+                    if manifest.paper
+                    else "Ballots in the box, all contests"
+                ),
+                marks,
+            ),
             (Phrase("Entries of the public log at the closing"), reading.checkpoint.size),
+            *paper_time_rows(reading),
         ),
     )
     yield fingerprint_table(
@@ -278,7 +292,7 @@ def _incident_blocks(reading: RecordContents, contest: str) -> Iterator[Block]:
                 Column(Phrase("Detail"), width=4),
                 Column(Phrase("Reason"), width=4),
             ),
-            tuple(_incident_row(incident, election.manifest) for incident in found),
+            tuple(_incident_row(incident, election) for incident in found),
         )
     for period in suspensions(election, contest):
         if period.until < 0:
@@ -308,7 +322,7 @@ def _incident_blocks(reading: RecordContents, contest: str) -> Iterator[Block]:
     yield from map(Paragraph, describe_abandonment(reading))
 
 
-def _incident_row(incident: Incident, manifest: Manifest) -> tuple[Cell, ...]:
+def _incident_row(incident: Incident, election: PublicElection) -> tuple[Cell, ...]:
     when: Value = DateTime(incident.time) if incident.time >= 0 else Phrase("before the opening")
     if incident.is_restore:
         return (Phrase("Vote restored from a backup"), when, CHANGES[incident.what], incident.reason)
@@ -317,10 +331,17 @@ def _incident_row(incident: Incident, manifest: Manifest) -> tuple[Cell, ...]:
         if any(describe_early_closing(incident))
         else display_name(CHANGES, incident.what)
     )
-    return (what, when, _incident_detail(incident, manifest), incident.reason)
+    detail = _incident_detail(incident, election.manifest)
+    change = election.amendments[incident.number - 1].change if incident.number else None
+    if isinstance(change, HoursChange) and change.paper:
+        paper = join_sentences(describe_paper_timetable(change.paper))
+        if incident.hours_before == incident.hours_after:
+            return (Phrase("Paper voting postponed"), when, paper, incident.reason)
+        detail = join_sentences([detail, paper])
+    return (what, when, detail, incident.reason)
 
 
-def _incident_detail(incident: Incident, manifest: Manifest) -> Value:
+def _incident_detail(incident: Incident, manifest: Manifest) -> Phrase:
     if incident.hours_after is not None:
         return Phrase(
             "Closing at {closes}, for connected voters until {grace}.",

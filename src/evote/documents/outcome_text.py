@@ -289,22 +289,28 @@ def _describe_chosen(question: Question, outcome: QuestionOutcome) -> Iterator[P
         yield Phrase("Chosen: {names}.", "Chosen: {names}.", len(others), names=Joined("; ", others))
 
 
-def describe_outcome(question: Question, outcome: QuestionOutcome, registered: int) -> Iterator[Phrase]:
+def describe_outcome(
+    question: Question, outcome: QuestionOutcome, registered: int, *, has_paper: bool = False
+) -> Iterator[Phrase]:
     """Yield a question's votes per option and its result, as lines to read aloud.
 
     Do not call it for a contest that was left undecrypted for having too few ballots.
     """
-    yield from describe_totals(question, outcome)
+    yield from describe_totals(question, outcome, has_paper=has_paper)
     yield from (_describe_standings if question.preferential else _describe_votes)(question, outcome)
     yield from describe_candidate_tie(question, outcome)
     yield from describe_verdict(question, outcome, registered)
 
 
-def describe_totals(question: Question, outcome: QuestionOutcome) -> Iterator[Phrase]:
+def describe_totals(
+    question: Question, outcome: QuestionOutcome, *, has_paper: bool = False
+) -> Iterator[Phrase]:
     """Yield a line with a question's valid and blank votes, unless nobody stood."""
     if question.options:
         totals = [Phrase("{name}: {detail}.", name=valid_votes_label(question), detail=outcome.votes_cast)]
-        if question.blank:
+        if has_paper:
+            totals.append(Phrase("Blank and void: {blank}.", blank=outcome.blank))
+        elif question.blank:
             totals.append(Phrase("Blank: {blank}.", blank=outcome.blank))
         yield Joined(" ", totals)
 

@@ -110,8 +110,8 @@ def _threshold_rows(result: QuestionResult, *, weighted: bool) -> Iterator[tuple
     if base == "voters" or (of_votes and isinstance(rule, AnswerRule)):
         label = Phrase("Votes of those who voted" if weighted else "Voters")
         yield label, outcome.blank + apart + outcome.votes_cast
-    if question.blank:
-        yield Phrase("Blank votes"), outcome.blank
+    if question.blank or result.has_paper:
+        yield Phrase("Blank and void votes" if result.has_paper else "Blank votes"), outcome.blank
     if question.abstentions:
         yield Phrase("Abstentions"), apart
     yield valid_votes_label(question), Strong(outcome.votes_cast)

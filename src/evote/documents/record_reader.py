@@ -15,7 +15,16 @@ from evote.documents.outcome_text import quorum_needed, votes_to_win
 from evote.errors import StateError
 from evote.manifest import AnyContest, Drawing, Option, Question, SeatsRule
 from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.record import AnyOutcome, Closing, ListOutcome, MinutesAct, Opening, QuestionOutcome, paths
+from evote.record import (
+    AnyOutcome,
+    Closing,
+    ListOutcome,
+    MinutesAct,
+    Opening,
+    PaperEntry,
+    QuestionOutcome,
+    paths,
+)
 from evote.record.amendments import CANCELLED
 from evote.record.checkpoint import Checkpoint
 from evote.record.key_share import ShareDestruction
@@ -27,6 +36,7 @@ from evote.storage.file_location_type import Location
 from evote.verify import Progress, Report, VerifyOptions, audit_record
 from evote.verify.audit import audit_count, run_audit
 from evote.verify.file_inventory import verify_entries
+from evote.verify.paper import add_paper_verdict, audit_unlogged_paper
 from evote.verify.tally_checks import read_ties
 
 
@@ -38,6 +48,7 @@ class QuestionResult:
         drawing: The drawing of lots that broke a tie, if any.
         registered: The total weight of the contest's roll; without weights, the number of registered voters.
         ballots: How many people voted, of the `electors` on the roll.
+        has_paper: Whether the figures include paper ballots, so that the outcome's `blank` includes void ones.
     """
 
     question: Question
@@ -46,6 +57,7 @@ class QuestionResult:
     registered: int
     ballots: int = 0
     electors: int = 0
+    has_paper: bool = False
 
     @property
     def lists(self) -> tuple[tuple[Option, ListOutcome], ...]:
@@ -154,6 +166,7 @@ class ContestResult:
                 self.registered,
                 self.minutes.voters,
                 self.minutes.registered,
+                self.minutes.paper is not None,
             )
             for (name, question), outcome in both
         )
@@ -207,6 +220,20 @@ class RecordContents:
         return min(self.closing.time, self.election.timetable.closes)
 
     @property
+    def paper_entries(self) -> tuple[PaperEntry, ...]:
+        """The paper acts as one contest's minutes give them; all but `count` is the same in every contest."""
+        return next((counted.minutes.paper.acts for counted in self.contests if counted.minutes.paper), ())
+
+    @property
+    def all_closed(self) -> int:
+        """When voting ended in every channel, in POSIX seconds."""
+        return max([self.closed, *(entry.closed for entry in self.paper_entries[-1:])])
+
+    def represented_online(self, contest_id: str) -> int:
+        """Return how many electronic ballots of a contest were cast by proxy."""
+        return sum(each.represented or 0 for each in self.closing.turnout if each.contest == contest_id)
+
+    @property
     def outcomes(self) -> dict[str, AnyOutcome]:
         """Every contest's outcome, by id."""
         return {contest.contest.id: contest.outcome for contest in self.contests}
@@ -235,7 +262,9 @@ def verify_so_far(path: Location, progress: Progress, means: VerifyOptions) -> R
                 "The log could not be ended; the count is next to the record, in {folder}.",
                 folder=paths.OPENED,
             )
+            audit_unlogged_paper(report, state)
         audit_count(report, state)
+        add_paper_verdict(report, state, counted=True)
     return report
 
 
@@ -293,11 +322,24 @@ def read_contest_result(folder: RecordFolder, election: PublicElection, contest:
     minutes: AnyMinutes = folder.read(name, minutes_kind(contest))
     outcomes = minutes.outcome.questions
     fits = len(outcomes) == len(contest.questions) and all(map(_outcome_fits, contest.questions, outcomes))
+    fits &= _paper_fits(election, contest, minutes)
     drawings = read_ties(folder, contest)
     fits &= all(_drawing_fits(drawing, contest.by_name[name]) for name, drawing in drawings.items())
     if (minutes.election, minutes.contest) != (election.id, contest.id) or not fits:
         raise StateError("These minutes are not from this election.", check="DOC-4", subject=name)
     return ContestResult(contest, minutes, drawings, election.manifest.weight_of(contest.id))
+
+
+def _paper_fits(election: PublicElection, contest: AnyContest, minutes: AnyMinutes) -> bool:
+    """Tell whether minutes have paper figures exactly if they should, and in the shape of their outcome."""
+    is_expected = election.manifest.paper is not None and contest.has_candidates
+    if minutes.paper is None:
+        return not is_expected
+    shape = [(len(each.votes), *map(len, each.struck)) for each in minutes.outcome.questions]
+    return is_expected and all(
+        [(len(each.votes), *map(len, each.struck)) for each in questions] == shape
+        for questions in (minutes.paper.electronic, *(entry.count.questions for entry in minutes.paper.acts))
+    )
 
 
 def _drawing_fits(drawing: Drawing, question: Question) -> bool:

@@ -23,6 +23,7 @@ from evote.documents.outcome_text import (
     describe_weighting,
     winning_options,
 )
+from evote.documents.paper_results_text import describe_paper_basis, describe_paper_remarks
 from evote.documents.preference_text import describe_order, describe_row, standings
 from evote.documents.question_text import describe_second_round, fills_seats, join_sentences
 from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
@@ -35,6 +36,7 @@ from evote.documents.works_council_results_text import (
 from evote.languages import Language, translate
 from evote.manifest import Contest, RankingRule
 from evote.phrases import Joined, Phrase
+from evote.record import PaperMinutes
 from evote.seats.majority_and_motion_results import motion_result
 from evote.seats.trade_union_vote_shares import union_audience
 from evote.tables import write_table
@@ -48,6 +50,12 @@ _OF_QUESTIONS: Final = ("question", "question_title", "quorum", "wins", "median"
 """Further columns, in an election that has questions."""
 _OF_PREFERENCES: Final = ("method", "rank", "points", "majority_grade", "table_row")
 """Further columns, in an election that has a ranking or a judgment."""
+_OF_PAPER: Final = (
+    "verified_scope", "electronic_voters", "paper_voters", "paper_station", "paper_post", "paper_represented",
+    "paper_set_aside", "electronic_blank", "paper_blank", "paper_void", "electronic_votes", "paper_votes",
+    "electronic_struck", "paper_struck", "paper_note", "paper_corrections",
+)  # fmt: skip
+"""Further columns, in an election with paper voting."""
 
 
 def results_json(reading: RecordContents) -> bytes:
@@ -79,6 +87,8 @@ def results_csv(reading: RecordContents, *, excel: bool = False) -> bytes:
     columns: tuple[str, ...] = COLUMNS if plain else COLUMNS + _OF_QUESTIONS
     if _has_preferences(reading):
         columns += _OF_PREFERENCES
+    if reading.election.manifest.paper:
+        columns += _OF_PAPER
     rows = (["" if row.get(column) is None else row[column] for column in columns] for row in _rows(reading))
     return write_table([columns, *rows], separator=";" if excel else ",", mark=excel)
 
@@ -94,7 +104,15 @@ def _election_fields(reading: RecordContents) -> dict[str, Any]:
         "verified": reading.report.verified,
         "ended": reading.ended,
         "signed": reading.act is not None and bool(reading.act.signatures),
+        **_paper_scope(reading),
     }
+
+
+def _paper_scope(reading: RecordContents) -> dict[str, Any]:
+    if reading.election.manifest.paper is None:
+        return {}
+    counts = (counted.minutes.paper.last.count for counted in reading.contests if counted.minutes.paper)
+    return {"verified_scope": "electronic", "paper_ballots": sum(count.envelopes for count in counts)}
 
 
 def _rows(reading: RecordContents) -> Iterator[dict[str, Any]]:
@@ -105,17 +123,16 @@ def _rows(reading: RecordContents) -> Iterator[dict[str, Any]]:
             if not question["lists"]:  # nobody stood
                 yield {**_election_fields(reading), **contest, **question, **unknown}
             for found in question["lists"]:
-                texts = {
-                    "elected": "; ".join(found["elected"]),
-                    "struck": " ".join(map(str, found.get("struck", ()))),
-                    "table_row": " ".join(map(str, found.get("table_row") or ())),
+                texts = {"elected": "; ".join(found["elected"])} | {
+                    name: " ".join(map(str, found.get(name) or ()))
+                    for name in ("struck", "table_row", "electronic_struck", "paper_struck")
                 }
                 yield {**_election_fields(reading), **contest, **question, **found, **texts, **unknown}
 
 
 def _contest_fields(counted: ContestResult) -> dict[str, Any]:
     minutes = counted.minutes
-    head = {
+    head: dict[str, Any] = {
         "contest": minutes.contest,
         "title": minutes.title,
         "withheld": counted.outcome.withheld,
@@ -125,9 +142,37 @@ def _contest_fields(counted: ContestResult) -> dict[str, Any]:
     if counted.is_weighted:
         head |= {"registered_weight": counted.registered, "voters_weight": minutes.weight}
     if isinstance(counted.contest, Contest):
-        return head | _vote_fields(counted.questions[0])
-    opened = not counted.outcome.withheld
-    return head | {"questions": [_question_fields(result, opened=opened) for result in counted.questions]}
+        head |= _vote_fields(counted.questions[0])
+    else:
+        opened = not counted.outcome.withheld
+        head["questions"] = [_question_fields(result, opened=opened) for result in counted.questions]
+    if minutes.paper:
+        _add_channel_fields(head, minutes.paper)
+    return head
+
+
+def _add_channel_fields(contest: dict[str, Any], paper: PaperMinutes) -> None:
+    """Put each channel's figures beside the totals of a contest, its questions and their options."""
+    count = paper.last.count
+    contest.update(
+        electronic_voters=paper.ballots,
+        paper_voters=count.envelopes,
+        paper_station=count.station,
+        paper_post=count.post,
+        paper_represented=count.represented,
+        paper_set_aside=count.set_aside,
+        paper_note=count.note,
+        paper_corrections=len(paper.acts) - 1,
+    )
+    for question, online, on_paper in zip(
+        contest.get("questions", [contest]), paper.electronic, count.questions, strict=True
+    ):
+        question["paper_void"] = on_paper.void
+        for channel, figures in (("electronic", online), ("paper", on_paper)):
+            question[f"{channel}_blank"] = figures.blank
+            for index, option in enumerate(question["lists"]):
+                option[f"{channel}_votes"] = figures.votes[index]
+                option[f"{channel}_struck"] = figures.struck[index] if figures.struck else ()
 
 
 def _audience_fields(reading: RecordContents) -> dict[str, Any]:
@@ -206,10 +251,15 @@ _HEADINGS: Final = {
     "question": Phrase("Question"),
     "registered": Phrase("Registered"),
     "voters": Phrase("Voters"),
+    "electronic_voters": Phrase("Voters online"),
+    "paper_voters": Phrase("Voters on paper"),
     "blank": Phrase("Blank votes"),
+    "blank_and_void": Phrase("Blank and void votes"),
     "valid": Phrase("Valid votes"),
     "choice": Phrase("List or choice"),
     "votes": Phrase("Votes"),
+    "electronic_votes": Phrase("Votes online"),
+    "paper_votes": Phrase("Votes on paper"),
     "percent": Phrase("% of the valid votes"),
     "rank": Phrase("Rank"),
     "standing": Phrase("Wins, points or majority grade"),
@@ -219,6 +269,13 @@ _HEADINGS: Final = {
     "result": Phrase("Result"),
     "warning": Phrase("Warning"),
 }
+_PAPER_HEADINGS: Final = (
+    "electronic_voters",
+    "paper_voters",
+    "blank_and_void",
+    "electronic_votes",
+    "paper_votes",
+)
 _Row = dict[str, object]
 
 
@@ -241,7 +298,8 @@ def results_table(reading: RecordContents, language: Language) -> bytes:
     warning = Joined(" – ", (caution.stamp for caution in cautions(reading)))
     rows = [row for counted in reading.contests for row in _contest_rows(reading, counted)]
     rows += _audience_rows(reading)
-    unused = () if _has_preferences(reading) else ("rank", "standing", "row")
+    unused = [] if _has_preferences(reading) else ["rank", "standing", "row"]
+    unused += ("blank",) if reading.election.manifest.paper else _PAPER_HEADINGS
     names = [name for name in _HEADINGS if name not in unused]
     lines = ([written((row | {"warning": warning}).get(name, "")) for name in names] for row in rows)
     headings = (written(_HEADINGS[name]) for name in names)
@@ -256,7 +314,11 @@ def _contest_rows(reading: RecordContents, counted: ContestResult) -> Iterator[_
     mandates += describe_second_round(reading.election.manifest)
     if counted.is_weighted:
         mandates.append(describe_weighting())
-    for result in counted.questions:
+    if paper := counted.minutes.paper:
+        head |= {"electronic_voters": paper.ballots, "paper_voters": paper.last.count.envelopes}
+        mandates += describe_paper_basis(reading.election.manifest)
+        mandates += describe_paper_remarks(reading.election.manifest, [counted])
+    for index, result in enumerate(counted.questions):
         question = result.question
         head["question"] = "" if question.title == contest.title else question.title
         if counted.is_withheld:
@@ -269,6 +331,14 @@ def _contest_rows(reading: RecordContents, counted: ContestResult) -> Iterator[_
         ]
         said += [*describe_valid_votes(question), *mandates]
         rows = _standing_rows(result) if question.preferential else _option_rows(result)
+        if paper:
+            head["blank_and_void"] = result.outcome.blank
+            split = zip(
+                rows, paper.electronic[index].votes, paper.last.count.questions[index].votes, strict=True
+            )
+            rows = (
+                row | {"electronic_votes": online, "paper_votes": on_paper} for row, online, on_paper in split
+            )
         first, *others = list(rows) or [{}]
         yield head | first | {"result": join_sentences(said)}
         yield from (head | row for row in others)

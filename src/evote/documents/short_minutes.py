@@ -35,6 +35,7 @@ from evote.documents.outcome_text import (
     describe_verdict,
     describe_weighting,
 )
+from evote.documents.paper_minutes import describe_paper_hours, paper_notices
 from evote.documents.question_text import contest_name, describe_second_round, join_sentences
 from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
 from evote.documents.voting_options_text import describe_ending, describe_options_used
@@ -69,6 +70,7 @@ def signature_page(reading: RecordContents) -> Iterator[Block]:
     course = [
         *describe_second_round(manifest),
         hours,
+        *describe_paper_hours(reading),
         *describe_ending(reading),
         *describe_options_used(manifest),
     ]
@@ -77,6 +79,7 @@ def signature_page(reading: RecordContents) -> Iterator[Block]:
     if has_incidents(reading):
         course.append(Phrase("The annex lists the incidents and changes."))
     yield Paragraph(join_sentences(course))
+    yield from paper_notices(reading, reading.contests)
     yield Paragraph(Phrase("What was decided"), kind="heading")
     yield from (_results_table(reading, counted) for counted in reading.contests)
     observations, signatures = closing_sections(reading)
@@ -140,9 +143,17 @@ def _describe_turnout(reading: RecordContents, counted: ContestResult) -> Iterat
     yield figure(Phrase("Registered voters"), counted.minutes.registered)
     if not counted.contest.has_candidates:
         return
-    yield figure(
-        Phrase("Present or represented" if manifest.proxy_limit else "Voters"), counted.minutes.voters
-    )
+    if paper := counted.minutes.paper:
+        yield Phrase(
+            "Voters: {voters} ({electronic} online, {paper} on paper).",
+            voters=counted.minutes.voters,
+            electronic=paper.ballots,
+            paper=paper.last.count.envelopes,
+        )
+    else:
+        yield figure(
+            Phrase("Present or represented" if manifest.proxy_limit else "Voters"), counted.minutes.voters
+        )
     yield figure(Phrase("Turnout"), turnout(counted))
     if counted.is_weighted:
         yield figure(Phrase("Turnout in votes"), turnout(counted, in_votes=True))
@@ -155,7 +166,10 @@ def _row(result: QuestionResult) -> tuple[Cell, ...]:
         *describe_verdict(question, outcome, result.registered),
         *describe_candidate_tie(question, outcome),
     )
-    figures = [*describe_totals(question, outcome), *describe_valid_votes(question)]
+    figures = [
+        *describe_totals(question, outcome, has_paper=result.has_paper),
+        *describe_valid_votes(question),
+    ]
     if result.quorum and outcome.quorum:
         figures.append(Phrase("The quorum is reached."))
     scores = (

@@ -13,6 +13,7 @@ from evote.documents.building_blocks import mode_cautions
 from evote.documents.bureau_members_text import describe_members
 from evote.documents.credential_text import describe_credentials
 from evote.documents.outcome_text import describe_outcome, describe_weighting
+from evote.documents.paper_results_text import describe_paper_basis, describe_paper_remarks
 from evote.documents.proxy_text import describe_proxies
 from evote.documents.question_text import (
     contest_name,
@@ -304,7 +305,9 @@ def _describe_answers(name: str, counted: ContestResult) -> Lines:
     for result in counted.questions:
         if result.question.title != counted.contest.title:
             yield Phrase("    {lists}", lists=result.question.title)
-        for line in describe_outcome(result.question, result.outcome, result.registered):
+        for line in describe_outcome(
+            result.question, result.outcome, result.registered, has_paper=result.has_paper
+        ):
             yield Phrase("      {line}", line=line)
 
 
@@ -317,7 +320,7 @@ def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordF
     outcomes = {counted.contest.id: counted.outcome for counted in contests}
     for counted in contests:
         name, outcome = contest_name(election.manifest, counted.contest.id), counted.outcome
-        if isinstance(outcome, SeatsRecord) and not outcome.withheld:
+        if isinstance(outcome, SeatsRecord) and not (outcome.withheld or counted.minutes.paper):
             yield from _describe_seats(name, counted, outcome)
         else:
             yield from _describe_answers(name, counted)
@@ -328,6 +331,8 @@ def _describe_minutes(act: MinutesAct, election: PublicElection, record: RecordF
             yield Phrase("    {lists}", lists=join_sentences([describe_weighting(), in_votes]))
         for sentence in describe_mandates(election.manifest, outcomes, counted.contest.id):
             yield Phrase("    {lists}", lists=sentence)
+    yield from describe_paper_basis(election.manifest)
+    yield from describe_paper_remarks(election.manifest, contests)
     yield from describe_drawings(
         [drawing for counted in contests for drawing in counted.drawings.values()], election.manifest
     )

@@ -15,6 +15,7 @@ from evote.documents.building_blocks import DateTime
 from evote.documents.formatting import LocaleFormatter, rounded_percent
 from evote.documents.minutes import cautions
 from evote.documents.outcome_text import quorum_needed
+from evote.documents.paper_results_text import describe_paper_basis, describe_paper_remarks
 from evote.documents.question_text import describe_second_round
 from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
 from evote.documents.too_few_candidates_text import describe_short_lists, has_no_candidate_left
@@ -63,12 +64,13 @@ def cerfa_csv(reading: RecordContents) -> bytes:
         (translate("fr", caution.stamp), translate("fr", caution.sentence)) for caution in cautions(reading)
     ]
     rows += _french_rows(describe_second_round(manifest))
+    rows += _french_rows(describe_paper_basis(manifest))
     rows.append(("Fuseau horaire", translate("fr", zone_in_words(display_zone()))))
     for counted, each in found:
         rows += [(), ("Scrutin", each.question.title), ("Collège", counted.contest.college)]
         rows += [
             ("Ouverture du scrutin", _format_time(reading.opened)),
-            ("Clôture du scrutin", _format_time(reading.closed)),
+            ("Clôture du scrutin", _format_time(reading.all_closed)),
         ]
         rows.append(("Électeurs inscrits (A)", counted.minutes.registered))
         rows += (
@@ -77,6 +79,7 @@ def cerfa_csv(reading: RecordContents) -> bytes:
             else _rows_without_candidates(each)
         )
         rows += _french_rows(describe_mandates(manifest, reading.outcomes, counted.contest.id))
+        rows += _french_rows(describe_paper_remarks(manifest, [counted]))
     rows += _audience_rows(reading)
     return write_table(rows, separator=";", mark=True)
 

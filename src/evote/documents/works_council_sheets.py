@@ -29,6 +29,7 @@ from evote.documents.building_blocks import (
     ZoneName,
 )
 from evote.documents.minutes import cautions
+from evote.documents.paper_minutes import paper_notices
 from evote.documents.question_text import candidate_label, describe_reservations
 from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
 from evote.documents.too_few_candidates_text import describe_short_lists
@@ -110,6 +111,7 @@ class CouncilSheets:
             "ceux du dépouillement. Les renseignements sur l’établissement et le sexe des personnes sont déclarés par "
             "l’organisateur. Les rubriques en pointillé sont à compléter, s’il y a lieu."
         )
+        yield from paper_notices(self.reading, contests)
         rows: list[Sequence[Cell]] = []
         for counted in contests:
             seats, vacant = counted.contest.questions[0].seats, counted.outcome.questions[0].vacant
@@ -155,7 +157,7 @@ class CouncilSheets:
         (result,), registered = counted.questions, counted.minutes.registered
         question, outcome, sexes = result.question, result.outcome, self.electors.get(counted.contest.id)
         yield "Ouverture du scrutin", DateTime(self.reading.opened)
-        yield "Clôture du scrutin", DateTime(self.reading.closed)
+        yield "Clôture du scrutin", DateTime(self.reading.all_closed)
         yield "Fuseau horaire", ZoneName()
         yield "Électeurs inscrits (A)", registered
         yield "dont femmes", sexes[0] if sexes else _BLANK

@@ -8,6 +8,12 @@ from evote._internal.lazy_imports import lazy_exports
 if TYPE_CHECKING:
     from evote.manifest.voting_options import describe_voting_options
     from evote.documents.outcome_text import describe_weighting
+    from evote.documents.paper_results_text import (
+        ChannelTable,
+        channel_tables,
+        describe_paper_basis,
+        describe_paper_remarks,
+    )
     from evote.documents.question_text import awards_prize, fills_seats
     from evote.documents import (
         COLLEGE_FIELDS, EMPLOYER_FIELDS, MAX_CHART_SEATS, ContestResult, CouncilDetails, DetailField,
@@ -37,6 +43,7 @@ __all__ = [
     "EMPLOYER_FIELDS",
     "LANGUAGES",
     "MAX_CHART_SEATS",
+    "ChannelTable",
     "ContestResult",
     "CouncilDetails",
     "DetailField",
@@ -50,6 +57,7 @@ __all__ = [
     "Standing",
     "audience_title",
     "awards_prize",
+    "channel_tables",
     "chooses_proposals",
     "collect_notices",
     "contest_name",
@@ -65,6 +73,8 @@ __all__ = [
     "describe_mandates",
     "describe_no_candidates",
     "describe_order",
+    "describe_paper_basis",
+    "describe_paper_remarks",
     "describe_proxies",
     "describe_quorum",
     "describe_seats",

@@ -49,12 +49,39 @@ def audit_paper(report: Report, state: AuditState) -> None:
         state.paper = tuple(acts)
 
 
-def add_paper_verdict(report: Report, state: AuditState) -> None:
-    """Say what a verified record proves of its paper ballots, and what it does not."""
+def audit_unlogged_paper(report: Report, state: AuditState) -> None:
+    """Verify the next paper act, if a count beside the record has one, and add it to `state.paper` (RES-5)."""
+    number = len(state.paper) + 1
+    path = paths.paper_path(number)
+    if (
+        not state.election.manifest.paper
+        or state.closing is None
+        or (state.paper and not state.folder.has(path))
+    ):
+        return
+    with (
+        report.step("The paper figures are the bureau's, and are consistent", "PAP") as step,
+        step.finding(path),
+    ):
+        act = state.folder.read(path, PaperAct)
+        verify_paper_act(state.election, state.closing, act, number)
+        verify_not_withdrawn(paper_name(number), act, state.withdrawn)
+        state.paper = (*state.paper, act)
+
+
+def add_paper_verdict(report: Report, state: AuditState, *, counted: bool = False) -> None:
+    """Say what a verified record proves of its paper ballots, and what it does not, in place of any earlier verdict.
+
+    `counted` says that the count was verified although the record has not ended.
+    """
+    report.paper = []
     if not state.paper or state.closing is None or report.failures:
         return
     election, acts = state.election, state.paper
     report.paper_ballots = sum(count.envelopes for count in acts[-1].contests)
-    report.paper += describe_paper_trust(election, state.closing, acts, counted=report.stage == "end")
+    report.paper += describe_paper_trust(
+        election, state.closing, acts, counted=counted or report.stage == "end"
+    )
     report.paper += describe_paper_notes(election.manifest, acts)
-    report.remarks += describe_small_paper_counts(election.manifest, acts[-1])
+    said, small = set(map(str, report.remarks)), describe_small_paper_counts(election.manifest, acts[-1])
+    report.remarks += [remark for remark in small if str(remark) not in said]

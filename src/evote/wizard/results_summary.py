@@ -6,6 +6,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from evote.documents.outcome_text import describe_outcome, describe_weighting
+from evote.documents.paper_results_text import describe_paper_basis
 from evote.documents.question_text import fills_seats, seats_in_words
 from evote.documents.works_council_results_text import audience_title, describe_audience, describe_mandates
 from evote.manifest import AnyContest, Manifest
@@ -27,6 +28,8 @@ def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
         tell(audience_title())
         tell_each(audience)
     tell_in_terminal("")
+    for sentence in describe_paper_basis(manifest):
+        tell(sentence)
     vacant = any(
         result.vacant and fills_seats(question)
         for contest in manifest.contests
@@ -61,9 +64,19 @@ def show_contest_result(manifest: Manifest, contest: AnyContest, seats: AnyOutco
         for question, outcome in zip(contest.questions, seats.questions, strict=True):
             if question.title != contest.title:
                 tell("  {line}", line=question.title)
-            tell_each(describe_outcome(question, outcome, manifest.weight_of(contest.id)))
+            tell_each(
+                describe_outcome(
+                    question, outcome, manifest.weight_of(contest.id), has_paper=bool(manifest.paper)
+                )
+            )
         return
-    tell("  Valid votes: {cast}. Blank: {blank}.", cast=seats.votes_cast, blank=seats.blank)
+    tell(
+        "  Valid votes: {cast}. Blank and void: {blank}."
+        if manifest.paper
+        else "  Valid votes: {cast}. Blank: {blank}.",
+        cast=seats.votes_cast,
+        blank=seats.blank,
+    )
     for party, option in zip(contest.questions[0].options, seats.lists, strict=True):
         votes = Phrase("{number} vote", "{number} votes", option.votes)
         tell("  {list}: {votes}, {seats}", list=party.name, votes=votes, seats=seats_in_words(option.seats))

@@ -8,13 +8,15 @@ import pytest
 from evote import InvalidProposal, KeyPolicy, ParameterError, RecordFolder, StateError, Trustee
 from evote.board.log_writer import LogWriter
 from evote.board.log_writer_state import LOG_KEY, STATE_FILE
+from evote.documents.render import read_verified
 from evote.keys import deal_keys, propose_seal, run_drill
 from evote.office import RemoteDuty
 from evote.office.trustee.proposal import read_verified_closing
 from evote.protocol import add_paper, derive_outcomes
 from evote.protocol.sum_verification import count_contests
-from evote.record import PaperContest, PaperQuestion, QuestionMinutes
+from evote.record import PaperAct, PaperContest, PaperQuestion, QuestionMinutes
 from evote.verify.report import no_progress
+from support import document_text
 from support.hosted import CLOSES, CODE, HostedElection, hosted_draft
 from support.paper import COUNT, PAPER, paper_at, paper_draft
 
@@ -149,6 +151,9 @@ def test_server_waits_for_the_organiser_and_a_drawing_returns_with_its_tie():
     hosted.exchange.end_log()
     hosted.exchange.advance()
     assert "3 paper ballots rest on the organiser's word alone" in str(hosted.office.verify())
+    text = document_text.minutes(read_verified(hosted.folder, 1))
+    assert "Only one electronic ballot was cast" in text
+    assert "signatures." not in text
 
 
 def test_count_without_the_log_includes_the_signed_paper_count(paper_at):
@@ -166,7 +171,12 @@ def test_count_without_the_log_includes_the_signed_paper_count(paper_at):
     outcome = hosted.office.count()
     assert outcome.unlogged
     assert outcome.seats["council"].questions[0].votes == (32, 26, 17)
-    assert (outcome.folder / "paper/1.json").is_file()
+    reading = read_verified(hosted.folder, 1)
+    assert (reading.report.verified, reading.report.paper_ballots) == (True, 28)
+    assert "The count of 52 electronic ballots is proved" in document_text.minutes(reading)
+    act = PaperAct.from_bytes((file := outcome.folder / "paper/1.json").read_bytes())
+    file.write_bytes(act.replace(signatures=act.signatures[:1]).to_bytes())
+    assert [finding.check for finding in read_verified(hosted.folder, 1).report.failures] == ["ACT-8"]
 
 
 def test_seats_need_the_paper_votes_exactly_once(paper_at):

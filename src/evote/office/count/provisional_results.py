@@ -107,4 +107,5 @@ def _results(manifest: Manifest, saved: _Saved) -> Iterator[ProvisionalResult]:
         else:
             said = (*describe_verdict(question, outcome, weight), *describe_candidate_tie(question, outcome))
         scores = tuple(describe_scores(question, outcome))
-        yield ProvisionalResult(title, awaits_lots, scores, (*describe_totals(question, outcome), *said))
+        totals = describe_totals(question, outcome, has_paper=bool(manifest.paper))
+        yield ProvisionalResult(title, awaits_lots, scores, (*totals, *said))
