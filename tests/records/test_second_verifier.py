@@ -27,7 +27,7 @@ from evote.manifest import Manifest, verify_manifest
 from evote.record import paths
 from evote.verify import audit_record
 from records.edits import edited_manifests
-from records.honest import Election, questions, sealed, witnessed
+from records.honest import Election, paper_corrected, questions, sealed, witnessed
 from records.outcomes import ELECTION, Outcome, random_outcomes
 from records.selftest_archive import unpacked
 from support.folders import copy_folder
@@ -252,6 +252,13 @@ def test_second_verifier_reports_killed_worker_as_unchecked_not_as_finding(secon
 
 
 @pytest.fixture(scope="module")
+def with_paper(tmp_path_factory) -> Election:
+    made = paper_corrected(tmp_path_factory.mktemp("paper") / "world")
+    made.finish()
+    return made
+
+
+@pytest.fixture(scope="module")
 def with_questions(tmp_path_factory) -> Election:
     made = questions(tmp_path_factory.mktemp("questions") / "world")
     made.finish()
@@ -261,7 +268,7 @@ def with_questions(tmp_path_factory) -> Election:
 @pytest.mark.parametrize(
     "number", [pytest.param(3, marks=pytest.mark.e2e), pytest.param(2000, marks=pytest.mark.exhaustive)]
 )
-@pytest.mark.parametrize("kind", ["world", "with_questions"])
+@pytest.mark.parametrize("kind", ["world", "with_questions", "with_paper"])
 def test_both_verifiers_agree_on_records_with_one_field_changed(
     second, request, kind, tmp_path, number
 ) -> None:

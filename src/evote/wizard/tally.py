@@ -102,7 +102,10 @@ class TallySession:
     def run(self) -> None:
         """Run the guided tally's unfinished steps, then mention any observations that came too late for the minutes."""
         run_session(self.office, self.plan)
-        tell("Done: the count is finished and verified.")
+        if self.election.manifest.paper:
+            tell("Done: the count is finished and verified, except for the paper ballots.")
+        else:
+            tell("Done: the count is finished and verified.")
         self.counted.show_late_remarks()
 
     def plan(self, agenda: Agenda) -> SessionPlan:

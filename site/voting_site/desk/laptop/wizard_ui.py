@@ -98,7 +98,8 @@ class WebWizardUI(WizardUI):
             for sentence in (Phrase("Verified, except for the paper ballots."), *report.paper):
                 self.show_text(sentence)
         else:
-            self.show_text(Phrase("VERIFIED") if report.verified else Phrase("NOT VERIFIED"))
+            for sentence in report.verdict:
+            self.show_text(sentence)
 
     @contextmanager
     def waiting(self, title: Phrase) -> Iterator[None]:
