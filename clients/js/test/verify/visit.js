@@ -16,6 +16,7 @@ const share = shareOf("");
 async function perform(duty) {
   if (duty.needs.includes("fingerprints")) await duty.compareFingerprints([], true);
   if (duty.needs.includes("voting-codes")) await duty.decide("voting-codes", async () => {});
+  if (duty.needs.includes("paper-sheets")) await duty.stateSheetsMatch();
   if (duty.needs.includes("checking-list")) {
     const { id, timestamp, codes } = await duty.newList();
     await duty.checkList([id, timestamp, ...codes].join("\n"));

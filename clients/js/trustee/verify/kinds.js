@@ -52,7 +52,7 @@ export const EVENT = new Kind("evote/event", {
 const FIGURE = integer(0, 1e9);
 const PAPER_CONTEST = object({
   contest: identifier, station: FIGURE, post: FIGURE, set_aside: FIGURE, envelopes: FIGURE, note: either(words, empty),
-  questions: list(object({ blank: FIGURE, void: FIGURE, votes: list(FIGURE, 0, 255), struck: list(list(FIGURE, 0, 1000), 0, 255) }), 0, 50),
+  questions: list(object({ blank: FIGURE, void: FIGURE, votes: list(FIGURE, 0, 255), struck: list(list(FIGURE, 0, 1000), 0, 255) }), 1, 50),
 }, { represented: FIGURE }); // prettier-ignore
 
 /** @type {Kind<PaperAct>} */
