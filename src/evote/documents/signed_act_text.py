@@ -13,6 +13,7 @@ from evote.documents.building_blocks import mode_cautions
 from evote.documents.bureau_members_text import describe_members
 from evote.documents.credential_text import describe_credentials
 from evote.documents.outcome_text import describe_outcome, describe_weighting
+from evote.documents.paper_act_text import describe_paper_act, describe_planned_hours
 from evote.documents.paper_results_text import describe_paper_basis, describe_paper_remarks
 from evote.documents.proxy_text import describe_proxies
 from evote.documents.question_text import (
@@ -42,6 +43,7 @@ from evote.manifest.voter_anonymity_check import describe_exposed_voters
 from evote.manifest.voting_options import describe_voting_options
 from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
+from evote.record import PaperAct
 from evote.record.amendments import (
     Amendment,
     CancelChange,
@@ -73,7 +75,7 @@ def describe_act(
 ) -> Lines:
     """Yield the text that trustees read before signing an act of the bureau, ending with the digest to be signed.
 
-    The act is a seal, opening, closing, amendment or the minutes, and is already verified. For a seal, `election` is
+    The act is already verified. For a seal, `election` is
     the proposed one, and `circle` is the record of its distributed key generation, if any.
     """
     if isinstance(act, Seal):
@@ -85,6 +87,9 @@ def describe_act(
         yield Phrase("Ballot box and attendance list are empty: 0 ballots, 0 marks.")
     elif isinstance(act, Closing):
         yield from _describe_closing(act, election.manifest)
+    elif isinstance(act, PaperAct):
+        former = record.paper_acts()[act.number - 2] if act.number > 1 else None
+        yield from describe_paper_act(act, former, election.manifest)
     elif isinstance(act, MinutesAct):
         yield from _describe_minutes(act, election, record)
     elif isinstance(act, Amendment):
@@ -175,7 +180,7 @@ def _describe_policy(policy: KeyPolicy) -> Lines:
 
 
 def describe_hours(manifest: Manifest) -> Lines:
-    """Yield a sentence that says when the vote opens, when it closes, and when the grace period ends."""
+    """Say when the vote opens and closes, when the grace period ends, and when people may vote on paper."""
     hours = manifest.timetable
     yield Phrase(
         "Opens {opens}, closes {closes}, grace until {grace}.",
@@ -183,6 +188,8 @@ def describe_hours(manifest: Manifest) -> Lines:
         closes=hour_in_words(hours.closes),
         grace=hour_in_words(hours.grace_ends),
     )
+    if manifest.paper:
+        yield describe_planned_hours(manifest.paper)
 
 
 def describe_warnings(doubts: Iterable[Phrase]) -> Lines:
@@ -374,6 +381,9 @@ def _describe_change(before: EffectiveTerms, after: EffectiveTerms, change: Chan
             yield Phrase(
                 "Connected voters may finish until {hour}", hour=local_and_utc_time(change.grace_ends)
             )
+            if change.paper and before.paper:
+                yield describe_planned_hours(change.paper)
+                yield Phrase("  Previously: {hours}", hours=describe_planned_hours(before.paper))
         case SoftwareChange():
             yield Phrase(
                 "The service runs different software: release {release}", release=change.software.release
