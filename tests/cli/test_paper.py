@@ -98,6 +98,7 @@ def test_trustee_prints_the_sheets_from_a_server(paper_at, monkeypatch) -> None:
 def test_postponed_vote_is_counted_corrected_archived_and_followed_by_a_second_round() -> None:
     def by_quorum(*command: str) -> None:
         for trustee in ("alice", "bruno"):
+            Path("code").write_text(codes[trustee])
             succeed(*command, "--share", files[trustee], "--code-file", "code", "--workers", 1)
 
     def enter(votes: list[int], *options: str) -> str:
@@ -112,13 +113,13 @@ def test_postponed_vote_is_counted_corrected_archived_and_followed_by_a_second_r
     draft = paper_draft().with_question(
         name, lists.replace(options=short, result=lists.result.replace(incomplete="vacant"))
     )
-    Path("code").write_text(CODE)
-    Path("codes").write_text("".join(f"{trustee}\t{CODE}\n" for trustee in TRUSTEES))
+    codes = {trustee: f"{CODE} {number}" for number, trustee in enumerate(TRUSTEES)}
+    Path("codes").write_text("".join(f"{trustee}\t{codes[trustee]}\n" for trustee in TRUSTEES))
     with time_machine.travel(OPENS) as clock:
         office = Office.create("e", draft)
         office.import_roll({"voter_id": number, "name": f"Voter {number}"} for number in range(52))
-        files = office.deal_keys(dict.fromkeys(TRUSTEES, CODE), "shares")
-        office.drill(Trustee.open("e", file, CODE) for file in files.values())
+        files = office.deal_keys(codes, "shares")
+        office.drill(Trustee.open("e", files[trustee], codes[trustee]) for trustee in TRUSTEES)
         office.seal()
         office.open_vote()
         succeed("vote", "e", "--voter", 1, "--contest", "council", "--choice", "a")

@@ -13,6 +13,7 @@ from types import SimpleNamespace
 
 import click
 import pytest
+import time_machine
 from click.testing import CliRunner
 
 from cli.windows_machine import WINDOWS_PYTHON, WindowsMachine
@@ -124,7 +125,8 @@ def test_trustee_on_windows_prints_the_paper_sheets_but_enters_no_count(
     request.getfixturevalue("without_flock")
     printing = ("paper", "stick", "--print", "sheets.html", "--workers", 1, "--lang", "en")
     assert "--attendance" in run(*printing).output
-    succeed(*printing, "--attendance", "list")
+    with time_machine.travel(office.clock()):
+        succeed(*printing, "--attendance", "list")
     assert "Voted online" in Path("sheets.html").read_text()
     assert "entered by the organiser" in run("paper", "stick", "--enter", "list").output
     assert SENTENCE in run("paper", office.folder, "--enter", "list").output

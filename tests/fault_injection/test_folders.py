@@ -116,7 +116,7 @@ def test_emptied_ballot_bundle_or_log_file_is_repaired(before, step, bundle) -> 
 
 
 def test_tally_and_export_fail_on_damaged_ballot_bundle(before) -> None:
-    step = before("tally finish", -1)
+    step = before("tally finish e", -1)
     (path,) = Path("e/record/ballots").glob("*.p/*")
     good = path.read_bytes()
     path.write_bytes(b"")
@@ -129,13 +129,13 @@ def test_tally_and_export_fail_on_damaged_ballot_bundle(before) -> None:
 @pytest.mark.resilience
 @pytest.mark.parametrize("folder", ["sums", "shares", "results", "seats", "lots", "minutes"])
 def test_tally_finish_succeeds_after_a_tally_file_is_emptied(before, folder) -> None:
-    step = before("tally finish", -1)
+    step = before("tally finish e", -1)
     next(Path("e/record", folder).rglob("*.json")).write_bytes(b"")
     assert step.run().status == 0
 
 
 def test_tally_stops_when_both_copies_of_decryption_share_are_damaged(before) -> None:
-    step = before("tally finish", -1)
+    step = before("tally finish e", -1)
     for path in ("record/shares/one-all/moreau.json", "inbox/moreau/one-all.json"):
         Path("e", path).write_bytes(b"")
     assert re.search(r"moreau\.json is damaged.*ANS-4", step.run().err)

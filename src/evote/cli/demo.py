@@ -131,7 +131,8 @@ def demo(
         plan = plan_2024(draft, voters, source.shuffle)
         say(REPLAY_DISCLAIMER)
     elif paper:
-        draft, plan = paper_draft(opens, parameters), plan_online_votes()
+        draft = paper_draft(opens, parameters)
+        plan = plan_online_votes(draft)
     elif template:
         draft = (
             works_council(opens, lists=5, seats=12)

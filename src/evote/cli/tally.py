@@ -3,11 +3,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import cast
 
 import click
 
+from evote.board.acts_awaiting_signatures import paper_number
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import inbox_folder
 from evote.cli.duty_options import BoxOptions, CredentialOptions, box_options, credential_options
@@ -69,6 +72,19 @@ def session(directory: Path, actor: str) -> None:
     run_tally_wizard(directory, actor)
 
 
+@contextmanager
+def _naming_paper_step(directory: Path) -> Iterator[None]:
+    """If the block fails for want of a signed paper count, print the command to run first."""
+    try:
+        yield
+    except StateError as error:
+        if error.check == "ACT-8" and paper_number(error.subject):
+            say("Next: trustees run: evote sign {directory} --share FILE", directory=directory)
+        elif error.check == "PAP-3":
+            say("Next: {command}", command=Phrase("evote paper {directory}", directory=directory))
+        raise
+
+
 def _say_closing(closing: VerifiedClosing) -> None:
     to_open = [unit for unit, total in closing.sums.items() if needs_opening(total)]
     sums = Phrase("{number} sum", "{number} sums", len(to_open))
@@ -93,7 +109,7 @@ def start(directory: Path, workers: int | None, actor: str) -> None:
 
     Example: evote tally start election
     """
-    with progress_bar("Verifying the record") as progress:
+    with _naming_paper_step(directory), progress_bar("Verifying the record") as progress:
         closing = Office(directory, actor, workers=workers).start_count(progress=progress)
     _say_closing(closing)
     if (record := ElectionFolder(directory).record).has(paths.END):
@@ -242,7 +258,7 @@ def finish(
     remarks = Remarks(directory).validated_change(with_decisions(directory, remarks))
     before = "" if remarks is None else Remarks(directory).proposed()
     office = Office(directory, actor, signed, workers)
-    with progress_bar("Verifying the record first") as progress:
+    with _naming_paper_step(directory), progress_bar("Verifying the record first") as progress:
         outcome = office.count(remarks=remarks, progress=progress)
     _warn_of_omitted_remarks(directory, before, remarks)
     for sentence in outcome.refused:

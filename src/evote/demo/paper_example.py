@@ -57,10 +57,15 @@ def paper_draft(opens: int, parameters: str) -> Draft:
     )
 
 
-def plan_online_votes() -> VotingPlan:
-    """Return the electors, and the choices of those who vote online."""
+def plan_online_votes(draft: Draft) -> VotingPlan:
+    """Return the electors, who include the candidates, and the choices of those who vote online."""
     electors = [str(FIRST_VOTER + number) for number in range(_ELECTORS)]
     choices = [{_CONTEST: choice} for choice, times in _ONLINE.items() for _ in range(times)]
+    candidates = [
+        person.name for option in draft.question(_CONTEST)[1].options for person in option.candidates
+    ]
     return VotingPlan(
-        dict(zip(electors, choices, strict=False)), dict.fromkeys(electors[len(choices) :], (_CONTEST,))
+        dict(zip(electors, choices, strict=False)),
+        dict.fromkeys(electors[len(choices) :], (_CONTEST,)),
+        dict(zip(electors, candidates, strict=False)),
     )

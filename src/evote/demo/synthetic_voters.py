@@ -33,10 +33,12 @@ class VotingPlan:
     Attributes:
         choices: Voter -> contest -> choice, as `Choice.from_text` reads it; they vote in this order.
         absent: Electors who do not vote -> their contests.
+        names: Elector -> name, for those who are not called after their number.
     """
 
     choices: Mapping[str, Mapping[str, str]]
     absent: Mapping[str, Iterable[str]] = field(default_factory=dict)
+    names: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def electors(self) -> int:
@@ -51,7 +53,8 @@ class VotingPlan:
     def roll(self) -> bytes:
         """Return the electoral roll of the simulated voters as CSV."""
         everybody = {**self.choices, **self.absent}
-        lines = [f"{voter},Voter {voter},{';'.join(everybody[voter])}\n" for voter in sorted(everybody)]
+        names = {voter: self.names.get(voter, f"Voter {voter}") for voter in everybody}
+        lines = [f"{voter},{names[voter]},{';'.join(everybody[voter])}\n" for voter in sorted(everybody)]
         return ("voter_id,name,contests\n" + "".join(lines)).encode()
 
     def counts(self, contest: AnyContest) -> tuple[int, ...]:
