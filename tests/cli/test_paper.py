@@ -88,7 +88,7 @@ def test_trustee_prints_the_sheets_from_a_server(paper_at, monkeypatch) -> None:
     hosted = paper_at("paper")
     monkeypatch.setenv("EVOTE_LINK", f"https://vote.test/#{hosted.token('alice')}")
     with answering_with(hosted.app), time_machine.travel(hosted.clock.now):
-        succeed("sync", "copy")
+        assert "evote paper copy --print" in succeed("sync", "copy")
         succeed("paper", "copy", "--print", "sheets.html", "--workers", 1, "--lang", "en")
     assert Path("sheets.html").read_text().count("Voted online") >= 52
     assert Path("sheets.html").stat().st_mode & 0o077 == 0

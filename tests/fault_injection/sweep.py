@@ -109,7 +109,7 @@ def election_state(files: Files) -> frozenset:
     """Return a summary of the election in the working folder that does not depend on random values."""
     found = {_RANDOM.sub("#", name) for name in files if not _NOT_COMPARED.search(name)}
     for name, data in files.items():
-        if re.fullmatch(r"e/\w+/events/\d+\.json", name):
+        if re.fullmatch(r"(e|mixed)/\w+/events/\d+\.json", name):
             event = json.loads(data)
             if event["operation"] != "settled":  # this event rightly records an interrupted cast
                 found.add((name.split("/")[1], event["operation"], _RANDOM.sub("#", event["detail"])))
@@ -120,10 +120,12 @@ def election_state(files: Files) -> frozenset:
         if files.get(name):
             with closing(sqlite3.connect(name)) as database:
                 found.update(database.execute(query))
-    if "e/record/checkpoint" in files:
-        key = hash(frozenset(item for item in files.items() if item[0].startswith("e/record/")))
+    for record in ("e/record/", "mixed/record/"):
+        if f"{record}checkpoint" not in files:
+            continue
+        key = hash(frozenset(item for item in files.items() if item[0].startswith(record)))
         if key not in _verdicts:
-            report = audit_record("e/record", until="end" if "e/record/end.json" in files else "sealed")
+            report = audit_record(record, until="end" if f"{record}end.json" in files else "sealed")
             _verdicts[key] = frozenset({report.stage, *map(repr, report.failures)})
         found |= _verdicts[key]
     return frozenset(found)

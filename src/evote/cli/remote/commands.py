@@ -187,6 +187,7 @@ def _due_commands(election: RemoteElection, state: RemoteState, files: TrusteeFi
                 "drill": ("ceremony", "check", copy, *share),
                 "sign": ("sign", copy, *share, "--act", act),
                 "check": ("share", "check", copy, *share),
+                "print": ("paper", copy, "--print", "sheets.html"),
                 "decrypt": ("tally", "decrypt", copy, *share),
                 "end": ("sync", copy, "--end-log"),
                 "destroy": ("share", "destroy", copy, *share, *["--abandoned"] * bool(state.abandoned)),
