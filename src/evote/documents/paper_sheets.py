@@ -186,9 +186,9 @@ def _attendance_chapter(
 
     heads: list[Phrase | str] = [*titles.values()] if has_columns else [Phrase("Contest")] * _BOXES_PER_LINE
     columns = (
-        Column(Phrase("Name"), width=8),
-        Column(Phrase("No. on the roll"), width=4),
-        *(Column(head, width=6) for head in heads),
+        Column(Phrase("Name"), width=10),
+        Column(Phrase("No. on the roll"), width=6),
+        *(Column(head, width=8) for head in heads),
     )
     form = Form(Phrase("Electors"), columns, [row(elector) for elector in electors], tall=True)
     title = ", ".join(filter(None, colleges)) or manifest.title
@@ -224,6 +224,8 @@ def _count_chapter(manifest: Manifest, contest: AnyContest) -> Chapter:
             FormRow((FormCell(row.label, indented=row.kind == "struck"),), [FormCell()] * 2)
             for row in group.rows
         ]
+        if any(row.kind == "struck" for row in group.rows):
+            blocks.append(prose("A ballot on which every name is struck out counts as blank."))
         blocks.append(Form(group.title, columns, rows))
     name = contest_name(manifest, contest.id)
     return Chapter(

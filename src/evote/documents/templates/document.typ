@@ -136,7 +136,9 @@
   let words(cell) = if cell.strong { strong(cell.text) } else { cell.text }
   let note(cell) = text(size: 7.5pt, cell.note)
   // Rows of more lines than a page may hold have to be divided.
-  let label(cell, lines) = table.cell(rowspan: lines, breakable: lines > 8, {
+  let label(cell, x, lines) = table.cell(rowspan: lines, breakable: lines > 8, {
+    // Columns do not widen, and the later ones are narrow.
+    show regex(if x == 0 { "\\p{Latin}{18,}" } else { "[!-~]{11,}" }): word => word.text.clusters().map(box).join()
     if cell.indented { pad(left: 5mm, words(cell)) } else { words(cell) }
     if cell.note != "" { linebreak(); note(cell) }
   })
@@ -149,8 +151,8 @@
   })
   block(above: 1em, below: 1.2em, table(
     columns: one.columns.map(width-of), align: left + horizon, stroke: 0.4pt + soft, inset: (x: 1.5mm, y: 1mm),
-    table.header(..one.columns.map(column => table.cell(inset: 1.5mm, text(size: 8.5pt, weight: "bold", column.title)))),
-    ..one.rows.map(row => (row.labels.map(cell => label(cell, row.lines.len())), row.lines.flatten().map(field))).flatten(),
+    table.header(..one.columns.map(column => table.cell(inset: 1.5mm, text(size: 8.5pt, weight: "bold", hyphenate: true, column.title)))),
+    ..one.rows.map(row => (row.labels.enumerate().map(((x, cell)) => label(cell, x, row.lines.len())), row.lines.flatten().map(field))).flatten(),
   ))
 }
 
