@@ -15,7 +15,7 @@ from evote.seats import INCOMPLETE_RULES, METHODS
 from support.list_seats import tied_lists
 from support.simulator import ORIGIN, contest
 
-ELECTION = SimpleNamespace(id=b"\x11" * 32, manifest=SimpleNamespace(origin=ORIGIN, version=2))
+ELECTION = SimpleNamespace(id=b"\x11" * 32, manifest=SimpleNamespace(origin=ORIGIN, version=2, paper=None))
 """All of an election that seats depend on, beside the contest."""
 RULES = ("most-votes", "most-candidates", "oldest-candidate")
 UNIONS = [f"Union {name}" for name in "abcdxyz"]  # some are affiliations of other lists

@@ -20,7 +20,9 @@ from evote.protocol.outcome_derivation import derive_outcome
 from evote.protocol.sum_verification import ContestCount
 from support.questions import contest, question
 
-ELECTION = SimpleNamespace(id=bytes(32), manifest=SimpleNamespace(origin="example.org/council", version=2))
+ELECTION = SimpleNamespace(
+    id=bytes(32), manifest=SimpleNamespace(origin="example.org/council", version=2, paper=None)
+)
 
 
 def council(seats: int, lists: Sequence[tuple[int, Sequence[int]]], *, registered: int = 0, blank: int = 0):

@@ -94,11 +94,7 @@ class WebWizardUI(WizardUI):
             self.show_list([report.phrase for report in step.shortened])
         for remark in report.remarks:
             self.show_text(Phrase("Note: {note}", note=remark))
-        if report.verified and report.paper:
-            for sentence in (Phrase("Verified, except for the paper ballots."), *report.paper):
-                self.show_text(sentence)
-        else:
-            for sentence in report.verdict:
+        for sentence in report.verdict:
             self.show_text(sentence)
 
     @contextmanager
