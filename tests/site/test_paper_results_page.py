@@ -40,7 +40,7 @@ def text_of(reading) -> str:
 def test_result_shows_channels_notes_corrections_and_what_is_not_proved() -> None:
     text = text_of(paper_council())
     for expected in (
-        "Ballots cast 23 Blank and void votes 4",
+        "Ballots cast 23 Blank and void 4",
         "Online Paper Total Voters 13 10 23",
         "Agnès Curien (Alpha) 0 2 2",
         "Une enveloppe &lt;de trop&gt;.",
@@ -74,3 +74,10 @@ def test_page_passes_accessibility_checks(serve_site, browser, axe, width) -> No
     assert page.locator(".channels table").count() == 4
     assert axe_faults(page, axe) == []
     assert page.evaluate("document.documentElement.scrollWidth") == width
+
+
+@pytest.mark.usefixtures("django_alone")
+def test_turnout_from_the_ballot_box_is_labelled_online() -> None:
+    status = {"election": paper_meeting().election.manifest}
+    with translation.override("en"):
+        assert "Online turnout" in render_to_string("desk/parts/turnout.html", {"status": status})
