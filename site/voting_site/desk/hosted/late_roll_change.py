@@ -239,8 +239,6 @@ def _verify_weight(
     election: Election, others: list[RegisteredVoter], added: RegisteredVoter, *, is_accepted: bool
 ) -> None:
     """Refuse a weight that could expose a vote (WGT-1), unless both the election and the organiser accept that."""
-    if election.paper and any(slot.weight != 1 for slot in added.slots):
-        raise FormError(_("With paper voting, every elector has exactly one vote."), "weight")
     weights = weights_of([*others, added])
     for slot in added.slots:
         if slot.weight not in rare_weights(weights[slot.contest], election.counting.minimum):

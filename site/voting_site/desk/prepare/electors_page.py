@@ -164,7 +164,7 @@ def _pending_context(desk_election: DeskElection, table: VoterTable) -> dict[str
         prepared, errors = check_rows(table, desk_election.election)
     except ParameterError as error:
         return {"refusal": translated(error)}
-    for fault in errors:  # all rows at once, since a ranking takes no weights
+    for fault in errors:  # all rows at once, since rankings and paper take no weights
         if fault.column == "weight" and fault.unknown and fault.row.get("weight"):
             return {"weights_refused": fault.text}
     if table.asks_weights:

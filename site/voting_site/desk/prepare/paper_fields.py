@@ -94,7 +94,8 @@ def hours_refusal(paper: PaperVoting, grace_ends: int) -> str:
         return ""
     words = (
         _(
-            "Online voters may finish until %(time)s. Open the polling station then or later, so that nobody votes twice."
+            "Online voters may finish until %(time)s. Open the polling station then or later, so that nobody "
+            "votes twice."
         )
         if "station" in paper.channels
         else _("Online voters may finish until %(time)s. End postal voting then or later.")

@@ -227,6 +227,10 @@ class RollBuilder:
             raise BadLine(
                 "“{title}” has a ranking, so every voter must have exactly one vote", title=contest.title
             ).at("weight", unknown=contest.id)
+        if votes > 1 and self._election.paper:  # PAP-1
+            raise BadLine("with paper voting, every voter must have exactly one vote").at(
+                "weight", unknown=contest.id
+            )
         section = find_section(own_section or (section if len(contest.sections) > 1 else ""), contest)
         return Slot(contest.id, section, self._election.unit_of(contest.id, section).id, votes)
 
