@@ -201,6 +201,10 @@ const ANSWERS = {
       suspended: inForce.suspended,
     };
   },
+  "paper-hours": async (given) => {
+    const { closes, graceEnds, paper } = (await electionOf(given)).inForce;
+    return { closes, grace_ends: graceEnds, paper };
+  },
   notes: async ({ keys, note }) => ({ text: await openNote(utf8(note), await Promise.all(keys.map(readNoteKey))) }),
   checkpoints: async ({ key, note }) => {
     const { size, root } = await readCheckpoint(utf8(note), await readNoteKey(key));

@@ -11,12 +11,12 @@ import { Answers, MAX_RECEIPT_CHARACTERS, NotDue, Wrong, prepareDecryption, prep
 import { WorkerPool } from "../../trustee/workers.js";
 import { Storage, contextOf, sha256, shareOf, vectors } from "./support.js";
 
-const [DUTIES, ENDINGS] = ["trustee-duties", "trustee-endings"].map(vectors);
+const PARTS = ["trustee-duties", "trustee-endings", "trustee-paper"].map(vectors);
 const FILE = {
-  accepted: [...DUTIES.accepted, ...ENDINGS.accepted],
-  rejected: [...DUTIES.rejected, ...ENDINGS.rejected],
-  records: { ...DUTIES.records, ...ENDINGS.records },
-  files: { ...DUTIES.files, ...ENDINGS.files },
+  accepted: PARTS.flatMap((part) => part.accepted),
+  rejected: PARTS.flatMap((part) => part.rejected),
+  records: Object.assign({}, ...PARTS.map((part) => part.records)),
+  files: Object.assign({}, ...PARTS.map((part) => part.files)),
 };
 const accepted = (name) => FILE.accepted.find((one) => one.name === name);
 
@@ -76,6 +76,7 @@ async function supply(duty, { receipts, fingerprints, pasted_by_mistake: isMista
   else if ("checking_list" in other) await duty.checkList(other.checking_list);
   else if (other.no_complaints) await duty.stateNoComplaints();
   else if (other.nobody_decrypted) await duty.stateNobodyDecrypted();
+  else if (other.paper_sheets) await duty.stateSheetsMatch();
   else await duty.decide(need, async () => {});
   return [];
 }
@@ -109,7 +110,7 @@ for (const [index, check] of CHECKS.entries()) {
       const { before } = check;
       check.before = before.filter((other) => other !== kind);
       context.after(() => (check.before = before));
-      for (const { given, gives } of CASES.filter(({ name, given }) => name.startsWith(`${index + 1}:`) && (given.act || "decrypt") === (kind === "cancel" ? "amend-1" : kind)))
+      for (const { given, gives } of CASES.filter(({ name, given }) => name.startsWith(`${index + 1}:`) && (given.act || "decrypt") === ({ cancel: "amend-1", paper: "paper-1" }[kind] ?? kind)))
         if (!isDeepStrictEqual(await run(given), gives)) return;
       assert.fail("Every vector passes.");
     });

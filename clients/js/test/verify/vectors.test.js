@@ -23,14 +23,16 @@ import { readCsv } from "../../trustee/verify/csv.js";
 import { verifyDrawing } from "../../trustee/verify/drawing.js";
 import { ServerFiles } from "../../trustee/verify/files.js";
 import { Unchecked, Wrong, verifyRollList } from "../../trustee/verify/index.js";
+import { PAPER_ACT } from "../../trustee/verify/kinds.js";
 import { countCosignatures, readLog } from "../../trustee/verify/log.js";
 import { countingOf, verifyManifest, witnessesOf } from "../../trustee/verify/manifest.js";
 import { powerProduct } from "../../trustee/verify/multiexponentiation.js";
+import { verifyPaperAct } from "../../trustee/verify/paper.js";
 import { groupsOf } from "../../trustee/verify/sums.js";
 import { contextOf, mutate, seeded, sha256, vectors } from "./support.js";
 
 const elections = new Map();
-for (const { name, given } of vectors("elections").accepted.slice(0, 2))
+for (const { name, given } of vectors("elections").accepted.filter(({ name }, i) => i < 2 || name.startsWith("paper")))
   elections.set(name, await Election.read(Object.fromEntries(Object.entries(given).map(([file, value]) => [file, canonicalBytes(value)]))));
 const toy = elections.get("toy-512");
 const listed = (files) => ServerFiles.list(contextOf(new Map(Object.entries(files))));
@@ -46,7 +48,7 @@ function verifyBallot(election, bytes) {
 
 /** Vector file -> what answers its cases, and which rules of its rejected cases that covers. */
 const ANSWERS = {
-  manifests: [/MAN-([2-6]|12|13|14)$|WGT|RNK|QST-[4-6]|ENC-5/, async ({ manifest }) => {
+  manifests: [/MAN-([2-6]|12|13|14)$|PAP|WGT|RNK|QST-[4-6]|ENC-5/, async ({ manifest }) => {
     const bits = Number(manifest.parameters.split("-")[1]);
     const read = readDocument(canonicalBytes(manifest), MANIFEST);
     for (const contest of read.contests) verifyQuestions(questionsOf(contest)); // as Election.read does
@@ -72,6 +74,14 @@ const ANSWERS = {
     if (name === "open") await verifyOpening({ election: toy, manifest: toy.manifest }, act, "");
     await verifyBureau(toy.keys, act);
     return { signed: base64url(await signedDigest(act)), withdrawn: await withdrawalOf(name, act) };
+  }],
+  "paper-acts": [/./, async ({ election: name, amendments = [], closing, number, act }) => {
+    const { id, manifest, keys, key, noteKeys } = elections.get(name);
+    const election = new Election(id, manifest, keys, key, noteKeys);
+    await election.amend(amendments.map(canonicalBytes));
+    const countings = manifest.contests.map((contest) => countingOf(manifest, key, contest));
+    await verifyPaperAct({ election, manifest, countings }, closing, readDocument(canonicalBytes(act), PAPER_ACT), number, "");
+    return { signed: base64url(await signedDigest(act)) };
   }],
   merges: [/./, ({ minimum, accept_small: acceptSmall, units }) => {
     const byWeight = (ballots) => new Map(ballots.map((weight) => [weight, ballots.filter((other) => other === weight).length]));

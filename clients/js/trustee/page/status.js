@@ -33,7 +33,7 @@ const STAGES = {
 /** @param {State} state */
 function describeStage({ stage, hold, vote, paper, sealed }) {
   if (paper === "awaited") return t("The paper count has yet to be entered. Come back then, with your link, your code and the signed sheets.", "Le dépouillement papier reste à saisir. Revenez alors avec votre lien, votre code et les feuilles signées.");
-  if (paper === "proposed" && stage !== "paper") return t("A correction of the paper count awaits signatures.", "Une rectification du dépouillement papier attend des signatures.");
+  if (paper === "proposed" && stage !== "paper") return NOT_DUE.correction;
   if (!vote) return STAGES[stage];
   const hours = { ends: moment(vote.grace_ends) };
   if (stage === "voting" && vote.finishing) {

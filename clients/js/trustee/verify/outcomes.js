@@ -71,7 +71,7 @@ export class Unchecked extends Error {
 
 /**
  * @typedef {"no-proposal" | "in-force" | "not-closed" | "too-early" | "dated-ahead" | "too-late" | "awaits-witnesses" | "open-need"
- *   | "cancelled" | "signed-cancellation" | "checking" | "paper-open" | "paper-ended" | "no-paper-count" | ListFault} NotDueCode
+ *   | "cancelled" | "signed-cancellation" | "checking" | "paper-open" | "paper-ended" | "no-paper-count" | "correction" | ListFault} NotDueCode
  *
  * - `no-proposal`: no such act is proposed (any more), or nothing is sealed yet.
  * - `in-force`: the record already holds the act, or has moved past it.
@@ -86,6 +86,7 @@ export class Unchecked extends Error {
  * - `checking`: by this device's clock, the deadline (`time`) of the list of tracking codes has not passed (CKP-5).
  * - `paper-open`: by this device's clock, the end of the paper vote (`time`) has not come (PAP-3).
  * - `paper-ended`: it has, or the paper count is signed, so the vote can no longer be cancelled (CAN-3).
+ * - `correction`: a further paper count is proposed, so the minutes are not signed (PAP-3).
  * - `no-paper-count`: the record holds no signed paper count, so nothing is decrypted (PAP-3).
  */
 

@@ -169,6 +169,7 @@ export function verifyVotingEnded(context) {
 async function proposedMinutes(files, context) {
   const record = await verifyClosedRecord(files, context);
   if (record.log.has("end")) throw new NotDue("ACT-8", "in-force");
+  if (files.has(`acts/paper-${record.paperActs.length + 1}.json`)) throw new NotDue("PAP-3", "correction");
   const proposal = await readProposal(record, "minutes", MINUTES_ACT);
   const counted = await verifyOutcome(record, proposal.act, "acts/minutes.json", context);
   verifyNotAhead(proposal.act, record.closing.time, context);
