@@ -76,12 +76,13 @@ class VerifiedAttendance:
 
         The voter's name comes from their account, not from the signed statement.
         """
+        voted = _("Voted online on") if self.served.public.manifest.paper else _("Voted on")
         facts = [
             (_("Name"), full_name_of(self.note.voter)),
             (_("Number on the roll"), self.note.voter),
             (_("Election"), self.served.public.manifest.event),
             (_("Ballot"), self.served.contest(self.note.contest).title),
-            (_("Voted on"), time_with_zone(from_timestamp(self.note.minute))),
+            (voted, time_with_zone(from_timestamp(self.note.minute))),
         ]
         return [(label, value) for label, value in facts if value]
 

@@ -140,8 +140,6 @@ class SignedElection:
         assert office.proxies() == {}
         with pytest.raises(StateError, match="once the vote is closed"):
             office.attendance_list(reason="Too early")
-        with pytest.raises(StateError):
-            office.paper_sheets()
         drawing = office.drawing("council")
         for name in ("Ada", "Bea"):
             drawing.commit(name, "words")
@@ -297,6 +295,7 @@ def end_without_result(election: SignedElection) -> None:
 
 def count_with_paper() -> None:
     hosted = HostedElection.create(draft=paper_draft()).run_until("paper", votes="a")
+    assert b"Voted online" in hosted.office.paper_sheets(language="en")
     assert hosted.office.enter_paper([COUNT]) == hosted.office.paper_status().proposed
     assert hosted.run_until("ended").office.verify().paper_ballots == 28
 
