@@ -58,7 +58,8 @@ class Sitting:
         ui.choose.side_effect, ui.pause.side_effect = self._choose, [None, QuitSession]
         ui.confirm.side_effect = lambda asked: "observations" not in str(asked) and decline not in str(asked)
         ui.ask.side_effect = lambda asked: REASON if "Reason" in str(asked) else "none"
-        ui.ask_receipts.return_value, ui.ask_path.return_value, ui.ask_hidden.return_value = "", Path(), CODE
+        ui.ask_receipts.return_value, ui.ask_hidden.return_value = "", CODE
+        ui.ask_path.side_effect = lambda asked, _: Path("roll.csv" if "roll file" in str(asked) else ".")
         ui.ask_share_file.side_effect = lambda asked, *_: hosted.share_file(
             str(asked).split()[3].lower() if session in ("office", "station") else who
         )
@@ -123,7 +124,9 @@ def test_bureau_in_one_room_prints_enters_signs_and_corrects(paper_at) -> None:
     assert sitting.has_finished
     assert sitting.ui.show_failure.call_count == 1
     assert sitting.said.count("This is the result") == 2
-    assert "cannot show that they match the papers" in sitting.said.partition(CHANGED)[2]
+    corrected_result = sitting.said.partition(CHANGED)[2].partition("The minutes are signed")[0]
+    assert "Elected: A2, A3, B1, C1" in corrected_result
+    assert "rests on the committee's signatures" in corrected_result
     assert next(Path().glob("paper-sheets-*")).stat().st_mode & 0o077 == 0
     assert_corrected_and_ended(hosted)
 
@@ -164,6 +167,9 @@ def test_trustees_with_a_usb_drive_keep_their_shares_for_a_correction(paper_at) 
 @pytest.mark.e2e
 def test_remote_trustee_prints_and_then_confirms_once_to_sign_and_decrypt(paper_at) -> None:
     hosted = paper_at("paper")
+    Path("roll.csv").write_text("id,name\n1,Somebody Else\n")
+    assert "That did not work" in Sitting(hosted, "alice", "own roll file").said
+    assert not list(Path().glob("paper-sheets-*"))
     printing = Sitting(hosted, "alice", "Print the")
     assert printing.has_finished
     assert (printing.ui.begin_step.call_count, printing.ui.ask_hidden.call_count) == (1, 0)
