@@ -6,15 +6,14 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
-from evote import Office
+from evote import Office, VerificationError
 from evote.frontend.files import (
     ElectionFolder,
     provisional_result_time,
     record_provisional_result,
     write_durably,
 )
-from evote.frontend.text import render_documents
-from evote.record import paths
+from evote.frontend.text import read_contest_result, render_documents
 from evote.verify import Progress, no_progress
 
 
@@ -38,9 +37,14 @@ def shows_provisional_result(election: Path) -> bool:
     if not provisional_result_time(election):
         return False
     record = ElectionFolder(election).record
-    return not record.has(paths.paper_path(1)) or all(
-        record.has(paths.minutes_path(contest.id)) for contest in record.election().manifest.contests
-    )
+    if record.paper_acts():
+        public = record.election()
+        try:
+            for contest in public.manifest.contests:
+                read_contest_result(record, public, contest)
+        except VerificationError:
+            return False
+    return True
 
 
 def publish(election: Path, progress: Progress = no_progress) -> bool:

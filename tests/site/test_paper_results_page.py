@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Paper ballots on the results page (DOC-11)."""
+"""Paper ballots on the results page (DOC-12)."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The parts of the minutes on paper voting. Each function yields nothing for an election without it.
 
-Spec: DOC-11
+Spec: DOC-12
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A result that includes paper ballots, for documents and web pages: figures by channel, notes and corrections.
 
-Spec: DOC-11
+Spec: DOC-12
 """
 
 from __future__ import annotations

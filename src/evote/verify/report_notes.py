@@ -163,7 +163,9 @@ def _note_small_contests(report: Report, state: AuditState) -> None:
                 "{contest}: only {ballots}. With fewer than {minimum}, a result can reveal how people voted.",
                 minimum=manifest.counting.minimum,
                 contest=contest.id,
-                ballots=Phrase("{number} ballot", "{number} ballots", ballots),
+                ballots=Phrase("{number} electronic ballot", "{number} electronic ballots", ballots)
+                if manifest.paper
+                else Phrase("{number} ballot", "{number} ballots", ballots),
             )
 
 

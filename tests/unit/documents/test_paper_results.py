@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Paper ballots in minutes, Cerfa figures and exports (DOC-11)."""
+"""Paper ballots in minutes, Cerfa figures and exports (DOC-12)."""
 
 import csv
 import json

@@ -152,6 +152,7 @@ def test_server_waits_for_the_organiser_and_a_drawing_returns_with_its_tie():
     hosted.exchange.advance()
     assert "3 paper ballots rest on the organiser's word alone" in str(hosted.office.verify())
     text = document_text.minutes(read_verified(hosted.folder, 1))
+    assert "only 1 electronic ballot." in text
     assert "Only one electronic ballot was cast" in text
     assert "signatures." not in text
 
