@@ -51,6 +51,7 @@ def server_held():
     """One electronic vote for the first of two lists, which compete for one seat."""
     draft = hosted_draft(KeyPolicy.server_held("Server"), paper=PAPER)
     draft = draft.replace(contests=[draft.contests[0].replace(accept_small=True)])
+    draft = draft.replace(counting=draft.counting.replace(minimum=3))
     return HostedElection.create(draft=draft).run_until("paper", votes=["together"])
 
 
