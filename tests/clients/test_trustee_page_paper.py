@@ -156,7 +156,7 @@ def test_seal_and_postponement_state_the_paper_vote_and_a_checking_period_overla
     hosted.run_until("voting")
     alice.reads("to print the sheets")
     later = PAPER.replace(opens=PAPER.opens + 7200, ends=PAPER.ends + 7200)
-    hosted.exchange.extend_vote(CLOSES + 7200, reason="An outage", paper=later)
+    hosted.office.extend_vote(CLOSES + 7200, reason="An outage", paper=later)
     alice.reads("Postponed paper vote")
     alice.sign_amendment()
     hosted.play("bruno", steps=["sign"])

@@ -26,9 +26,9 @@ const present = (rows) => rows.flatMap((one) => one || []);
 export function countSheet(manifest, id) {
   const channels = manifest.paper?.channels ?? [];
   const attendance = present([
-    channels.includes("station") && { label: t("Signatures at the polling station", "Émargements à l'urne"), of: (count) => count.station },
-    channels.includes("post") && { label: t("Postal votes marked on the attendance list", "Votes par correspondance émargés"), of: (count) => count.post },
-    manifest.proxy_limit !== undefined && { label: t("Of all these, votes by proxy", "Dont votes par procuration"), of: (count) => count.represented ?? 0 },
+    channels.includes("station") && { label: t("Signatures at the polling station", "Émargements des votes à l'urne"), of: (count) => count.station },
+    channels.includes("post") && { label: t("Postal votes marked on the attendance list", "Émargements des votes par correspondance"), of: (count) => count.post },
+    manifest.proxy_limit !== undefined && { label: t("Of all these, votes by proxy", "Sur l'ensemble, votes par procuration"), of: (count) => count.represented ?? 0 },
     channels.includes("post") && { label: t("Postal envelopes set aside unopened", "Plis écartés sans être ouverts"), of: (count) => count.set_aside },
     { label: t("Envelopes and loose ballots in the ballot box", "Enveloppes et bulletins sans enveloppe trouvés dans l'urne"), of: (count) => count.envelopes },
   ]);

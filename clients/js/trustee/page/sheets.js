@@ -144,13 +144,14 @@ function attendanceList(attendance, contests, electors) {
     const own = contests.flatMap((contest) => lines.get(contest.id) ?? []);
     if (own.length === 0) return [];
     const places = inColumns ? contests.map((contest) => lines.get(contest.id)) : own;
-    const holders = [...new Set(own.flatMap(({ holder }) => electors.get(holder) ?? []))];
-    // The name is repeated on each of an elector's lines, since a page may end between them.
+    // A revoked proxy keeps its holder only where they had voted.
+    const holder = own.every((line) => line.holder) && electors.get(own[0].holder);
+    // The name is repeated on each of an elector's lines, since some browsers end a page between them.
     return Array.from({ length: Math.ceil(places.length / width) }, (_, line) =>
       element(
         "tr",
-        { class: inColumns ? "elector" : "elector labelled" },
-        element("th", { scope: "row" }, name, holders.map((holder) => small(t("Proxy held by {name} ({id})", "Mandataire : {name} ({id})", { name: holder.name, id: holder.id })))),
+        { class: inColumns ? "elector" : line ? "elector labelled continued" : "elector labelled" },
+        element("th", { scope: "row" }, name, holder && small(t("Proxy held by {name} ({id})", "Mandataire : {name} ({id})", { name: holder.name, id: holder.id }))),
         element("td", {}, id),
         Array.from({ length: width }, (_, column) => box(places[line * width + column])),
       ),
@@ -169,10 +170,11 @@ function blankCountSheet(attendance, { id }) {
     ...HOURS.map(([, label]) => element("tr", {}, element("th", { scope: "row" }, label), element("td", { colspan: "2" }))),
     fullRow(3, t("Count paper ballots only. Count every envelope: remove none to make the figures agree.", "Ne comptez que les bulletins papier. Comptez toutes les enveloppes : n'en retirez aucune pour faire concorder les chiffres.")),
     ...countSheet(manifest, id).flatMap(({ title, rows: own }) => [
+      ...(own.some(({ list }) => list) ? [fullRow(3, t("A ballot on which every name is struck out counts as blank.", "Un bulletin dont tous les noms sont raturés compte comme blanc."))] : []),
       element("tr", { class: "columns" }, [title, t("Tally marks", "Pointage"), "Total"].map((label) => element("th", { scope: "col" }, label))),
       ...own.map(({ label, list }) => row(label, ["", ""], Boolean(list))),
     ]),
-    fullRow(3, element("div", { class: "boxes" }, small(t("Explanation of any difference (it is published: name no elector)", "Explication de tout écart (elle est publiée : ne nommez aucun électeur)")))),
+    fullRow(3, element("div", { class: "boxes" }, small(t("Note on any difference (it is published: name no elector)", "Note sur un éventuel écart (publiée : ne nommez aucun électeur)")))),
   ];
   return sheet(attendance, t("Count sheet: {contest}", "Feuille de dépouillement : {contest}", { contest: contestName(manifest, id) }), [["", ""], ["", ""], ["", "figure"]], rows);
 }
