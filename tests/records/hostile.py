@@ -1060,6 +1060,7 @@ LIES: tuple[Lie, ...] = (
     Lie("paper-other-closing", PAPER, "PAP-3", entering(closing=bytes(32)), before_paper),
     Lie("paper-too-soon", PAPER, "PAP-3", on_paper.enter_too_soon, on_paper.real_with_paper),
     Lie("paper-number-skipped", PAPER, "PAP-3", entering(number=3, reason="A recount."), paper, "closed"),
+    Lie("paper-reordered", PAPER, "PAP-3", on_paper.log_the_correction_first, paper),
     Lie("paper-without-a-reason", PAPER, "PAP-3", entering(number=2), paper),
     Lie("paper-contest-missing", PAPER, "PAP-4", entering(COUNCIL), before_paper, "closed"),
     Lie("paper-contest-repeated", PAPER, "PAP-4", entering(COUNCIL, LISTS, LISTS), before_paper, "closed"),

@@ -69,6 +69,12 @@ def enter_after_a_sum(world: Election) -> None:
     world.carry_upwards(items)
 
 
+def log_the_correction_first(world: Election) -> None:
+    enter(world, number=2, reason="A recount.")
+    *earlier, first, second = world.items()
+    world.carry_upwards([*earlier, second, first])
+
+
 def enter_a_withdrawn_act(world: Election) -> None:
     world.note("act-withdrawn", detail=withdrawal("paper-1", paper_act(world)))
     enter(world)

@@ -36,6 +36,8 @@ SHEETS = (
 def extend(files: dict[str, VectorFile]) -> None:
     _elections(files["elections"])
     _manifests(files["manifests"])
+    files["amendments"].accept("no paper votes", election="toy-512", amendments=[])
+    files["amendments"].reject("AMD-1", "they are added", ["amendments", 0], _amendment("toy-512", 60, POST))
     files.update({file.name: file for file in (_hours(), _acts(), _totals())})
 
 
@@ -280,7 +282,7 @@ def _totals() -> VectorFile:
         meeting=[count(1, 1, 0, valid=1), count(0, 0, valid=1)],
         lists=[count(1, 0)],
     )
-    for name, void in (("reached by a void ballot", 1), ("missed by one", 0)):
-        by_post = sheet("one", 0, 2 + void, figures(2, 0, void=void))
+    for name, void in (("reached by a void ballot", 1), ("missed by one envelope", 0)):
+        by_post = sheet("one", 0, 3, figures(2, 0, void=void), envelopes=2 + void, note="Three have signed.")
         add(f"a quorum of people is {name}", ELECTIONS["paper by post"].manifest, by_post, one=[count(1, 2)])
     return file

@@ -469,6 +469,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "paper-other-closing": Phrase("The paper count names another closing."),
     "paper-too-soon": Phrase("The paper count is dated before the end of paper voting."),
     "paper-number-skipped": Phrase("The third paper count follows the first."),
+    "paper-reordered": Phrase("A correction was published before the paper count that it corrects."),
     "paper-without-a-reason": Phrase("The paper count was corrected without a reason."),
     "paper-contest-missing": Phrase("The paper count leaves out a contest."),
     "paper-contest-repeated": Phrase("The paper count has a contest twice."),
