@@ -17,7 +17,20 @@ from desk.test_hosted_election import MEMBERS, SUBMIT, TWO_LISTS, deal_key, next
 from evote.manifest import Option
 from support.desk_client import Desk, Laptop
 from support.desk_data import text_of_pdf
-from support.hosted_desk import BUREAU, CLOSES, DAY, HOUR, HOURS, OPENS, Bureau, Site, hosting, mails_to
+from support.hosted_desk import (
+    BUREAU,
+    CLOSES,
+    DAY,
+    HOUR,
+    HOURS,
+    OPENS,
+    Bureau,
+    Site,
+    api_of,
+    hosting,
+    link_in,
+    mails_to,
+)
 from support.paper import paper_draft
 from support.shared import built_once
 
@@ -37,8 +50,10 @@ ENTER, CHANGE, CORRECT = "Enter the paper count", "Change the figures", "Correct
 SEND, COUNT, CONFIRM = "Send to the trustees", "Count the votes", "Confirm and publish the minutes"
 
 
-def submit(desk: Desk, bureau: dict[str, object]) -> None:
-    desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS | PAPER).read(MEMBERS.encode()).save(bureau)
+def submit(desk: Desk, bureau: dict[str, object], **hours: object) -> None:
+    desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS | PAPER | hours).read(MEMBERS.encode()).save(
+        bureau
+    )
     desk.fill(invite=False).press(SUBMIT)
 
 
@@ -105,7 +120,7 @@ def test_with_server_held_key_organiser_prints_corrects_and_confirms(counting: S
     desk = counting.desk
     assert "Voted online" in text_of_pdf(copy.copy(desk).press("Print the attendance").response.content)
     desk.follow(ENTER).save(FIGURES).press(COUNT)
-    assert "Ada Roy" in counting.look().page.find(id="results").text
+    assert "Elected: Ada Roy" in counting.look().page.find(id="results").text
     outdated = copy.copy(desk)
 
     assert "nothing to correct" in desk.follow(CORRECT).fill(reason="None").press(COUNT).alert
@@ -113,7 +128,7 @@ def test_with_server_held_key_organiser_prints_corrects_and_confirms(counting: S
     assert "finish or discard" in outdated.press(CONFIRM).alert
     assert "Give a reason" in fault(desk.fill(reason="").press(COUNT), "reason")
     desk.fill(reason="Two lists were swapped.").press(COUNT)
-    assert "Two lists were swapped." in counting.look().page.find(id="results").text
+    assert "Elected: Bo Duc" in counting.look().page.find(id="results").text
     assert "no longer possible" in outdated.press(CONFIRM).alert
     desk.press(CONFIRM)
     Bureau(desk.office.folder, desk.folder).exchange.advance()
@@ -121,8 +136,8 @@ def test_with_server_held_key_organiser_prints_corrects_and_confirms(counting: S
     assert CORRECT not in desk.step().text
 
 
-def with_trustees(site: Site, folder: Path) -> Bureau:
-    submit(site.desk, BUREAU | {"key_holder": "laptop"})
+def with_trustees(site: Site, folder: Path, **hours: object) -> Bureau:
+    submit(site.desk, BUREAU | {"key_holder": "laptop"}, **hours)
     deal_key(bureau := Bureau(site.desk.office.folder, folder))
     bureau.sign_all()
     vote_online(site)
@@ -170,7 +185,7 @@ def test_change_that_a_quorum_overtakes_becomes_a_correction(site: Site, tmp_pat
     site.tick()
     assert mails_with("read the minutes") == 2
     bureau.sign_all()
-    assert "Swapped." in text_of_pdf(site.look().download("Minutes in English (PDF)"))
+    assert "Swapped." in text_of_pdf(site.look().download("Download the minutes"))
     assert desk.step("paper/").follow(CHANGE).save(FIGURES).fill(reason="Late").press(SEND).alert
     assert len(desk.office.paper_status().acts) == 2
 
@@ -227,18 +242,36 @@ def test_laptop_takes_one_screen_for_each_contest_and_two_more(at: Laptop) -> No
 
 
 @pytest.mark.e2e
-def test_count_sheet_of_a_thousand_names_is_taken_in_one_form(site: Site) -> None:
+def test_count_sheet_of_a_thousand_names_is_taken_in_one_form(site: Site, tmp_path: Path) -> None:
     desk = site.desk.begin("lists", "Conseil").save(TWO_LISTS).save(HOURS | PAPER)
     people = [{"name": f"Name {rank}", "age_rank": rank} for rank in range(1, 1001)]
     lists = [Option.make(id=f"l{at}", name=f"List {at}", candidates=people[at::25]) for at in range(25)]
     [contest] = paper_draft().contests
     [question] = contest.questions
     question = question.replace(options=lists, result=question.result.replace(seats=40))
-    desk.office.revise(desk.office.draft.replace(contests=[contest.with_question(question)]))
-    desk.step("electors/").read(MEMBERS.encode()).save({"key_holder": "server"}).press(SUBMIT)
-    site.tick()
+    desk.office.revise(
+        desk.office.draft.replace(contests=[contest.with_question(question).replace(id="conseil")])
+    )
+    desk.step("electors/").read(MEMBERS.encode()).save(BUREAU | {"key_holder": "laptop"}).press(SUBMIT)
+    deal_key(bureau := Bureau(desk.office.folder, tmp_path / "bureau"))
+    bureau.sign_all()
     site.move_to(OPENS)
     figures = {f"q0.votes.{at}": 0 for at in range(25)} | FIGURES | {"q0.struck.0.39": 4}
     assert fault(site.return_at(ENDS).follow(ENTER).save(figures), "q0.struck.0.39")
-    desk.save({"q0.struck.0.39": 2}).press(COUNT)
+    desk.save({"q0.struck.0.39": 2}).press(SEND)
     assert desk.office.paper_status().latest.contests[0].questions[0].struck[0][39] == 2
+
+
+@pytest.mark.e2e
+def test_checking_period_asks_nobody_to_decrypt_before_the_figures(site: Site, tmp_path: Path) -> None:
+    bureau = with_trustees(site, tmp_path / "bureau", checking="15")
+    api_of(site.desk, link_in(mails_to("anne@home.example")[0])).post("attendance").raise_for_status()
+    assert "has fetched" in next_step(site.look())
+    assert mails_with("You can sign the closing now") == 1
+    bureau.sign_all()
+    site.tick()
+    assert mails_with("Save the list") == 1
+    site.return_at(ENDS + HOUR).follow(ENTER).save(FIGURES).press(SEND)
+    assert mails_with("please decrypt") == 0
+    bureau.sign_all()
+    assert "are published" in next_step(site.look())

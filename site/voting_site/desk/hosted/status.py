@@ -207,6 +207,8 @@ def _while_voting(status: ElectionStatus) -> str:
             "Nobody can vote in a suspended ballot. Unless you resume it, it stays suspended until the vote closes on "
             "%(closes)s, and the votes already cast are counted."
         )
+    if status.election.paper and status.progress.server_held:
+        return _("Online voting closes by itself on %(closes)s. Come back then to print the attendance list.")
     return _("The vote closes by itself on %(closes)s.")
 
 
