@@ -7,6 +7,7 @@ import re
 from pathlib import Path
 
 import pytest
+from django.utils import translation
 from playwright.sync_api import Browser, expect
 
 from desk.test_ballot_page import complete
@@ -15,6 +16,7 @@ from desk.test_endings_browser import examine
 from desk.test_hosted_election import SUBMIT, deal_key, next_step, prepare_meeting, site  # noqa: F401
 from evote.frontend.drafts import read_count
 from evote.office import Exchange
+from evote.record.attendance import AttendanceNote
 from support.accessibility import axe  # noqa: F401 - a fixture
 from support.desk_client import Desk
 from support.desk_data import text_of_pdf
@@ -84,6 +86,7 @@ def test_voters_read_the_paper_hours_in_force_and_are_not_said_to_abstain(site: 
     assert not missing_notices(voters_read(site))
     voter = signed_in(site, invitation)
     assert not missing_notices(text_of(voter.page.find(id="recap")))
+    assert "Voted online on" in proof_labels(desk.office.folder)
 
     extend = {"extend-reason": "Outage", "closes_hour": "19:00"}
     assert not desk.fill(extend).press("Extend the vote").alert
@@ -99,6 +102,16 @@ def test_voters_read_the_paper_hours_in_force_and_are_not_said_to_abstain(site: 
     ballots = signed_in(site, invitation).text
     assert "No online vote recorded" in ballots
     assert not any(words in ballots for words in ("did not vote", "still vote"))
+
+
+def proof_labels(folder: Path) -> list[str]:
+    from voting_site.pages.attendance_proof_views import VerifiedAttendance, served_elections
+    from voting_site.votes import using_vote, vote_of
+
+    with using_vote(vote_of(folder)), translation.override("en"):
+        (served,) = served_elections()
+        note = AttendanceNote.make(contest=served.manifest.contests[0].id, voter="1", minute=60)
+        return [label for label, _ in VerifiedAttendance(served, b"", note).facts]
 
 
 def signed_in(site: Site, invitation: str) -> Tab:

@@ -31,7 +31,7 @@ def test_sheets_are_accessible_and_every_printed_page_has_the_digest(
         for width in (390, 1440):
             page.set_viewport_size({"width": width, "height": 900})
             assert axe_faults(page, axe) == []
-        printed = page.pdf(path=tmp_path / "sheets.pdf", prefer_css_page_size=True)
+        printed = page.pdf(prefer_css_page_size=True)
     with pypdfium2.PdfDocument(printed) as document:
         texts = [sheet.get_textpage().get_text_range() for sheet in document]
     digest = office.paper_status().closing.signed_bytes().hex()

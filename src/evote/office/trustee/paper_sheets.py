@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Final, cast
 
 from evote._internal.clock import Clock, system_clock
@@ -16,7 +17,6 @@ from evote.board.acts_awaiting_signatures import CLOSE, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.box.attendance_and_turnout import export_attendance, verify_roll_file
 from evote.box.shared_box_resources import BoxContext
-from evote.documents.building_blocks import Printout
 from evote.documents.paper_sheets import sheets_printout
 from evote.errors import REFUSALS, CouldNotCheck, StateError, VerificationError
 from evote.languages import Language, translate
@@ -50,13 +50,11 @@ class PaperSheets:
     """
 
     digest: bytes
-    _printout: Printout = field(repr=False)
+    _render: Callable[..., bytes] = field(repr=False)
 
     def render(self, language: Language | None = None, *, pdf: bool = False) -> bytes:
         """Return them as one HTML or PDF file, by default in the election's first language. PDF needs typst."""
-        from evote.documents.render import render_printout
-
-        return render_printout(self._printout, language, pdf=pdf)
+        return self._render(language, pdf=pdf)
 
 
 def prepare_paper_sheets(
@@ -141,13 +139,15 @@ def _export(directory: Location, actor: str, clock: Clock) -> bytes:
 def _checked_sheets(
     election: PublicElection, paper: PaperVoting, closing: Closing, data: bytes, roll: bytes | None
 ) -> PaperSheets:
+    from evote.documents.render import render_printout
+
     lines = read_attendance_list(data)
     verify_attendance_list(election, closing, lines)
     _verify_holders(election.manifest, closing, lines)
     if roll is not None:
         compare_with_roll_file(lines, roll, election.manifest)
     printout = sheets_printout(election, paper, closing, lines, names_checked=roll is not None)
-    return PaperSheets(closing.signed_bytes(), printout)
+    return PaperSheets(closing.signed_bytes(), partial(render_printout, printout))
 
 
 def _verify_holders(manifest: Manifest, closing: Closing, lines: Sequence[AttendanceLine]) -> None:
