@@ -19,6 +19,7 @@ from evote.errors import EncodingError
 from evote.manifest import Draft, Manifest
 from evote.record.ballot import Ballot
 from evote.record.keys import Drill
+from evote.record.paper import PaperAct
 from evote.record.signed_acts import Closing, End
 from evote.record.tally import QuestionsRecord
 from support.second_verifier import SECOND
@@ -29,6 +30,7 @@ KINDS = {
     "manifest": Manifest,
     "close": Closing,
     "seats": QuestionsRecord,
+    "paper": PaperAct,
     "drill": Drill,
     "end": End,
     "ballot": Ballot,
@@ -70,11 +72,29 @@ def _shortest_names(size: int) -> bytes:
     return canonical_json(whole | {"questions": [decided] * 50})
 
 
+def _shortest_rows(size: int) -> bytes:
+    figures = {"blank": 0, "void": 0, "votes": [], "struck": [[0]] * 255}
+    sheet = dict.fromkeys(("station", "post", "set_aside", "envelopes"), 0)
+    sheet |= {"contest": "a", "note": WIDE, "questions": [figures] * 50}
+    whole = {
+        "type": "evote/paper",
+        "version": 4,
+        "election": DIGEST,
+        "closing": DIGEST,
+        "reason": "",
+        "signatures": [],
+    }
+    whole |= dict.fromkeys(("number", "time", "opened", "closed"), 1)
+    return canonical_json(whole | {"contests": [sheet] * (size // 54_000)})
+
+
 def _densest(kind: str, size: int) -> bytes:
     """A well-formed file of the smallest objects that its kind has, with texts that all differ."""
     numbers = count(1)
     if kind == "seats":
         return _shortest_names(size)
+    if kind == "paper":
+        return _shortest_rows(size)
     if kind == "close":
         weights = [{"voters": 1, "weight": one} for one in range(1, 10_000)]
         marks = {"unit": "a", "voters": 1, "weight": 1, "root": DIGEST, "weights": weights}

@@ -63,7 +63,7 @@ def _cases() -> list:
         for kind in KINDS
         for reader in ("library", "second")[: 1 + (kind != "draft")]
         for name in FILES
-        if name != "well-formed" or kind in ("draft", "manifest", "close", "seats")
+        if name != "well-formed" or kind in ("draft", "manifest", "close", "paper", "seats")
         for case in [(reader, kind, name)]
     ]
 
@@ -80,4 +80,7 @@ def test_parsing_maximum_size_file_uses_at_most_20_times_its_size_in_memory(
     growth, was_read = done.stdout.split()
     print(f"{reader}, {kind}, {name}: {size / MEBIBYTE:.1f} MiB, {int(growth) / size:.1f} times its size")
     assert was_read == str(name == "well-formed")
-    assert int(growth) <= 20 * max(size, MEBIBYTE)
+    factor = (
+        35 if (reader, kind, name) == ("second", "paper", "well-formed") else 20
+    )  # the exception of ENC-6
+    assert int(growth) <= factor * max(size, MEBIBYTE)
