@@ -3,8 +3,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
+from datetime import UTC, datetime
 from pathlib import Path
 from unittest.mock import MagicMock
 
@@ -52,12 +53,14 @@ class Sitting:
         session: str,
         *choices: str | Callable[[], object],
         decline: str = "Destroy",
+        hours: Sequence[str] = (),
     ) -> None:
         self.ui = ui = MagicMock(spec=WizardUI, language="en", is_terminal=session == "office")
         self._left, who = list(choices), session.removeprefix("stick:")
         ui.choose.side_effect, ui.pause.side_effect = self._choose, [None, QuitSession]
         ui.confirm.side_effect = lambda asked: "observations" not in str(asked) and decline not in str(asked)
-        ui.ask.side_effect = lambda asked: REASON if "Reason" in str(asked) else "none"
+        answers = {"Reason": lambda: REASON, "When": iter(hours).__next__}
+        ui.ask.side_effect = lambda asked: answers.get(str(asked).split()[0], lambda: "none")()
         ui.ask_receipts.return_value, ui.ask_hidden.return_value = "", CODE
         ui.ask_path.side_effect = lambda asked, _: Path("roll.csv" if "roll file" in str(asked) else ".")
         ui.ask_share_file.side_effect = lambda asked, *_: hosted.share_file(
@@ -129,6 +132,18 @@ def test_bureau_in_one_room_prints_enters_signs_and_corrects(paper_at) -> None:
     assert "rests on the committee's signatures" in corrected_result
     assert next(Path().glob("paper-sheets-*")).stat().st_mode & 0o077 == 0
     assert_corrected_and_ended(hosted)
+
+
+@pytest.mark.parametrize("stage", ["paper", pytest.param("minutes", marks=pytest.mark.e2e)])
+def test_bureau_states_the_actual_hours(paper_at, stage: str) -> None:
+    hosted, actual = in_one_room(paper_at(stage)), (PAPER.opens + 600, PAPER.ends - 600)
+    if stage == "paper":
+        hosted.office.enter_paper([COUNT])
+    typed = ["at nine", *(datetime.fromtimestamp(hour, UTC).isoformat() for hour in actual)]
+    Sitting(hosted, "office", "actual hours", "Try again", hours=typed)
+    act = hosted.office.paper_status().proposed
+    assert (act.opened, act.closed, act.contests) == (*actual, (COUNT,))
+    assert act.reason == ("" if stage == "paper" else REASON)
 
 
 @pytest.mark.e2e

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -16,9 +15,8 @@ from evote.cli.terminal.i18n import translated, usage_error
 from evote.cli.terminal.options import OrderedGroup, actor_option, combined, folder_argument, signed_option
 from evote.cli.terminal.paper_voting import say_paper_hours
 from evote.documents.signed_act_text import describe_act, local_and_utc_time, name_contests
-from evote.languages import display_zone, utc_offset_warning
+from evote.errors import ParameterError
 from evote.manifest import PaperVoting
-from evote.notices import notice
 from evote.office.organiser_api import Office
 from evote.record.amendments import (
     CANCELLED,
@@ -35,6 +33,7 @@ from evote.record.amendments import (
 from evote.record.operations_audit_log import ABANDONED
 from evote.record.sealed_election_data import PublicElection
 from evote.wizard.prompts import show_lines
+from evote.wizard.typed_time import parse_time
 
 reason_option = click.option("--reason", required=True, help="What happened (will be published).")
 contest_option = click.option(
@@ -55,23 +54,9 @@ class TimeParameter(click.ParamType[int]):
         if isinstance(value, int):
             return value
         try:
-            found = datetime.fromisoformat(str(value).strip())
-        except ValueError:
-            found = None
-        if found is None or ":" not in str(value):
-            self.fail(translated("Write the date and time as in 2024-06-18 18:00."), param, ctx)
-        if found.tzinfo is not None:
-            if 1 < found.year < 9999 and (doubt := utc_offset_warning(found)):
-                notice("{doubt}.", doubt=doubt)
-            return int(found.timestamp())
-        found = found.replace(tzinfo=display_zone())
-        if len({found.replace(fold=fold).timestamp() for fold in (0, 1)}) > 1:
-            self.fail(
-                translated("The clocks change at that time; add the offset, as in 2024-10-27T02:30+01:00."),
-                param,
-                ctx,
-            )
-        return int(found.timestamp())
+            return parse_time(str(value))
+        except ParameterError as error:
+            self.fail(translated(error.phrase), param, ctx)
 
 
 paper_hours_options = combined(

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Final
 
 from evote.board import ElectionFolder, Entry, Kind, LogWriter
-from evote.board.acts_awaiting_signatures import CLOSE, OPEN, ActsFolder
+from evote.board.acts_awaiting_signatures import CLOSE, OPEN, ActsFolder, amendment_name, paper_name
 from evote.board.file_closure_markers import FILE_CLOSED, is_destruction_requested
 from evote.board.log_writer import open_log
 from evote.board.operations_journal import Journal, election_detail, publish_events
@@ -23,7 +23,7 @@ from evote.box.stores.database_locations import STORES_FILE, StoresFile, private
 from evote.box.vote_opening_and_closing import save_closing_checkpoint
 from evote.errors import ParameterError, StateError, verify_type
 from evote.office.count.decryption_shares import has_posted_shares
-from evote.record import Closing, paths
+from evote.record import Amendment, Closing, paths
 from evote.record.operations_audit_log import Event
 from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.storage.file_location_type import Location
@@ -46,6 +46,16 @@ def _can_know_result(directory: Location, election: PublicElection) -> bool:
     return not election.keys.still_needed(_decrypting_trustees(directory, election))
 
 
+def is_cancellation_signed(acts: ActsFolder, election: PublicElection) -> bool:
+    """Tell whether a quorum has signed a cancellation that is not yet in force."""
+    name = amendment_name(len(election.amendments) + 1)
+    return (
+        acts.has(name)
+        and acts.read(name, Amendment).change.what == "cancel"
+        and not acts.signatures_received(name, election.keys).need
+    )
+
+
 def verify_cancellable(
     directory: Location, election: PublicElection, now: float, *, proposed: bool = False
 ) -> None:
@@ -58,7 +68,10 @@ def verify_cancellable(
         raise StateError(FILE_CLOSED, check="ARC-6")
     if paper := election.in_force.paper:
         acts = ActsFolder(directory)
-        if now >= paper.ends or acts.paper_proposal() or acts.record.has(paths.paper_path(1)):
+        # Trustees sign only before `ends`, but their signatures may arrive later.
+        is_decided = proposed and is_cancellation_signed(acts, election)
+        is_late = now >= paper.ends or acts.paper_proposal()
+        if (is_late and not is_decided) or acts.record.has(paths.paper_path(1)):
             raise StateError(
                 "The paper count may be known, so the vote can no longer be cancelled.", check="CAN-4"
             )
@@ -95,7 +108,7 @@ def erase_slot_keys(folder: ElectionFolder) -> None:
 def stop_box(folder: ElectionFolder) -> None:
     """Destroy the slot key of a cancelled vote, and drop its other proposals. The caller holds the exclusive lock."""
     erase_slot_keys(folder)
-    for name in (OPEN, CLOSE):
+    for name in (OPEN, CLOSE, paper_name(1)):
         ActsFolder(folder.path).clear(name)
 
 
@@ -104,6 +117,10 @@ def verify_abandonable(directory: Location, election: PublicElection, now: float
     verify_not_cancelled(election)
     if now < election.timetable.closes:
         raise StateError("A vote can be declared abandoned only after its closing time.", check="CAN-5")
+    if (paper := election.in_force.paper) and now < paper.ends:
+        raise StateError(
+            "A vote can be declared abandoned only after the end of paper voting.", check="CAN-5"
+        )
     if _can_know_result(directory, election):
         raise StateError("The vote is decrypted, so it cannot be declared abandoned.", check="CAN-5")
 

@@ -167,6 +167,11 @@ def export_election(directory: Location, folder: Location) -> Exported:
         for name in _names_below(folder, INBOX):  # drill files for an earlier key
             if name not in wanted and name.endswith((f"/{DRILL_CONTRIBUTION}", f"/{DRILL_SHARES}")):
                 remove_file(folder / name)
+        for name in _names_below(
+            folder, DRAWS
+        ):  # calls for lots that a corrected paper count has made needless
+            if name not in wanted and name.startswith(f"{DRAWS}/tie-") and name.count("/") == 1:
+                remove_file(folder / name)
     return Exported(len(names), written)
 
 

@@ -43,8 +43,13 @@ from evote.wizard.prompts import (
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep, run_with_retry
 from evote.wizard.share_operations import SharePrompt
 from evote.wizard.signing import HELP_SHARES, collect_signatures, with_signatures
+from evote.wizard.typed_time import parse_time
 from evote.wizard.ui import current_ui
 
+_STATE_HOURS: Final = Phrase(
+    "State the actual hours of the paper vote; anyone who has signed must sign again"
+)
+_REASON: Final = Phrase("Reason for the correction (published; name no elector):")
 _SIGN_EARLY: Final = Phrase(
     "Sign the closing now, to begin the checking period; this publishes the online turnout"
 )
@@ -122,7 +127,10 @@ class PaperSteps:
 
     def _figure_entries(self, label: Phrase) -> list[MenuEntry]:
         table = Phrase("Save the paper count as a table, to fill in with a spreadsheet"), self._save_table
-        return _retried(*([table] if current_ui().is_terminal else []), (label, self._enter))
+        if not current_ui().is_terminal:  # its form has the figures and the hours
+            return _retried((label, self._enter))
+        hours = [(_STATE_HOURS, self._state_hours)] if self.office.paper_status().latest else []
+        return _retried(table, (label, self._enter), *hours)
 
     @property
     def _table_name(self) -> str:
@@ -148,11 +156,20 @@ class PaperSteps:
         if problems:
             tell_each(problems)
             raise ParameterError("Nothing was entered. Correct the table, and save it again.", check="PAP-4")
-        reason = ask("Reason for the correction (published; name no elector):") if status.acts else ""
+        reason = ask(_REASON) if status.acts else ""
         self.office.enter_paper(counts, reason=reason)
         tell_in_terminal(
-            "If the paper vote had other hours than those read out next, see: evote paper --help"
+            "If the paper vote had other hours than those read out next, change them before anyone signs."
         )
+
+    def _state_hours(self) -> None:
+        tell("Write the date and time as in 2024-06-18 18:00.")
+        opened = parse_time(ask("When did the paper vote open?"))
+        closed = parse_time(ask("When did the paper vote close?"))
+        status = self.office.paper_status()
+        if status.latest:
+            reason = status.proposed.reason if status.proposed else ask(_REASON)
+            self.office.enter_paper(status.latest.contests, opened=opened, closed=closed, reason=reason)
 
     def _sign(self, name: str) -> None:
         changes = [

@@ -315,6 +315,8 @@ def verify_no_rollback(
     asked = [witness for name, witness in _online_witnesses(election).items() if name not in ignored]
     if not asked:
         return
+    with suppress(*REFUSALS):  # a damaged closing checkpoint is reported by whatever needs it
+        asked = _past_the_closing(record, election, asked, seconds)
     replies = ask_witnesses(record, election, CHECKPOINT, asked, seconds)
     others = Joined("; ", (reply.failure for reply in replies if reply.ahead or reply.conflict))
     if others:
@@ -325,6 +327,22 @@ def verify_no_rollback(
             file=DISTRUSTED_FILE,
             check="BRD-18",
         )
+
+
+def _past_the_closing(
+    record: RecordFolder, election: PublicElection, witnesses: list[Witness], seconds: float
+) -> list[Witness]:
+    """Leave out the witnesses whom the closing still needs, unless they know a later or another log.
+
+    Once a witness has cosigned a later checkpoint it never cosigns the closing, and nothing could be counted (ACT-6).
+    """
+    path = checkpoint_files(record)[0]
+    if path == CHECKPOINT or (cosigned := count_cosignatures(record, election.manifest, path)):
+        return witnesses
+    awaited = [witness for witness in witnesses if witness.witness_key.name in cosigned.missing]
+    replies = ask_witnesses(record, election, path, awaited, seconds)
+    behind = {reply.name for reply in replies if not (reply.ahead or reply.conflict)}
+    return [witness for witness in witnesses if witness.witness_key.name not in behind]
 
 
 def _online_witnesses(election: PublicElection) -> dict[str, Witness]:

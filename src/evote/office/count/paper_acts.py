@@ -20,6 +20,7 @@ from evote.errors import StateError, proposing
 from evote.languages import hour_in_words
 from evote.office.count.count_stage_publishing import recovered_log
 from evote.office.count.remarks_for_minutes import Remarks
+from evote.office.endings import is_cancellation_signed
 from evote.office.lots.in_progress_drawing_files import forget_called_ties
 from evote.office.remote.stored_state import read_state
 from evote.phrases import Phrase
@@ -69,6 +70,8 @@ def _refusal(folder: ActsFolder, now: float) -> Phrase | None:
         return NO_PAPER
     if election.cancellation:
         return CANCELLED
+    if is_cancellation_signed(folder, election):
+        return Phrase("Enough trustees have signed the cancellation, so no paper count is entered.")
     if is_destruction_requested(folder.directory):
         return FILE_CLOSED
     if restricted := restriction(folder.directory):

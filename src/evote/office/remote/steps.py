@@ -19,6 +19,8 @@ from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, ame
 from evote.board.file_closure_markers import is_destruction_requested
 from evote.board.manifest_draft_file import is_frozen, set_frozen
 from evote.board.restore_marker import restriction
+from evote.board.witness.client import cosign_published
+from evote.board.witness.quorum import verify_cosigned
 from evote.box import BallotBox, Phase
 from evote.box.election_phase import voters_finishing
 from evote.errors import StateError
@@ -243,7 +245,8 @@ class Steps:
             if snapshot.acts.is_in_force(paper) or snapshot.has_quorum(paper):
                 yield "paper", self._apply_paper
         elif snapshot.stage is ElectionStage.PAPER:
-            return
+            if not snapshot.closing_witnesses.complete:  # a checking period waits for them
+                yield "ask-witnesses", self._ask_witnesses
         elif snapshot.stage is ElectionStage.MINUTES:
             yield from self._ending()
         elif not snapshot.stage.has_reached(ElectionStage.DECRYPTION):
@@ -256,6 +259,11 @@ class Steps:
             apply_paper(self.office.folder, actor=self.office.actor, now=self.snapshot.now, signed=True)
         except UnwritableLog as unwritable:
             raise unwritable.reason from None
+
+    def _ask_witnesses(self) -> None:
+        record, election = self.snapshot.record, self.snapshot.election
+        cosign_published(record, election, self.snapshot.folder.private)
+        verify_cosigned(record, election.manifest)
 
     def _start_count(self) -> None:
         if self.snapshot.stage is ElectionStage.WITNESSES:

@@ -287,6 +287,12 @@ def _paper_is_counted_first(facts: DutyFacts) -> Findings:
             now=hour_in_words(int(facts.clock())),
             check="PAP-3",
         )
+    # No refusal: a restore from a backup can lose the act that was signed.
+    if paper_number(facts.name) == 1 and facts.usage and facts.usage.has_decrypted():
+        yield Phrase(
+            "This share has already decrypted, or signed a cancellation, yet this is presented as the first paper "
+            "count. If other figures were signed before, do not sign: the record would not show the correction."
+        )
     if "paper-sheets" not in facts.met:
         yield OpenNeed("paper-sheets", "PAP-3", _to_confirm(MATCHES_SHEETS))
 
