@@ -9,6 +9,8 @@ from pathlib import Path
 import pytest
 
 from clients.test_trustee_page_endings import download, examine, shares_made
+from evote import BallotBox, encrypt_ballot
+from evote.frontend.drafts import count_sheet
 from support.accessibility import axe  # noqa: F401 - fixture
 from support.browser_trustee import BrowserTrustee
 from support.hosted import CLOSES, HostedElection
@@ -72,6 +74,27 @@ def test_one_trustee_prints_checked_sheets_in_two_screens(
     bruno.reads("already fetched")
     assert not bruno.print_sheets()
     bruno.reads("ATT-9")
+
+
+def test_sheets_name_holders_and_are_refused_if_a_used_proxy_is_hidden(
+    tmp_path: Path, serve, visitor: Visitor
+) -> None:
+    hosted = HostedElection.create(tmp_path, paper_draft(proxy_limit=2))
+    hosted.office.import_proxies([{"giver": giver, "holder": "1"} for giver in "34"])
+    with BallotBox.open(hosted.run_until("voting").folder, clock=hosted.clock) as box:
+        ballot = encrypt_ballot(box.public, box.slot("3", "council", holder="1"), ONLINE[0])
+        box.cast("3", ballot.to_bytes(), holder="1")
+    alice = visitor(serve(hosted.run_until("paper", votes=())).hosted, "alice")
+    alice.unlock()
+    sheets = alice.print_sheets()
+    assert sheets.count("Proxy held by Voter 1 (1)") == 2
+    for group in count_sheet(hosted.office.election.manifest, "council"):
+        assert all(str(row.label) in sheets for row in group.rows), "the rows of the desk's form"
+    lines = hosted.client("alice").post("attendance").text.splitlines()
+    hidden = "\n".join(line.rpartition(",")[0] for line in lines)
+    alice.tab.page.route("**/attendance", lambda route: route.fulfill(body=hidden))
+    assert not alice.print_sheets()
+    alice.reads("PRX-4")
 
 
 def test_one_press_signs_and_decrypts_and_a_correction_shows_what_changed(

@@ -107,6 +107,8 @@ def assert_agrees_with_record(record: Path, closing: Outcome, adoption: Outcome)
         stated = seats.get("questions") or [
             {**seats, "votes": [one["votes"] for one in seats["lists"]], "struck": []}
         ]
+        if paper := load_json(record / "minutes" / f"{result['contest']}.json").get("paper"):
+            stated = paper["electronic"]  # the seats have totals, which the page has compared itself
         assert result["withheld"] == seats["withheld"]
         assert [(one["blank"], one["votes"], one["struck"]) for one in result["questions"]] == [
             (one["blank"], one["votes"], one["struck"]) for one in stated if not seats["withheld"]
@@ -195,6 +197,8 @@ OTHER_RULE = {
     "abstention-wins": "RES-4",  # the number of valid votes is wrong too
     "other-table": "RES-4",  # the table is compared with the counts
     "endless-minutes": "MIN-1",  # the minutes are compared without being parsed
+    # The totals are compared, and the seats are not derived.
+    **dict.fromkeys(("paper-not-added", "paper-former-figures", "paper-void-as-valid"), "PAP-6"),
 }
 
 

@@ -130,6 +130,7 @@ async function verifyActs(files, setup, log) {
       const number = acts.paperActs.length + 1;
       const name = `record/paper/${number}.json`;
       ensure(manifest.paper, "REC-1", name);
+      files.size(name, "PAP-3");
       const act = await readAct(index, `paper-${number}`, name, PAPER_ACT);
       await verifyPaperAct(setup, acts.closing, act, number, name);
       acts.paperActs.push(act);
