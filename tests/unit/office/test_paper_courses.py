@@ -175,3 +175,18 @@ def test_trustee_who_has_decrypted_is_warned_of_another_first_count(tmp_path):
         hosted._perform(Trustee.open(drive, hosted.share_file(trustee), CODE, clock=hosted.clock), duty)
     hosted.office.enter_paper(sheet(0, 2))
     assert "already decrypted" in summary()
+
+
+def test_correction_reaches_the_substitutes_beside_a_contest_without_candidates(tmp_path):
+    full = paper_draft().contests[0]
+    empty = full.replace(id="empty", title="Managers", questions=[full.questions[0].replace(options=[])])
+    substitutes = full.replace(id="substitutes", title="Substitutes", substitutes_of="council")
+    hosted = HostedElection.create(tmp_path, paper_draft(contests=[full, empty, substitutes]), voters=30)
+    hosted.run_until("paper", votes=["a"])
+    theirs = COUNT.replace(contest="substitutes")
+    hosted.exchange.enter_paper([COUNT, theirs])
+    before = hosted.run_until("minutes").read("record/seats/substitutes.json")
+    swapped = COUNT.replace(questions=[COUNT.questions[0].replace(votes=[11, 6, 8])])
+    hosted.exchange.enter_paper([swapped, theirs], reason="Swapped")
+    assert_verified(hosted.run_until("ended"), 56)
+    assert hosted.read("record/seats/substitutes.json") != before
