@@ -523,10 +523,19 @@ def shape(kind: str) -> str:
     return rf"\{{(?>{'|'.join(sort + '(?=})' for sort in sorts)})\}}" if sorts else SCALAR
 
 
+@lru_cache(maxsize=2**14)
+def shared_row(*figures: int) -> list[int]:
+    """ENC-6: one copy of a short row of strike-outs, which takes 24 times its size."""
+    return list(figures)
+
+
 def share_texts(item: dict) -> dict:
     """ENC-6: the object, with one copy of equal texts in its lists. A short text takes 17 times its size."""
     for values in [value for value in item.values() if type(value) is list]:
         values[:] = [first_copy(value) if type(value) is str else value for value in values]
+    for place, row in enumerate(rows if type(rows := item.get("struck")) is list else ()):
+        if type(row) is list and len(row) < 5 and all(type(figure) is int for figure in row):
+            rows[place] = shared_row(*row)
     return item
 
 

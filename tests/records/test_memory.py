@@ -80,7 +80,4 @@ def test_parsing_maximum_size_file_uses_at_most_20_times_its_size_in_memory(
     growth, was_read = done.stdout.split()
     print(f"{reader}, {kind}, {name}: {size / MEBIBYTE:.1f} MiB, {int(growth) / size:.1f} times its size")
     assert was_read == str(name == "well-formed")
-    factor = (
-        35 if (reader, kind, name) == ("second", "paper", "well-formed") else 20
-    )  # the exception of ENC-6
-    assert int(growth) <= factor * max(size, MEBIBYTE)
+    assert int(growth) <= 20 * max(size, MEBIBYTE)

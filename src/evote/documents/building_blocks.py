@@ -227,7 +227,10 @@ class Form:
     tall: bool = False
 
 
-Block: TypeAlias = "Table | TurnoutByDay | Paragraph | Items | BarChart | SeatChart | ProfileChart | BlankLines | Signatures | Form"
+Block: TypeAlias = (
+    "Table | TurnoutByDay | Paragraph | Items | BarChart | SeatChart
+    | ProfileChart | BlankLines | Signatures | Form"
+)  # fmt: skip
 
 
 @dataclass(frozen=True, slots=True)
