@@ -228,9 +228,9 @@ class Form:
 
 
 Block: TypeAlias = (
-    "Table | TurnoutByDay | Paragraph | Items | BarChart | SeatChart
-    | ProfileChart | BlankLines | Signatures | Form"
-)  # fmt: skip
+    "Table | TurnoutByDay | Paragraph | Items | BarChart | SeatChart "
+    "| ProfileChart | BlankLines | Signatures | Form"
+)
 
 
 @dataclass(frozen=True, slots=True)
