@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 from django.utils import translation
@@ -136,6 +137,12 @@ def test_changed_paper_hours_renew_the_invitations_and_reach_letters_and_reminde
         reminder = Mailing(kind=Mailing.Kind.REMINDER, language="en")
         assert not missing_notices(routes_for(reminder, account)[0].body)
         assert not missing_notices(text_of_pdf(letters_for(Mailing(language="en"), [account])))
+        with patch.object(Account, "gets_texts", new=True):
+            invitation = Mailing(kind=Mailing.Kind.INVITATION, language="en")
+            assert missing_notices(routes_for(invitation, account)[1].body) == [NOTICES[2]]
+            for kind in (Mailing.Kind.REMINDER, Mailing.Kind.RESUMPTION, Mailing.Kind.CLOSING):
+                text = routes_for(Mailing(kind=kind, language="en"), account)[1].body
+                assert missing_notices(text) == list(NOTICES[2:])
 
 
 @pytest.mark.e2e

@@ -4,16 +4,21 @@
 from __future__ import annotations
 
 from datetime import datetime
+from typing import Literal
 
 from django.utils.translation import gettext as _
 
 from voting_site.counting_notices import counting_notices
 from voting_site.elections.registry import served_elections
 from voting_site.page_context import VoteStatus, event_suspensions, overall_status, vote_status_of
+from voting_site.paper_notices import PaperNotices
 from voting_site.time_formatting import day_and_time, time_with_zone, zone_words
 
+_PaperDetail = Literal["all", "hours-and-secrecy", "hours"]
+"""How much is said of paper voting. Text messages are billed by length, and leave the rest to the site."""
 
-def current_hours(*, closing_only: bool = False, with_paper: bool = True) -> str:
+
+def current_hours(*, closing_only: bool = False, paper: _PaperDetail | None = "all") -> str:
     """Return the current vote's hours, by election if they differ, suspended ballots, and how it may end."""
     hours = [
         (served.manifest.title, _hours_of(vote_status_of(served), closing_only=closing_only))
@@ -29,15 +34,23 @@ def current_hours(*, closing_only: bool = False, with_paper: bool = True) -> str
         lines += counting_notices(
             (served.manifest for served in served_elections()), is_closed=bool(overall_status().closed_early)
         )
-    return "\n".join(lines + paper_lines() if with_paper else lines)
+    return "\n".join(lines + paper_lines(paper) if paper else lines)
 
 
-def paper_lines() -> list[str]:
+def paper_lines(detail: _PaperDetail = "all") -> list[str]:
     """Return what voters are told of paper voting while it is possible, by election if that differs."""
     papers = [(served.manifest.title, vote_status_of(served).open_paper) for served in served_elections()]
     differ = len({paper and paper.hours for _title, paper in papers}) > 1
-    lines = (f"{title} – " * differ + line for title, paper in papers if paper for line in paper.lines)
+    lines = (
+        f"{title} – " * differ + line for title, paper in papers if paper for line in _told(paper, detail)
+    )
     return list(dict.fromkeys(lines))
+
+
+def _told(paper: PaperNotices, detail: _PaperDetail) -> list[str]:
+    if detail == "all":
+        return paper.lines
+    return [paper.hours] if detail == "hours" else [paper.hours, paper.secrecy]
 
 
 def closed_notice(status: VoteStatus) -> str:

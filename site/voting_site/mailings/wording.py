@@ -66,7 +66,10 @@ def routes_for(mailing: Mailing, account: Account, *, is_personal: bool = True) 
     letterhead, elections = Letterhead.current(), [served.manifest for served in served_elections()]
     with in_its_language(mailing, account):
         if mailing.kind == Mailing.Kind.INVITATION:
-            hours = _lines(current_hours(), _proxies_given(account))
+            given = _proxies_given(account)
+            hours = _Hours(
+                _lines(current_hours(), given), _lines(current_hours(paper="hours-and-secrecy"), given)
+            )
             wording = _invitation(
                 mailing, account, elections, hours, issue_link(account), by_link=signs_in_by_link()
             )
@@ -100,7 +103,7 @@ def invitation_preview(invitation: Mailing, draft: Election) -> Route:
         )
         by_link = draft.sign_in == "link"
         link = example_link(account, signs_in=by_link)
-        wording = _invitation(invitation, account, [draft], hours, link, by_link=by_link)
+        wording = _invitation(invitation, account, [draft], _Hours(hours, ""), link, by_link=by_link)
         return _routes(invitation, account, Letterhead.of(draft), wording)[0]
 
 
@@ -125,6 +128,18 @@ class _Wording(NamedTuple):
     text_message: str
 
 
+class _Hours(NamedTuple):
+    email: str
+    text_message: str
+
+
+def _closing_hours(*, before: str = "", after: str = "") -> _Hours:
+    return _Hours(
+        _lines(before, current_hours(closing_only=True), after),
+        _lines(before, current_hours(closing_only=True, paper="hours"), after),
+    )
+
+
 def _routes(mailing: Mailing, account: Account, letterhead: Letterhead, wording: _Wording) -> list[Route]:
     name = account.user.get_full_name()  # two voters may share a mailbox
     heading = _lines(letterhead.event, name and _("For %(name)s") % {"name": name})
@@ -134,32 +149,35 @@ def _routes(mailing: Mailing, account: Account, letterhead: Letterhead, wording:
 
 
 def _early_closing(event: str) -> _Wording:
-    news, hours = _("The closing was brought forward."), current_hours(closing_only=True)
+    news, hours = _("The closing was brought forward."), _closing_hours()
     reason, link = _("Reason: %(reason)s") % {"reason": overall_status().closed_early}, current_vote().url
-    return _Wording(f"{event} – {news}", [f"{news} {reason}", hours, link], _lines(news, hours, link))
+    return _Wording(
+        f"{event} – {news}", [f"{news} {reason}", hours.email, link], _lines(news, hours.text_message, link)
+    )
 
 
 def _after_restore(event: str, account: Account, link: str) -> _Wording:
     is_open = "open" in continued_phases()
     if signs_in_by_link() and link != current_vote().url:
         link = _lines(link, link_warning())
-    hours = _lines(current_hours(closing_only=True), _proxies_given(account)) if is_open else ""
-    paragraphs = [restore_notice("continued", is_open=is_open), hours, link]
+    hours = _closing_hours(after=_proxies_given(account)) if is_open else _Hours("", "")
+    notice = restore_notice("continued", is_open=is_open)
     subject = _("Check that your vote is recorded: %(event)s") % {"event": event}
-    return _Wording(subject, paragraphs, _lines(*paragraphs))
+    return _Wording(subject, [notice, hours.email, link], _lines(notice, hours.text_message, link))
 
 
 def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election], link: str) -> _Wording:
     """Word a reminder or the news of a resumption. Neither depends on whether the voter has voted."""
-    subject, hours = _("Reminder: %(event)s"), current_hours(closing_only=True)
+    subject, news = _("Reminder: %(event)s"), ""
     if mailing.kind == Mailing.Kind.RESUMPTION:
         subject = _("Voting has resumed: %(event)s")
-        hours = _lines(_("Voting has resumed after a suspension."), hours)
+        news = _("Voting has resumed after a suspension.")
+    hours = _closing_hours(before=news)
     subject %= {"event": elections[0].event}
     if signs_in_by_link() and link != current_vote().url:
         link = _lines(link, link_warning())
     if given := _proxies_given(account):
-        return _Wording(subject, [hours, given, link], _lines(hours, given, link))
+        return _Wording(subject, [hours.email, given, link], _lines(hours.text_message, given, link))
     held = _lines(
         *(
             _("You also vote in place of %(name)s, who gave you a proxy.")
@@ -171,12 +189,18 @@ def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election],
         _voting_code_notice(elections),
         _("If you have cast all your ballots, ignore this message."),
     )
-    paragraphs = [hours, held, _("To vote: %(link)s") % {"link": link}, code, ignore]
-    return _Wording(subject, paragraphs, _lines(hours, held, code, link))
+    paragraphs = [hours.email, held, _("To vote: %(link)s") % {"link": link}, code, ignore]
+    return _Wording(subject, paragraphs, _lines(hours.text_message, held, code, link))
 
 
 def _invitation(
-    mailing: Mailing, account: Account, elections: Sequence[Election], hours: str, link: str, *, by_link: bool
+    mailing: Mailing,
+    account: Account,
+    elections: Sequence[Election],
+    hours: _Hours,
+    link: str,
+    *,
+    by_link: bool,
 ) -> _Wording:
     identifier = _("Your voter ID is %(identifier)s.") % {"identifier": account.identifier}
     number = _("To sign in, you will also need to fill in the field “%(name)s”.") % {
@@ -188,14 +212,14 @@ def _invitation(
     paragraphs = [
         update if mailing.is_update else "",
         _topics(elections),
-        hours,
+        hours.email,
         link,
         warning or identifier,
         "" if by_link or mailing.gives_number else number,
         code,
     ]
     subject = _("Vote: %(event)s") % {"event": elections[0].event}
-    return _Wording(subject, paragraphs, _lines(hours, link, warning, code))
+    return _Wording(subject, paragraphs, _lines(hours.text_message, link, warning, code))
 
 
 def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
@@ -229,7 +253,7 @@ def _letters_in_one_language(invitation: Mailing, accounts: Sequence[Account]) -
         return letters_pdf(
             letters,
             event=letterhead.event,
-            hours=current_hours(with_paper=False),  # its frame is too small for that
+            hours=current_hours(paper=None),  # its frame is too small for that
             text="\n\n".join(filter(None, [invitation.text, _lines(*paper_lines())])),
             needs_voting_code=has_voting_codes(),
             test_notice=letterhead.test_notice,
