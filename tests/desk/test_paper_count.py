@@ -116,6 +116,14 @@ def test_form_keeps_what_was_typed_and_says_what_is_wrong(counting: Site) -> Non
     assert (act.closed, act.contests[0].questions[0].votes) == (ENDS + 600, (0, 3))
 
 
+@pytest.mark.e2e
+def test_note_does_not_hide_differences_from_the_review(counting: Site) -> None:
+    desk = counting.desk.follow(ENTER).save(FIGURES | {"station": 33, "note": "Nothing to report"})
+    assert "Envelopes (3) and signatures (33) differ" in desk.text
+    assert "outnumber the electors" in desk.text
+    assert "Count again" not in desk.follow(CHANGE).save(FIGURES).text
+
+
 def test_with_server_held_key_organiser_prints_corrects_and_confirms(counting: Site) -> None:
     desk = counting.desk
     assert "Voted online" in text_of_pdf(copy.copy(desk).press("Print the attendance").response.content)

@@ -114,6 +114,8 @@ def review_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
                 "groups": entry.read(contest)[0] and count_sheet(entry.manifest, contest),
                 "typed": entry.typed(contest),
                 "sent": entry.sent.get(contest),
+                # Any note lets a difference pass, even "Nothing to report".
+                "differences": entry.read(contest, entry.typed(contest) | {"note": ""})[1],
             }
             for contest, title in entry.contests.items()
         ]
