@@ -211,6 +211,7 @@ def _count_chapter(manifest: Manifest, contest: AnyContest) -> Chapter:
             [FormRow((), [FormCell()] * 2)],
         ),
     ]
+    with_strikes = {f"q{index}" for index, question in enumerate(contest.questions) if question.strike}
     for group in count_sheet(manifest, contest.id):
         if group.rows[0].kind == "note":
             blocks += Paragraph(group.rows[0].label), BlankLines(2)
@@ -224,7 +225,7 @@ def _count_chapter(manifest: Manifest, contest: AnyContest) -> Chapter:
             FormRow((FormCell(row.label, indented=row.kind == "struck"),), [FormCell()] * 2)
             for row in group.rows
         ]
-        if any(row.kind == "struck" for row in group.rows):
+        if group.key in with_strikes:
             blocks.append(prose("A ballot on which every name is struck out counts as blank."))
         blocks.append(Form(group.title, columns, rows))
     name = contest_name(manifest, contest.id)

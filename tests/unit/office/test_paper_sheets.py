@@ -210,3 +210,22 @@ def test_each_elector_appears_once_with_their_contests_and_holder():
         ],
     ]
     assert html.count(">Count sheet<") == 7
+
+
+@pytest.mark.e2e
+def test_lists_of_one_name_get_the_rule_on_strike_outs(tmp_path):
+    (contest,) = paper_draft().contests
+    (question,) = contest.questions
+    lists = [option.replace(candidates=option.candidates[:1]) for option in question.options]
+    draft = paper_draft(contests=[contest.replace(questions=[question.replace(options=lists)])])
+    hosted = HostedElection.create(tmp_path, draft).run_until("paper", votes=["a"])
+    assert b"every name is struck out" in hosted.office.paper_sheets(language="en")
+
+
+@pytest.mark.e2e
+def test_postal_vote_alone_needs_no_hour_of_opening(tmp_path):
+    draft = paper_draft(paper=PAPER.replace(channels=["post"], opens=PAPER.ends))
+    hosted = HostedElection.create(tmp_path, draft).run_until("paper", votes=["a"])
+    hosted.at(PAPER.ends + 60)
+    for closed in (PAPER.ends - 60, PAPER.ends + 60):
+        assert hosted.exchange.enter_paper([COUNT.replace(station=0)], closed=closed).opened == closed

@@ -32,8 +32,8 @@ export function countSheet(manifest, id) {
     channels.includes("post") && { label: t("Postal envelopes set aside unopened", "Plis écartés sans être ouverts"), of: (count) => count.set_aside },
     { label: t("Envelopes and loose ballots in the ballot box", "Enveloppes et bulletins sans enveloppe trouvés dans l'urne"), of: (count) => count.envelopes },
   ]);
-  const questions = questionsOf(contestOf(manifest, id)).map((question, q) => ({ title: question.title, rows: rowsOfQuestion(question, q) }));
-  return [{ title: t("Attendance and envelopes", "Émargements et enveloppes"), rows: attendance }, ...questions];
+  const questions = questionsOf(contestOf(manifest, id)).map((question, q) => ({ title: question.title, strike: question.strike, rows: rowsOfQuestion(question, q) }));
+  return [{ title: t("Attendance and envelopes", "Émargements et enveloppes"), strike: false, rows: attendance }, ...questions];
 }
 
 /** @param {import("../../src/kinds.js").Question} question @param {number} q Its index. */

@@ -169,8 +169,8 @@ function blankCountSheet(attendance, { id }) {
   const rows = [
     ...HOURS.map(([, label]) => element("tr", {}, element("th", { scope: "row" }, label), element("td", { colspan: "2" }))),
     fullRow(3, t("Count paper ballots only. Count every envelope: remove none to make the figures agree.", "Ne comptez que les bulletins papier. Comptez toutes les enveloppes : n'en retirez aucune pour faire concorder les chiffres.")),
-    ...countSheet(manifest, id).flatMap(({ title, rows: own }) => [
-      ...(own.some(({ list }) => list) ? [fullRow(3, t("A ballot on which every name is struck out counts as blank.", "Un bulletin dont tous les noms sont raturés compte comme blanc."))] : []),
+    ...countSheet(manifest, id).flatMap(({ title, strike, rows: own }) => [
+      ...(strike ? [fullRow(3, t("A ballot on which every name is struck out counts as blank.", "Un bulletin dont tous les noms sont raturés compte comme blanc."))] : []),
       element("tr", { class: "columns" }, [title, t("Tally marks", "Pointage"), "Total"].map((label) => element("th", { scope: "col" }, label))),
       ...own.map(({ label, list }) => row(label, ["", ""], Boolean(list))),
     ]),

@@ -130,6 +130,8 @@ def propose_paper(
             raise StateError(status.refusal or NO_PAPER, check="PAP-3")
         known = (latest.opened, latest.closed) if latest else (planned.opens, planned.ends)
         opened, closed = (old if new is None else new for old, new in zip(known, hours, strict=True))
+        if "station" not in planned.channels and hours[0] is None:  # postal voting only has an end
+            opened = closed
         act = PaperAct.make(
             election=election.id,
             number=number,
