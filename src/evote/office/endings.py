@@ -162,7 +162,7 @@ def read_only_end(directory: Location) -> int:
 
 
 def end_of_voting(directory: Location) -> int:
-    """Return the time of the closing or, for a vote that never closed, of its cancellation or abandonment (ARC-5)."""
+    """Return the time of the closing or first paper count; else that of the cancellation or abandonment (ARC-5)."""
     record = ElectionFolder(directory).record
     if not record.has(paths.CLOSE):
         ending = record.election().cancellation if record.is_cancelled() else read_abandonment(directory)
@@ -170,4 +170,4 @@ def end_of_voting(directory: Location) -> int:
             return ending.time
         if ended := read_only_end(directory):
             return ended
-    return record.read(paths.CLOSE, Closing).time
+    return max([record.read(paths.CLOSE, Closing).time, *(act.time for act in record.paper_acts()[:1])])

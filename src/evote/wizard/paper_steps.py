@@ -172,7 +172,7 @@ class PaperSteps:
             self.office.enter_paper(status.latest.contests, opened=opened, closed=closed, reason=reason)
 
     def _sign(self, name: str) -> None:
-        changes = [
+        changes: list[MenuEntry] = [
             *self._figure_entries(Phrase("Change the figures; anyone who has signed must sign again")),
             (Phrase("Withdraw these figures"), partial(self.office.withdraw, name)),
         ]

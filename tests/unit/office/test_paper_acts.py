@@ -11,6 +11,7 @@ from evote.board.log_writer_state import LOG_KEY, STATE_FILE
 from evote.documents.render import read_verified
 from evote.keys import deal_keys, propose_seal, run_drill
 from evote.office import RemoteDuty
+from evote.office.endings import end_of_voting
 from evote.office.trustee.proposal import read_verified_closing
 from evote.protocol import add_paper, derive_outcomes
 from evote.protocol.sum_verification import count_contests
@@ -221,3 +222,7 @@ def test_real_count_cannot_be_sent_before_the_end_of_paper_voting(paper_at, monk
         hosted.office.enter_paper([COUNT])
     hosted.clock.now = PAPER.ends
     assert hosted.office.enter_paper([COUNT]).time == PAPER.ends
+
+
+def test_retention_runs_from_the_paper_count(paper_at):
+    assert end_of_voting(paper_at("ended").folder) == PAPER.ends

@@ -59,7 +59,7 @@ class PaperSheets:
 
 def prepare_paper_sheets(
     folder: LocationLike,
-    attendance: Callable[[], bytes] | LocationLike | None = None,
+    attendance: Callable[[], bytes | Location] | LocationLike | None = None,
     *,
     roll: bytes | None = None,
     workers: int | None = 1,
@@ -96,7 +96,8 @@ def prepare_paper_sheets(
     if attendance is None:
         data = _export(directory, "office", clock)
     else:
-        data = attendance() if callable(attendance) else read_bounded(as_location(attendance), MAX_LIST_BYTES)
+        given = attendance() if callable(attendance) else attendance
+        data = given if isinstance(given, bytes) else read_bounded(as_location(given), MAX_LIST_BYTES)
     return _checked_sheets(election, paper, closing, data, roll)
 
 
