@@ -242,7 +242,7 @@ class HostedElection:
         if amendment:
             kind, trustees = "amend", [trustee for trustee in everybody if trustee not in progress.signers]
         elif progress.paper in ("awaited", "proposed"):
-            kind = paper_notice(status, is_checking=is_checking(progress))
+            kind = paper_notice(status)
             trustees = everybody if kind else []
         elif progress.stage == "closing":
             kind, trustees = "close" if status.election.checking_minutes else "count", everybody

@@ -5,6 +5,8 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
+from evote.frontend.files import ElectionFolder
+from evote.record import paths
 from voting_site.desk.status import ElectionStatus
 
 
@@ -44,13 +46,14 @@ def _before_the_figures(status: ElectionStatus) -> list[str]:
     ]
 
 
-def paper_notice(status: ElectionStatus, *, is_checking: bool) -> str:
+def paper_notice(status: ElectionStatus) -> str:
     """Return the kind of notice that is due while figures are awaited or proposed, or ""."""
     progress = status.progress
     if progress.paper == "proposed":
         return "paper" if progress.stage == "paper" else "correction"
     if not progress.sheets_fetched:
         return "print"
-    if status.election.checking_minutes and progress.act == "close":
-        return "close-before-paper"
-    return "list" if is_checking else ""
+    if not status.election.checking_minutes:
+        return ""
+    is_closed = ElectionFolder(status.desk_election.folder).record.has(paths.CLOSE)
+    return "list" if is_closed else "close-before-paper"

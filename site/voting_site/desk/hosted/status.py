@@ -96,7 +96,7 @@ class HostedStatus(ElectionStatus):
             return super().state
         if self.progress.restriction:
             return _("Vote halted")
-        if is_checking(self.progress) and self.progress.stage != "paper":
+        if is_checking(self.progress):
             return _("Checking period")
         return _("Submitted") if self.stage is DeskStage.SEALING else super().state
 
