@@ -115,6 +115,10 @@ def test_form_keeps_what_was_typed_and_says_what_is_wrong(counting: Site) -> Non
     act = desk.office.paper_status().latest
     assert (act.closed, act.contests[0].questions[0].votes) == (ENDS + 600, (0, 3))
 
+    desk.step("paper/count/conseil/").save(FIGURES).press("Discard my changes").press("Withdraw the proposal")
+    assert desk.office.paper_status().latest is None
+    assert "Ensemble 3" in desk.follow(ENTER).text
+
 
 @pytest.mark.e2e
 def test_note_does_not_hide_differences_from_the_review(counting: Site) -> None:
@@ -153,6 +157,7 @@ def with_trustees(site: Site, folder: Path, **hours: object) -> Bureau:
     return bureau
 
 
+@pytest.mark.e2e
 def test_proposal_is_mailed_changed_and_withdrawn(site: Site, tmp_path: Path) -> None:
     bureau, desk = with_trustees(site, tmp_path / "bureau"), site.desk
     assert mails_with("so that there is only one copy") == 1
@@ -258,7 +263,9 @@ def test_count_sheet_of_a_thousand_names_is_taken_in_one_form(site: Site, tmp_pa
     [question] = contest.questions
     question = question.replace(options=lists, result=question.result.replace(seats=40))
     desk.office.revise(
-        desk.office.draft.replace(contests=[contest.with_question(question).replace(id="conseil")])
+        desk.office.draft.replace(
+            parameters="evote-2048", contests=[contest.with_question(question).replace(id="conseil")]
+        )
     )
     desk.step("electors/").read(MEMBERS.encode()).save(BUREAU | {"key_holder": "laptop"}).press(SUBMIT)
     deal_key(bureau := Bureau(desk.office.folder, tmp_path / "bureau"))

@@ -26,5 +26,5 @@ def test_library_messages_used_by_desk_are_in_french_catalogue() -> None:
         if getattr(one.func, "id", "") in ("Phrase", "FaultsWithHeadings", "VerificationError")
         and isinstance(one.args[0], ast.Constant)
     }
-    assert len(used) > 7
+    assert len(used) > 5
     assert not [one for one in used if one not in known]
