@@ -2,6 +2,7 @@
 """Entering, signing and correcting a paper count (PAP-3, PAP-6, PAP-7)."""
 
 from copy import copy
+from unittest.mock import patch
 
 import pytest
 
@@ -130,7 +131,9 @@ def test_correction_replaces_the_minutes_even_after_a_crash_and_stays_visible(pa
 def test_correction_lapses_once_a_quorum_has_signed_the_minutes(paper_at):
     hosted = paper_at("minutes")
     hosted.exchange.enter_paper([RECOUNT], reason="Late")
-    sign(hosted, "minutes")
+    # The trustees' copies were fetched before the correction.
+    with patch("evote.office.trustee.proposal._awaits_correction", return_value=False):
+        sign(hosted, "minutes")
     assert "withdraw-paper" in hosted.exchange.advance()
     with pytest.raises(StateError, match="minutes are final"):
         hosted.exchange.enter_paper([RECOUNT], reason="Late")
