@@ -71,7 +71,14 @@ def test_trustee_decryption_api_has_no_ciphertext_parameter() -> None:
         "common",
         "out",
     ]
-    assert list(VerifiedClosing.__dataclass_fields__) == ["election", "point", "opening", "closing", "sums"]
+    assert list(VerifiedClosing.__dataclass_fields__) == [
+        "election",
+        "point",
+        "opening",
+        "closing",
+        "sums",
+        "paper",
+    ]
 
 
 FORGERIES = {

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from evote import Report
 from evote.errors import StateError
 from evote.manifest.templates import small_list_election
 from evote.phrases import Phrase
@@ -70,7 +71,7 @@ def test_wizard_report_marks_each_step_and_ends_with_verdict(
     step = SimpleNamespace(
         title="Step", failures=failures, shortened=[SimpleNamespace(phrase=one) for one in failures]
     )
-    WebWizardUI(talk).show_report(SimpleNamespace(steps=[step], remarks=["few"], verified=not failures))
+    WebWizardUI(talk).show_report(Report("end", "end", steps=[step], remarks=["few"]))
     assert [one.shape for one in talk.lines] == [shape, *["list"] * len(failures), "text", "text"]
     assert [str(one.content) for one in talk.lines[-2:]] == ["Note: few", verdict]
 

@@ -79,13 +79,13 @@ def _outcome_context(
 
     Raises `ParameterError` for a contest of substitutes if the outcome for their full members is not known yet.
     """
-    if election.manifest.paper and counted.contest.has_candidates and not counted.electronic:
-        raise ParameterError("These counts lack the paper votes; pass them through add_paper.", check="PAP-6")
     names: list[str] = []
     if full := counted.contest.substitutes_of:
         if not earlier or full not in earlier:
             raise ParameterError("Count the full members before their substitutes.", check="SEA-19")
         names = elected_names(earlier[full])
+    if election.manifest.paper and counted.contest.has_candidates and not counted.electronic:
+        raise ParameterError("These counts lack the paper votes; pass them through add_paper.", check="PAP-6")
     context = _OutcomeContext(election.manifest.version, counted.registered, frozenset(names))
     if not any(question.quorum_counts_people for question in counted.contest.questions):
         return context

@@ -148,7 +148,11 @@ def test_cerfa_figures_mark_a_full_member_where_seats_are_reserved(monkeypatch: 
         minutes=SimpleNamespace(registered=12, voters=10),
     )
     reading = SimpleNamespace(
-        election=SimpleNamespace(manifest=manifest), contests=[counted], outcomes=outcomes, opened=0, closed=0
+        election=SimpleNamespace(manifest=manifest),
+        contests=[counted],
+        outcomes=outcomes,
+        opened=0,
+        all_closed=0,
     )
     monkeypatch.setattr(works_council_form_figures, "cautions", lambda _: ())
     rows = works_council_form_figures.cerfa_csv(reading).decode().splitlines()
