@@ -145,7 +145,7 @@ def test_cerfa_figures_mark_a_full_member_where_seats_are_reserved(monkeypatch: 
         contest=substitutes,
         questions=[result],
         is_withheld=False,
-        minutes=SimpleNamespace(registered=12, voters=10),
+        minutes=SimpleNamespace(registered=12, voters=10, paper=None),
     )
     reading = SimpleNamespace(
         election=SimpleNamespace(manifest=manifest),
@@ -153,6 +153,7 @@ def test_cerfa_figures_mark_a_full_member_where_seats_are_reserved(monkeypatch: 
         outcomes=outcomes,
         opened=0,
         all_closed=0,
+        paper=(),
     )
     monkeypatch.setattr(works_council_form_figures, "cautions", lambda _: ())
     rows = works_council_form_figures.cerfa_csv(reading).decode().splitlines()
