@@ -11,6 +11,7 @@ from pathlib import Path
 from unittest.mock import patch
 
 import pytest
+from django.core import mail
 
 from desk import general_meeting, works_council
 from desk.test_hosted_election import MEMBERS, SUBMIT, TWO_LISTS, deal_key, next_step, site  # noqa: F401
@@ -73,6 +74,8 @@ def counting(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Iterat
             site.tick()
             assert "no paper count to enter" in site.desk.step("paper/").text
             vote_online(site)
+            [request] = (sent for sent in mail.outbox if "Print the attendance list" in sent.subject)
+            assert "/office/desk/elections/conseil/" in request.body
 
     shutil.copytree(built_once(tmp_path_factory, "desk-paper", build), tmp_path / "site")
     with hosting(tmp_path / "site", ENDS + HOUR) as site:
@@ -101,6 +104,7 @@ def test_form_keeps_what_was_typed_and_says_what_is_wrong(counting: Site) -> Non
     assert desk.step("paper/").field("station")["value"] == '"><b>3'
     assert "whole number" in fault(desk, "station")
     assert "Enter a number" in fault(desk, "q0.void")
+    assert "Void ballots – Enter a number" in desk.alert
     assert "4 envelopes" in fault(desk.save(FIGURES | {"envelopes": 4}), "q0")
     assert fault(desk, "note")
 
@@ -130,6 +134,9 @@ def test_note_does_not_hide_differences_from_the_review(counting: Site) -> None:
 
 def test_with_server_held_key_organiser_prints_corrects_and_confirms(counting: Site) -> None:
     desk = counting.desk
+    mail.outbox.clear()
+    counting.tick()  # a restarted site does not ask again
+    assert not any("Print the attendance list" in sent.subject for sent in mail.outbox)
     assert "Voted online" in text_of_pdf(copy.copy(desk).press("Print the attendance").response.content)
     desk.follow(ENTER).save(FIGURES).press(COUNT)
     assert "Elected: Ada Roy" in counting.look().page.find(id="results").text
@@ -273,6 +280,9 @@ def test_count_sheet_of_a_thousand_names_is_taken_in_one_form(site: Site, tmp_pa
     site.move_to(OPENS)
     figures = {f"q0.votes.{at}": 0 for at in range(25)} | FIGURES | {"q0.struck.0.39": 4}
     assert fault(site.return_at(ENDS).follow(ENTER).save(figures), "q0.struck.0.39")
+    assert desk.alert.count("Name 976") == 1
+    assert desk.save({f"q0.struck.0.{at}": 3 for at in range(40)}).alert.count("List 0") == 1
+    desk.fill(**{f"q0.struck.0.{at}": 0 for at in range(40)})
     desk.save({"q0.struck.0.39": 2}).press(SEND)
     assert desk.office.paper_status().latest.contests[0].questions[0].struck[0][39] == 2
 

@@ -15,7 +15,7 @@ from evote.cli.terminal.console import format_time, say
 from evote.cli.terminal.i18n import Refusal, translated
 from evote.cli.terminal.prompts import show_command, tell
 from evote.cli.terminal.raw_keyboard_input import keyboard, signal_handler
-from evote.errors import StateError
+from evote.errors import EvoteError, StateError
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
 from evote.record.log_entry import LogPhase
@@ -56,6 +56,7 @@ def run_tally_wizard(directory: Path, actor: str) -> None:
     """
     require_terminal(
         Phrase("evote close {directory}", directory=directory),
+        *_paper_commands(directory),
         Phrase("evote tally start {directory}", directory=directory),
         Phrase("evote tally decrypt {directory} --share FILE --code-file FILE", directory=directory),
         Phrase("evote tally finish {directory}", directory=directory),
@@ -80,6 +81,15 @@ def run_tally_wizard(directory: Path, actor: str) -> None:
     show_command("evote verify {record}", record=office.record)
     tell("Create the bundle to be kept for two years:")
     show_command("evote archive {directory} --out FILE", directory=office.folder)
+
+
+def _paper_commands(directory: Path) -> Iterator[Phrase]:
+    """Yield the commands that a paper vote adds to the count."""
+    with suppress(EvoteError, OSError):  # only a hint: the commands themselves report a bad folder
+        if read_draft(directory).paper:
+            yield Phrase("evote paper {directory} --print sheets.pdf", directory=directory)
+            yield Phrase("evote paper {directory} --sheet count.csv", directory=directory)
+            yield Phrase("evote paper {directory} --enter count.csv", directory=directory)
 
 
 def _run_trustee_wizard(directory: Path, command: Phrase) -> None:

@@ -144,6 +144,17 @@ _TRANSLATIONS: Final[dict[str, _Translator]] = {
     r"Proxies in force: (\d+)\.": lambda found, _: Phrase("Proxies in force: {count}.", count=found[1]),
     r"Election ([0-9a-f]{16})\.": lambda found, _: Phrase("Election {id}.", id=found[1]),
     r"Key ([0-9a-f]{16})\.": lambda found, _: Phrase("Key {id}.", id=found[1]),
+    # One text for each act, so that a translation can name it in words.
+    r"Act seal, ([0-9a-f]+)\.": lambda found, _: Phrase("Act seal, {digest}.", digest=found[1]),
+    r"Act open, ([0-9a-f]+)\.": lambda found, _: Phrase("Act open, {digest}.", digest=found[1]),
+    r"Act close, ([0-9a-f]+)\.": lambda found, _: Phrase("Act close, {digest}.", digest=found[1]),
+    r"Act minutes, ([0-9a-f]+)\.": lambda found, _: Phrase("Act minutes, {digest}.", digest=found[1]),
+    r"Act amend-(\d+), ([0-9a-f]+)\.": lambda found, _: Phrase(
+        "Act amend-{number}, {digest}.", number=found[1], digest=found[2]
+    ),
+    r"Act paper-(\d+), ([0-9a-f]+)\.": lambda found, _: Phrase(
+        "Act paper-{number}, {digest}.", number=found[1], digest=found[2]
+    ),
     r"Act ([a-z0-9-]+), ([0-9a-f]+)\.": lambda found, _: Phrase(
         "Act {name}, {digest}.", name=found[1], digest=found[2]
     ),

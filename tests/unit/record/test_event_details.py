@@ -15,7 +15,12 @@ DETAILS = {
     "8 ballots, before the sealed time (mode TEST).": "8 bulletins, avant l’heure scellée (mode TEST).",
     "1 ballots, due 2024-06-18T15:00:00Z.": "1 bulletin, à publier le 1718722800.",
     "Key 0123456789abcdef.": "Clé 0123456789abcdef.",
-    "Act seal, 0123456789abcdef.": "Acte seal, 0123456789abcdef.",
+    "Act seal, 0123456789abcdef.": "Acte de scellement, 0123456789abcdef.",
+    "Act open, 0123456789abcdef.": "Acte d’ouverture, 0123456789abcdef.",
+    "Act close, 0123456789abcdef.": "Acte de clôture, 0123456789abcdef.",
+    "Act minutes, 0123456789abcdef.": "Procès-verbal, 0123456789abcdef.",
+    "Act amend-2, 0123456789abcdef.": "Acte modificatif 2, 0123456789abcdef.",
+    "Act paper-1, 0123456789abcdef.": "Dépouillement papier 1, 0123456789abcdef.",
     "Amendment 2: reference key lost. Act 0123456789abcdef.": (
         "Acte modificatif 2\u00a0: la clé des références de bulletins a été perdue. Acte 0123456789abcdef."
     ),
@@ -30,6 +35,8 @@ DETAILS = {
 def test_event_details_are_translated_to_french(detail: str) -> None:
     """EVT-2"""
     assert translate("fr", Phrase("{detail}", detail=translate_event_detail(detail, str))) == DETAILS[detail]
+    if detail.startswith("Act "):
+        assert str(translate_event_detail(detail, str)) == detail
 
 
 @pytest.mark.parametrize("kind", AlertKind)

@@ -201,7 +201,7 @@ class HostedElection:
         write_json(desk_election.desk_path(ACCOUNTS_FILE), sealed)
 
     def send_mail(self) -> None:
-        """Queue the links and notices that are due to trustees."""
+        """Queue the links and notices that are due to trustees, or to organisers in their place."""
         with self._in_its_language() as status:
             progress = status.progress
             if (
@@ -212,6 +212,8 @@ class HostedElection:
             ):
                 trustee_mail.send_due_links(status)
                 self._notify_trustees(status)
+                if progress.server_held and progress.paper == "awaited" and not progress.sheets_fetched:
+                    trustee_mail.ask_organisers_to_print(status)
 
     @property
     def has_accounts(self) -> bool:

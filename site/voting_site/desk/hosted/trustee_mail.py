@@ -238,10 +238,30 @@ def announce_end(status: ElectionStatus) -> None:
                 contact.topic, contact.notice = subject, _send(status, subject, [*lines, keep], address)
     if not ending:
         lines.append(_("You can announce them to the voters from the election’s page:"))
+    _send_to_organisers(status, subject, lines)
+
+
+def ask_organisers_to_print(status: ElectionStatus) -> None:
+    """Ask the organisers, once for each closing, to print the sheets of a paper vote that has no trustees."""
+    desk_election, event = status.desk_election, status.election.event
+    closing, marker = desk_election.office.paper_status().closing, desk_election.desk_path("print-mail.json")
+    request = _(
+        "Online voting is over. Before any paper ballot is accepted, print one copy of the attendance list and "
+        "count sheets from the election’s page:"
+    )
+    with hold_lock(desk_election.desk_path("trustee-mail.lock")):
+        if closing and read_json(marker) != (topic := closing.signed_bytes().hex()):
+            subject = _("Print the attendance list: %(event)s") % {"event": event}
+            _send_to_organisers(status, subject, [event, request])
+            write_json(marker, topic)
+
+
+def _send_to_organisers(status: ElectionStatus, subject: str, lines: list[str]) -> None:
+    """Queue a message that ends with the address of the election's page."""
     for address in (
         sorted({organiser.email for organiser in organisers()} - {""}) or site_settings.current().alerts_to
     ):
-        _send(status, subject, [*lines, f"{settings.SITE_ADDRESS}{desk_election.url}"], address)
+        _send(status, subject, [*lines, f"{settings.SITE_ADDRESS}{status.desk_election.url}"], address)
 
 
 def _send_notice(status: ElectionStatus, kind: str, address: str) -> str:

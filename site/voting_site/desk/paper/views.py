@@ -66,7 +66,9 @@ def contest_page(request: HttpRequest, status: ElectionStatus, contest: str) -> 
         for problem in entry.read(contest)[1] if is_saved else ():
             faults[problem.field].append(sentence := translated(problem.sentence))
             name = translated(names.get(problem.field, groups[-1].title))
-            errors.append(FormError(f"{name} – {sentence}", problem.field, sentence))
+            names_its_subject = {"name", "place"} & problem.sentence.values.keys()
+            summary = sentence if names_its_subject else f"{name} – {sentence}"
+            errors.append(FormError(summary, problem.field, sentence))
         return _render(
             request,
             status,
