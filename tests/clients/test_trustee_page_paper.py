@@ -106,6 +106,8 @@ def test_one_press_signs_and_decrypts_and_a_correction_shows_what_changed(
     alice = begin_count(visitor(hosted, "alice"))
     assert alice.text("#closing-digest").replace(" ", "") == act.closing.hex()
     assert alice.text("[value=decrypt]") == "Sign and decrypt"
+    assert "Envelopes (28) and signatures (27) differ" in alice.text()
+    assert not any(text in alice.text() for text in ("outnumber", "station opened before"))
     assert "then tick the box" in alice.attempt("decrypt")
     examine(alice, axe)
     alice.sign_paper_and_decrypt()
@@ -120,9 +122,13 @@ def test_one_press_signs_and_decrypts_and_a_correction_shows_what_changed(
         "#paper-trust"
     )
 
-    hosted.exchange.enter_paper([COUNT], reason="B and C were swapped <b>")
+    hosted.exchange.enter_paper(
+        [COUNT.replace(station=63)], reason="B and C were swapped <b>", opened=CLOSES - 60
+    )
     alice.reads("Before\tNow\nB\t8\t11\nC\t11\t8\n")
     examine(alice, axe)
+    assert "online (52) and on paper (69) outnumber the electors (120)" in alice.text()
+    assert "station opened before the online vote was closed" in alice.text()
     assert "then tick the box" in alice.attempt("sign-correction")
     alice.sign_correction()
     hosted.play("bruno", steps=["sign"])

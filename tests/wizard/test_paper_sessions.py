@@ -16,9 +16,10 @@ from evote import Office, StateError, Trustee
 from evote.board.record_folder import ElectionFolder
 from evote.documents.paper_table import write_count_table
 from evote.documents.signed_act_text import describe_hours
+from evote.manifest import Contest
 from evote.office import Proposal, RemoteElection, prepare_duty
 from evote.office.trustee.task import following
-from evote.record import PaperContest
+from evote.record import PaperContest, PaperQuestion
 from evote.wizard import QuitSession, WizardUI, run_remote_session, run_tally, run_trustee_session
 from support.hosted import CODE, OPENS, HostedElection
 from support.paper import COUNT, ONLINE, PAPER, paper_at, paper_draft
@@ -126,6 +127,8 @@ def test_bureau_in_one_room_prints_enters_signs_and_corrects(paper_at) -> None:
     )
     assert sitting.has_finished
     assert sitting.ui.show_failure.call_count == 1
+    assert "Envelopes (28) and signatures (27) differ" in sitting.said.partition("This is the result")[0]
+    assert "before the online vote was closed" not in sitting.said
     assert sitting.said.count("This is the result") == 2
     corrected_result = sitting.said.partition(CHANGED)[2].partition("The minutes are signed")[0]
     assert "Elected: A2, A3, B1, C1" in corrected_result
@@ -144,6 +147,29 @@ def test_bureau_states_the_actual_hours(paper_at, stage: str) -> None:
     act = hosted.office.paper_status().proposed
     assert (act.opened, act.closed, act.contests) == (*actual, (COUNT,))
     assert act.reason == ("" if stage == "paper" else REASON)
+
+
+@pytest.mark.e2e
+def test_postal_count_has_one_hour_and_is_corrected_instead_of_drawing_lots(tmp_path) -> None:
+    contest = Contest.of_lists("Council", {"A": ["A1"], "B": ["B1"]}, seats=1).replace(accept_small=True)
+    draft = paper_draft(contests=[contest], paper=PAPER.replace(channels=["post"], opens=PAPER.ends))
+    hosted = in_one_room(HostedElection.create(tmp_path / "server", draft).run_until("paper", votes=["a"]))
+    tied = PaperContest.make(
+        contest="council", post=1, envelopes=1, questions=[PaperQuestion.make(votes=[0, 1])]
+    )
+    right = tied.replace(questions=[PaperQuestion.make(votes=[1, 0])])
+    hosted.office.enter_paper([tied])
+    said = Sitting(
+        hosted,
+        "office",
+        *("actual hours", *QUORUM, "Trustees work at this machine", *QUORUM),
+        *("as a table", filling(hosted, right), "Correct the paper count", *QUORUM),
+        hours=[datetime.fromtimestamp(OPENS, UTC).isoformat()],
+    ).said
+    assert said.index("There is a tie") < said.index("CHANGED") < said.index("This is the result")
+    assert "before the online vote was closed" not in said
+    act = hosted.office.paper_status().acts[-1]
+    assert (act.opened, act.closed, act.contests) == (OPENS, OPENS, (right,))
 
 
 @pytest.mark.e2e
@@ -259,13 +285,14 @@ def test_correction_needs_its_own_statement_and_holds_back_the_minutes(paper_at)
     assert alice.duties() == []
     with pytest.raises(StateError, match="can be corrected until"):
         alice.destroy()
-    hosted.office.enter_paper([SWAPPED], reason=REASON, closed=PAPER.ends - 60)
+    hosted.office.enter_paper([SWAPPED], reason=REASON, opened=OPENS, closed=PAPER.ends - 60)
     with pytest.raises(StateError, match="before the minutes are signed"):
         alice.perform(minutes)
     assert (
         [proposal.name for proposal in alice.acts()] == [duty.act for duty in alice.duties()] == ["paper-2"]
     )
     task = prepare_duty(hosted.folder, "paper-2", None)
+    assert "before the online vote was closed" in task.summary()
     assert following(task, task.with_paper_sheets()).needs == ("paper-sheets",)
     assert hosted.office.paper_status().closing.signed_bytes() in task.lines
     assert (task.summary().count("CHANGED"), task.summary().count("Previously: Paper voting opened")) == (

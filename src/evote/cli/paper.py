@@ -17,7 +17,6 @@ from evote.cli.terminal.console import progress_bar, say, say_each
 from evote.cli.terminal.i18n import Refusal, language_chosen, language_in_use, usage_error
 from evote.cli.terminal.paper_voting import say_paper_hours, say_paper_steps
 from evote.documents.paper_table import MAX_TABLE_BYTES, read_count_table, write_count_table
-from evote.documents.question_text import contest_name
 from evote.documents.signed_act_text import describe_act
 from evote.errors import StateError
 from evote.office import Exchange
@@ -26,7 +25,7 @@ from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.setup.roll_import import MAX_ROLL_BYTES
 from evote.office.trustee.paper_sheets import prepare_paper_sheets
 from evote.phrases import printable
-from evote.protocol.paper_count import NO_PAPER, paper_problems
+from evote.protocol.paper_count import NO_PAPER
 from evote.storage.files import exists, holds, read_bounded, write_durably
 from evote.wizard.prompts import show_lines
 
@@ -179,16 +178,14 @@ def _enter(office: Office, file: Path, opened: int | None, closed: int | None, r
     if before.proposed and before.proposed != act:
         say("This replaces the former proposal. Whoever signed that one must sign again.")
     _say_status(office)
-    manifest = office.election.manifest
-    for count in counts:  # any note lets a difference pass, even "Nothing to report"
-        for difference in paper_problems(manifest, before.closing, count.replace(note="")):
-            say("{place}: {detail}", place=contest_name(manifest, count.contest), detail=difference.sentence)
 
 
 def _say_status(office: Office) -> None:
     status, election, directory = office.paper_status(), office.election, office.folder
     if status.latest:
-        show_lines(describe_act(status.latest, election, ElectionFolder(directory).record))
+        show_lines(
+            describe_act(status.latest, election, ElectionFolder(directory).record, closing=status.closing)
+        )
         say(
             "These figures are proposed, and not yet in force."
             if status.proposed

@@ -13,7 +13,8 @@ from evote.documents.question_text import contest_name
 from evote.languages import hour_in_words
 from evote.manifest import Manifest, PaperVoting
 from evote.phrases import Phrase
-from evote.record import PaperAct, PaperContest
+from evote.protocol.paper_count import paper_problems
+from evote.record import Closing, PaperAct, PaperContest
 from evote.verify.paper_text import describe_small_paper_counts
 
 
@@ -26,6 +27,27 @@ def describe_planned_hours(paper: PaperVoting) -> Phrase:
         opens=hour_in_words(paper.opens),
         ends=hour_in_words(paper.ends),
     )
+
+
+def describe_early_station(manifest: Manifest, closing: Closing, opened: int) -> Iterator[Phrase]:
+    """Yield a warning if a polling station opened before its attendance list could be printed (PAP-2)."""
+    if manifest.paper and "station" in manifest.paper.channels and opened < closing.time:
+        yield Phrase(
+            "Warning: the polling station opened {opened}, before the online vote was closed {closed}. Check the "
+            "hours, and that nobody voted twice.",
+            opened=hour_in_words(opened),
+            closed=hour_in_words(closing.time),
+        )
+
+
+def describe_paper_warnings(act: PaperAct, closing: Closing, manifest: Manifest) -> Iterator[Phrase]:
+    """Yield what is irregular in a valid act."""
+    yield from describe_early_station(manifest, closing, act.opened)
+    for count in act.contests:  # any note lets a difference pass, even "Nothing to report"
+        for difference in paper_problems(manifest, closing, count.replace(note="")):
+            yield Phrase(
+                "{place}: {detail}", place=contest_name(manifest, count.contest), detail=difference.sentence
+            )
 
 
 def describe_paper_act(

@@ -13,7 +13,7 @@ from evote.documents.building_blocks import mode_cautions
 from evote.documents.bureau_members_text import describe_members
 from evote.documents.credential_text import describe_credentials
 from evote.documents.outcome_text import describe_outcome, describe_weighting
-from evote.documents.paper_act_text import describe_paper_act, describe_planned_hours
+from evote.documents.paper_act_text import describe_paper_act, describe_paper_warnings, describe_planned_hours
 from evote.documents.paper_results_text import describe_paper_basis, describe_paper_remarks
 from evote.documents.proxy_text import describe_proxies
 from evote.documents.question_text import (
@@ -43,7 +43,7 @@ from evote.manifest.voter_anonymity_check import describe_exposed_voters
 from evote.manifest.voting_options import describe_voting_options
 from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, utc
-from evote.record import PaperAct
+from evote.record import PaperAct, paths
 from evote.record.amendments import (
     Amendment,
     CancelChange,
@@ -71,12 +71,18 @@ _FEW_BALLOTS: Final = 5
 
 
 def describe_act(
-    act: SignedAct, election: PublicElection, record: RecordFolder, circle: CircleRecord | None = None
+    act: SignedAct,
+    election: PublicElection,
+    record: RecordFolder,
+    circle: CircleRecord | None = None,
+    *,
+    closing: Closing | None = None,
 ) -> Lines:
     """Yield the text that trustees read before signing an act of the bureau, ending with the digest to be signed.
 
     The act is already verified. For a seal, `election` is
     the proposed one, and `circle` is the record of its distributed key generation, if any.
+    A paper act needs its `closing`, unless that is in the record.
     """
     if isinstance(act, Seal):
         yield from _describe_seal(act, election, circle)
@@ -90,6 +96,9 @@ def describe_act(
     elif isinstance(act, PaperAct):
         former = record.paper_acts()[act.number - 2] if act.number > 1 else None
         yield from describe_paper_act(act, former, election.manifest)
+        yield from describe_paper_warnings(
+            act, closing or record.read(paths.CLOSE, Closing), election.manifest
+        )
     elif isinstance(act, MinutesAct):
         yield from _describe_minutes(act, election, record)
     elif isinstance(act, Amendment):

@@ -21,10 +21,11 @@ from evote.wizard.runner import QUIT_ENTRY
 from evote.wizard.ui import current_ui
 
 
-def run_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
+def run_drawings(directory: Path, tables: Sequence[DrawingTable], others: Sequence[MenuEntry] = ()) -> None:
     """Guide the bureau through drawings of lots until all are finished.
 
     When the ballot order is drawn, contests with the same candidate lists get the same order (LOT-9).
+    Every menu also offers `others`.
     """
     if not tables:
         return
@@ -35,7 +36,7 @@ def run_drawings(directory: Path, tables: Sequence[DrawingTable]) -> None:
                 "Lots were already drawn between these same lists of {contest}; that order stands.",
                 contest=drawing_title(election, table.subject),
             )
-    session = _DrawingSession(directory, election, together=ordering)
+    session = _DrawingSession(directory, election, together=ordering, others=others)
     while True:
         if session.together:
             copy_drawn_order(directory, [*election.drawings, *_finished(tables)])
@@ -64,6 +65,7 @@ class _DrawingSession:
     directory: Path
     election: Election
     together: bool
+    others: Sequence[MenuEntry]
 
     def advance(self, left: Sequence[DrawingTable]) -> None:
         """Take the next step of the first unfinished drawing of lots, and of all others that are in the same state."""
@@ -72,7 +74,7 @@ class _DrawingSession:
         tables = [table for table in held if table.state() == state]
         self._show_subjects(left if self.together else tables)
         if state.announced:
-            _offer_reveals(tables, state.missing)
+            _offer_reveals(tables, state.missing, self.others)
             return
         in_turn = Phrase("Each participant types secret words, in turn")
         entries: list[MenuEntry] = [(in_turn, partial(_commit_and_reveal_in_turn, tables))]
@@ -89,7 +91,7 @@ class _DrawingSession:
         if self.together and len(left) > 1 and not state.committed:
             tell("One draw serves all ballots that have the same lists.")
             entries.append((Phrase("Draw a separate order for each ballot instead"), self._separate))
-        offer("How are lots drawn?", [*entries, QUIT_ENTRY])
+        offer("How are lots drawn?", [*entries, *self.others, QUIT_ENTRY])
 
     def _separate(self) -> None:
         self.together = False
@@ -141,7 +143,9 @@ def _announce(tables: Sequence[DrawingTable]) -> None:
     )
 
 
-def _offer_reveals(tables: Sequence[DrawingTable], missing: Sequence[str]) -> None:
+def _offer_reveals(
+    tables: Sequence[DrawingTable], missing: Sequence[str], others: Sequence[MenuEntry] = ()
+) -> None:
     """Ask who reveals their secret next in the drawings of lots, or finish the drawings if everybody has revealed."""
     if not missing:
         for table in tables:
@@ -153,7 +157,7 @@ def _offer_reveals(tables: Sequence[DrawingTable], missing: Sequence[str]) -> No
     ]
     offer(
         "Who reveals next?",
-        [*entries, (never, partial(_void_attempt, tables, ", ".join(missing))), QUIT_ENTRY],
+        [*entries, (never, partial(_void_attempt, tables, ", ".join(missing))), *others, QUIT_ENTRY],
     )
 
 

@@ -164,7 +164,9 @@ class PaperSteps:
 
     def _state_hours(self) -> None:
         tell("Write the date and time as in 2024-06-18 18:00.")
-        opened = parse_time(ask("When did the paper vote open?"))
+        paper = self.office.election.manifest.paper
+        has_station = paper is not None and "station" in paper.channels
+        opened = parse_time(ask("When did the paper vote open?")) if has_station else None
         closed = parse_time(ask("When did the paper vote close?"))
         status = self.office.paper_status()
         if status.latest:

@@ -62,6 +62,15 @@ def verify_finished_record(office: Office) -> None:
         raise StateError("The record does not verify; keep it as it is and call the experts.", check="END-1")
 
 
+class _LeaveDrawing(Exception):
+    """The paper count may have changed, and the tie with it."""
+
+
+def _leave_drawing_after(action: Callable[[], object]) -> None:
+    action()
+    raise _LeaveDrawing
+
+
 @dataclass(slots=True)
 class ResultSteps:
     """The last steps of the guided tally, from decrypting the totals to verifying the finished record.
@@ -114,11 +123,17 @@ class ResultSteps:
             for result in read_provisional_results(self.office.folder):
                 show_lines([Phrase("{text}", text=result.title)])
                 show_lines(Phrase("  {line}", line=line) for line in (*result.scores, *result.sentences))
-            run_drawings(self.office.folder, ties)
+            corrections = [
+                (label, partial(_leave_drawing_after, action)) for label, action in self.corrections()
+            ]
+            run_drawings(self.office.folder, ties, corrections)
 
     def _result_step(self) -> GuidedStep:
         def open_box() -> None:
-            outcome = self._count_with_lots()
+            try:
+                outcome = self._count_with_lots()
+            except _LeaveDrawing:  # the plan is made again
+                return
             for sentence in outcome.refused:
                 tell("Refused: {sentence}", sentence=sentence)
             tell("The box is open. This is the result:")

@@ -257,7 +257,7 @@ async function askToDecrypt(signal, receipts, press, sheets) {
       describeTurnout(election.manifest, box, duty.smallCounts),
     ),
     describeCorrections(election),
-    figures && describePaperAct(election.manifest, figures.act),
+    figures && describePaperAct(election.manifest, figures.act, figures.duty?.subject.warnings),
     signs && election.manifest.paper && !figures &&
       notice("wait", t("Signing now lets the checking period begin. It also publishes the online turnout before the paper vote has been counted: sign only if the election's rules allow that.", "Signer maintenant permet d'ouvrir le délai de vérification, mais publie la participation en ligne avant le dépouillement papier : ne signez que si les règles de l'élection le permettent.")),
     sheets,

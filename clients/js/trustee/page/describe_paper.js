@@ -9,6 +9,7 @@ import { listed, moment, t } from "./words.js";
 
 /** @typedef {import("../../src/kinds.js").Manifest} Manifest */
 /** @typedef {import("../verify/kinds.js").PaperAct} PaperAct */
+/** @typedef {import("../verify/paper.js").PaperWarnings} PaperWarnings */
 /** @typedef {import("./words.js").Phrase} Phrase */
 /** @typedef {{ label: Phrase, of: (count: import("../verify/kinds.js").PaperContest) => number, list?: string }} CountRow `list` is that of a struck name. */
 
@@ -53,17 +54,30 @@ function rowsOfQuestion({ least, strike, options }, q) {
 /** @param {string} note */
 const describeNote = (note) => quoted(t("The committee's note: {note}", "Note du bureau : {note}", { note }));
 
-/** Everything that a paper act states. @param {Manifest} manifest @param {PaperAct} act */
-export const describePaperAct = (manifest, act) =>
+/** Any note lets these pass, even "Nothing to report". @param {PaperWarnings["differences"][0]} differences */
+const describeDifferences = ({ unequal, excess }) =>
+  (unequal || excess) &&
+  notice(
+    "wait",
+    unequal && t("Envelopes ({envelopes}) and signatures ({signed}) differ.", "Le nombre d'enveloppes ({envelopes}) diffère de celui des émargements ({signed}).", unequal),
+    excess && t("Voters online ({online}) and on paper ({paper}) outnumber the electors ({electors}).", "Les votants en ligne ({online}) et sur papier ({paper}) sont plus nombreux que les inscrits ({electors}).", excess),
+    t("Check that the note explains this before you sign.", "Avant de signer, vérifiez que la note l'explique."),
+  );
+
+/** Everything that a paper act states. @param {Manifest} manifest @param {PaperAct} act @param {PaperWarnings} [warnings] For whoever signs it. */
+export const describePaperAct = (manifest, act, warnings) =>
   element(
     "div",
     { class: "paper keep flow", id: "paper-figures" },
     h2(t("The paper count", "Le dépouillement papier")),
     p(t("This page has checked only that these figures add up. It cannot tell whether they match the papers.", "Cette page a seulement vérifié la cohérence de ces chiffres. Elle ne peut pas savoir s'ils correspondent aux bulletins papier.")),
     facts([CLOSING_DIGEST, digest(digits(act.closing), "closing-digest")], ...HOURS.map(([hour, label]) => /** @type {[Phrase, Phrase]} */ ([label, moment(act[hour])]))),
-    act.contests.map((count) => [
+    warnings?.early &&
+      notice("wait", t("The polling station opened before the online vote was closed, on {closed}. Check the hours, and that nobody voted twice.", "Le vote à l'urne a été ouvert avant la clôture du vote en ligne, intervenue le {closed}. Vérifiez les horaires, et que personne n'a voté deux fois.", { closed: moment(warnings.early.closed) })),
+    act.contests.map((count, i) => [
       h3(contestName(manifest, count.contest)),
       ...countSheet(manifest, count.contest).map(({ title, rows }) => table([title, "Total"], rows.map(({ label, of, list }) => row(label, [of(count)], Boolean(list))))),
+      warnings && describeDifferences(warnings.differences[i]),
       count.note && notice("wait", describeNote(count.note)),
       count.envelopes > 0 && count.envelopes < manifest.counting.minimum &&
         notice("wait", t("Very few people voted on paper: these figures are published, and may show how they voted.", "Très peu d'électeurs ont voté sur papier : ces chiffres sont publiés et peuvent révéler leur vote.")),

@@ -138,7 +138,7 @@ export async function signCorrection(visit, signal, name) {
   busy(t("Checking what you are asked to sign…", "Vérification de l'acte à signer…"));
   const duty = await prepareSigning(name, share, visit.context(share, signal), visit.answers);
   if (duty.subject.kind !== "paper") throw new TypeError("Another act was verified.");
-  const { act, election } = duty.subject;
+  const { act, election, warnings } = duty.subject;
   const lapsed = await lapsedNotice(duty.subject);
   signal.throwIfAborted();
   show(
@@ -147,7 +147,7 @@ export async function signCorrection(visit, signal, name) {
     lead(t("With enough signatures, the results are worked out from these figures. The former ones stay in the published record and in the minutes.", "Avec assez de signatures, les résultats sont calculés d'après ces chiffres. Les précédents restent au dossier public et au procès-verbal.")),
     testNotice(election),
     describeCorrection(election.manifest, election.paperActs[act.number - 2], act),
-    describePaperAct(election.manifest, act),
+    describePaperAct(election.manifest, act, warnings),
     lapsed,
   );
   const statement = sheetsStatement(duty);

@@ -111,7 +111,7 @@ export { verifyRollList } from "./roll.js";
  *   | { kind: "open", act: { time: number, early: boolean } }
  *   | { kind: "amend", act: import("../../src/kinds.js").Amendment, isClosed: boolean }
  *   | { kind: "close", act: { time: number, early: boolean }, box: Box, closing: ClosingFacts }
- *   | { kind: "paper", act: import("./kinds.js").PaperAct }
+ *   | { kind: "paper", act: import("./kinds.js").PaperAct, warnings: import("./paper.js").PaperWarnings }
  *   | { kind: "minutes", act: { time: number, remarks: string }, box: Box, results: ContestResult[],
  *       stated: import("./kinds.js").Seats[] }
  * )} Proposal

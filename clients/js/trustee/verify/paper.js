@@ -30,6 +30,7 @@ export async function verifyPaperAct(setup, closing, act, number, name) {
   ensure(manifest.mode === "TEST" || act.time >= Math.max(paper.ends, act.closed, closing.time), "PAP-3", name);
   const countings = setup.countings.filter(({ contest }) => hasCandidates(contest));
   ensure(isSame(act.contests.map(({ contest }) => contest), countings.map(({ contest }) => contest.id)), "PAP-4", name);
+  const { differences } = paperWarnings(setup, closing, act);
   for (const [i, count] of act.contests.entries()) {
     const { contest, station, post, represented, envelopes } = count;
     const [signatures, questions] = [station + post, questionsOf(countings[i].contest)];
@@ -37,10 +38,28 @@ export async function verifyPaperAct(setup, closing, act, number, name) {
     ensure(paper.channels.includes("post") || post + count.set_aside === 0, "PAP-4", contest);
     ensure((represented === undefined) === (manifest.proxy_limit === undefined) && (represented ?? 0) <= signatures, "PAP-4", contest);
     ensure(count.questions.length === questions.length && questions.every((question, q) => addsUp(question, count.questions[q], envelopes)), "PAP-4", contest);
-    const electronic = total(marksOf(closing, countings[i]).map((marks) => marks.voters));
-    const needsNote = envelopes !== signatures || electronic + envelopes > countings[i].voters;
-    ensure(!needsNote || /[^ ]/.test(count.note), "PAP-4", contest);
+    const { unequal, excess } = differences[i];
+    ensure(!(unequal || excess) || /[^ ]/.test(count.note), "PAP-4", contest);
   }
+}
+
+/** @typedef {ReturnType<typeof paperWarnings>} PaperWarnings */
+
+/**
+ * Return what is irregular in an act: a station that opened before the closing, and each contest's differences that need a note.
+ *
+ * @param {import("./setup.js").Setup} setup
+ * @param {import("./kinds.js").Closing} closing
+ * @param {PaperAct} act
+ */
+export function paperWarnings({ manifest, countings }, closing, act) {
+  const differences = countings.filter(({ contest }) => hasCandidates(contest)).map((counting, i) => {
+    const { station, post, envelopes } = act.contests[i];
+    const [signed, online] = [station + post, total(marksOf(closing, counting).map((marks) => marks.voters))];
+    const [paper, electors] = [Math.max(envelopes, signed), counting.voters];
+    return { unequal: envelopes !== signed && { envelopes, signed }, excess: online + paper > electors && { online, paper, electors } };
+  });
+  return { differences, early: manifest.paper?.channels.includes("station") && act.opened < closing.time && { closed: closing.time } };
 }
 
 /** Return whether so many envelopes could give these figures. @param {import("../../src/kinds.js").Question} question @param {PaperContest["questions"][0]} figures @param {number} envelopes */

@@ -18,7 +18,7 @@ import { readLog } from "./log.js";
 import { verifyOnlyBox } from "./memory.js";
 import { verifyMinutes } from "./minutes.js";
 import { NotDue, checking, ensure } from "./outcomes.js";
-import { verifyPaperAct } from "./paper.js";
+import { paperWarnings, verifyPaperAct } from "./paper.js";
 import { receiptChecker } from "./receipts.js";
 import { deadlineOf, readRecord, verifyAmendment } from "./record.js";
 import { keysDigestOf, readSetup, verifyKey } from "./setup.js";
@@ -145,7 +145,7 @@ async function proposedPaperAct(files, context, name) {
   ensure(name === `paper-${proposal.act.number}`, "PAP-3", `acts/${name}.json`);
   await verifyPaperAct(record, closing, proposal.act, record.paperActs.length + 1, `acts/${name}.json`);
   verifyNotAhead(proposal.act, record.closing?.time ?? 0, context);
-  return { kind: "paper", ...proposal };
+  return { kind: "paper", ...proposal, warnings: paperWarnings(record, closing, proposal.act) };
 }
 
 /**

@@ -87,7 +87,8 @@ class Proposal:
         with options_with_cache(workers_for(acts.directory, workers)) as means:
             act, election = verify_pending_act(acts, name, clock(), means=means, progress=progress)
         circle = acts.proposed_circle() if name == SEAL else None
-        lines = list(describe_act(act, election, acts.record, circle))
+        closing = acts.closing() if isinstance(act, PaperAct) else None
+        lines = list(describe_act(act, election, acts.record, circle, closing=closing))
         if isinstance(act, MinutesAct):  # whoever failed the check also proposes the minutes
             omitted = read_decisions(acts.directory, election, missing_from=act.remarks)
             lines += (Phrase("Warning: these minutes omit a decision. {line}", line=line) for line in omitted)
