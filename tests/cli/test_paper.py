@@ -67,7 +67,7 @@ def test_table_is_written_checked_and_proposed(paper_at) -> None:
     assert "choose another name" in said(*paper, "--sheet", table)
     assert (table.read_bytes(), office.paper_status().latest) == (typed, None)
     assert "not yet in force" in (entered := said(*paper, "--enter", table))
-    assert "Envelopes (28) and signatures (27) differ" in entered
+    assert entered.count("Envelopes (28) and signatures (27) differ") == 1
     assert "sign again" in said(*paper, "--enter", table, "--closed", hour(PAPER.ends + 60))
     act = office.paper_status().proposed
     assert (act.contests, act.opened, act.closed) == ((COUNT,), PAPER.opens, PAPER.ends + 60)

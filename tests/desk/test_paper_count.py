@@ -15,6 +15,7 @@ from django.core import mail
 
 from desk import general_meeting, works_council
 from desk.test_hosted_election import MEMBERS, SUBMIT, TWO_LISTS, deal_key, next_step, site  # noqa: F401
+from evote.frontend.drafts import read_count
 from evote.manifest import Option
 from support.desk_client import Desk, Laptop
 from support.desk_data import text_of_pdf
@@ -130,6 +131,13 @@ def test_note_does_not_hide_differences_from_the_review(counting: Site) -> None:
     assert "Envelopes (3) and signatures (33) differ" in desk.text
     assert "outnumber the electors" in desk.text
     assert "Count again" not in desk.follow(CHANGE).save(FIGURES).text
+    assert "before the online vote was closed" not in desk.text
+    office, closing = desk.office, desk.office.paper_status().closing
+    count, _ = read_count(
+        office.election.manifest, closing, "conseil", {key: str(value) for key, value in FIGURES.items()}
+    )
+    office.enter_paper([count], opened=closing.time - 60)
+    assert "before the online vote was closed" in desk.step("paper/review/").text
 
 
 def test_with_server_held_key_organiser_prints_corrects_and_confirms(counting: Site) -> None:

@@ -8,6 +8,7 @@ from evote._internal.lazy_imports import lazy_exports
 if TYPE_CHECKING:
     from evote.manifest.voting_options import describe_voting_options
     from evote.documents.outcome_text import describe_weighting
+    from evote.documents.paper_act_text import describe_early_station
     from evote.documents.paper_results_text import (
         ChannelTable,
         channel_tables,
@@ -68,6 +69,7 @@ __all__ = [
     "describe_affiliation",
     "describe_audience_basis",
     "describe_candidate_tie",
+    "describe_early_station",
     "describe_error",
     "describe_list_ties",
     "describe_mandates",

@@ -15,7 +15,7 @@ from django.views.decorators.http import require_GET, require_POST
 
 from evote.errors import StateError
 from evote.frontend.drafts import count_as_text, count_sheet
-from evote.frontend.text import display_zone
+from evote.frontend.text import describe_early_station, display_zone
 from voting_site.asset_digests import grouped_hex
 from voting_site.desk.backend import backend
 from voting_site.desk.paper.entry import REVIEW, PaperEntry, locked_entry
@@ -121,7 +121,10 @@ def review_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
             }
             for contest, title in entry.contests.items()
         ]
-        return _render(request, status, entry, REVIEW, sheets=sheets, typed=typed, form_error=form_error)
+        early = list(describe_early_station(entry.manifest, entry.closing, entry.hours["opened"]))
+        return _render(
+            request, status, entry, REVIEW, sheets=sheets, early=early, typed=typed, form_error=form_error
+        )
 
 
 def _submit_review(
