@@ -239,7 +239,6 @@ def test_real_postal_figures_wait_as_a_draft_until_voting_ends(
     assert "are published" in next_step(site.look())
 
 
-@pytest.mark.e2e
 def test_laptop_takes_one_screen_for_each_contest_and_two_more(at: Laptop) -> None:
     hours = general_meeting.hours_from_now()
     day = str(date.fromisoformat(hours["closes_day"]) + timedelta(days=1))
@@ -264,6 +263,8 @@ def test_laptop_takes_one_screen_for_each_contest_and_two_more(at: Laptop) -> No
         at.press("Record the figures")
     assert shown.call_count == 4 + 2
     assert "Count sheet" in text_of_pdf(copy.copy(at).press("Print the attendance").response.content)
+    assert at.press("Withdraw the proposal").office.paper_status().latest is None
+    at.step("paper/review/").press("Record the figures")
     room.sit("Start the count")
     assert "Print the minutes" in at.text
     assert at.office.verify().paper_ballots == 1
