@@ -1,0 +1,134 @@
+(* SPDX-License-Identifier: GPL-3.0-or-later *)
+(** The rules of docs/spec, as functions that run, and the notions in which Theorems.v speaks of them. *)
+From Coq Require Export ZArith Znumtheory Zpow_facts List Bool.
+Export ListNotations.
+Open Scope Z_scope.
+Coercion Z.of_nat : nat >-> Z.
+
+Definition sum := fold_right Z.add 0.
+Definition each {A} (k : nat) (f : nat -> A) := map f (seq 0 k).                  (* [f 0; ...; f (k - 1)] *)
+Definition ceiling (x y : nat) := ((x + y - 1) / y)%nat.
+
+(** * 1. Questions and their lawful answers (questions.md, rankings.md). Options, names and grades count from 0. *)
+Inductive question :=
+| Lists (lists : nat)
+| OneMark (options : nat) (blank : bool) (names : list nat)    (* names: each list's length; [] without strike-outs *)
+| Marks (options least most : nat) (blank : bool)
+| Ranking (options : nat)
+| Judgment (options grades : nat).
+Inductive answer :=
+| Blank | Chosen (option : nat) (struck : nat -> bool) | Marked (marked : nat -> bool)
+| Ranked (rank : nat -> Z) | Graded (grade : nat -> nat).
+
+(* QST-8, except that a list may have every name struck out: only the voter's device makes that blank. *)
+Definition lawful (Q : question) (A : answer) : Prop :=
+  match Q, A with
+  | (OneMark _ blank _ | Marks _ _ _ blank), Blank => blank = true
+  | _, Blank => True
+  | Lists L, Chosen o struck => (o < L)%nat /\ forall j, struck j = false
+  | OneMark L _ names, Chosen o struck => (o < L)%nat /\ forall j, struck j = true -> (j < nth o names 0)%nat
+  | Marks L least most _, Marked marked => least <= sum (each L (fun o => Z.b2z (marked o))) <= most
+  | Ranking L, Ranked rank => exists i j, (i < L)%nat /\ (j < L)%nat /\ rank i < rank j
+  | Judgment L G, Graded grade => forall i, (i < L)%nat -> (grade i < G)%nat
+  | _, _ => False
+  end.
+
+(* The figures of a result, and whether an answer counts for one. *)
+Inductive figure := Blanks | Votes (o : nat) | StrikeOuts (o name : nat) | Above (i j : nat) | Grade (o g : nat).
+Scheme Equality for figure.
+Definition counts_for (A : answer) (f : figure) : bool :=
+  match A, f with
+  | Blank, Blanks => true
+  | Chosen o _, Votes i => (i =? o)%nat
+  | Chosen o struck, StrikeOuts i name => (i =? o)%nat && struck name
+  | Marked marked, Votes i => marked i
+  | Ranked rank, Above i j => rank i <? rank j
+  | Graded grade, Grade i g => (grade i =? g)%nat
+  | _, _ => false
+  end.
+Definition figures (Q : question) : list figure := Blanks ::
+  match Q with
+  | Lists L | Marks L _ _ _ => each L Votes
+  | OneMark L _ names => each L Votes ++ concat (each L (fun o => each (nth o names O) (StrikeOuts o)))
+  | Ranking L => concat (each L (fun i => each L (Above i)))
+  | Judgment L G => concat (each L (fun o => each G (Grade o)))
+  end.
+
+(** * 2. The ballot plan (questions.md). In each clause, one form must be 0. *)
+Definition form := list (nat * Z).                    (* (k, x): x times what ciphertext k holds; number 0 holds 1 *)
+Definition const x : form := [(O, x)].
+Definition times x (f : form) : form := map (fun '(k, y) => (k, x * y)) f.
+Definition minus (f g : form) : form := f ++ times (-1) g.                        (* and ++ adds forms *)
+Definition total k (f : nat -> form) : form := concat (each k f).
+Definition one_of (made : form) := map (minus made).
+Definition choose made base factors := one_of made (map (fun x => times x base) factors).
+Definition value (m : nat -> Z) (f : form) := sum (map (fun '(k, x) => x * m k) f).
+Definition satisfies q (m : nat -> Z) := Forall (Exists (fun f => (q | value m f))).
+
+(* A block is a form, and what each of its counters counts, lowest first: None for nothing (QST-11). *)
+Record plan (label : Type) := Plan { size : nat; clauses : list (list form); blocks : list (form * list (option label)) }.
+Arguments Plan {_}. Arguments size {_}. Arguments clauses {_}. Arguments blocks {_}.
+
+Section Question.
+  Variables b room before : nat.                      (* bits of a counter; counters in a sum; ciphertexts of earlier questions *)
+  Definition digit (i : nat) := (2 ^ b) ^ i.                                      (* M^i *)
+  Definition made i : form := [(S (before + i), 1)].                              (* this question's ciphertexts, from 0 *)
+  Definition bit i base := choose (made i) base [0; 1].
+  Definition at_place (blank : bool) i := Some (if blank then match i with O => Blanks | S o => Votes o end else Votes i).
+
+  Definition list_plan L := Plan 1 [choose (made 0) (const 1) (each (S L) digit)] [(made 0, each (S L) (at_place true))].
+
+  Definition place N := let r := Nat.sqrt_up N in                                 (* PLACE *)
+    if (N <=? 16)%nat then [choose (made 0) (const 1) (each N digit)]
+    else [choose (made 0) (const 1) (each (ceiling N r) (fun j => digit (min (j * r) (N - r)))); choose (made 1) (made 0) (each r digit)].
+  Definition one_mark_plan L blank names :=
+    let P := (Nat.b2n blank + L)%nat in let pages := ceiling P room in let E := ceiling P pages in
+    let u := length (place E) in let y := made (u - 1) in let v := (u + (pages - 1))%nat in
+    let rest s := minus y (total s (fun t => made (u + t))) in
+    Plan (v + list_max names)
+      (place E ++ each (pages - 1) (fun s => bit (u + s) (rest s)) ++ each (list_max names) (fun j => bit (v + j) y))
+      (each pages (fun s => (if (S s <? pages)%nat then made (u + s) else rest s, each E (fun i => at_place blank (min (s * E + i) (P - 1)))))
+       ++ each (list_max names) (fun j => (made (v + j), None :: each L (fun o => if (j <? nth o names O)%nat then Some (StrikeOuts o j) else None)))).
+
+  Definition marks_plan (L least most : nat) blank :=
+    let P := (Nat.b2n blank + L)%nat in
+    let marks := total P (fun i => times (if blank && (i =? 0)%nat then Z.of_nat most else 1) (made i)) in
+    Plan P (each P (fun i => bit i (const 1))
+            ++ if blank || (0 <? least)%nat || (most <? L)%nat then [one_of marks (each (S most - least) (fun v => const (least + v)))] else [])
+      (each P (fun i => (made i, [at_place blank i]))).
+
+  Definition stride := ceiling 13 b.
+  Definition ranking_plan L :=                                                    (* RNK-3; made t is place t *)
+    let D i := const (digit (i * stride)) in
+    let later t := total L (fun u => if (t <? u)%nat then made u else []) in
+    let below t := if (S t <? L)%nat then made (2 * L - 2 - t) else [] in
+    let row i := made (2 * L - 1 + i) in let blank := made (3 * L - 1) in
+    Plan (3 * L)
+      (each L (fun t => one_of (made t) (each L D)) ++ [[minus (total L made) (total L D)]]
+       ++ rev (each (L - 1) (fun t => one_of (below t) [later t; below (S t)]))
+       ++ each L (fun i => one_of (row i) (each L (fun t => below t ++ times (L * (i + 1)) (minus (made t) (D i)))))
+       ++ [[minus (total L row) (total L below)]; bit (3 * L - 1) (const 1);
+           each (L - 1) (fun t => minus (later t) (below t) ++ blank) ++ [minus (below O ++ const 1) blank]])
+      (each L (fun i => (row i, concat (each L (fun j => (if (i =? j)%nat then None else Some (Above i j)) :: repeat None (stride - 1)))))
+       ++ [(blank, [Some Blanks])]).
+
+  Definition judgment_plan L G :=                                                 (* RNK-4 *)
+    Plan (S L) (bit 0 (const 1) :: each L (fun o => choose (made (S o)) (minus (const 1) (made 0)) (each G digit)))
+      ((made 0, [Some Blanks]) :: each L (fun o => (made (S o), each G (fun g => Some (Grade o g))))).
+
+  Definition question_plan Q : plan figure :=
+    match Q with
+    | Lists L => list_plan L | OneMark L blank names => one_mark_plan L blank names
+    | Marks L least most blank => marks_plan L least most blank | Ranking L => ranking_plan L | Judgment L G => judgment_plan L G
+    end.
+
+  (* As much of the manifest's rules as the count needs. *)
+  Definition question_ok Q := (
+    match Q with
+    | Lists L => S L <=? room                                                     (* PAR-4 *)
+    | OneMark L blank names => (1 <=? L) && ((length names =? 0) || blank && (length names =? L) && (S L <=? room))
+    | Marks L least most _ => (1 <=? most) && (most <=? L) && (L <=? 255)
+    | Ranking L => (2 <=? L) && (L <=? 20) && (L * stride <=? room)
+    | Judgment _ G => G <=? room
+    end)%nat.
+End Question.
