@@ -132,3 +132,20 @@ Section Question.
     | Judgment _ G => G <=? room
     end)%nat.
 End Question.
+
+(* A contest's questions are compiled in order. A counter's label becomes (number of its question, figure). *)
+Fixpoint joined b room before (i : nat) Qs : plan (nat * figure) :=
+  match Qs with
+  | [] => Plan 0 [] []
+  | Q :: Qs => let P := question_plan b room before Q in let rest := joined b room (before + size P) (S i) Qs in
+      Plan (size P + size rest) (clauses P ++ clauses rest) (map (fun s => (fst s, map (option_map (pair i)) (snd s))) (blocks P) ++ blocks rest)
+  end.
+(* "Sums": a block goes above the counters of the last sum s, or begins the next sum. *)
+Fixpoint packed b room (s : form * list (option (nat * figure))) more :=
+  match more with
+  | [] => [s]
+  | (f, labels) :: more => if (room <? length (snd s ++ labels))%nat then s :: packed b room (f, labels) more
+                           else packed b room (fst s ++ times (digit b (length (snd s))) f, snd s ++ labels) more
+  end.
+Definition contest_plan b room Qs := let P := joined b room 0 0 Qs in             (* its blocks are the contest's sums *)
+  Plan (size P) (clauses P) match blocks P with [] => [] | s :: more => packed b room s more end.
