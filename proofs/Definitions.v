@@ -149,3 +149,79 @@ Fixpoint packed b room (s : form * list (option (nat * figure))) more :=
   end.
 Definition contest_plan b room Qs := let P := joined b room 0 0 Qs in             (* its blocks are the contest's sums *)
   Plan (size P) (clauses P) match blocks P with [] => [] | s :: more => packed b room s more end.
+
+(** * 3. Ballots, sums and openings (selection.md, tally.md) *)
+(* [root] is h of KEY-1. [inverse] is a hint, checked by [is_unit]: the theorems hold for any function. *)
+Record public_key := PublicKey { bits : Z; modulus : Z; root : Z; inverse : Z -> Z }.
+Record move := Move { commitment : Z; challenge : Z; response : Z }.              (* a, e and z of one form *)
+Record ballot := Ballot { weight : Z; ciphertexts : list Z; proof : list (list move); hash : Z }.  (* clause by clause *)
+Definition within low x high := (low <=? x) && (x <? high).
+Definition numbered {A} (l : list A) := combine (seq 0 (length l)) l.
+Definition multiple (f : form) k := value (fun j => Z.b2z (j =? k)%nat) f.        (* x_k *)
+Definition Lambda := fold_right Z.lcm 1 (each 512 (fun i => 2 * i + 1)).          (* PAR-2 *)
+
+Section Verifier.
+  Context {label : Type} (pk : public_key).
+  Implicit Types (P : plan label) (B : ballot).
+  Notation n := (modulus pk).
+  Definition is_unit x := within 1 x (n * n) && ((x * inverse pk x) mod (n * n) =? 1).
+  Definition power x k := if k <? 0 then Zpow_mod (inverse pk x) (- k) (n * n) else Zpow_mod x k (n * n).
+  Definition product := fold_right (fun x y => (x * y) mod (n * n)) 1.
+  Definition key_ok := within (2 ^ (bits pk - 1)) n (2 ^ bits pk) && is_unit (root pk).   (* MOD-1, KEY-1 *)
+  Definition encrypt m alpha := product [1 + m * n; power (power (root pk) n) alpha].     (* KEY-1 *)
+  Definition bases B := 1 + n :: ciphertexts B.                                   (* c_0 = g, c_1, ..., c_K *)
+  Definition encrypted cs f := product (each (length cs) (fun k => power (nth k cs 1) (multiple f k))).   (* F *)
+  Definition equations P B := combine (concat (clauses P)) (concat (proof B)).
+
+  Definition sel123 P B := let moves := concat (proof B) in true
+    && (length (ciphertexts B) =? size P)%nat                                     (* SEL-1 ciphertexts *)
+    && (if list_eq_dec Nat.eq_dec (map (@length _) (proof B)) (map (@length _) (clauses P)) then true else false)  (* SEL-1 moves *)
+    && forallb is_unit (bases B)                                                  (* SEL-2 ciphertexts *)
+    && forallb (fun v => is_unit (commitment v)) moves                            (* SEL-2 commitments *)
+    && forallb (fun v => within 0 (challenge v) (2 ^ 256)) moves                  (* SEL-2 challenges *)
+    && forallb (fun v => within 0 (response v) (2 ^ (bits pk / 2 + 384))) moves   (* SEL-2 responses *)
+    && forallb (fun vs => sum (map challenge vs) mod 2 ^ 256 =? hash B) (proof B) (* SEL-3 *)
+  .
+  Definition sel4 P B := let H := power (root pk) n in
+    forallb (fun '(f, v) =>
+      let l := power (power H (response v)) 2 in
+      let r := power (product [commitment v; power (encrypted (bases B) f) (challenge v)]) 2 in true
+      && ((l =? r) || (power l Lambda =? power r Lambda))                         (* SEL-4 *)
+    ) (equations P B).
+  (* [rho j i] is the exponent of equation i of ballot j. A batch may mix plans. *)
+  Definition sel5 (batch : list (plan label * ballot)) (rho : nat -> nat -> Z) :=
+    let rows := map (fun '(j, (P, B)) => (B, map (fun '(i, fv) => (rho j i, fv)) (numbered (equations P B)))) (numbered batch) in
+    let z := sum (map (fun '(_, row) => sum (map (fun '(r, (_, v)) => r * response v) row)) rows) in
+    let factor '(B, row) := product (encrypted (bases B) (flat_map (fun '(r, (f, v)) => times (r * challenge v) f) row)
+                                     :: map (fun '(r, (_, v)) => power (commitment v) r) row) in true
+    && forallb (fun '(P, B) => sel123 P B) batch                                  (* SEL-5 ballots *)
+    && forallb (fun '(_, row) => forallb (fun '(r, _) => within 1 r (2 ^ 128)) row) rows   (* SEL-5 exponents *)
+    && (power (power (power (root pk) n) z) 2 =? power (product (map factor rows)) 2)      (* SEL-5 equation *)
+  .
+  (* SUM-1: P_0, ..., P_K. Then (m, R) opens the sum with the form s; [bound] is M to the number of its counters. *)
+  Definition products P Bs := each (S (size P)) (fun k => product (map (fun B => power (nth k (bases B) 1) (weight B)) Bs)).
+  Definition opens P Bs (s : form) bound m R := let Ps := products P Bs in true
+    && forallb (fun B => within 1 (weight B) (2 ^ 53)) Bs                         (* SUM-1 weights *)
+    && forallb is_unit Ps                                                         (* SUM-1 inverses *)
+    && ((R <? n) && is_unit R)                                                    (* OPN-1 *)
+    && (product [1 + m * n; power R n] =? encrypted Ps s)                         (* OPN-2 *)
+    && within 0 m bound                                                           (* OPN-3 *)
+  .
+
+  (** What the theorems speak of; none of this runs. q is the larger prime factor of n, whoever knows it. *)
+  Variable q : Z.
+  Definition key := key_ok = true /\ 1024 <= bits pk /\ prime q /\ exists p, 0 < p < q /\ n = p * q.
+  Definition holds x m := (q * q | x ^ (q - 1) - (1 - m * n)).                    (* Paillier decryption, modulo q *)
+  Definition plaintexts B (m : nat -> Z) := m O = 1 /\ forall k, holds (nth k (bases B) 1) (m k).
+  (* SEL-1 to SEL-3 hold, and [a] + e [F] = 0 modulo q in every equation. This asks less than SEL-4. *)
+  Definition answered P B := sel123 P B = true /\
+    exists m, plaintexts B m /\ Forall (fun '(f, v) => holds (commitment v) (- challenge v * value m f)) (equations P B).
+  (* What is hashed leaves one challenge in 2^256 that can be answered, and the hash is that one. *)
+  Definition lucky P B := answered P B /\ forall B', ciphertexts B' = ciphertexts B ->
+    map (map commitment) (proof B') = map (map commitment) (proof B) -> answered P B' -> hash B' = hash B.
+  (* It can pass only by luck: one exponent, fixed by the ballots, has at most one value that passes, whatever the others are. *)
+  Definition lucky_batch batch := exists j i, forall rho rho', (forall j' i', (j', i') <> (j, i) -> rho j' i' = rho' j' i') ->
+    sel5 batch rho = true -> sel5 batch rho' = true -> rho j i = rho' j i.
+  Definition accepted P B := sel123 P B && sel4 P B = true \/
+    exists batch rho, In (P, B) batch /\ sel5 batch rho = true /\ ~ lucky_batch batch.
+End Verifier.
