@@ -137,7 +137,7 @@ End Question.
 Fixpoint joined b room before (i : nat) Qs : plan (nat * figure) :=
   match Qs with
   | [] => Plan 0 [] []
-  | Q :: Qs => let P := question_plan b room before Q in let rest := joined b room (before + size P) (S i) Qs in
+  | Q :: Qs => let P := question_plan b room before Q in let rest := joined b room (before + size P)%nat (S i) Qs in
       Plan (size P + size rest) (clauses P ++ clauses rest) (map (fun s => (fst s, map (option_map (pair i)) (snd s))) (blocks P) ++ blocks rest)
   end.
 (* "Sums": a block goes above the counters of the last sum s, or begins the next sum. *)
@@ -225,3 +225,32 @@ Section Verifier.
   Definition accepted P B := sel123 P B && sel4 P B = true \/
     exists batch rho, In (P, B) batch /\ sel5 batch rho = true /\ ~ lucky_batch batch.
 End Verifier.
+
+(** * 4. The count of one contest in one group of counting units (tally.md) *)
+(* Figure f of question i is the total of the digits that have its label, in the numbers ms that open the sums. *)
+Definition has_label i f l := match l with Some (j, g) => (i =? j)%nat && figure_beq f g | None => false end.
+Fixpoint read (b : nat) i f labels m :=
+  match labels with [] => 0 | l :: labels => Z.b2z (has_label i f l) * (m mod 2 ^ b) + read b i f labels (m / 2 ^ b) end.
+Definition result b (sums : list (form * _)) ms i f := sum (map (fun '(s, m) => read b i f (snd s) m) (combine sums ms)).
+Definition has_figure Qs i f := In f (nth i (map figures Qs) []).
+
+Section Count.
+  Variables (pk : public_key) (b : nat) (Qs : list question).
+  Definition capacity := Z.to_nat ((bits pk / 2 - 2) / b).                        (* counters in a sum; x / 0 is 0 *)
+  Definition ballot_plan := contest_plan b capacity Qs.
+  Definition ballots_ok Bs exponents := let P := ballot_plan in                   (* one by one, or as one batch *)
+    match exponents with None => forallb (fun B => sel123 pk P B && sel4 pk P B) Bs | Some rho => sel5 pk (map (pair P) Bs) rho end.
+  (* One opening (m, R) for each sum. OPN-4 and RNK-5 also check that the figures add up: the theorems hold without that. *)
+  Definition count_ok Bs (openings : list (Z * Z)) := let P := ballot_plan in true
+    && ((1 <=? capacity) && forallb (fun s => length (snd s) <=? capacity) (blocks P))%nat   (* PAR-4 *)
+    && forallb (question_ok b capacity) Qs                                        (* QST questions *)
+    && (sum (map weight Bs) <? 2 ^ b)                                             (* OPN-4 weight *)
+    && (length openings =? length (blocks P))%nat                                 (* RES every sum *)
+    && forallb (fun '(s, (m, R)) => opens pk P Bs (fst s) (digit b (length (snd s))) m R) (combine (blocks P) openings)   (* RES-2 *)
+  .
+  (* The answers As are lawful, and are what the ballot would show if it alone were decrypted, modulo q. *)
+  Definition answers q B As := let sums := blocks ballot_plan in Forall2 lawful Qs As /\ exists m, plaintexts pk q B m /\
+    forall i f, has_figure Qs i f -> result b sums (map (fun s => value m (fst s) mod q) sums) i f = Z.b2z (counts_for (nth i As Blank) f).
+End Count.
+(* The total weight of the ballots whose vote passes the test. *)
+Definition weight_for {V} (test : V -> bool) Bs votes := sum (map (fun '(B, v) => weight B * Z.b2z (test v)) (combine Bs votes)).
