@@ -254,3 +254,13 @@ Section Count.
 End Count.
 (* The total weight of the ballots whose vote passes the test. *)
 Definition weight_for {V} (test : V -> bool) Bs votes := sum (map (fun '(B, v) => weight B * Z.b2z (test v)) (combine Bs votes)).
+
+(** * 5. The modulus certificate (keys.md). These notions go through every residue: they are for stating, not for running. *)
+Definition units n := filter (fun x => Z.gcd x n =? 1) (each (Z.to_nat n) Z.of_nat).
+Definition has_root e n y := existsb (fun x => x ^ e mod n =? y mod n) (units n).             (* MOD-6; MOD-7 with e = n *)
+Definition square_up_to_sign n y := has_root 2 n y || has_root 2 n (n - y).                   (* MOD-8 *)
+Definition legendre y p := if has_root 2 p y then 1 else -1.                                  (* for a unit y *)
+Definition jacobi y primes := fold_right Z.mul 1 (map (legendre y) primes).                   (* modulo their product *)
+Definition more_than_one_in k (ys : list Z) (passes : Z -> bool) := length ys < k * length (filter passes ys).
+Definition certified n p q :=                                                                 (* the relation of MOD *)
+  n = p * q /\ prime p /\ prime q /\ p < q /\ p mod 4 = 3 /\ q mod 4 = 3 /\ Z.gcd n ((p - 1) * (q - 1)) = 1.

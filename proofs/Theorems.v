@@ -1,7 +1,7 @@
 (* SPDX-License-Identifier: GPL-3.0-or-later *)
 (** What is proved, in the terms of Definitions.v. The proofs are in lemmas/, and need not be read. *)
 From Evote Require Import Definitions.
-From Evote Require lemmas.Ranking.
+From Evote Require lemmas.Certificate lemmas.Ranking.
 
 (** Theorem 3, rankings (RNK-3). Whatever satisfies the plan modulo q has the rows R_i of a weak order, and z is 1 exactly
     if all options tie. The first bound on D holds for up to 20 options, and the second if a row fits in a sum. *)
@@ -11,3 +11,16 @@ Theorem only_rankings_pass : forall (b before L : nat) q m, let D := digit b (st
     (forall i, (i < L)%nat -> (q | value m (made before (2 * L - 1 + i)) - sum (each L (fun j => Z.b2z (rank i <? rank j) * D ^ j)))) /\
     if z then forall j, (j < L)%nat -> rank j = 0 else lawful (Ranking L) (Ranked rank).
 Proof. exact Ranking.ranking_table. Qed.
+
+(** Theorem 6, the certificate. Unless n is as MOD claims, at most one gamma in 2^20 can pass MOD-7, or at most one y in 2
+    can pass MOD-8. That 8 and 128 hashed values then pass with probability at most 2^-128 is argued on paper.
+    MOD-3 is not needed here: it makes the search for nu end. *)
+Theorem certificate_gives_key : forall pk primes nu, let n := modulus pk in
+  Forall prime primes -> n = fold_right Z.mul 1 primes ->                         (* the factors of n, with repetitions *)
+  key_ok pk = true -> 1024 <= bits pk ->                                          (* MOD-1, KEY-1 *)
+  In nu (units n) -> jacobi nu primes = -1 -> nu ^ ((n - 1) / 2) mod n <> n - 1 ->   (* MOD-2 *)
+  Forall (fun p => 2 ^ 20 <= p) primes ->                                         (* MOD-4 *)
+  more_than_one_in (2 ^ 20) (units n) (has_root n n) ->                           (* MOD-7 *)
+  more_than_one_in 2 (filter (fun y => jacobi y primes =? 1) (units n)) (square_up_to_sign n) ->   (* MOD-8 *)
+  exists p q, certified n p q /\ key pk q.
+Proof. exact Certificate.certified_key. Qed.
