@@ -1,7 +1,7 @@
 #!/bin/sh
 # Usage: test.sh [OPTIONS] [PATHS]
 # Installs what is missing, then checks style, types and imports and runs the default tier. See tests/README.md.
-#   --tier NAME   run only this tier: default, e2e, resilience, exhaustive or timing; may be repeated
+#   --tier NAME   run only this tier: default, e2e, resilience, proofs, exhaustive or timing; may be repeated
 #   --run-slow    run the checks and all tiers
 #   --shuffle     run the tests in random order
 #   --coverage    also report the line coverage of library and site
@@ -16,16 +16,21 @@ for argument; do
     --tier) ;;
     --tier=timing) timing=1 checks= complete= ;;
     --tier=*) tiers="$tiers $argument" checks= complete= ;;
-    --run-slow) tiers="--tier=default --tier=e2e --tier=resilience --tier=exhaustive" timing=1 ;;
+    --run-slow) tiers="--tier=default --tier=e2e --tier=resilience --tier=proofs --tier=exhaustive" timing=1 ;;
     --shuffle) set -- "$@" -p randomly ;;
     --coverage) coverage=1 && set -- "$@" --cov --cov-report= ;;
     -q | -v | -x | --durations=* | --randomly-seed=* | --cov-*) set -- "$@" "$argument" ;;
     *) complete= && set -- "$@" "$argument" ;; # it may select only some tests
     esac
 done
-[ "$before" != --tier ] || { echo "--tier needs a name: default, e2e, resilience, exhaustive or timing." >&2 && exit 2; }
+[ "$before" != --tier ] || { echo "--tier needs a name: default, e2e, resilience, proofs, exhaustive or timing." >&2 && exit 2; }
 [ -n "$tiers$timing" ] || tiers=--tier=default
-[ "$(echo $tiers$timing)" = --tier=default ] && programs_for=default || programs_for=all
+case $tiers in *=proofs*) with_coq=1 ;; *) with_coq= ;; esac
+case $(echo $tiers$timing | sed 's/--tier=proofs//g; s/ //g') in
+'') programs_for=proofs && set -- -o testpaths=tests/proofs "$@" ;; # collecting all other tests takes long
+--tier=default) programs_for=default ;;
+*) programs_for=all ;;
+esac
 
 types= scratch=
 trap '[ -z "$types" ] || kill $types 2>/dev/null || true; wait; [ -z "$scratch" ] || rm -rf "$scratch"' EXIT
@@ -36,6 +41,7 @@ EXTRAS='.[dev]' SITE=1
 . "$(dirname "$0")/parts/environment.sh"
 wait
 require_programs $programs_for
+[ -z "$with_coq" ] || [ -z "$(missing_packages proofs)" ] || { echo "The proofs were not checked." >&2 && exit 1; }
 [ -z "$missing" ] || complete= # what skipped tests cover would be missed
 
 unset PYTHONDONTWRITEBYTECODE # compile once, for all workers and all the processes that they start

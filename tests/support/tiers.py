@@ -20,6 +20,7 @@ MARKERS = {
     "smoke": "in the default tier, but may start processes and open connections",
     "e2e": "real browsers, terminals, servers, examples and earlier releases",
     "resilience": "failover, killed processes, full disks, concurrency",
+    "proofs": "the Coq proofs, and the count checker that is extracted from them",
     "exhaustive": "full sweeps, fuzzing, mutation, keys and elections of real size",
     "timing": "measures elapsed time; needs an idle machine",
 }

@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The count checker finds the published figures of records that the library has made."""
+
+from __future__ import annotations
+
+import random
+import shutil
+import time
+from pathlib import Path
+
+import pytest
+from tools.verify_record import Refused
+
+from evote.box import BallotBox
+from evote.cli.lifecycle import _TEMPLATES
+from evote.demo.scripted_bureau import hold_ceremony, hold_tally, plan_answers
+from evote.demo.synthetic_voters import _cast_ballots
+from evote.office import Office
+from proofs.check_record import check_contest, main
+from proofs.coq import PROOFS
+from proofs.count_checker import Checker
+from support.shared import built_once
+from support.simulator import load_json, save_json
+
+pytestmark = pytest.mark.proofs
+EXAMPLE = PROOFS.parent / "examples" / "record"
+VOTERS = 8
+
+
+def record_of(template: str, factory: pytest.TempPathFactory) -> Path:
+    def hold(folder: Path) -> None:
+        draft = _TEMPLATES[template](int(time.time()))
+        draft = draft.replace(
+            parameters="toy-512", contests=[one.replace(accept_small=True) for one in draft.contests]
+        )
+        plan, office = plan_answers(draft, VOTERS, random.Random(template)), Office.create(folder, draft)
+        hold_ceremony(folder)
+        office.import_roll(plan.roll())
+        office.seal()
+        office.open_vote()
+        with BallotBox.open(folder) as box:
+            _cast_ballots(box, list(plan.choices.items()))
+            box.close_vote()
+        hold_tally(folder, workers=1)
+
+    return built_once(factory, f"counted-{template}", hold) / "record"
+
+
+def test_command_accepts_the_example_record(capsys: pytest.CaptureFixture[str]) -> None:
+    assert main([str(EXAMPLE), "--batch"]) == 0
+    said = capsys.readouterr().out
+    for total in map(load_json, (EXAMPLE / "sums").iterdir()):
+        assert f"{total['contest']}: the ballots ({total['ballots']}) give the published figures." in said
+
+
+def test_a_contest_of_the_example_record_passes_ballot_by_ballot(checker: Checker) -> None:
+    assert check_contest(checker, EXAMPLE, "cd")
+
+
+def test_command_gives_no_verdict_on_a_folder_without_a_record(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert main([str(tmp_path)]) == 2
+    assert capsys.readouterr().err.startswith("Not checked.")
+
+
+@pytest.mark.parametrize("template", _TEMPLATES)
+def test_record_of_each_template(
+    checker: Checker, template: str, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    record = record_of(template, tmp_path_factory)
+    for contest in load_json(record / "manifest.json")["contests"]:
+        assert check_contest(checker, record, contest["id"]) == VOTERS
+        assert check_contest(checker, record, contest["id"], batch=True) == VOTERS
+
+
+@pytest.mark.parametrize(
+    ("name", "change", "refusal"),
+    [
+        ("seats/comite.json", {"blank": VOTERS + 1}, "figures differ"),
+        ("results/comite.json", {"nonce": "AQ"}, "checker refuses"),
+        ("sums/comite.json", {"contest": "other"}, "in no sum"),
+        ("seal.json", {"reason": "other"}, "another election"),
+    ],
+)
+def test_changed_record_is_refused(
+    checker: Checker, name, change, refusal, tmp_path, tmp_path_factory
+) -> None:
+    record = shutil.copytree(record_of("small", tmp_path_factory), tmp_path / "record")
+    save_json(record / name, load_json(record / name) | change)
+    with pytest.raises(Refused, match=refusal):
+        check_contest(checker, record, "comite")
