@@ -1,7 +1,7 @@
 (* SPDX-License-Identifier: GPL-3.0-or-later *)
 (** What is proved, in the terms of Definitions.v. The proofs are in lemmas/, and need not be read. *)
 From Evote Require Import Definitions.
-From Evote Require lemmas.Certificate lemmas.Ranking.
+From Evote Require lemmas.Batch lemmas.Certificate lemmas.HonestBatch lemmas.Ranking.
 
 (** Theorem 3, rankings (RNK-3). Whatever satisfies the plan modulo q has the rows R_i of a weak order, and z is 1 exactly
     if all options tie. The first bound on D holds for up to 20 options, and the second if a row fits in a sum. *)
@@ -11,6 +11,19 @@ Theorem only_rankings_pass : forall (b before L : nat) q m, let D := digit b (st
     (forall i, (i < L)%nat -> (q | value m (made before (2 * L - 1 + i)) - sum (each L (fun j => Z.b2z (rank i <? rank j) * D ^ j)))) /\
     if z then forall j, (j < L)%nat -> rank j = 0 else lawful (Ranking L) (Ranked rank).
 Proof. exact Ranking.ranking_table. Qed.
+
+(** Theorem 4, batches (SEL-5). A batch that passes has only answered ballots, or is lucky. *)
+Theorem batch_is_sound : forall label pk q (batch : list (plan label * ballot)) rho, key pk q -> sel5 pk batch rho = true ->
+  lucky_batch pk batch \/ Forall (fun '(P, B) => answered pk q P B) batch.
+Proof. exact Batch.batch_answered. Qed.
+
+(** A batch whose squared equations all hold is not lucky: it passes with any exponents. *)
+Theorem batch_is_complete : forall label pk (batch : list (plan label * ballot)), key_ok pk = true ->
+  (forall P B, In (P, B) batch -> sel123 pk P B = true /\ forall f v, In (f, v) (equations P B) ->
+     power pk (power pk (power pk (root pk) (modulus pk)) (response v)) 2
+     = power pk (product pk [commitment v; power pk (encrypted pk (bases pk B) f) (challenge v)]) 2) ->
+  ~ lucky_batch pk batch /\ forall rho, (forall j i, 1 <= rho j i < 2 ^ 128) -> sel5 pk batch rho = true.
+Proof. exact HonestBatch.honest_batch. Qed.
 
 (** Theorem 6, the certificate. Unless n is as MOD claims, at most one gamma in 2^20 can pass MOD-7, or at most one y in 2
     can pass MOD-8. That 8 and 128 hashed values then pass with probability at most 2^-128 is argued on paper.
