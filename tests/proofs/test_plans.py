@@ -157,8 +157,8 @@ def test_one_changed_coefficient_in_the_library_is_noticed(
 
     monkeypatch.setattr(plan_builder, "add_forms", faulty)
     assert compared(checker, asked, [(13, 52)])
-    assert (steps := calls)
-    for step in range(steps):
+    assert calls
+    for step in range(calls):
         calls, wrong = 0, step + 1
         with pytest.raises(AssertionError, match="plans differ"):
             compared(checker, asked, [(13, 52)])
