@@ -332,7 +332,8 @@ def find_invalid_selections(
         powers: Powers of H, of which a batch needs one; by default plain exponentiation.
 
     Returns:
-        Empty if all hold. Verdicts agree with `verify_selection` except with probability 2^-127.
+        Empty if all hold. Under a key of safe primes, a proof that `verify_selection` refuses passes each batch
+        test with probability at most 2^-127. For other keys, see SEL-5.
 
     Spec: SEL-5
     """
