@@ -2,6 +2,24 @@
 (** What is proved, in the terms of Definitions.v. The proofs are in lemmas/, and need not be read. *)
 From Evote Require Import Definitions.
 From Evote Require lemmas.Batch lemmas.Certificate lemmas.HonestBatch lemmas.Ranking.
+From Evote Require lemmas.AnyPlan.
+From Evote Require lemmas.Certificate lemmas.Ranking.
+
+(** Theorem 2, any plan. Unless one of them is lucky, accepted ballots make a form of every clause 0, and every
+    opening is the weighted sum of what they hold. Both are true modulo q, whoever made the key. *)
+Theorem any_plan : forall label pk q (P : plan label) Bs, key pk q -> Forall (accepted pk P) Bs ->
+  Exists (lucky pk q P) Bs \/ exists ms, Forall2 (fun B m => plaintexts pk q B m /\ satisfies q m (clauses P)) Bs ms /\
+    forall s bound m R, opens pk P Bs s bound m R = true -> (q | m - sum (map (fun '(B, mB) => weight B * value mB s) (combine Bs ms))).
+Proof. exact AnyPlan.any_plan. Qed.
+
+(** An encryption holds its plaintext, and no other modulo q. *)
+Theorem encryption_holds : forall pk q, key pk q -> forall m alpha m', 0 <= alpha -> holds pk q (encrypt pk m alpha) m' <-> (q | m - m').
+Proof. exact @Plaintext.encryption_holds. Qed.
+
+(** A ballot that satisfies its plan is never lucky: the exception covers forgeries only. *)
+Theorem honest_is_not_lucky : forall label pk q, key pk q -> forall (P : plan label) B m,
+  plaintexts pk q B m -> satisfies q m (clauses P) -> ~ lucky pk q P B.
+Proof. exact @Selection.satisfies_not_lucky. Qed.
 
 (** Theorem 3, rankings (RNK-3). Whatever satisfies the plan modulo q has the rows R_i of a weak order, and z is 1 exactly
     if all options tie. The first bound on D holds for up to 20 options, and the second if a row fits in a sum. *)
