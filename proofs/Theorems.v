@@ -1,9 +1,7 @@
 (* SPDX-License-Identifier: GPL-3.0-or-later *)
 (** What is proved, in the terms of Definitions.v. The proofs are in lemmas/, and need not be read. *)
 From Evote Require Import Definitions.
-From Evote Require lemmas.Batch lemmas.Certificate lemmas.HonestBatch lemmas.Ranking.
-From Evote Require lemmas.AnyPlan.
-From Evote Require lemmas.Certificate lemmas.Ranking.
+From Evote Require lemmas.AnyPlan lemmas.Batch lemmas.Certificate lemmas.HonestBatch lemmas.Ranking.
 
 (** Theorem 2, any plan. Unless one of them is lucky, accepted ballots make a form of every clause 0, and every
     opening is the weighted sum of what they hold. Both are true modulo q, whoever made the key. *)
