@@ -1,7 +1,18 @@
 (* SPDX-License-Identifier: GPL-3.0-or-later *)
 (** What is proved, in the terms of Definitions.v. The proofs are in lemmas/, and need not be read. *)
 From Evote Require Import Definitions.
-From Evote Require lemmas.AnyPlan lemmas.Batch lemmas.Certificate lemmas.HonestBatch lemmas.Ranking.
+From Evote Require lemmas.AnyPlan lemmas.Batch lemmas.Certificate lemmas.Count lemmas.HonestBatch lemmas.ListCount lemmas.Ranking.
+
+(** Theorem 1, the count of L lists. Unless a ballot is lucky, each holds M^j for an option j (0 is blank), and digit j of
+    the opened number is the total weight of those that hold M^j. An encryption of option i holds no other option. *)
+Theorem count_of_lists : forall pk q b L, let P := ballot_plan pk b [Lists L] in key pk q ->
+  forall Bs m R, Forall (accepted pk P) Bs -> count_ok pk b [Lists L] Bs [(m, R)] = true ->
+  Exists (lucky pk q P) Bs \/ exists js, Forall2 (fun B j => (j <= L)%nat /\ holds pk q (nth 0 (ciphertexts B) 1) (digit b j)) Bs js /\
+    forall j, (m / digit b j) mod 2 ^ b = weight_for (Nat.eqb j) Bs js.
+Proof. exact ListCount.list_count. Qed.
+Theorem no_other_option : forall pk q b, key pk q -> forall i j alpha, (i < capacity pk b)%nat -> (j < capacity pk b)%nat ->
+  0 <= alpha -> holds pk q (encrypt pk (digit b i) alpha) (digit b j) -> i = j.
+Proof. exact ListCount.one_option. Qed.
 
 (** Theorem 2, any plan. Unless one of them is lucky, accepted ballots make a form of every clause 0, and every
     opening is the weighted sum of what they hold. Both are true modulo q, whoever made the key. *)
@@ -40,6 +51,17 @@ Theorem batch_is_complete : forall label pk (batch : list (plan label * ballot))
      = power pk (product pk [commitment v; power pk (encrypted pk (bases pk B) f) (challenge v)]) 2) ->
   ~ lucky_batch pk batch /\ forall rho, (forall j i, 1 <= rho j i < 2 ^ 128) -> sel5 pk batch rho = true.
 Proof. exact HonestBatch.honest_batch. Qed.
+
+(** Theorem 5, the count of any contest. Unless a ballot is lucky, each holds a lawful answer to every question, and every
+    figure is the total weight of the ballots whose answer counts for it. [ballots_ok] is how the checker accepts ballots. *)
+Theorem count_of_any_contest : forall pk q b Qs, let P := ballot_plan pk b Qs in key pk q ->
+  forall Bs openings, Forall (accepted pk P) Bs -> count_ok pk b Qs Bs openings = true ->
+  Exists (lucky pk q P) Bs \/ exists votes, Forall2 (answers pk b Qs q) Bs votes /\ forall i f, has_figure Qs i f ->
+    result b (blocks P) (map fst openings) i f = weight_for (fun As => counts_for (nth i As Blank) f) Bs votes.
+Proof. exact Count.any_count. Qed.
+Theorem checked_ballots_are_accepted : forall pk b Qs Bs exponents, let P := ballot_plan pk b Qs in
+  ballots_ok pk b Qs Bs exponents = true -> exponents = None \/ ~ lucky_batch pk (map (pair P) Bs) -> Forall (accepted pk P) Bs.
+Proof. exact Count.ballots_accepted. Qed.
 
 (** Theorem 6, the certificate. Unless n is as MOD claims, at most one gamma in 2^20 can pass MOD-7, or at most one y in 2
     can pass MOD-8. That 8 and 128 hashed values then pass with probability at most 2^-128 is argued on paper.
