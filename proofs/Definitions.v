@@ -126,7 +126,7 @@ Section Question.
   Definition question_ok Q := (
     match Q with
     | Lists L => S L <=? room                                                     (* PAR-4 *)
-    | OneMark L blank names => (1 <=? L) && ((length names =? 0) || blank && (length names =? L) && (S L <=? room))
+    | OneMark L blank names => (1 <=? Nat.b2n blank + L) && ((length names =? 0) || blank && (length names =? L) && (S L <=? room))
     | Marks L least most _ => (1 <=? most) && (most <=? L) && (L <=? 255)
     | Ranking L => (2 <=? L) && (L <=? 20) && (L * stride <=? room)
     | Judgment _ G => G <=? room

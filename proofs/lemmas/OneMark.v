@@ -103,7 +103,7 @@ End Answer.
 
 (* A question with strike-outs has a blank vote and fits on one page. *)
 Lemma one_mark_ok b room L blank names : question_ok b room (OneMark L blank names) = true ->
-  (1 <= L)%nat /\ (names = [] \/ blank = true /\ ceiling (S L) room = 1%nat).
+  (1 <= Nat.b2n blank + L)%nat /\ (names = [] \/ blank = true /\ ceiling (S L) room = 1%nat).
 Proof.
   unfold question_ok. rewrite andb_true_iff, orb_true_iff, !andb_true_iff, !Nat.leb_le, Nat.eqb_eq, length_zero_iff_nil.
   intros [? [?|[[? _] ?]]]; split; auto. right. split; [easy | apply ceiling_fits; lia].
