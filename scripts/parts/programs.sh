@@ -12,7 +12,6 @@ has_postgres() {
 missing_packages() { # Debian's names, for the tiers $1: `default`, `proofs` or `all`; or for `standby`
     if [ -n "${with_coq:-}" ]; then # only the tier `proofs` sets it
         { has coqc && has ocamlfind; } || echo coq # it depends on OCaml, ocamlfind and gcc
-        [ -f "$(coqc -where 2>/dev/null)/user-contrib/mathcomp/zify/zify.vo" ] || echo libcoq-mathcomp-zify
         [ -f "$(ocamlfind query zarith 2>/dev/null)/zarith.cmxa" ] || echo libzarith-ocaml-dev # and this on GMP
     fi
     [ "$1" != proofs ] || return 0

@@ -48,10 +48,10 @@ def by_label(questions: Sequence[Document]) -> Counter[Label]:
 
 def _published(record: Path, contest_id: str) -> Counter[Label]:
     """Return a contest's electronic figures. With paper votes, only the minutes have them apart (PAP-6)."""
-    if "paper" in _read(record / "manifest.json"):
-        for contest in _read(record / "minutes.json")["contests"]:
-            if contest["contest"] == contest_id and "paper" in contest:
-                return by_label(contest["paper"]["electronic"])
+    if "paper" in _read(record / "manifest.json") and (
+        paper := _read(record / "minutes" / f"{contest_id}.json").get("paper")
+    ):
+        return by_label(paper["electronic"])
     seats = _read(record / "seats" / f"{contest_id}.json")
     return by_label(seats.get("questions") or [{**seats, "votes": [one["votes"] for one in seats["lists"]]}])
 

@@ -3,9 +3,11 @@
 
 from __future__ import annotations
 
+import json
 import random
 import shutil
 import time
+from collections import Counter
 from pathlib import Path
 
 import pytest
@@ -19,6 +21,7 @@ from evote.demo.synthetic_voters import _cast_ballots
 from proofs.check_record import check_contest, main
 from proofs.coq import PROOFS
 from proofs.count_checker import Checker
+from records.honest import RIGHT
 from support.shared import built_once
 from support.simulator import load_json, save_json
 
@@ -72,6 +75,17 @@ def test_record_of_each_template(
     for contest in load_json(record / "manifest.json")["contests"]:
         assert check_contest(checker, record, contest["id"]) == VOTERS
         assert check_contest(checker, record, contest["id"], batch=True) == VOTERS
+
+
+@pytest.mark.parametrize(
+    "name", ["merged", "weighted", "long", "questions", "paired", "abstention", "paper", "nobody"]
+)
+def test_records_with_what_the_templates_lack(checker: Checker, name: str, tmp_path: Path) -> None:
+    (world := RIGHT[name](tmp_path)).finish()
+    cast = Counter(json.loads(ballot)["contest"] for ballot in world.ballots)
+    for contest in world.election.manifest.contests:
+        counted = check_contest(checker, world.record.path, contest.id, batch=True)
+        assert counted == (None if (name, contest.id) == ("merged", "two") else cast[contest.id])
 
 
 @pytest.mark.parametrize(

@@ -10,11 +10,19 @@ import pytest
 from proofs.coq import NotChecked, check_proofs, sources
 
 pytestmark = pytest.mark.proofs
+NUMBERED = {
+    "count_of_lists",
+    "any_plan",
+    "only_rankings_pass",
+    "batch_is_sound",
+    "count_of_any_contest",
+    "certificate_gives_key",
+}
 TRUE = "Theorem easy : True. Proof. exact I. Qed.\n"
 
 
 def test_every_theorem_is_proved_without_assumptions(tmp_path: Path) -> None:
-    assert check_proofs(tmp_path, sources())
+    assert set(check_proofs(tmp_path, sources())) >= NUMBERED
 
 
 def test_comments_may_say_anything(tmp_path: Path) -> None:
