@@ -2166,6 +2166,7 @@ class Verifier:
             for name, part in sum_names(c, group).items():
                 for counter, digit in zip(part.counters, self.opening(c, name, len(part.counters))):
                     found[counter] += digit
+            check(weight < 2**c.b, f"OPN-4 {group}")
             for q in c.questions:
                 if q.options and q.result.rule in PREFERENTIAL:
                     valid = weight - found[q.id, "blank"]

@@ -232,11 +232,18 @@ def merges(given: Given) -> Gives:
     return {"groups": [SECOND.ids(group) for group in groups]}
 
 
-def selections(given: Given) -> None:
-    part, bits = SECOND.Object, SECOND.SETS[given["parameters"]]
-    judge, n = Judge(), SECOND.typed("modn", given["modulus"], bits, "modulus")
+def of_modulus(given: Given, **files: Any) -> Judge:
+    """Return a judge that knows only the key."""
+    bits = SECOND.SETS[given["parameters"]]
+    judge, n = Judge(**files), SECOND.typed("modn", given["modulus"], bits, "modulus")
     judge.bits, judge.n, judge.nn = bits, n, n * n
     judge.H2 = pow(SECOND.hash_to_unit(n, "h", 0), 4 * n, n * n)
+    return judge
+
+
+def selections(given: Given) -> None:
+    judge = of_modulus(given)
+    part, bits = SECOND.Object, judge.bits
     unit = part(id=given["unit"], weights=range(1, 10))
     lists = [part(id=str(number), candidates=[]) for number in range(1, given["options"])]
     contest = part(id=given["contest"], ballot="list", version=1, lists=lists, drawing=[], units=[unit])
@@ -255,6 +262,32 @@ def ballots(given: Given) -> None:
     judge.ballot_rules(
         SECOND.parse(SECOND.canonical(given["ballot"]), "ballot", judge.bits, "ballot"), "ballot", set()
     )
+
+
+def counts(given: Given) -> None:
+    judge = of_modulus(given, **{f"results/{one['unit']}": one for one in given["count"]["results"]})
+    part, contest = SECOND.Object, SECOND.typed("contest", given["contest"], 0, "contest")
+    unit = part(id="one", weights=range(1, 2 ** given["digit_bits"]))
+    contest.update(version=1 if "lists" in contest else 2, b=given["digit_bits"], units=[unit])
+    contest.questions = SECOND.questions(contest)
+    contest.plan = SECOND.plan(contest, judge.bits // 2 - 2)
+    judge.units, judge.contests = {unit.id: unit}, {contest.id: contest}
+    judge.manifest = part(parameters=given["parameters"], contests=[contest])
+    judge.election, products = bytes(32), {}
+    cast = [
+        SECOND.parse(SECOND.canonical(one), "ballot", judge.bits, "ballot")
+        for one in given["count"]["ballots"]
+    ]
+    for ballot in cast:
+        judge.ballot_rules(ballot, "ballot", set())
+        for k, c in enumerate(ballot.ciphertexts, 1):
+            products[k] = products.get(k, 1) * pow(c, ballot.weight, judge.nn)
+    group = {"contest": contest.id, "ballots": len(cast), "weight": sum(ballot.weight for ballot in cast)}
+    judge.totals = {
+        name: part(group, ciphertext=judge.encrypted(total.form, products))
+        for name, total in SECOND.sum_names(contest, unit.id).items()
+    }
+    judge.openings()
 
 
 def asked(contest: Any) -> Any:
@@ -384,7 +417,7 @@ def credential_lists(given: Given) -> Gives:
 
 ANSWERS: Mapping[str, Callable[[Given], Gives | None]] = {
     one.__name__.replace("_", "-"): one
-    for one in (texts, documents, signatures, manifests, key_records, moduli, drills, note_keys, checkpoints, drawings, merges, seats_records, selections, ballots, ballot_plans, question_outcomes, contest_outcomes, sealed_circles, credential_manifests, credential_notes, credential_lists, paper_hours, paper_acts, paper_totals)
+    for one in (texts, documents, signatures, manifests, key_records, moduli, drills, note_keys, checkpoints, drawings, merges, seats_records, selections, ballots, counts, ballot_plans, question_outcomes, contest_outcomes, sealed_circles, credential_manifests, credential_notes, credential_lists, paper_hours, paper_acts, paper_totals)
 }  # fmt: skip
 """File name without `.json` -> what raises `SECOND.Refused` where a case must be refused."""
 

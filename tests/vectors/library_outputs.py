@@ -26,7 +26,7 @@ from evote.board.log_reader import LogReader
 from evote.board.record_folder import RecordFolder
 from evote.board.witness.server import Submission, consistency_refusal
 from evote.credentials import Credential, IssuerNote, VoterKeys, read_notes
-from evote.crypto.big_integer_arithmetic import encode_number, mpz
+from evote.crypto.big_integer_arithmetic import encode_number, mpz, power, product
 from evote.crypto.cosignatures import WitnessKey, WitnessSigner, read_cosignatures
 from evote.crypto.fiat_shamir_transcript import framed_digest, hash_to_unit, u32
 from evote.crypto.fixed_base_exponentiation import chain_power, signed_power
@@ -51,6 +51,7 @@ from evote.keys.dkg.short_authentication_string import (
 )
 from evote.keys.share_encryption import open_key_share, seal_key_share
 from evote.manifest import (
+    Contest,
     Drawing,
     DrawingSubject,
     Manifest,
@@ -74,6 +75,7 @@ from evote.proofs.ballot_validity import (
     exponent_bits,
     prove_selection,
     verify_selection,
+    verify_selections,
 )
 from evote.proofs.decryption import DecryptionStatement, verify_decryption
 from evote.proofs.modulus_certificate import verify_modulus
@@ -92,6 +94,7 @@ from evote.protocol.sum_verification import (
     find_invalid_shares,
     share_item,
     sum_context,
+    verify_counters,
     verify_result,
 )
 from evote.record import PaperAct
@@ -756,6 +759,28 @@ def results(given: Given) -> Gives:
     return {}
 
 
+def counts(given: Given) -> Gives:
+    key, kind = key_of(given), Contest if "lists" in given["contest"] else QuestionContest
+    contest = kind.from_edited_text(canonical_json(given["contest"]))
+    plan = plan_ballot(contest, given["digit_bits"], key.n.bit_length() // 2 - 2)
+    election, items = SimpleNamespace(id=bytes(32), key=key, plan=lambda _: plan), []
+    for one in given["count"]["ballots"]:
+        ballot = read(Ballot, one)
+        place = election.id, contest.id, "one", ballot.weight
+        statement = SelectionStatement(key, *place, plan.clauses, ballot.ciphertext_numbers(key))
+        items.append((statement, ballot.proof_numbers(key)))
+    verify_selections(items)
+    opened = {one["unit"]: read(Result, one) for one in given["count"]["results"]}
+    weight = sum(one.weight for one, _ in items)
+    group = {"contest": contest.id, "version": plan.version, "units": ["one"], "weight": weight}
+    for name, planned in plan.sums_of("one").items():
+        factors = [power(one.encrypted(planned.form), one.weight, key.square) for one, _ in items]
+        total = key.ciphertext_bytes(product(factors, key.square))
+        verify_result(election, SimpleNamespace(**group, unit=name, ciphertext=total), opened[name])
+    verify_counters(election, SimpleNamespace(**group, unit="one"), opened)
+    return {}
+
+
 # Seats and lots
 
 
@@ -1031,7 +1056,7 @@ ANSWERS: dict[str, Callable[[Given], Gives]] = {
         references, confirmations, codes, qr_codes, receipts, note_keys, note_signatures, notes, checkpoints, cosigning, cosignatures,
         witness_requests, trees, inclusion, consistency, tile_names, tiles, logs, attendance, attendance_proofs, places, attendance_lists, merges,
         credential_keys, credential_notes, credential_manifests, credential_proofs, credential_lists,
-        sums, decryption, decryption_proofs, decryption_shares, openings, results, seats, unions, seats_records, minutes, drawings,
+        sums, decryption, decryption_proofs, decryption_shares, openings, results, counts, seats, unions, seats_records, minutes, drawings,
         ballot_plans, question_ballots, seeded_ballots, ballot_audits, question_outcomes, contest_outcomes, circles, sealed_circles,
         circle_sizes, circle_numbers, typed_numbers, box_fingerprints, new_share_files, drill_shares, act_signatures, signed_shares,
         paper_hours, paper_acts, paper_totals,

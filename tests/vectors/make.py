@@ -25,6 +25,7 @@ def main(*arguments: str) -> int:
         ballots,
         circle,
         confirmations,
+        counts,
         credentials,
         encoding,
         format_version_3,
@@ -47,7 +48,7 @@ def main(*arguments: str) -> int:
     files = {}
     modules = (keys, encoding, acts, ballots, log, tally, seats, questions, circle, format_version_3)
     trustees = (trustee_endings, trustee_duties, trustee_paper)
-    for module in (*modules, remote_trustees, audit, credentials, *trustees, confirmations):
+    for module in (*modules, remote_trustees, audit, credentials, *trustees, confirmations, counts):
         for one in module.files():
             files[one.name] = one
     rankings.extend(files)

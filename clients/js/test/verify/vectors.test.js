@@ -17,7 +17,7 @@ import { boxFingerprint, signedDigest, verifyOpening, withdrawalOf } from "../..
 import { BallotParser } from "../../trustee/verify/ballot-parser.js";
 import { batchBytesFor, inDownloads } from "../../trustee/verify/ballots.js";
 import { batchHolds, verifyBundles, verifyProofs } from "../../trustee/verify/batch.js";
-import { verifyResult } from "../../trustee/verify/count.js";
+import { resultOf, verifyResult } from "../../trustee/verify/count.js";
 import { verifyCredentials } from "../../trustee/verify/credentials.js";
 import { readCsv } from "../../trustee/verify/csv.js";
 import { verifyDrawing } from "../../trustee/verify/drawing.js";
@@ -28,7 +28,7 @@ import { countCosignatures, readLog } from "../../trustee/verify/log.js";
 import { countingOf, verifyManifest, witnessesOf } from "../../trustee/verify/manifest.js";
 import { powerProduct } from "../../trustee/verify/multiexponentiation.js";
 import { verifyPaperAct } from "../../trustee/verify/paper.js";
-import { groupsOf } from "../../trustee/verify/sums.js";
+import { computeSums, groupsOf } from "../../trustee/verify/sums.js";
 import { contextOf, mutate, seeded, sha256, vectors } from "./support.js";
 
 const elections = new Map();
@@ -41,8 +41,9 @@ const readSealed = ({ seal, manifest }) => Election.read({ seal: canonicalBytes(
 /** A fault in the issuer's files is no verdict, so the page cites no rule for it. */
 const FILE_RULES = { "keys-format": "ELG-3", "notes-format": "ELG-9" };
 
-function verifyBallot(election, bytes) {
-  const bundle = { name: "bundle", first: 0, digests: [base64url(sha256(bytes))], bytes: concat(u32be(bytes.length), bytes) };
+function verifyBallots(election, ...ballots) {
+  const bytes = concat(...ballots.flatMap((ballot) => [u32be(ballot.length), ballot]));
+  const bundle = { name: "bundle", first: 0, digests: ballots.map((ballot) => base64url(sha256(ballot))), bytes };
   return verifyBundles(election, [bundle]);
 }
 
@@ -57,7 +58,7 @@ const ANSWERS = {
   }],
   drawings: [/./, ({ drawing, subject }) => verifyDrawing(drawing, subject).then(() => ({}))],
   ballots: [/./, async ({ election, ballot }) => {
-    const [{ squares }] = await verifyBallot(elections.get(election), canonicalBytes(ballot));
+    const [{ squares }] = await verifyBallots(elections.get(election), canonicalBytes(ballot));
     return { square: squares[0] };
   }],
   logs: [/BRD-([6-9]|10|11|13)/, async ({ key, files }) => {
@@ -93,6 +94,20 @@ const ANSWERS = {
     const counting = countingOf(toy.manifest, toy.key, toy.manifest.contests.find(({ id }) => id === sum.contest));
     const computed = { ...sum, name: sum.unit, ciphertext: readNumber(readBase64url(sum.ciphertext)) };
     await verifyResult({ files, election: toy }, counting, computed, contextOf(new Map()));
+    return {};
+  }],
+  counts: [/./, async ({ parameters, modulus, contest, digit_bits: digitBits, count: { ballots, results } }) => {
+    const units = [{ id: "one", contest: contest.id, merge_into: "" }];
+    const manifest = { contests: [contest], counting: { minimum: 1, units }, roll: [{ unit: "one", voters: 1, weight: 2 ** digitBits - 1 }] };
+    const election = { id: new Uint8Array(32), manifest, key: await PublicKey.read(parameters, modulus) };
+    const [counting, context] = [countingOf(manifest, election.key, contest), contextOf(new Map())];
+    const [{ units: [{ weights, products }] }] = await verifyBallots(election, ...ballots.map(canonicalBytes));
+    const cast = { ballots: weights.length, weight: weights.reduce((x, y) => x + y), products: products.map((x) => BigInt(`0x${x}`)) };
+    const sums = await computeSums({ manifest, countings: [counting], election }, new Map([["one", cast]]), context);
+    const files = await listed(Object.fromEntries(results.map((result) => [`record/results/${result.unit}.json`, canonicalBytes(result)])));
+    const counters = new Map();
+    for (const sum of sums) counters.set(sum.name, (await verifyResult({ files, election }, counting, sum, context)).counters);
+    assert.equal(resultOf(counting, sums, counters).weight, cast.weight);
     return {};
   }],
   "attendance-lists": [/ATT-[78]/, async ({ list }) => {
@@ -214,7 +229,7 @@ test("a shifted copy of a ballot is refused", async () => {
   const ballot = JSON.parse(Buffer.from(toyBallots[0]));
   const shifted = (readNumber(readBase64url(ballot.ciphertext)) * toy.key.base) % square;
   ballot.ciphertext = base64url(writeNumber(shifted, toy.key.ciphertextBytes));
-  await assert.rejects(verifyBallot(toy, canonicalBytes(ballot)), { check: "SEL-3" });
+  await assert.rejects(verifyBallots(toy, canonicalBytes(ballot)), { check: "SEL-3" });
 });
 
 test("batches have at most about 16 MB, and every worker gets as many", () => {
@@ -232,7 +247,7 @@ test("no mutation of a ballot is accepted, and the client's own check agrees on 
   const checks = new Set();
   for (let run = 0; run < 300; run++) {
     const bytes = mutate(toyBallots[0], below);
-    await assert.rejects(verifyBallot(toy, bytes), (error) => checks.add(error.check) && error instanceof Wrong);
+    await assert.rejects(verifyBallots(toy, bytes), (error) => checks.add(error.check) && error instanceof Wrong);
     const parsed = await parser.parse(bytes, "").catch(() => undefined);
     if (parsed) await assert.rejects(verifySelection(parsed.statement, parsed.proof));
   }

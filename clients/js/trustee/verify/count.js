@@ -142,12 +142,14 @@ export async function verifyResult(record, { plan }, sum, { pool, signal }) {
  * @param {Map<string, Counter[]>} counters By the name of the sum.
  * @returns {ContestResult}
  */
-function resultOf({ contest, plan }, sums, counters) {
+export function resultOf({ contest, plan }, sums, counters) {
   const questions = questionsOf(contest);
   const groups = sums.filter((sum) => sum.contest === contest.id && sum.name === sum.units[0]);
   const countersOf = (/** @type {Sum} */ group) => sumNames(plan, group.name).flatMap((name) => counters.get(name) ?? []);
-  for (const group of groups)
+  for (const group of groups) {
+    ensure(group.weight < 2 ** plan.digitBits, "OPN-4", group.name);
     for (const [q, counts] of countsOf(questions, countersOf(group)).entries()) ensure(addsUp(questions[q], counts, group.weight), "OPN-4", group.name);
+  }
   const withheld = groups.length === 0;
   const weight = total(groups.map((group) => group.weight));
   return { contest: contest.id, withheld, weight, questions: withheld ? [] : countsOf(questions, groups.flatMap(countersOf)) };
