@@ -48,12 +48,13 @@ def main(*arguments: str) -> int:
     files = {}
     modules = (keys, encoding, acts, ballots, log, tally, seats, questions, circle, format_version_3)
     trustees = (trustee_endings, trustee_duties, trustee_paper)
-    for module in (*modules, remote_trustees, audit, credentials, *trustees, confirmations, counts):
+    for module in (*modules, remote_trustees, audit, credentials, *trustees, confirmations):
         for one in module.files():
             files[one.name] = one
     rankings.extend(files)
     format_version_4.extend(files)
     paper.extend(files)
+    files |= {one.name: one for one in counts.files()}  # last, since its batches draw from the source
     made = {FOLDER / f"{name}.json": one.to_text().encode() for name, one in files.items()}
     before = {path: path.read_bytes() for path in FOLDER.glob("*.json")}
     if "--check" not in arguments:
