@@ -1,5 +1,8 @@
 (* SPDX-License-Identifier: GPL-3.0-or-later *)
-(** The rules of docs/spec, as functions that run, and the notions in which Theorems.v speaks of them. *)
+(** The rules of docs/spec, as functions that run, and the notions in which Theorems.v speaks of them.
+    Extracted, they are the count checker. Its caller supplies b, the questions and all ballots of one group of units, and
+    compares the result with the published one (RES-2). Not modelled: encodings and widths, BAL, SUM-2, SUM-3, DEC, SHR,
+    RES-3, RES-4 and seats. Where a check asks less than its rule, a comment says so; the theorems then hold for the rule too. *)
 From Coq Require Export ZArith Znumtheory Zpow_facts List Bool.
 Export ListNotations.
 Open Scope Z_scope.
@@ -10,6 +13,7 @@ Definition each {A} (k : nat) (f : nat -> A) := map f (seq 0 k).                
 Definition ceiling (x y : nat) := ((x + y - 1) / y)%nat.
 
 (** * 1. Questions and their lawful answers (questions.md, rankings.md). Options, names and grades count from 0. *)
+(* A question with least = most = 1 is OneMark. Any question without options (QST-9) is OneMark 0 true []. *)
 Inductive question :=
 | Lists (lists : nat)
 | OneMark (options : nat) (blank : bool) (names : list nat)    (* names: each list's length; [] without strike-outs *)
@@ -20,7 +24,8 @@ Inductive answer :=
 | Blank | Chosen (option : nat) (struck : nat -> bool) | Marked (marked : nat -> bool)
 | Ranked (rank : nat -> Z) | Graded (grade : nat -> nat).
 
-(* QST-8, except that a list may have every name struck out: only the voter's device makes that blank. *)
+(* QST-8, except that a list may have every name struck out: only the voter's device makes that blank.
+   And RNK-2, with unranked options last and ungraded ones worst. *)
 Definition lawful (Q : question) (A : answer) : Prop :=
   match Q, A with
   | (OneMark _ blank _ | Marks _ _ _ blank), Blank => blank = true
@@ -65,12 +70,12 @@ Definition choose made base factors := one_of made (map (fun x => times x base) 
 Definition value (m : nat -> Z) (f : form) := sum (map (fun '(k, x) => x * m k) f).
 Definition satisfies q (m : nat -> Z) := Forall (Exists (fun f => (q | value m f))).
 
-(* A block is a form, and what each of its counters counts, lowest first: None for nothing (QST-11). *)
+(* A block is a form, and what each of its counters counts, lowest first: None for nothing (QST-13). *)
 Record plan (label : Type) := Plan { size : nat; clauses : list (list form); blocks : list (form * list (option label)) }.
 Arguments Plan {_}. Arguments size {_}. Arguments clauses {_}. Arguments blocks {_}.
 
 Section Question.
-  Variables b room before : nat.                      (* bits of a counter; counters in a sum; ciphertexts of earlier questions *)
+  Variables b room before : nat.                      (* bits of a counter; room, in counters; ciphertexts of earlier questions *)
   Definition digit (i : nat) := (2 ^ b) ^ i.                                      (* M^i *)
   Definition made i : form := [(S (before + i), 1)].                              (* this question's ciphertexts, from 0 *)
   Definition bit i base := choose (made i) base [0; 1].
@@ -122,7 +127,7 @@ Section Question.
     | Marks L least most blank => marks_plan L least most blank | Ranking L => ranking_plan L | Judgment L G => judgment_plan L G
     end.
 
-  (* As much of the manifest's rules as the count needs. *)
+  (* Less than QST and RNK-1 ask of a manifest: only what the count needs. *)
   Definition question_ok Q := (
     match Q with
     | Lists L => S L <=? room                                                     (* PAR-4 *)
@@ -151,7 +156,8 @@ Definition contest_plan b room Qs := let P := joined b room 0 0 Qs in           
   Plan (size P) (clauses P) match blocks P with [] => [] | s :: more => packed b room s more end.
 
 (** * 3. Ballots, sums and openings (selection.md, tally.md) *)
-(* [root] is h of KEY-1. [inverse] is a hint, checked by [is_unit]: the theorems hold for any function. *)
+(* [root] stands for h of KEY-1, but may be any unit. [inverse] is a hint, checked by [is_unit]: a wrong one can only make
+   a valid record fail. A ballot's [hash] is an input: the caller must compute it from statement and commitments (SEL-3). *)
 Record public_key := PublicKey { bits : Z; modulus : Z; root : Z; inverse : Z -> Z }.
 Record move := Move { commitment : Z; challenge : Z; response : Z }.              (* a, e and z of one form *)
 Record ballot := Ballot { weight : Z; ciphertexts : list Z; proof : list (list move); hash : Z }.  (* clause by clause *)
@@ -167,7 +173,7 @@ Section Verifier.
   Definition is_unit x := within 1 x (n * n) && ((x * inverse pk x) mod (n * n) =? 1).
   Definition power x k := if k <? 0 then Zpow_mod (inverse pk x) (- k) (n * n) else Zpow_mod x k (n * n).
   Definition product := fold_right (fun x y => (x * y) mod (n * n)) 1.
-  Definition key_ok := within (2 ^ (bits pk - 1)) n (2 ^ bits pk) && is_unit (root pk).   (* MOD-1, KEY-1 *)
+  Definition key_ok := within (2 ^ (bits pk - 1)) n (2 ^ bits pk) && is_unit (root pk).   (* of MOD-1, only the length *)
   Definition encrypt m alpha := product [1 + m * n; power (power (root pk) n) alpha].     (* KEY-1 *)
   Definition bases B := 1 + n :: ciphertexts B.                                   (* c_0 = g, c_1, ..., c_K *)
   Definition encrypted cs f := product (each (length cs) (fun k => power (nth k cs 1) (multiple f k))).   (* F *)
@@ -188,7 +194,8 @@ Section Verifier.
       let r := power (product [commitment v; power (encrypted (bases B) f) (challenge v)]) 2 in true
       && ((l =? r) || (power l Lambda =? power r Lambda))                         (* SEL-4 *)
     ) (equations P B).
-  (* [rho j i] is the exponent of equation i of ballot j. A batch may mix plans. *)
+  (* [rho j i] is the exponent of equation i of ballot j. The caller must draw them at random, after the batch is fixed.
+     A batch may mix plans. One that fails is no verdict: SEL-4 is the rule. *)
   Definition sel5 (batch : list (plan label * ballot)) (rho : nat -> nat -> Z) :=
     let rows := map (fun '(j, (P, B)) => (B, map (fun '(i, fv) => (rho j i, fv)) (numbered (equations P B)))) (numbered batch) in
     let z := sum (map (fun '(_, row) => sum (map (fun '(r, (_, v)) => r * response v) row)) rows) in
@@ -201,14 +208,15 @@ Section Verifier.
   (* SUM-1: P_0, ..., P_K. Then (m, R) opens the sum with the form s; [bound] is M to the number of its counters. *)
   Definition products P Bs := each (S (size P)) (fun k => product (map (fun B => power (nth k (bases B) 1) (weight B)) Bs)).
   Definition opens P Bs (s : form) bound m R := let Ps := products P Bs in true
-    && forallb (fun B => within 1 (weight B) (2 ^ 53)) Bs                         (* SUM-1 weights *)
-    && forallb is_unit Ps                                                         (* SUM-1 inverses *)
+    && forallb (fun B => within 1 (weight B) (2 ^ 53)) Bs                         (* SEL range of weights *)
+    && forallb is_unit Ps                                                         (* SUM-1 hints *)
     && ((R <? n) && is_unit R)                                                    (* OPN-1 *)
     && (product [1 + m * n; power R n] =? encrypted Ps s)                         (* OPN-2 *)
     && within 0 m bound                                                           (* OPN-3 *)
   .
 
-  (** What the theorems speak of; none of this runs. q is the larger prime factor of n, whoever knows it. *)
+  (** What the theorems speak of; none of this runs. q is the larger prime factor of n, whoever knows it.
+      [key] asks less than MOD certifies (Theorem 6), but excludes toy-512. *)
   Variable q : Z.
   Definition key := key_ok = true /\ 1024 <= bits pk /\ prime q /\ exists p, 0 < p < q /\ n = p * q.
   Definition holds x m := (q * q | x ^ (q - 1) - (1 - m * n)).                    (* Paillier decryption, modulo q *)
@@ -222,6 +230,7 @@ Section Verifier.
   (* It can pass only by luck: one exponent, fixed by the ballots, has at most one value that passes, whatever the others are. *)
   Definition lucky_batch batch := exists j i, forall rho rho', (forall j' i', (j', i') <> (j, i) -> rho j' i' = rho' j' i') ->
     sel5 batch rho = true -> sel5 batch rho' = true -> rho j i = rho' j i.
+  (* By SEL-4, or in a batch that did not pass by luck. No verifier can test for luck. *)
   Definition accepted P B := sel123 P B && sel4 P B = true \/
     exists batch rho, In (P, B) batch /\ sel5 batch rho = true /\ ~ lucky_batch batch.
 End Verifier.
@@ -240,13 +249,14 @@ Section Count.
   Definition ballot_plan := contest_plan b capacity Qs.
   Definition ballots_ok Bs exponents := let P := ballot_plan in                   (* one by one, or as one batch *)
     match exponents with None => forallb (fun B => sel123 pk P B && sel4 pk P B) Bs | Some rho => sel5 pk (map (pair P) Bs) rho end.
-  (* One opening (m, R) for each sum. OPN-4 and RNK-5 also check that the figures add up: the theorems hold without that. *)
+  (* One opening (m, R) for each sum. For questions, PAR-4 follows from the packing, QST-4 and QST-6.
+     OPN-4 and RNK-5 also check that the figures add up: the theorems hold without that. *)
   Definition count_ok Bs (openings : list (Z * Z)) := let P := ballot_plan in true
     && ((1 <=? capacity) && forallb (fun s => length (snd s) <=? capacity) (blocks P))%nat   (* PAR-4 *)
     && forallb (question_ok b capacity) Qs                                        (* QST questions *)
     && (sum (map weight Bs) <? 2 ^ b)                                             (* OPN-4 weight *)
-    && (length openings =? length (blocks P))%nat                                 (* RES every sum *)
-    && forallb (fun '(s, (m, R)) => opens pk P Bs (fst s) (digit b (length (snd s))) m R) (combine (blocks P) openings)   (* RES-2 *)
+    && (length openings =? length (blocks P))%nat                                 (* RES-1 *)
+    && forallb (fun '(s, (m, R)) => opens pk P Bs (fst s) (digit b (length (snd s))) m R) (combine (blocks P) openings)   (* OPN of each sum *)
   .
   (* The answers As are lawful, and are what the ballot would show if it alone were decrypted, modulo q. *)
   Definition answers q B As := let sums := blocks ballot_plan in Forall2 lawful Qs As /\ exists m, plaintexts pk q B m /\

@@ -1,10 +1,14 @@
 (* SPDX-License-Identifier: GPL-3.0-or-later *)
-(** What is proved, in the terms of Definitions.v. The proofs are in lemmas/, and need not be read. *)
+(** What is proved, in the terms of Definitions.v. The proofs are in lemmas/, and need not be read.
+    Theorems 1, 2 and 5 have two exceptions: a lucky ballot and, within [accepted], a lucky batch. That luck has probability
+    at most 2^-256 for each query to a random oracle, and 2^-127 for each batch, is argued on paper.
+    `./scripts/test.sh --tier proofs` checks that no theorem uses an axiom, and that real ballots meet the hypotheses of 1 to 5. *)
 From Evote Require Import Definitions.
-From Evote Require lemmas.AnyPlan lemmas.Batch lemmas.Certificate lemmas.Count lemmas.HonestBatch lemmas.ListCount lemmas.Ranking.
+From Evote Require lemmas.AnyPlan lemmas.Batch lemmas.Certificate lemmas.Count lemmas.HonestBatch lemmas.ListCount
+  lemmas.Plaintext lemmas.Ranking lemmas.Selection.
 
-(** Theorem 1, the count of L lists. Unless a ballot is lucky, each holds M^j for an option j (0 is blank), and digit j of
-    the opened number is the total weight of those that hold M^j. An encryption of option i holds no other option. *)
+(** Theorem 1, the count of L lists. Unless a ballot is lucky, each holds M^j modulo q for an option j (0 is blank), and digit j
+    of the opened number is the total weight of those that hold M^j. An encryption of option i holds no other option. *)
 Theorem count_of_lists : forall pk q b L, let P := ballot_plan pk b [Lists L] in key pk q ->
   forall Bs m R, Forall (accepted pk P) Bs -> count_ok pk b [Lists L] Bs [(m, R)] = true ->
   Exists (lucky pk q P) Bs \/ exists js, Forall2 (fun B j => (j <= L)%nat /\ holds pk q (nth 0 (ciphertexts B) 1) (digit b j)) Bs js /\
@@ -21,11 +25,12 @@ Theorem any_plan : forall label pk q (P : plan label) Bs, key pk q -> Forall (ac
     forall s bound m R, opens pk P Bs s bound m R = true -> (q | m - sum (map (fun '(B, mB) => weight B * value mB s) (combine Bs ms))).
 Proof. exact AnyPlan.any_plan. Qed.
 
-(** An encryption holds its plaintext, and no other modulo q. *)
+(** An encryption (KEY-1, so with alpha >= 0) holds its plaintext, and no other modulo q. *)
 Theorem encryption_holds : forall pk q, key pk q -> forall m alpha m', 0 <= alpha -> holds pk q (encrypt pk m alpha) m' <-> (q | m - m').
 Proof. exact @Plaintext.encryption_holds. Qed.
 
-(** A ballot that satisfies its plan is never lucky: the exception covers forgeries only. *)
+(** A ballot that satisfies its plan is never lucky. That a device's ballot does satisfy it, and holds the voter's
+    answer, is only tested. *)
 Theorem honest_is_not_lucky : forall label pk q, key pk q -> forall (P : plan label) B m,
   plaintexts pk q B m -> satisfies q m (clauses P) -> ~ lucky pk q P B.
 Proof. exact @Selection.satisfies_not_lucky. Qed.
@@ -44,7 +49,7 @@ Theorem batch_is_sound : forall label pk q (batch : list (plan label * ballot)) 
   lucky_batch pk batch \/ Forall (fun '(P, B) => answered pk q P B) batch.
 Proof. exact Batch.batch_answered. Qed.
 
-(** A batch whose squared equations all hold is not lucky: it passes with any exponents. *)
+(** A batch whose squared equations all hold is not lucky: it passes with any exponents in range. *)
 Theorem batch_is_complete : forall label pk (batch : list (plan label * ballot)), key_ok pk = true ->
   (forall P B, In (P, B) batch -> sel123 pk P B = true /\ forall f v, In (f, v) (equations P B) ->
      power pk (power pk (power pk (root pk) (modulus pk)) (response v)) 2
@@ -64,8 +69,8 @@ Theorem checked_ballots_are_accepted : forall pk b Qs Bs exponents, let P := bal
 Proof. exact Count.ballots_accepted. Qed.
 
 (** Theorem 6, the certificate. Unless n is as MOD claims, at most one gamma in 2^20 can pass MOD-7, or at most one y in 2
-    can pass MOD-8. That 8 and 128 hashed values then pass with probability at most 2^-128 is argued on paper.
-    MOD-3 is not needed here: it makes the search for nu end. *)
+    can pass MOD-8. That 8 and 128 hashed values then pass with probability at most 2^-128, for each n that its maker tries,
+    is argued on paper. MOD-3 is not needed here: it makes the search for nu end. *)
 Theorem certificate_gives_key : forall pk primes nu, let n := modulus pk in
   Forall prime primes -> n = fold_right Z.mul 1 primes ->                         (* the factors of n, with repetitions *)
   key_ok pk = true -> 1024 <= bits pk ->                                          (* MOD-1, KEY-1 *)

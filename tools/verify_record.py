@@ -2187,7 +2187,7 @@ class Verifier:
                     n for x, n in found.items() if x[0] == q.id and x[2:] and x[2] >= names.get(x[1], 0)
                 )
                 told = f"{q.name}: ballots struck out names that do not exist ({stray} in all), perhaps as a signature"
-                self.notes += [told] * (stray > 0)  # QST-11
+                self.notes += [told] * (stray > 0)  # QST-13
             counts[c.id] += found + Counter(weight=weight, ballots=self.totals[group].ballots)  # RES-4
         check({*self.below("results/")} == {f"results/{name}.json" for name in self.totals}, "RES-1 results")
         self.counts = counts

@@ -58,7 +58,7 @@ Qed.
 Section Answer.
   Variables (names : list nat) (x : nat -> bool).     (* x j: the ballot strikes out name j *)
 
-  (* The answer of a ballot that marks place p. Names that its list lacks are ignored (QST-11). *)
+  (* The answer of a ballot that marks place p. Names that its list lacks are ignored (QST-13). *)
   Definition chosen o := Chosen o (fun j => (j <? nth o names O)%nat && x j).
   Definition answer_at (blank : bool) p := if blank then match p with O => Blank | S o => chosen o end else chosen p.
 

@@ -106,15 +106,15 @@ FALSE_COUNTS = [
     Control("SEL-5 exponents", "a ballot that moves three votes", [RHO[0], [0, 1, 1]]),
     Control("SEL-5 exponents", "a ballot that moves three votes", [RHO[0], [KEY.n, 1, 1]]),
     Control("SEL-5 equation", "a ballot that moves three votes", RHO),
-    Control("SUM-1 weights", Count("lists", [BLANK, Vote([M], -1), Vote([M * M])])),
+    Control("SEL range of weights", Count("lists", [BLANK, Vote([M], -1), Vote([M * M])])),
     Control("OPN-2", "opened as votes for a list"),
     Control("OPN-3", "a multiple of n added to the value"),
     Control("OPN-3", "n added to the value"),
     Control("OPN-3", Count("lists", [BLANK], cheat="value minus n")),
     Control("OPN-4 weight", "a counter carries"),
     Control("OPN-4 weight", "a counter carries, and the marks are within bounds"),
-    Control("RES every sum", replace(honest("pages"), cheat="last sum left out")),
-    Control("RES-2", "opened as votes for a list"),
+    Control("RES-1", replace(honest("pages"), cheat="last sum left out")),
+    Control("OPN of each sum", "opened as votes for a list"),
     # Counters that reach beyond n. The capacity of a contest of lists is checked twice.
     Control("PAR-4", "n added to the value", other_contest=Contest(2049, [marks(1, 0, 1, False)])),
     Control("room for each sum and QST questions", "n added to the value", other_contest=Contest(700, [lists(2)])),
@@ -151,7 +151,9 @@ RIGHT_COUNTS = [
     Control("SEL-2 responses", Count("lists", [Vote([1], cheat="negative response")])),
     Control("OPN-1", "right count, n added to the nonce"),
     Control("OPN-1", Count("lists", [BLANK], cheat="negative nonce")),
-    Control("SUM-1 weights", Count("lists", [Vote([1], 2**53)]), other_contest=Contest(54, [lists(2)])),
+    Control(
+        "SEL range of weights", Count("lists", [Vote([1], 2**53)]), other_contest=Contest(54, [lists(2)])
+    ),
     Control("room for a counter", Count("lists", []), other_contest=Contest(2049, [])),
     Control("KEY-1 root", honest("lists"), key=KEY._replace(h=KEY.h + KEY.n**2)),
     # Lawful rankings, proved for the weaker plan.
@@ -201,7 +203,7 @@ def is_right(figures: dict[Label, int], control: Control, plan: Plan) -> bool:
 
 def test_every_guard_has_a_control() -> None:
     named = {name for control in FALSE_COUNTS + RIGHT_COUNTS for name in control.guards.split(" and ")}
-    assert named | {"SUM-1 inverses", "right hints"} == GUARDS.keys()  # those two have a test of their own
+    assert named | {"SUM-1 hints", "right hints"} == GUARDS.keys()  # those two have a test of their own
 
 
 @pytest.mark.parametrize("name", CONTESTS)
@@ -235,7 +237,7 @@ def test_inverses_of_the_products_guard_only_against_a_wrong_hint(without: Witho
     """A product of units is a unit, so no ballot can break this guard alone."""
     control = Control("", honest("lists"))
     assert control.run(without("right hints")) is None
-    assert control.run(without("right hints", "SUM-1 inverses")) == {(0, 0): 3, (0, 1): 0, (0, 2): 0}
+    assert control.run(without("right hints", "SUM-1 hints")) == {(0, 0): 3, (0, 1): 0, (0, 2): 0}
 
 
 def test_strike_out_counts_against_another_list_if_questions_are_not_checked(

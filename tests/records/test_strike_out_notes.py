@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""QST-11: both verifiers note strike-outs of nonexistent names, and still accept the record."""
+"""QST-13: both verifiers note strike-outs of nonexistent names, and still accept the record."""
 
 from __future__ import annotations
 

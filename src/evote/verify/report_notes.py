@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The notes of a verification report: facts that the reader should know and that are not failures.
 
-Spec: REC-6, LOT-8, QST-11, SEA-22
+Spec: REC-6, LOT-8, QST-13, SEA-22
 """
 
 from __future__ import annotations
@@ -108,7 +108,7 @@ def _note_small_groups(report: Report, manifest: Manifest) -> None:
 def _note_stray_strike_outs(report: Report, state: AuditState) -> None:
     """Add a note if ballots struck out candidates who do not exist; the results must be verified.
 
-    Spec: QST-11
+    Spec: QST-13
     """
     election = state.election
     for contest in election.manifest.contests:

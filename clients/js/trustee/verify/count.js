@@ -174,7 +174,7 @@ export function addsUp(question, { blank, votes, struck, table }, weight) {
 }
 
 /**
- * Return the counts of each question. Counters that count nothing are left out (QST-11).
+ * Return the counts of each question. Counters that count nothing are left out (QST-13).
  *
  * @param {import("../../src/kinds.js").Question[]} questions
  * @param {Counter[]} counters
