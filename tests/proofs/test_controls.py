@@ -253,7 +253,7 @@ def test_strike_out_counts_against_another_list_if_questions_are_not_checked(
     ("room", "allowed", "refused"),
     [
         (3, lists(2), lists(3)),
-        (3, one_mark(1, True), one_mark(0, True)),
+        (3, one_mark(0, True), one_mark(0, False)),
         (3, one_mark(2, True, [1, 1]), one_mark(2, False, [1, 1])),
         (3, one_mark(2, True, [1, 1]), one_mark(2, True, [1])),
         (3, one_mark(2, True, [1, 1]), one_mark(3, True, [1, 1, 1])),
