@@ -1,7 +1,9 @@
 (* SPDX-License-Identifier: GPL-3.0-or-later *)
 (** The rules of docs/spec, as functions that run, and the notions in which Theorems.v speaks of them.
-    Extracted, they are the count checker. Its caller supplies b, the questions and all ballots of one group of units, and
-    compares the result with the published one (RES-2). Not modelled: encodings and widths, BAL, SUM-2, SUM-3, DEC, SHR,
+    Extracted, they are the count checker. Its caller supplies b, the questions and all ballots of one group of units, runs
+    [key_ok], [ballots_ok] and [count_ok], and compares the published counts with every digit of the openings (RES-2).
+    PAR-1 and MOD must be checked elsewhere: without MOD, a count that passes can be wrong.
+    Not modelled: encodings and widths, the note of QST-13, BAL, SUM-2, SUM-3, DEC, SHR,
     RES-3, RES-4 and seats. Where a check asks less than its rule, a comment says so; the theorems then hold for the rule too. *)
 From Coq Require Export ZArith Znumtheory Zpow_facts List Bool.
 Export ListNotations.
@@ -194,8 +196,8 @@ Section Verifier.
       let r := power (product [commitment v; power (encrypted (bases B) f) (challenge v)]) 2 in true
       && ((l =? r) || (power l Lambda =? power r Lambda))                         (* SEL-4 *)
     ) (equations P B).
-  (* [rho j i] is the exponent of equation i of ballot j. The caller must draw them at random, after the batch is fixed.
-     A batch may mix plans. One that fails is no verdict: SEL-4 is the rule. *)
+  (* [rho j i] is the exponent of equation i of ballot j. The caller must draw them independently and uniformly, with 1 for 0,
+     after the batch is fixed and never from the ballots. A batch may mix plans. One that fails is no verdict: SEL-4 is the rule. *)
   Definition sel5 (batch : list (plan label * ballot)) (rho : nat -> nat -> Z) :=
     let rows := map (fun '(j, (P, B)) => (B, map (fun '(i, fv) => (rho j i, fv)) (numbered (equations P B)))) (numbered batch) in
     let z := sum (map (fun '(_, row) => sum (map (fun '(r, (_, v)) => r * response v) row)) rows) in
@@ -249,8 +251,8 @@ Section Count.
   Definition ballot_plan := contest_plan b capacity Qs.
   Definition ballots_ok Bs exponents := let P := ballot_plan in                   (* one by one, or as one batch *)
     match exponents with None => forallb (fun B => sel123 pk P B && sel4 pk P B) Bs | Some rho => sel5 pk (map (pair P) Bs) rho end.
-  (* One opening (m, R) for each sum. For questions, PAR-4 follows from the packing, QST-4 and QST-6.
-     OPN-4 and RNK-5 also check that the figures add up: the theorems hold without that. *)
+  (* One opening (m, R) for each sum; of RES-1, only their number. For questions, PAR-4 follows from the packing, QST-4 and QST-6.
+     OPN-4 and RNK-5 also check that the figures add up, and bound the strike-outs: the theorems hold without that. *)
   Definition count_ok Bs (openings : list (Z * Z)) := let P := ballot_plan in true
     && ((1 <=? capacity) && forallb (fun s => length (snd s) <=? capacity) (blocks P))%nat   (* PAR-4 *)
     && forallb (question_ok b capacity) Qs                                        (* QST questions *)

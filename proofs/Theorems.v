@@ -49,7 +49,8 @@ Theorem batch_is_sound : forall label pk q (batch : list (plan label * ballot)) 
   lucky_batch pk batch \/ Forall (fun '(P, B) => answered pk q P B) batch.
 Proof. exact Batch.batch_answered. Qed.
 
-(** A batch whose squared equations all hold is not lucky: it passes with any exponents in range. *)
+(** A batch that passes SEL-1 to SEL-3, and whose squared equations all hold without Lambda, is not lucky:
+    it passes with any exponents in range. *)
 Theorem batch_is_complete : forall label pk (batch : list (plan label * ballot)), key_ok pk = true ->
   (forall P B, In (P, B) batch -> sel123 pk P B = true /\ forall f v, In (f, v) (equations P B) ->
      power pk (power pk (power pk (root pk) (modulus pk)) (response v)) 2
@@ -58,7 +59,8 @@ Theorem batch_is_complete : forall label pk (batch : list (plan label * ballot))
 Proof. exact HonestBatch.honest_batch. Qed.
 
 (** Theorem 5, the count of any contest. Unless a ballot is lucky, each holds a lawful answer to every question, and every
-    figure is the total weight of the ballots whose answer counts for it. [ballots_ok] is how the checker accepts ballots. *)
+    figure is the total weight of the ballots whose answer counts for it. [ballots_ok] is how the checker accepts ballots.
+    Beside its answer, a ballot may set counters that count nothing (QST-13); and it may strike out its whole list. *)
 Theorem count_of_any_contest : forall pk q b Qs, let P := ballot_plan pk b Qs in key pk q ->
   forall Bs openings, Forall (accepted pk P) Bs -> count_ok pk b Qs Bs openings = true ->
   Exists (lucky pk q P) Bs \/ exists votes, Forall2 (answers pk b Qs q) Bs votes /\ forall i f, has_figure Qs i f ->
@@ -68,7 +70,8 @@ Theorem checked_ballots_are_accepted : forall pk b Qs Bs exponents, let P := bal
   ballots_ok pk b Qs Bs exponents = true -> exponents = None \/ ~ lucky_batch pk (map (pair P) Bs) -> Forall (accepted pk P) Bs.
 Proof. exact Count.ballots_accepted. Qed.
 
-(** Theorem 6, the certificate. Unless n is as MOD claims, at most one gamma in 2^20 can pass MOD-7, or at most one y in 2
+(** Theorem 6, the certificate. Let n have at least 1024 bits, and pass MOD-1, MOD-2 and MOD-4.
+    Unless it is as MOD claims, at most one gamma in 2^20 can pass MOD-7, or at most one y in 2
     can pass MOD-8. That 8 and 128 hashed values then pass with probability at most 2^-128, for each n that its maker tries,
     is argued on paper. MOD-3 is not needed here: it makes the search for nu end. *)
 Theorem certificate_gives_key : forall pk primes nu, let n := modulus pk in
