@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run the count checker on a counted record, and compare its figures with the published ones.
 
-It checks no log, signature, key certificate, paper vote or seat: run `evote verify` too.
+It checks no log, signature, key certificate, turnout, minutes, paper vote or seat: run `evote verify` too.
 """
 
 from __future__ import annotations
@@ -23,7 +23,10 @@ from proofs.count_checker import Ballot, Checker, Contest, Document, Key, Label,
 
 
 def _read(path: Path) -> Document:
-    return json.loads(path.read_bytes())
+    try:
+        return json.loads(path.read_bytes())
+    except (ValueError, RecursionError):
+        raise NotChecked(f"{path} is not JSON.") from None
 
 
 def _ballots(record: Path) -> Iterator[Document]:
@@ -58,7 +61,9 @@ def _published(record: Path, contest_id: str) -> Counter[Label]:
 
 def check_contest(checker: Checker, record: Path, contest_id: str, *, batch: bool = False) -> int | None:
     """Return how many ballots give a contest's published figures, or None if these are withheld; else raise `Refused`."""
+    groups = [one for one in map(_read, sorted(record.glob("sums/*.json"))) if one["contest"] == contest_id]
     if _read(record / "seats" / f"{contest_id}.json")["withheld"]:
+        check(not groups, f"{contest_id}: it is said to be withheld, but has a sum (SUM-2).")
         return None
     key = Key.of(number(_read(record / "keys.json")["modulus"]))
     contest = Contest.sealed(_read(record / "manifest.json"), contest_id)
@@ -68,19 +73,23 @@ def check_contest(checker: Checker, record: Path, contest_id: str, *, batch: boo
         all(decoded(one["election"]) == election for one in left),
         f"{contest_id}: a ballot is of another election.",
     )
-    cast, totals, sums = len(left), Counter[Label](), len(checker.plan(contest, key.room_bits).sums)
-    for group in map(_read, sorted(record.glob("sums/*.json"))):
-        if group["contest"] != contest_id or "." in (
-            name := group["unit"]
-        ):  # later sums are <unit>.2 and so on
+    cast, totals, sums = len(left), Counter[Label](), checker.plan(contest, key.room_bits).sums
+    for group in groups:
+        if "." in (name := group["unit"]):  # later sums are <unit>.2 and so on
             continue
         ballots = [Ballot.of(one, key, contest.b) for one in left if one["unit"] in group["units"]]
         left = [one for one in left if one["unit"] not in group["units"]]
-        names = [name, *(f"{name}.{rank}" for rank in range(2, sums + 1))]
-        openings = [Opening.of(_read(record / "results" / f"{one}.json")) for one in names]
+        names = [name, *(f"{name}.{rank}" for rank in range(2, len(sums) + 1))]
+        results = [_read(record / "results" / f"{one}.json") for one in names]
+        openings = list(map(Opening.of, results))
         rho = [[secrets.randbits(128) or 1 for _ in one.a] for one in ballots] if batch else None
         figures = checker.count(key, contest, ballots, openings, rho)
         check(figures is not None, f"{name}: the checker refuses its ballots or openings.")
+        for result, opening, (_, labels) in zip(results, openings, sums, strict=True):
+            digits = [(opening.value >> contest.b * i) % 2**contest.b for i in range(len(labels))]
+            check(
+                result["counts"] == digits, f"{name}: the counts in results/ differ from the opening (RES-2)."
+            )
         totals.update(figures)
     check(not left, f"{contest_id}: a ballot is in no sum.")
     check(
@@ -98,24 +107,34 @@ def main(arguments: Sequence[str]) -> int:
     try:
         manifest = _read(given.record / "manifest.json")
         with tempfile.TemporaryDirectory() as folder:
-            checker = Checker.build(Path(folder))
+            checker, counted = Checker.build(Path(folder)), False
             for name in (contest["id"] for contest in manifest["contests"]):
                 cast = check_contest(checker, given.record, name, batch=given.batch)
+                counted |= cast is not None
                 print(
-                    f"{name}: withheld."
+                    f"{name}: not checked, since the record says that it is withheld."
                     if cast is None
                     else f"{name}: the ballots ({cast}) give the published figures."
                 )
+        if not counted:
+            raise NotChecked("The record publishes no count.")
         if number(_read(given.record / "keys.json")["modulus"]).bit_length() < 1024:
             print("The theorems do not cover a toy key such as this one.")
     except Refused as refusal:
         print(f"Refused. {refusal}", file=sys.stderr)
         return 1
-    except (NotChecked, OSError, ValueError, LookupError, TypeError, AttributeError, OverflowError) as error:
-        print(f"Not checked. {type(error).__name__}: {error}", file=sys.stderr)
-        return 2
-    print("Log, signatures, key certificate, paper votes and seats were not checked: run `evote verify` too.")
-    return 0
+    except (FileNotFoundError, NotADirectoryError) as error:
+        reason = f"{error.filename} is missing. Give the whole folder of a counted record."
+    except (NotChecked, OSError) as error:
+        reason = str(error)
+    except (ValueError, LookupError, TypeError, AttributeError, ArithmeticError, RecursionError) as error:
+        reason = f"The record seems malformed ({type(error).__name__}: {error}). Run `evote verify`."
+    else:
+        print("Log, signatures, key certificate, turnout, minutes, paper votes and seats were not checked.")
+        print("Run `evote verify` too.")
+        return 0
+    print(f"Not checked. {reason}", file=sys.stderr)
+    return 2
 
 
 if __name__ == "__main__":

@@ -92,6 +92,8 @@ def test_records_with_what_the_templates_lack(checker: Checker, name: str, tmp_p
     ("name", "change", "refusal"),
     [
         ("seats/comite.json", {"blank": VOTERS + 1}, "figures differ"),
+        ("seats/comite.json", {"withheld": True}, "has a sum"),
+        ("results/comite.json", {"counts": [0, 1, VOTERS - 1]}, "RES-2"),
         ("results/comite.json", {"nonce": "AQ"}, "checker refuses"),
         ("sums/comite.json", {"contest": "other"}, "in no sum"),
         ("seal.json", {"reason": "other"}, "another election"),
@@ -104,3 +106,41 @@ def test_changed_record_is_refused(
     save_json(record / name, load_json(record / name) | change)
     with pytest.raises(Refused, match=refusal):
         check_contest(checker, record, "comite")
+
+
+@pytest.fixture
+def record(checker: Checker, tmp_path, tmp_path_factory, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Return a record to damage, and spare the command its build."""
+    monkeypatch.setattr(Checker, "build", lambda _: checker)
+    return shutil.copytree(record_of("small", tmp_path_factory), tmp_path / "record")
+
+
+@pytest.mark.parametrize(
+    ("pattern", "damage", "status", "said"),
+    [
+        ("seats/*", None, 2, "seats/comite.json is missing. Give the whole folder of a counted record."),
+        ("sums/*", None, 1, "in no sum"),
+        ("results/*", lambda data: data[:50], 2, "results/comite.json is not JSON."),
+        ("keys.json", lambda _: b"[" * 100_000, 2, "keys.json is not JSON."),
+        ("keys.json", lambda _: b"{}", 2, "malformed"),
+        ("checkpoint", lambda _: b"", 2, "malformed"),
+        ("ballots/*/*", lambda data: data[:-50], 1, "is no bundle"),
+        ("ballots/*/*", lambda data: data.replace(b'"weight":1', b'"weight":2', 1), 1, "checker refuses"),
+    ],
+)
+def test_command_says_what_is_damaged(record: Path, pattern, damage, status, said, capsys) -> None:
+    for path in record.glob(pattern):
+        if damage:
+            path.write_bytes(damage(path.read_bytes()))
+        else:
+            path.unlink()
+    assert main([str(record)]) == status
+    assert said in capsys.readouterr().err
+
+
+def test_command_does_not_vouch_for_withholding(record: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    for folder in ("sums", "results"):
+        shutil.rmtree(record / folder)
+    save_json(seats := record / "seats/comite.json", load_json(seats) | {"withheld": True})
+    assert main([str(record)]) == 2
+    assert "comite: not checked" in capsys.readouterr().out
