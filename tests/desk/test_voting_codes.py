@@ -17,6 +17,7 @@ from click.testing import CliRunner
 from desk import works_council
 from desk.test_hosted_election import MEMBERS, SUBMIT, TWO_LISTS, deal_key, prepare_lists
 from desk.test_late_elector import ADD, WITHDRAW, ZOE
+from desk.test_paper_count import CONFIRM, COUNT, ENDS, ENTER, FIGURES, PAPER
 from evote import BallotBox, Office
 from evote.cli import main
 from evote.credentials import VoterKeys
@@ -128,6 +129,27 @@ def test_election_with_lost_letter_and_proxy_is_checked_by_the_bureau(site: Site
     assert "every elector has one" in give_keys(desk, issuer).text
     assert f"voters.csv --origin {issuer.origin} " in desk.text
     assert desk.office.voters() == sealed  # keys.csv still has the key of the lost letter
+
+
+@pytest.mark.e2e
+def test_paper_ballots_need_no_code_and_do_not_disturb_the_check(site: Site) -> None:
+    desk, issuer = site.desk, issuer_of(site.desk)
+    desk.step("hours/").save(HOURS | PAPER).step("review/").press(SUBMIT)
+    site.return_at(OPENS)
+    with BallotBox.open(desk.office.folder) as box:
+        issuer.vote(box, "1", box.public.manifest.contests[0].id)
+    site.return_at(ENDS)
+    assert "Voted online" in text_of_pdf(fetch(desk, "Print the attendance"))
+    desk.follow(ENTER).save(FIGURES).press(COUNT)
+    site.look().press(CONFIRM)
+
+    unpack(site.look().download("Download record.zip"))
+    assert desk.office.verify().paper_ballots == 3
+    desk.step(PAGE)
+    Path("voters.csv").write_bytes(fetch(desk, "Download voters.csv"))
+    unpack(fetch(desk, "Download attendance.zip"))
+    issuer.write(Path("letters"))
+    assert "1 marked as having voted" in run_shown(desk, "evote attendance")
 
 
 def test_bureau_downloads_its_list_except_during_the_vote(site: Site) -> None:
