@@ -108,9 +108,9 @@ async function verifyActs(files, setup, log) {
    * @param {number} index @param {string} proposal @param {string} name @param {import("../../src/documents.js").Kind<T>} kind
    */
   const readAct = async (index, proposal, name, kind) => {
-    const isAmendment = log.entries[index].kind === "amend";
+    const [isAmendment, isPaper] = ["amend", "paper"].map((numbered) => log.entries[index].kind === numbered);
     const { document: act, digest } = await files.read(name, kind, isAmendment ? "ACT-7" : "REC-2");
-    ensure(digest === log.entries[index].digest, isAmendment ? "ACT-7" : "REC-3", name);
+    ensure(digest === log.entries[index].digest, isAmendment ? "ACT-7" : isPaper ? "PAP-3" : "REC-3", name);
     await checking(name, () => verifyBureau(election.keys, act));
     acts.indices.set(await withdrawalOf(proposal, act), index);
     return act;
