@@ -98,6 +98,16 @@ def test_sign_in_code_can_be_resubmitted_after_lost_response(site: LocalSite) ->
     assert not anna.enters(code)  # whoever sits down there next
 
 
+def test_earlier_typos_do_not_count_against_resubmitting_a_sign_in_code(site: LocalSite) -> None:
+    anna = Stranger(site)
+    code = anna.code_of(ANNA)
+    assert not any(anna.enters(f"{int(code) ^ typo:08}") for typo in (1, 2, 3, 4))
+    lost = [Stranger(site) for _ in range(6)]
+    for browser in lost:
+        browser.http.cookies.update(dict(anna.http.cookies))
+    assert [browser.enters(code) for browser in lost] == [True] * 5 + [False]
+
+
 @pytest.mark.parametrize(("seconds", "good"), [(59, True), (60, False)])
 def test_used_sign_in_code_can_be_resubmitted_for_one_minute_only(
     site: LocalSite, seconds: int, good: bool

@@ -111,11 +111,14 @@ def use_code(request: HttpRequest, typed: str) -> SignInCode | None:
         return None
     found = matching[0]
     same = found.account_id, found.digest
-    made = min(found.made, timezone.now() - CODE_LIFETIME + REPLAY_WINDOW)
+    made = timezone.now() - CODE_LIFETIME + REPLAY_WINDOW
     sql.change(
         "DELETE FROM accounts_code WHERE account_id = %s AND digest = %s AND id <> %s", *same, found.pk
     )
-    sql.change("UPDATE accounts_code SET made = %s WHERE account_id = %s AND digest = %s", made, *same)
+    # Only the first use forgets earlier typos: each repeat sends a notice, so repeats must stay limited.
+    sql.change(
+        "UPDATE accounts_code SET made = %s, trials = 1 WHERE id = %s AND made > %s", made, found.pk, made
+    )
     found.account = _account_with_user(found.account_id)
     return found
 
