@@ -49,7 +49,7 @@ class Servers:
 
     def take_over(self) -> None:
         self.stop()
-        self._name, self.late, self.brought = "ab"[self._name == "a"], {}, []
+        self._name, self.late, self.brought, self.cut = "ab"[self._name == "a"], {}, [], Event()
         for ports in (self._balancer.ports, self._balancer.health_ports):
             with patch.object(ThreadingHTTPServer, "request_queue_size", 128):
                 server = ThreadingHTTPServer(("127.0.0.1", ports[self._name]), Server)
@@ -57,7 +57,7 @@ class Servers:
                 self._behind,
                 self.late,
                 self.brought,
-                Event(),
+                self.cut,
             )
             self._running.enter_context(server)
             self._running.callback(server.shutdown)
@@ -99,7 +99,7 @@ def test_page_form_and_ballot_go_on_after_a_takeover(start: Callable, fault: str
     def fail_at(path: str) -> None:
         """With a cut or a hang, the site has done the work, and only its answer is lost."""
         servers.brought.clear()
-        servers.late[path] = LOST if fault == "cut" else DEADLINE
+        servers.late[path], cut = DEADLINE, servers.cut
         if fault == "no server":
             servers.stop()
 
@@ -107,6 +107,8 @@ def test_page_form_and_ballot_go_on_after_a_takeover(start: Callable, fault: str
             wait_until(lambda: fault == "no server" or any(one.endswith(path) for one in servers.brought))
             Event().wait(seconds)
             servers.take_over()
+            if fault == "cut":  # only now, or the failed server would still carry out HAProxy's retries
+                cut.set()
 
         Thread(target=take_over, daemon=True).start()
 
