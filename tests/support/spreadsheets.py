@@ -65,10 +65,10 @@ def saved(rows) -> Iterator[tuple[str, bytes]]:
     dice = random.Random(0)
     for habit, encoding, separator in product(HABITS, ENCODINGS, ",;\t|"):
         end, quoting = dice.choice(["\n", "\r\n", "\r"]), dice.choice([csv.QUOTE_MINIMAL, csv.QUOTE_ALL])
-        yield (
-            f"{habit}, {encoding}, {separator + end!r}",
-            as_csv(HABITS[habit](rows), separator, end, quoting).encode(encoding),
-        )
+        text = as_csv(HABITS[habit](rows), separator, end, quoting)
+        if encoding == "cp850":  # which has no typographic apostrophe
+            text = text.replace("\u2019", "'")
+        yield f"{habit}, {encoding}, {separator + end!r}", text.encode(encoding)
     for habit, change in HABITS.items():
         yield f"{habit}, xlsx", as_xlsx(change(rows))
     yield "sep=", b"sep=;\n" + as_csv(rows, ";").encode().rstrip()
