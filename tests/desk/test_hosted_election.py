@@ -440,6 +440,8 @@ def test_submission_that_was_killed_before_the_meeting_is_finished_by_the_schedu
     desk = prepare_meeting(site.desk, BUREAU)
     with patch("voting_site.desk.hosted.election.HostedElection.open_key_meeting"):
         desk.press(SUBMIT)
+        site.tick()  # the mail job may run before the one that opens the meeting
+    site.scheduler = type(site.scheduler)()
     assert "Awaited: Anne, Paul, Claire" in next_step(site.look())
     assert len(mail.outbox) == 3
 

@@ -205,7 +205,7 @@ class HostedElection:
         with self._in_its_language() as status:
             progress = status.progress
             if (
-                progress.stage != "ended"
+                progress.stage not in ("preparation", "ended")  # no link before the key meeting is open
                 and not status.ending
                 and (progress.frozen or progress.meeting)
                 and "bureau" not in status.to_do
