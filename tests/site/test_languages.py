@@ -133,9 +133,12 @@ def pdf_text(pdf: bytes) -> str:
 
 def latin_words(text: str) -> set[str]:
     """Return the words in Latin letters, outside addresses and codes."""
-    return set(
-        re.findall(r"[A-Za-zÀ-ÿ]{2,}", re.sub(r"\S*[/@\d]\S*|\b[a-f]{4,}\b(?= [0-9a-f]{4})", "", text))
-    )
+    text = re.sub(r"\b[0-9a-f]{4,}(\s+[0-9a-f]{4,})+\b", "0", text)  # any group may lack a digit
+    return set(re.findall(r"[A-Za-zÀ-ÿ]{2,}", re.sub(r"\S*[/@\d]\S*", "", text)))
+
+
+def test_no_group_of_a_fingerprint_is_taken_for_a_word() -> None:
+    assert latin_words("Your face: beef 12ab fade 34cd cace.") == {"Your", "face"}
 
 
 def untranslated(site: LocalSite, said: dict[str, str]) -> dict[str, set[str]]:
