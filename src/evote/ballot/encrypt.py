@@ -108,7 +108,7 @@ def encrypt_ballot(
             the same unit and weight.
         choice: Secret.
         powers: Powers of H; the default chain of squares suits a single ballot. For many ballots, pass
-            `base_table(election.key)`, which is built once and cached (60 MB at 3072 bits).
+            `base_table(election.key)`, which is built once and cached (8 MB at 3072 bits).
 
     Returns:
         The ballot, about 16 kB at 3072 bits and 11 options. The choice and nonce are discarded.

@@ -22,20 +22,22 @@ from evote.crypto.paillier_public_key import PublicKey
 PowerOfBase = Callable[[mpz], mpz]
 """Maps an exponent, an integer at least 0, to H^exponent modulo n^2."""
 
-_TABLE_DIGIT_BITS: Final = 8  # bits of a table's digit: the exponent's own bytes
+_ROWS: Final = 10  # bits of a table's digit
+_BLOCKS: Final = 8  # twice as many would double the table, and save a twentieth of the work
 _CHAIN_DIGIT_BITS: Final = 5  # bits of a chain's digit
 _BATCH_EXTRA_BITS: Final = 152  # bits that a batch's random factor and size add to a response
-_PLAIN_POWERS: Final = 32  # building a table costs this many plain powers
+_PLAIN_POWERS: Final = 10  # building a table costs a little less than this many plain powers
 _tables: WeakValueDictionary[PublicKey, FixedBase] = WeakValueDictionary()  # built by `base_table`
 
 
 class FixedBase:
-    """Computes powers of a fixed base modulo n^2 from a precomputed table.
+    """Computes powers of a fixed base modulo n^2 from a precomputed table, by the comb method (Lim and Lee 1994).
 
-    The table holds base^((d + 1) 256^k), so a power takes one multiplication for each byte d of the exponent.
+    The exponent's bits are written in 10 rows. Each column is a digit, which takes one multiplication. The columns
+    form 8 blocks, which have a part of the table each and share their squarings.
 
-    Entries are (y0, y1/y0) of y = y0 + y1 n: the ratios are added up, and multiplied once. The power
-    starts at base^(-sum 256^k), so that the digit 0 is multiplied by a number as long as any other.
+    Entries are (y0, y1/y0) of y = y0 + y1 n: the ratios are added up, and multiplied once. Every entry has one
+    factor `base` too many, so that the digit 0 is multiplied by a number as long as any other.
 
     Args:
         base: A unit in (0, n^2).
@@ -43,56 +45,57 @@ class FixedBase:
     """
 
     def __init__(self, base: mpz, n: mpz, bits: int) -> None:
-        self._base, self._n, self._rows = base, n, -(-bits // _TABLE_DIGIT_BITS)
-        self._table: list[list[BaseNDigits]] = []
-        step = base
-        for _ in range(self._rows):
-            self._table.append(self._row(step))
-            step = power(step, mpz(1 << _TABLE_DIGIT_BITS), n * n)
-        ones = sum(mpz(1) << _TABLE_DIGIT_BITS * row for row in range(self._rows))
-        high, low = divmod(power(base, -ones, n * n), n)
-        self._start: BaseNDigits = (low, high)
+        self._base, self._n, self._residues = base, n, SquareResidues(n)
+        self._width = -(-bits // (_ROWS * _BLOCKS))  # of a block, in columns
+        steps = [base]  # the k-th is base^(2^(k width))
+        for _ in range(_ROWS * _BLOCKS - 1):
+            steps.append(power(steps[-1], mpz(1) << self._width, n * n))
+        self._table = [self._subset_products(steps[block::_BLOCKS]) for block in reversed(range(_BLOCKS))]
+        self._correction = power(base, -_BLOCKS * ((mpz(1) << self._width) - 1), n * n)
 
     @property
     def bits(self) -> int:
         """The bit length of the longest exponent that the precomputed table of powers serves."""
-        return self._rows * _TABLE_DIGIT_BITS
+        return _ROWS * _BLOCKS * self._width
 
     @property
     def entries(self) -> int:
         """The size of the precomputed table of powers, counted in pairs of numbers modulo n."""
-        return self._rows << _TABLE_DIGIT_BITS
+        return _BLOCKS << _ROWS
 
-    def _row(self, step: mpz) -> list[BaseNDigits]:
-        """Build one row of the precomputed table: the powers 1 to 256 of `step`.
-
-        Each power y = y0 + y1 n is stored as (y0, y1/y0).
-        """
+    def _subset_products(self, factors: list[mpz]) -> list[BaseNDigits]:
+        """Return a block's entries: for each digit, the base times the factors that the digit's bits select."""
         n = self._n
-        high, low = divmod(step, n)
-        inverse_step = inverse(low, n)
-        ratio_step = high * inverse_step % n
-        value, ratio, inverse_value = mpz(1), mpz(0), mpz(1)
-        row: list[BaseNDigits] = []
-        for _ in range(1 << _TABLE_DIGIT_BITS):
-            carry, value = divmod(value * low, n)
-            inverse_value = inverse_value * inverse_step % n
-            ratio = (fma(carry, inverse_value, ratio) + ratio_step) % n
-            row.append((value, ratio))
-        return row
+        products = [self._with_inverse(self._base)]
+        for y0, y_ratio, y_inverse in map(self._with_inverse, factors):
+            for x0, x_ratio, x_inverse in products.copy():
+                carry, low = divmod(x0 * y0, n)
+                low_inverse = x_inverse * y_inverse % n
+                products.append((low, fma(carry, low_inverse, x_ratio + y_ratio) % n, low_inverse))
+        return [(low, ratio) for low, ratio, _ in products]
+
+    def _with_inverse(self, value: mpz) -> tuple[mpz, mpz, mpz]:
+        """Return (y0, y1/y0, 1/y0) of y = y0 + y1 n. The last spares each product an inversion."""
+        low, high = self._residues.split(value)
+        low_inverse = inverse(low, self._n)
+        return low, high * low_inverse % self._n, low_inverse
 
     def __call__(self, exponent: mpz) -> mpz:
         """Raise the fixed base to a non-negative exponent modulo n^2, using the precomputed table."""
-        n = self._n
-        if exponent.bit_length() > self.bits:
+        n, width = self._n, self._width
+        if exponent >> self.bits:
             return power(self._base, exponent, n * n)
-        (x0, x1), ratios = self._start, mpz(0)
-        for row, digit in zip(self._table, exponent.to_bytes(self._rows, "little"), strict=True):
-            y0, ratio = row[digit]
-            carry, x0 = divmod(x0 * y0, n)
-            x1 = fma(x1, y0, carry) % n
-            ratios += ratio
-        return x0 + fma(x0, ratios % n, x1) % n * n
+        bits = (exponent | mpz(1) << self.bits).digits(2)[1:]  # the highest first, with leading zeros
+        digits = [int(bits[column :: _BLOCKS * width], 2) for column in range(_BLOCKS * width)]
+        (x0, x1), ratios = self._residues.one, mpz(0)
+        for column in range(width):
+            (x0, x1), ratios = self._residues.square((x0, x1)), ratios << 1
+            for block, digit in zip(self._table, digits[column::width], strict=True):
+                y0, ratio = block[digit]
+                carry, x0 = divmod(x0 * y0, n)
+                x1 = fma(x1, y0, carry) % n
+                ratios += ratio
+        return (x0 + fma(x0, ratios % n, x1) % n * n) * self._correction % (n * n)
 
 
 class SquareChain:
@@ -174,8 +177,8 @@ def base_table(key: PublicKey) -> PowerOfBase:
 
     The table is built at the first call and cached.
 
-    This suits a process that encrypts or verifies many ballots. At 3072 bits the table takes 60 MB and about as long as
-    20 ballots without it; it serves responses and the exponent of a batch.
+    This suits a process that encrypts or verifies many ballots. At 3072 bits the table takes 8 MB and about as long as
+    7 powers without it; it serves responses and the exponent of a batch.
     """
     table = _tables[key] = FixedBase(key.base, key.n, key.parameters.response_bits + _BATCH_EXTRA_BITS)
     return table

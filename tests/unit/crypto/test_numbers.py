@@ -161,6 +161,16 @@ def test_precomputed_fixed_base_exponentiation_matches_plain_exponentiation(
     assert powers_of_base(mpz(exponent)) == power(key.base, mpz(exponent), key.square)
 
 
+@pytest.mark.parametrize("bits", [1, 80, 81, 400])
+def test_table_gives_each_bit_of_an_exponent_its_weight(bits: int) -> None:
+    key = factored_key()[0]
+    table = FixedBase(key.base, key.n, bits)
+    assert table.bits >= bits
+    for place in range(table.bits + 2):
+        for exponent in (mpz(1) << place, (mpz(1) << place) - 1):
+            assert table(exponent) == power(key.base, exponent, key.square)
+
+
 def test_fixed_base_exponentiation_chain_is_correct_for_smallest_and_largest_exponent() -> None:
     key = factored_key()[0]
     for exponent in (mpz(0), (mpz(1) << key.parameters.response_bits) - 1):
