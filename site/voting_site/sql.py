@@ -18,8 +18,19 @@ _Value = str | int | datetime | None
 
 
 def select(model: type[_Row], query: LiteralString, *values: _Value) -> list[_Row]:
-    """Return the rows of a query as objects of a model."""
-    return list(model._default_manager.raw(query, values))  # noqa: SLF001 - documented by Django
+    """Return the rows of a `SELECT * FROM` query as objects of a model, at less cost than Django's `raw`."""
+    fields = model._meta.concrete_fields  # noqa: SLF001 - documented by Django
+    with connection.cursor() as cursor:
+        columns = ", ".join(f'"{field.column}"' for field in fields)  # a table's own order may differ
+        cursor.execute(query.replace("*", columns, 1), _adapted(values))
+        rows = [list(row) for row in cursor.fetchall()]
+        database = cursor.db
+    for place, field in enumerate(fields):
+        column = field.cached_col
+        for convert in database.ops.get_db_converters(column) + column.get_db_converters(database):
+            for row in rows:
+                row[place] = convert(row[place], column, database)
+    return [model.from_db(database.alias, [field.attname for field in fields], row) for row in rows]
 
 
 def exists(query: LiteralString, *values: _Value) -> bool:

@@ -107,5 +107,4 @@ def test_benchmark_alternates_timed_functions_and_computes_speedup() -> None:
 
 def test_benchmark_memory_estimate_exceeds_raw_size_of_precomputed_powers() -> None:
     key = Bench("toy-512", 2, 10).key
-    rows = -(-(key.parameters.response_bits + 152) // 8)
-    assert table_memory(key) > rows * 256 * 2 * key.parameters.number_bytes
+    assert table_memory(key) > 8192 * 2 * key.parameters.number_bytes

@@ -76,14 +76,18 @@ def prove_roll_entry(context: BoxContext, contest: str, voter: str) -> RollProof
 
 def _prove_slot(context: BoxContext, slot: Slot, voter: str) -> RollProof:
     unit = context.manifest.unit_of(slot.contest, slot.section).id
-    salt = voter_salt(context.register.roll_salt(), slot.contest, voter)
+    root = _sealed_roll(context, unit).root
+    roll_salt = context.roll_salts.get(root) or context.register.roll_salt()
+    salt = voter_salt(roll_salt, slot.contest, voter)
     entry = roll_entry(unit, voter, slot.section, slot.weight, salt, decode_base64url(slot.key))
 
     def read(tree: CachedTree) -> RollProof:
         place = tree.find(entry)
         return RollProof(place, salt, tree.prove(place, entry))
 
-    return _read_tree(context, _sealed_roll(context, unit).root, unit, read, wrong_roll_error(unit))
+    proof = _read_tree(context, root, unit, read, wrong_roll_error(unit))
+    context.roll_salts[root] = roll_salt  # only now is it known to be the one that the root commits to
+    return proof
 
 
 def slot_with_proof(context: BoxContext, slot: Slot, voter: str) -> Slot:

@@ -85,6 +85,7 @@ class BoxContext:
         acts: The acts that are proposed and wait for the bureau's signatures.
         high_water: The counter of the most ballots that the box has held, which exposes a restored backup.
         cosigned: The witnesses' latest answers to this process.
+        roll_salts: A cache of the roll's salt, by the root of each sealed tree that it was proved against.
     """
 
     directory: Location
@@ -100,6 +101,7 @@ class BoxContext:
         self.acts = ActsFolder(self.directory)
         self.high_water = HighWaterMark(self.private)
         self.cosigned: CosignResult | None = None
+        self.roll_salts: dict[bytes, bytes] = {}
         self._opened: PublicElection | None = None
         self._phase = PhaseReader(self.directory)
         self._asked_at = float("-inf")

@@ -62,6 +62,17 @@ def test_roll_proofs_verify_after_sealing_without_reading_whole_roll(
         prove_roll_entry(context, "board", "eve")
 
 
+def test_roll_salt_is_cached_only_once_it_has_proved_right(world: World, monkeypatch) -> None:
+    context = world.context()
+    read = MagicMock(side_effect=[bytes(32), context.register.roll_salt()])
+    monkeypatch.setattr(context.register, "roll_salt", read)
+    with pytest.raises(StateError, match="not the sealed one"):
+        _verify(context, "bea", "council")
+    for _ in range(2):
+        _verify(context, "bea", "council")
+    assert read.call_count == 2
+
+
 def test_attendance_proof_does_not_read_whole_roll(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     box = world.enter()
     box.cast("bea", encrypt(box, "bea", "council").to_bytes())
