@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A55 and A56 with a standby server.
 
-After the count the attacker gets both disks, and so the site key and the delivery keys; the four databases with their
-whole write-ahead log; and every backup that either server made, with their key. The active server dies in mid-vote.
+After the count the attacker gets both disks, and so the site key and the delivery keys; the files of etcd and of
+both database nodes, with the vote's whole write-ahead log; and every backup that either server made, with their key.
+The active server dies in mid-vote with the primary database, and both come back as standbys.
 """
 
 from __future__ import annotations
@@ -27,13 +28,14 @@ from evote.standby import SharedFolder
 from evote.storage.mirror.disk import Disk
 from standby.conftest import sandbox  # noqa: F401 - a fixture
 from support.byte_search import MIN_CASTS, ByteSearch
-from support.postgres import Servers
 from support.shared_folders import sql
+from support.standby.balancer import Balancer
 from support.standby.checks import violations
+from support.standby.databases import NODES, Databases
 from support.standby.mirror_history import MirrorHistory
 from support.standby.sandbox import Sandbox
 from support.standby.site import Site
-from support.standby.two_disks import two_servers, wait_for_equal_disks
+from support.standby.two_disks import wait_for_equal_disks
 from support.standby.vote import Vote
 from voting_site.backup.key import backup_key
 from voting_site.backup_state import ScheduleState
@@ -79,12 +81,14 @@ def add_history(search: ByteSearch, history: MirrorHistory, keys: list[Encryptio
     return opened
 
 
-def test_databases_disks_and_backups_hold_no_slot_key_and_no_link(servers: Servers, sandbox: Sandbox) -> None:
-    cluster, search, truth = servers.new("primary", archive=True), ByteSearch(), linking_attack.Vote()
+def test_databases_disks_and_backups_hold_no_slot_key_and_no_link(sandbox: Sandbox) -> None:
+    databases, search, truth = Databases(sandbox, quick=True), ByteSearch(), linking_attack.Vote()
     (scheduled := sandbox.folder / "scheduled").mkdir()
     (kept := sandbox.folder / "kept").mkdir()
     sandbox.enter_context(keeping_backups(scheduled, kept))
-    site = two_servers(sandbox, cluster, BACKUP_TO=str(scheduled))
+    ((first_segment,),) = databases.sql("SELECT pg_walfile_name(pg_current_wal_insert_lsn())")
+    site = Site(sandbox, Balancer(sandbox), databases, BACKUP_TO=str(scheduled))
+    site.serve_pair()
     history = MirrorHistory(shared := SharedFolder(site.folder("a")))
     stolen = delivery_keys(site)
     vote = Vote(site, MIN_CASTS, publish_every=0, first_number=774_100_930)
@@ -100,6 +104,7 @@ def test_databases_disks_and_backups_hold_no_slot_key_and_no_link(servers: Serve
         if place == 7:
             site.servers["a"].kill()
             search.add("the first log of a", site.servers["a"].log.read_bytes())
+            databases.rejoin(databases.fail_over())
             assert site.active() == "b"
             site.serve("a")
     wait_for_equal_disks(site)
@@ -126,9 +131,16 @@ def test_databases_disks_and_backups_hold_no_slot_key_and_no_link(servers: Serve
 
     early_thief = deepcopy(search)
     search.add_folder(site.folder("a").parent)  # both disks, with their temporary and state folders
-    search.add_postgresql(cluster)
-    wal = b"".join(search._material[segment][1] for segment in search._shared_logs)
-    assert sum(row.key in wal for row in sealed) > MIN_CASTS / 2  # it does reach back; a page may cut a key
+    databases.flush()
+    for node in NODES:
+        search.add_folder(data := sandbox.folder / f"postgresql-{node}")
+        search.add(f"the log of database {node}", databases.nodes[node].log.read_bytes())
+        assert (data / "pg_wal" / first_segment).exists()
+        for files in ("pg_wal/0*", "base/*/*"):  # the node does have the vote; a page may cut a value
+            held = b"".join(file.read_bytes() for file in data.glob(files))
+            assert sum(digest in held for digest in truth.digests.values()) > MIN_CASTS / 2
+    for member in databases.etcd:
+        search.add_folder(sandbox.folder / f"etcd-{member}")
     assert add_history(search, history, delivery_keys(site)) == set()
     assert search.findings() == []
     for order in ("ctid", "xmin::text::bigint, ctid"):

@@ -56,6 +56,7 @@ class ByteSearch:
         return list(parts)
 
     def add_folder(self, folder: Path) -> None:
+        assert folder.is_dir()
         for path in sorted(folder.rglob("*")):
             self.add(f"the name {path}", bytes(path))
             try:

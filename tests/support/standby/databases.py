@@ -161,6 +161,14 @@ class Databases:
             )
         self.sql("CHECKPOINT")  # or a killed node would replay all this
 
+    def flush(self) -> None:
+        """Have both nodes write all that is committed to their tables' files."""
+        ((position,),) = self.sql("CHECKPOINT", "SELECT pg_current_wal_flush_lsn()::text")
+        with self.connect(self.wait_for_standby()) as standby:
+            has_replayed = f"SELECT pg_last_wal_replay_lsn() >= '{position}'"
+            self._sandbox.wait_until(lambda: standby.execute(has_replayed).fetchone()[0])
+            standby.execute("CHECKPOINT")
+
     def kill(self, name: str) -> None:
         """Kill a machine's PostgreSQL, Patroni and etcd. Patroni finds out by itself."""
         self.nodes[name].kill()
