@@ -10,6 +10,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from django.apps import apps
 from django.core import mail
 
 from desk.test_endings import scheduled  # noqa: F401
@@ -46,8 +47,14 @@ def test_server_held_vote_stays_halted_until_the_organiser_continues(sealed: Sit
     assert backed_up(desk.office.folder, tmp_path)() == "halted"
     assert "Ballots kept: 0. Officers must repeat" in sealed.look().alert
     assert "Vote halted" in desk.text
+    assert "only a letter" not in desk.text
+    account = apps.get_model("accounts.Account").objects.first()
+    account.phone = account.user.email = ""
+    account.save()
+    account.user.save()
     assert "closes by itself" in next_step(desk.press("Continue the vote"))
     assert "Officers must repeat" in desk.text
+    assert "Voters whom only a letter reaches: 1." in desk.text
     assert "no longer possible" in desk.post("do/continue/").alert
 
 

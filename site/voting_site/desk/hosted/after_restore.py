@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the desk tells the organiser and the committee about a vote that was restored from a backup.
+"""The organiser's choices for a vote that was restored from a backup.
 
 Spec: BAK-21
 """
@@ -10,26 +10,8 @@ import time
 
 from django.utils.translation import gettext as _
 
-from evote.frontend.files import read_restored
-from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.hosted.amendment_text import pending_amendment
 from voting_site.desk.status import ElectionStatus, NextStep
-from voting_site.time_formatting import day_and_time, from_timestamp
-
-
-def describe_backup(desk_election: DeskElection) -> str:
-    """Say what a restored election was taken back to, and what officers must do again; "" for any other."""
-    restored = read_restored(desk_election.folder)
-    if not restored:
-        return ""
-    sentences = [
-        _("Backup restored: %(time)s.") % {"time": day_and_time(from_timestamp(restored.backup_time))}
-    ]
-    if restored.outcome == "halted":
-        sentences.append(_("Ballots kept: %(count)s.") % {"count": restored.ballots})
-    if restored.outcome in ("halted", "not-open"):
-        sentences.append(_("Officers must repeat the corrections and revocations made since the backup."))
-    return " ".join(sentences)
 
 
 def next_after_restore(status: ElectionStatus) -> NextStep:

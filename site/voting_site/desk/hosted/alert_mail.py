@@ -20,7 +20,7 @@ from evote.frontend.files import read_restored
 from evote.software import software
 from voting_site import site_settings
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.desk.hosted.after_restore import describe_backup
+from voting_site.desk.hosted.restore_summary import describe_backup
 from voting_site.desk.hosted.status import alert_text, tie_notice
 from voting_site.elections.software_check import describe_software_change
 from voting_site.form_validation import FormError

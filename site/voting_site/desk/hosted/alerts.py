@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.files import read_restored
 from evote.office import Alert
-from voting_site.desk.hosted.after_restore import describe_backup
+from voting_site.desk.hosted.restore_summary import describe_backup
 from voting_site.desk.hosted.scheduler import failures_of
 from voting_site.desk.hosted.status import alert_text
 from voting_site.desk.roll import voter_import
