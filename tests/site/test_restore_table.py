@@ -103,12 +103,39 @@ def test_server_held_key_comes_only_from_the_spare(outcome, tmp_path) -> None:
 
 
 @pytest.mark.parametrize("stage", ["closing", "decryption"])
-def test_closed_vote_is_counted_without_a_spare(stage, hosted_at, tmp_path) -> None:
+def test_closed_vote_is_counted_without_a_spare_only_on_the_operators_word(
+    stage, hosted_at, tmp_path
+) -> None:
     (hosted := hosted_at(stage)).exchange.advance()
     machine = Machine(tmp_path, hosted).back_up()
     shutil.rmtree(machine.spare)
-    said = "closed, with every ballot. The count goes on.\n  It has no spare folder."
-    verify_record(machine.restore(said).run_until("ended").office.record)
+    machine.spare.mkdir()
+    assert "--assume-latest" in machine.run("restore", machine.file, machine.new, "--dry-run")
+    assert "ask the trustees" in machine.run("restore", machine.file, machine.new, status=1)
+    signed = machine.hosted.read("record/checkpoint")
+    assert (machine.new / "desk/election/record/checkpoint").read_bytes() == signed
+    verify_record(
+        machine.restore("closed, with every ballot", "--assume-latest").run_until("ended").office.record
+    )
+
+
+def test_closed_vote_is_not_forked_while_its_spare_is_unmounted(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("decryption")).back_up()
+    machine.hosted.run_until("ended")
+    away = machine.spare.rename(tmp_path / "away")
+    assert f"{machine.spare} is missing" in machine.run("restore", machine.file, machine.new, status=1)
+    away.rename(machine.spare)
+    machine.restore("read-only")
+
+
+@pytest.mark.parametrize("stage", ["voting", "decryption"])
+def test_without_a_spare_a_newer_backup_keeps_the_log_from_forking(stage, hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at(stage)).back_up()
+    machine.hosted.run_until("ended")
+    machine.run("backup", machine.old, newer := tmp_path / "later.evote-backup")
+    shutil.rmtree(machine.spare)
+    machine.spare.mkdir()
+    assert f"{newer} is newer" in machine.run("restore", machine.file, machine.new, status=1)
 
 
 def test_open_vote_without_a_spare_can_only_be_cancelled(hosted_at, tmp_path) -> None:

@@ -16,7 +16,7 @@ from typing import Final
 from django.conf import settings
 from django.core.management import call_command
 
-from evote.errors import EvoteError
+from evote.errors import CouldNotCheck, EvoteError
 from evote.frontend.files import is_file, is_folder, load_snapshot, paths_in, remove_file, restore_election
 from voting_site.backup import site_rows
 from voting_site.backup.file import SUFFIX, BackupError
@@ -37,12 +37,26 @@ _OUTCOMES: Final = {
     "read-only": "read-only: its log went on after this backup, or its server-held key is gone. Try a later backup, "
     "with the spare folder. Failing that, count a copy of the record that has the closing, or vote again.",
     "closed": "closed, with every ballot. The count goes on.",
+    "unconfirmed": "closed, but no spare folder shows whether the count went on after this backup. If it did, "
+    "continuing would publish a second, different log. Restore with --spare if you can. Otherwise ask the trustees: "
+    "if none has signed or decrypted since the backup, restore with --assume-latest. If one has, count their copy "
+    "of the record instead.",
     "cancel-only": "can only be cancelled: the spare folder is missing or outdated, or lacks its slot key. "
     "If you find that folder, restore this same file again with --spare.",
     "not-open": "not open yet. It opens as planned.",
     "halted": "halted. Ballots kept: {ballots}; any other cast since the backup is lost. The organiser and the "
     "committee decide whether to continue.",
 }
+_IF_NOT_NEWEST: Final = {
+    "read-only": "would be read-only",
+    "cancel-only": "could only be cancelled",
+    "halted": "could lose ballots",
+    **dict.fromkeys(("closed", "unconfirmed"), "could lose a part of its count"),
+}
+_LEAVE_OUT: Final = (
+    "A real restore goes on without an election once you move its folder out of the new site, and out of the "
+    "setting ELECTIONS if it is there."
+)
 
 
 @dataclass
@@ -53,6 +67,7 @@ class Restoration:
     index: Index
     spare: Path | None
     say: Callable[[str], None]
+    assume_latest: bool = False
     _ballots: dict[str, int] = field(default_factory=dict)
 
     def load_databases(self, stores: TargetStores = lambda _folder: (None, None)) -> None:
@@ -76,29 +91,30 @@ class Restoration:
         self._for_each(load)
 
     def verify_latest(self, file: Path) -> None:
-        """Refuse to lose a vote or ballots to a spare that is not mounted, or to a file that is not the newest."""
+        """Refuse to lose a vote or ballots, or to fork a log, for want of the spare or of the newest file."""
         newer = [
             one for one in paths_in(file.parent, f"*{SUFFIX}") if one.stat().st_mtime > file.stat().st_mtime
         ]
         # If an earlier restore left this file usable, it had no spare, and its own backups cannot continue.
         was_restored = any(one.name.startswith("restored-") for one in newer)
         lacks_spare = not self.spare and settings.SPARE and not is_folder(settings.SPARE)
-        for election in filter(self._has, self.index.elections if newer or lacks_spare else ()):
+        for election in filter(self._has, self.index.elections):
             outcome = ""
             with suppress(EvoteError):  # reported when it is restored
                 outcome = self._outcome(election, dry_run=True)
-            if lacks_spare and outcome in ("read-only", "cancel-only"):
+            if lacks_spare and outcome in ("read-only", "cancel-only", "unconfirmed"):
                 raise BackupError(
                     f"The spare folder {settings.SPARE} is missing, and {election.name} cannot continue without it. "
                     "Mount it, or name it with --spare, and repeat this command. If it is lost, create it empty."
                 )
-            if newer and (outcome == "read-only" or (outcome == "halted" and not was_restored)):
-                harm = "would be read-only" if outcome == "read-only" else "could lose ballots"
+            if newer and (harm := _IF_NOT_NEWEST.get(outcome)) and not (outcome == "halted" and was_restored):
                 newest = max(newer, key=lambda one: one.stat().st_mtime)
                 raise BackupError(
                     f"{election.name} {harm}, and {newest} is newer: restore that into an empty "
                     "folder. If it cannot be used, move it elsewhere and repeat this command."
                 )
+            if outcome == "unconfirmed":
+                raise BackupError(f"{election.name}: {_OUTCOMES[outcome]}\n{_LEAVE_OUT}")
 
     def preview_elections(self) -> None:
         """Say what would become of each election."""
@@ -140,17 +156,21 @@ class Restoration:
             except EvoteError as error:
                 failures.append(f"{election.name}: {error}")
         if failures:
-            advice = (
-                "Correct this and repeat the command. A real restore goes on without an election once you move its "
-                "folder out of the new site, and out of the setting ELECTIONS if it is there."
-            )
-            raise BackupError("\n".join([*failures, advice]))
+            raise BackupError("\n".join([*failures, f"Correct this and repeat the command. {_LEAVE_OUT}"]))
 
     def _outcome(self, election: IndexedElection, *, dry_run: bool) -> str:
         spares = [self.spare, self.spare / election.name] if self.spare else []
         if self.spare and is_file(self.spare / FILE):  # the old site, whose election may have lain outside it
             spares.append(Path(election.original))
-        return restore_election(self.site / election.name, spares, backup_time=election.time, dry_run=dry_run)
+        folder = self.site / election.name
+        try:
+            return restore_election(
+                folder, spares, backup_time=election.time, dry_run=dry_run, assume_latest=self.assume_latest
+            )
+        except CouldNotCheck as error:
+            if dry_run and error.check == "BAK-4":
+                return "unconfirmed"
+            raise
 
     def _restore(self, election: IndexedElection, *, dry_run: bool) -> None:
         if election.problem:
@@ -162,9 +182,5 @@ class Restoration:
         outcome = self._outcome(election, dry_run=dry_run)
         ballots = self._ballots[election.name]
         self.say(f"{election.name}: {_OUTCOMES[outcome].format(ballots=ballots)}")
-        if outcome == "closed" and not is_file(self.site / election.name / "private/spare"):
-            self.say(
-                "  It has no spare folder. If the count had gone further, use a trustee's copy of the record."
-            )
         if ballots > election.ballots:
             self.say("  Its box has survived, with the ballots cast since the backup.")

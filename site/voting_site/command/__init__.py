@@ -446,8 +446,14 @@ def backup_key(folder: Path) -> None:
 @click.option(
     "--dry-run", is_flag=True, help="Only test the backup and your key; FOLDER may be the running site."
 )
+@click.option(
+    "--assume-latest", is_flag=True,
+    help="Continue a count without the spare folder. Only if no trustee has signed or decrypted since the backup.",
+)  # fmt: skip
 @shared_option
-def restore(file: Path, folder: Path, spare: Path | None, dry_run: bool, postgresql: str) -> None:
+def restore(
+    file: Path, folder: Path, spare: Path | None, dry_run: bool, assume_latest: bool, postgresql: str
+) -> None:
     """Restore the backup FILE into an empty FOLDER. Switch the old machine off first.
 
     Asks for the backup key, or reads it from standard input. If it is interrupted, repeat it.
@@ -462,6 +468,7 @@ def restore(file: Path, folder: Path, spare: Path | None, dry_run: bool, postgre
             spare and spare.absolute(),
             partial(django_for, restoring=True),
             postgresql,
+            assume_latest=assume_latest,
         )
 
 

@@ -100,7 +100,15 @@ def _introduce(index: Index) -> None:
     click.echo(f"Backup of {index.site}, made {datetime.fromtimestamp(index.time, UTC):%Y-%m-%d %H:%M} UTC.")
 
 
-def restore_site(file: Path, site: Path, spare: Path | None, set_up: _SetUp, service: str = "") -> None:
+def restore_site(
+    file: Path,
+    site: Path,
+    spare: Path | None,
+    set_up: _SetUp,
+    service: str = "",
+    *,
+    assume_latest: bool = False,
+) -> None:
     """Restore a backup, say what becomes of each election, and back up again.
 
     With `service`, it becomes a shared site.
@@ -125,7 +133,9 @@ def restore_site(file: Path, site: Path, spare: Path | None, set_up: _SetUp, ser
             from voting_site.backup.restoring import Restoration
             from voting_site.backup.shared_restoring import SharedRestoration
 
-            restoration = (SharedRestoration if service else Restoration)(site, index, spare, click.echo)
+            restoration = (SharedRestoration if service else Restoration)(
+                site, index, spare, click.echo, assume_latest
+            )
             restoration.load_databases()
             restoration.verify_latest(file)
             restoration.resume_elections()
@@ -149,7 +159,15 @@ def _trial_parent(site: Path) -> Path | None:
     return site if is_file(site / FILE) else None
 
 
-def try_backup(file: Path, site: Path, spare: Path | None, set_up: _SetUp, service: str = "") -> None:
+def try_backup(
+    file: Path,
+    site: Path,
+    spare: Path | None,
+    set_up: _SetUp,
+    service: str = "",
+    *,
+    assume_latest: bool = False,
+) -> None:
     """Restore a backup into a temporary folder on SQLite, and say what a real restore would do.
 
     Spec: BAK-19
@@ -172,7 +190,7 @@ def try_backup(file: Path, site: Path, spare: Path | None, set_up: _SetUp, servi
             with set_up(trial):
                 from voting_site.backup.restoring import Restoration
 
-                restoration = Restoration(trial, index, spare, click.echo)
+                restoration = Restoration(trial, index, spare, click.echo, assume_latest)
                 restoration.load_databases(lambda _folder: ("", ""))
                 restoration.preview_elections()
     if any(election.problem for election in index.elections):

@@ -30,7 +30,7 @@ from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.ballot_sealing_key import SlotKey, slot_keys_in
 from evote.box.stores.database_locations import STORES_FILE, StoresFile
 from evote.crypto.merkle import tree_root
-from evote.errors import BoardInconsistency, StateError
+from evote.errors import BoardInconsistency, CouldNotCheck, StateError
 from evote.manifest.trustee_threshold_policy import SERVER
 from evote.office.move_between_machines import check_and_log_reception
 from evote.office.remote.server_key import copy_server_key, holds_server_key
@@ -59,6 +59,7 @@ def restore_election(
     *,
     backup_time: int,
     dry_run: bool = False,
+    assume_latest: bool = False,
     clock: Clock = system_clock,
 ) -> RestoreOutcome:
     """Decide what becomes of an election that `load_snapshot` has loaded, and apply that. Safe to repeat.
@@ -70,7 +71,12 @@ def restore_election(
         spares: Where else to look for the keys: a spare folder that has moved, or the election's old folder.
         backup_time: The snapshot's time.
         dry_run: Only decide.
+        assume_latest: Let a closed vote continue without a spare. Ask the trustees first: if the lost machine logged
+            anything after the snapshot, this forks the log.
         clock: Returns POSIX seconds.
+
+    Raises:
+        CouldNotCheck: The vote is closed, and needs its spare or `assume_latest` (BAK-4). Do not serve the folder.
     """
     folder = ElectionFolder(directory)
     sources = list(_sources(folder.private, spares))
@@ -84,6 +90,10 @@ def restore_election(
     else:
         with BoxContext.open(directory, clock=clock) as context:
             outcome = _decide(context, sources)
+            if outcome == "closed" and not (assume_latest or _any_followed_log(context, sources)):
+                raise CouldNotCheck(
+                    "No spare folder shows whether the count went on after this backup.", check="BAK-4"
+                )
             if not dry_run:
                 _apply(context, outcome, sources, backup_time)
         return outcome
@@ -120,9 +130,13 @@ def _decide(context: BoxContext, sources: Sequence[Path]) -> RestoreOutcome:
     if context.phase in (Phase.CLOSING, Phase.CLOSED) and not any(context.ballots.store.sealed_heads()):
         return "closed"
     lacks_key = context.ballots.store.state().slot_key and not _slot_key(context, sources)
-    if earlier == "cancel-only" or lacks_key or not any(_followed_log(context, one) for one in sources):
+    if earlier == "cancel-only" or lacks_key or not _any_followed_log(context, sources):
         return "cancel-only"
     return "not-open" if context.phase == Phase.SEALED else "halted"
+
+
+def _any_followed_log(context: BoxContext, sources: Sequence[Path]) -> bool:
+    return any(_followed_log(context, source) for source in sources)
 
 
 def _followed_log(context: BoxContext, source: Path) -> bool:

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from evote import verify_record
-from evote.errors import NotOpen, StateError, StorageError
+from evote.errors import CouldNotCheck, NotOpen, StateError, StorageError
 from evote.frontend.files import (
     attach_spare,
     continuation,
@@ -95,3 +95,11 @@ def test_unmounted_spare_is_reported_and_leaves_only_cancelling(old, spare, tmp_
     new.exchange.cancel_vote(reason="Lost")
     new.play("alice", "bruno", "chloe")
     assert new.stage == "cancelled"
+
+
+def test_closed_vote_signs_nothing_unless_its_log_is_known_to_be_whole(hosted_at, tmp_path) -> None:
+    new = back_up(old := hosted_at("decryption"), tmp_path / "new")
+    with pytest.raises(CouldNotCheck, match="No spare folder"):
+        restore(new)
+    assert read_files(new.office.record) == read_files(old.office.record)
+    assert restore(new, old.folder, dry_run=True) == restore(new, assume_latest=True) == "closed"
