@@ -12,15 +12,15 @@ from typing import Literal
 from django.utils.translation import gettext as _
 
 from evote import PublicElection
-from evote.frontend.files import last_continuation, restriction
+from evote.frontend.files import is_file, last_continuation, restriction
 
 RestoreState = Literal["", "halted", "stopped", "continued"]
-"""To voters, a vote that is read-only and one that can only be cancelled are both "stopped"."""
+"""To voters, a vote that is read-only and one that can only be cancelled are both "stopped", unless it had closed."""
 
 
 def restore_state(folder: Path, public: PublicElection) -> RestoreState:
     """Return what a restore means for an election's voters. If there was none, this looks for one file."""
-    if imposed := restriction(folder):
+    if (imposed := restriction(folder)) and not is_file(folder / "record/close.json"):
         return "halted" if imposed == "halted" else "stopped"
     return "continued" if last_continuation(public) else ""
 

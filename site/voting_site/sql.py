@@ -19,9 +19,10 @@ _Value = str | int | datetime | None
 
 def select(model: type[_Row], query: LiteralString, *values: _Value) -> list[_Row]:
     """Return the rows of a `SELECT * FROM` query as objects of a model, at less cost than Django's `raw`."""
-    fields = model._meta.concrete_fields  # noqa: SLF001 - documented by Django
+    table, fields = model._meta.db_table, model._meta.concrete_fields  # noqa: SLF001 - Django's Meta API
+    # In the model's order, and with the table's name, without which SQLite takes a missing column for a string.
+    columns = ", ".join(f'{table}."{field.column}"' for field in fields)
     with connection.cursor() as cursor:
-        columns = ", ".join(f'"{field.column}"' for field in fields)  # a table's own order may differ
         cursor.execute(query.replace("*", columns, 1), _adapted(values))
         rows = [list(row) for row in cursor.fetchall()]
         database = cursor.db

@@ -139,7 +139,8 @@ def test_databases_disks_and_backups_hold_no_slot_key_and_no_link(sandbox: Sandb
         for files in ("pg_wal/0*", "base/*/*"):  # the node does have the vote; a page may cut a value
             held = b"".join(file.read_bytes() for file in data.glob(files))
             assert sum(digest in held for digest in truth.digests.values()) > MIN_CASTS / 2
-    for member in databases.etcd:
+    for member, program in databases.etcd.items():
+        search.add(f"the log of etcd {member}", program.log.read_bytes())
         search.add_folder(sandbox.folder / f"etcd-{member}")
     assert add_history(search, history, delivery_keys(site)) == set()
     assert search.findings() == []

@@ -24,11 +24,13 @@ from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
 from support.postgres import PASSWORDS, Cluster
 from support.site_commands import environment, evote_site
 from support.waiting import DEADLINE
+from voting_site.restore_notices import restore_state
 
 # ruff: noqa: F811 - that fixture
 
 pytestmark = pytest.mark.e2e
 KEY = "5" * 64
+ASSUMED = ("--assume-latest", "desk/election")
 
 
 @pytest.fixture(autouse=True)
@@ -110,22 +112,48 @@ def test_closed_vote_is_counted_without_a_spare_only_on_the_operators_word(
     machine = Machine(tmp_path, hosted).back_up()
     shutil.rmtree(machine.spare)
     machine.spare.mkdir()
-    assert "--assume-latest" in machine.run("restore", machine.file, machine.new, "--dry-run")
-    assert "ask the trustees" in machine.run("restore", machine.file, machine.new, status=1)
-    signed = machine.hosted.read("record/checkpoint")
+    command, signed = ("restore", machine.file, machine.new), machine.hosted.read("record/checkpoint")
+    assert " ".join(ASSUMED) in machine.run(*command, "--dry-run")
+    for more in ((), ("--assume-latest", "desk/another")):
+        assert f"log has {int(signed.splitlines()[1])} entries" in machine.run(*command, *more, status=1)
     assert (machine.new / "desk/election/record/checkpoint").read_bytes() == signed
-    verify_record(
-        machine.restore("closed, with every ballot", "--assume-latest").run_until("ended").office.record
-    )
+    verify_record(machine.restore("closed, with every ballot", *ASSUMED).run_until("ended").office.record)
 
 
 def test_closed_vote_is_not_forked_while_its_spare_is_unmounted(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("decryption")).back_up()
     machine.hosted.run_until("ended")
     away = machine.spare.rename(tmp_path / "away")
-    assert f"{machine.spare} is missing" in machine.run("restore", machine.file, machine.new, status=1)
+    assert f"{machine.spare} is missing" in machine.run(
+        "restore", machine.file, machine.new, *ASSUMED, status=1
+    )
     away.rename(machine.spare)
-    machine.restore("read-only")
+    restored = machine.restore("read-only")
+    assert restore_state(restored.folder, restored.office.election) == ""  # no ballot was lost
+
+
+@pytest.mark.parametrize(
+    ("stage", "said"), [("voting", "only be cancelled"), ("decryption", "--assume-latest")]
+)
+def test_outdated_copy_of_the_old_folder_is_no_spare(stage, said, hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("scheduled"))
+    outdated = shutil.copytree(machine.old, tmp_path / "outdated")
+    machine.hosted.run_until(stage)
+    machine.back_up()
+    for lost in (machine.spare, machine.old):
+        shutil.rmtree(lost)
+    assert said in machine.run("restore", machine.file, machine.new, "--spare", outdated, "--dry-run")
+
+
+def test_count_is_not_continued_twice_when_the_spare_turns_up(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("decryption")).back_up()
+    found = machine.spare.rename(tmp_path / "found")
+    machine.spare.mkdir()
+    machine.restore("closed", *ASSUMED)
+    again = ("restore", machine.file, tmp_path / "again", "--spare", found)
+    assert "earlier restore may have continued" in machine.run(*again, status=1)
+    shutil.rmtree(tmp_path / "again/desk/election")
+    assert "left out" in machine.run(*again)
 
 
 @pytest.mark.parametrize("stage", ["voting", "decryption"])
@@ -135,6 +163,7 @@ def test_without_a_spare_a_newer_backup_keeps_the_log_from_forking(stage, hosted
     machine.run("backup", machine.old, newer := tmp_path / "later.evote-backup")
     shutil.rmtree(machine.spare)
     machine.spare.mkdir()
+    assert f"{newer} is newer" in machine.run("restore", machine.file, machine.new, "--dry-run")
     assert f"{newer} is newer" in machine.run("restore", machine.file, machine.new, status=1)
 
 

@@ -41,6 +41,7 @@ from voting_site.configuration import FOLDER, Configuration, SettingError
 
 KEY = "5" * 64
 OPTIONS = SetupOptions.for_address("")
+INTERRUPT = "from voting_site.command import backup_commands as c; c.record_dry_run = lambda *_: exit(9)"
 DOWN = CouldNotCheck("The database is down.")
 
 
@@ -210,7 +211,8 @@ def test_new_site_takes_only_empty_databases_and_is_checked_on_both_servers(serv
     assert "may undo them: site.json." in (said := run("check", first, status=1))
     assert "SPARE" not in said
     assert "no synchronous standby" in said
-    assert "there is none" in evote_site("forget-server", first, "b", status=1)
+    with patch.object(readiness, "_SILENT_SECONDS", DEADLINE):  # however long the commands above took
+        assert "there is none" in evote_site("forget-server", first, "b", status=1)
     with patch.object(readiness, "_SILENT_SECONDS", 0):
         evote_site("forget-server", first, "b")
     assert "No standby is running" in " ".join(readiness.server_problems(SharedFolder(first)))
@@ -233,8 +235,7 @@ def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
     assert "other databases" in evote_site(*upgrade[:3], typed=KEY, status=1)
     assert "unfinished" in evote_site("share", first, tmp_path / "join", status=1)
     (tmp_path / "unmounted").rename(spare)
-    interrupt = "from voting_site.command import backup_commands as c; c.record_dry_run = lambda *_: exit(9)"
-    assert "halted. Ballots kept: 3" in run(*upgrade, now=now, first=interrupt, status=9)
+    assert "halted. Ballots kept: 3" in run(*upgrade, now=now, first=INTERRUPT, status=9)
     assert "evote-site share" in run(*upgrade, now=now)
     assert not [*spare.iterdir(), *first.rglob("*.db")]
     assert "not empty" in evote_site("restore", file, tmp_path / "c", *upgrade[3:], status=1)
@@ -280,3 +281,15 @@ def test_draft_is_held_and_counted_after_an_upgrade(services, hosted_at, tmp_pat
     assert sql(SharedFolder(first), "site", "SELECT username FROM auth_user") == [("anne",)]
     take_over(SharedFolder(first))
     verify_record(HostedElection(first / "desk", now).run_until("ended").office.record)
+
+
+@pytest.mark.e2e
+def test_interrupted_restore_of_a_closed_vote_is_repeated(services, hosted_at, tmp_path) -> None:
+    old, first, file = write_site(tmp_path / "old", 'SPARE = "../spare"'), tmp_path / "a", tmp_path / "file"
+    now = hosted_at("decryption").copy_to(old / "desk").clock.now
+    (tmp_path / "spare").mkdir()
+    run("backup", old, file, now=now)
+    for target in ((first, "--postgresql", services("evote")), (tmp_path / "single", "--spare", first)):
+        assert "The count goes on" in run("restore", file, *target, now=now, first=INTERRUPT, status=9)
+        assert "is restored" in run("restore", file, *target, now=now)
+        file = max(tmp_path.glob("restored-*"))

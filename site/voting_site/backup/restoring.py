@@ -7,9 +7,9 @@ Spec: BAK-16, BAK-17
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
-from contextlib import suppress
-from dataclasses import dataclass, field
+import shlex
+from collections.abc import Callable, Collection
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Final
 
@@ -34,13 +34,13 @@ _OUTCOMES: Final = {
     "away": "handed over to another machine. Nothing to do.",
     "draft": "a draft, with new service keys. The organiser submits it again. If it had been sealed since, look "
     "for a later backup.",
-    "read-only": "read-only: its log went on after this backup, or its server-held key is gone. Try a later backup, "
-    "with the spare folder. Failing that, count a copy of the record that has the closing, or vote again.",
+    "read-only": "read-only: its log went on after this backup, or its server-held key is gone. Try a later backup. "
+    'Failing that, see "Count a copy of the record" in docs/how-to/backup.md, or vote again.',
     "closed": "closed, with every ballot. The count goes on.",
-    "unconfirmed": "closed, but no spare folder shows whether the count went on after this backup. If it did, "
-    "continuing would publish a second, different log. Restore with --spare if you can. Otherwise ask the trustees: "
-    "if none has signed or decrypted since the backup, restore with --assume-latest. If one has, count their copy "
-    "of the record instead.",
+    "unconfirmed": "closed, but continuing could publish a second, different log. {doubt} Restore with --spare if "
+    "you can. Otherwise ask the trustees and observers for the second line of the file `checkpoint` in their "
+    "copies of the record. If no number is higher, add: --assume-latest {name}\n"
+    'If one is, see "Count a copy of the record" in docs/how-to/backup.md.',
     "cancel-only": "can only be cancelled: the spare folder is missing or outdated, or lacks its slot key. "
     "If you find that folder, restore this same file again with --spare.",
     "not-open": "not open yet. It opens as planned.",
@@ -54,7 +54,7 @@ _IF_NOT_NEWEST: Final = {
     **dict.fromkeys(("closed", "unconfirmed"), "could lose a part of its count"),
 }
 _LEAVE_OUT: Final = (
-    "A real restore goes on without an election once you move its folder out of the new site, and out of the "
+    "To restore the site without an election, move its folder out of the new site, and out of the "
     "setting ELECTIONS if it is there."
 )
 
@@ -67,7 +67,8 @@ class Restoration:
     index: Index
     spare: Path | None
     say: Callable[[str], None]
-    assume_latest: bool = False
+    assume_latest: Collection[str] = ()
+    _doubts: dict[str, str] = field(default_factory=dict)
     _ballots: dict[str, int] = field(default_factory=dict)
 
     def load_databases(self, stores: TargetStores = lambda _folder: (None, None)) -> None:
@@ -95,30 +96,35 @@ class Restoration:
         newer = [
             one for one in paths_in(file.parent, f"*{SUFFIX}") if one.stat().st_mtime > file.stat().st_mtime
         ]
-        # If an earlier restore left this file usable, it had no spare, and its own backups cannot continue.
-        was_restored = any(one.name.startswith("restored-") for one in newer)
-        lacks_spare = not self.spare and settings.SPARE and not is_folder(settings.SPARE)
         for election in filter(self._has, self.index.elections):
-            outcome = ""
-            with suppress(EvoteError):  # reported when it is restored
+            try:
                 outcome = self._outcome(election, dry_run=True)
-            if lacks_spare and outcome in ("read-only", "cancel-only", "unconfirmed"):
-                raise BackupError(
-                    f"The spare folder {settings.SPARE} is missing, and {election.name} cannot continue without it. "
-                    "Mount it, or name it with --spare, and repeat this command. If it is lost, create it empty."
-                )
-            if newer and (harm := _IF_NOT_NEWEST.get(outcome)) and not (outcome == "halted" and was_restored):
-                newest = max(newer, key=lambda one: one.stat().st_mtime)
-                raise BackupError(
-                    f"{election.name} {harm}, and {newest} is newer: restore that into an empty "
-                    "folder. If it cannot be used, move it elsewhere and repeat this command."
-                )
-            if outcome == "unconfirmed":
-                raise BackupError(f"{election.name}: {_OUTCOMES[outcome]}\n{_LEAVE_OUT}")
+            except EvoteError:  # reported when it is restored
+                continue
+            if outcome in ("read-only", "cancel-only", "unconfirmed") and not self.spare:
+                self._verify_spare_is_lost(election)
+            if newer:
+                _verify_older_file_serves(election.name, outcome, newer)
+            if outcome == "unconfirmed" and election.name not in self.assume_latest:
+                raise BackupError(self._describe(election, outcome))
 
-    def preview_elections(self) -> None:
-        """Say what would become of each election."""
+    def _verify_spare_is_lost(self, election: IndexedElection) -> None:
+        if settings.SPARE and not is_folder(settings.SPARE):
+            raise BackupError(
+                f"The spare folder {settings.SPARE} is missing, and {election.name} cannot continue without it. "
+                "Mount it, or name it with --spare, and repeat this command. If it is lost, create it empty; "
+                "an open vote is then lost too."
+            )
+
+    def preview_elections(self, file: Path) -> None:
+        """Say what would become of each election, and why a real restore would refuse."""
         self._for_each(lambda election: self._restore(election, dry_run=True))
+        try:
+            replace(self, assume_latest=self._ballots.keys()).verify_latest(
+                file
+            )  # that doubt was just stated
+        except BackupError as refusal:
+            self.say(f"A real restore would refuse: {refusal}")
 
     def resume_elections(self) -> None:
         """Apply the restore table to each election, and say what became of it."""
@@ -158,19 +164,25 @@ class Restoration:
         if failures:
             raise BackupError("\n".join([*failures, f"Correct this and repeat the command. {_LEAVE_OUT}"]))
 
-    def _outcome(self, election: IndexedElection, *, dry_run: bool) -> str:
+    def _outcome(self, election: IndexedElection, *, dry_run: bool, assume_latest: bool = False) -> str:
         spares = [self.spare, self.spare / election.name] if self.spare else []
         if self.spare and is_file(self.spare / FILE):  # the old site, whose election may have lain outside it
             spares.append(Path(election.original))
         folder = self.site / election.name
         try:
             return restore_election(
-                folder, spares, backup_time=election.time, dry_run=dry_run, assume_latest=self.assume_latest
+                folder, spares, backup_time=election.time, dry_run=dry_run, assume_latest=assume_latest
             )
         except CouldNotCheck as error:
             if dry_run and error.check == "BAK-4":
+                self._doubts[election.name] = str(error.phrase)
                 return "unconfirmed"
             raise
+
+    def _describe(self, election: IndexedElection, outcome: str) -> str:
+        name = election.name
+        facts = {"name": shlex.quote(name), "ballots": self._ballots[name], "doubt": self._doubts.get(name)}
+        return f"{name}: {_OUTCOMES[outcome].format(**facts)}"
 
     def _restore(self, election: IndexedElection, *, dry_run: bool) -> None:
         if election.problem:
@@ -179,8 +191,24 @@ class Restoration:
         if not self._has(election):
             self.say(f"{election.name}: left out, since its folder was removed.")
             return
-        outcome = self._outcome(election, dry_run=dry_run)
-        ballots = self._ballots[election.name]
-        self.say(f"{election.name}: {_OUTCOMES[outcome].format(ballots=ballots)}")
-        if ballots > election.ballots:
+        outcome = self._outcome(election, dry_run=dry_run, assume_latest=election.name in self.assume_latest)
+        self.say(self._describe(election, outcome))
+        if self._ballots[election.name] > election.ballots:
             self.say("  Its box has survived, with the ballots cast since the backup.")
+
+
+def _verify_older_file_serves(name: str, outcome: str, newer: list[Path]) -> None:
+    newest = max(newer, key=lambda one: one.stat().st_mtime)
+    # If an earlier restore left this file usable, it had no spare, and its own backups cannot continue an open vote.
+    was_restored = any(one.name.startswith("restored-") for one in newer)
+    if was_restored and outcome in ("closed", "unconfirmed"):
+        raise BackupError(
+            f"An earlier restore may have continued {name}, and doing so again would publish a second, different "
+            f"log. Count it on that restore's site, or restore {newest} into an empty folder. If that restore "
+            f"left this election out, move its backups elsewhere. {_LEAVE_OUT}"
+        )
+    if outcome in _IF_NOT_NEWEST and (outcome == "read-only" or not was_restored):
+        raise BackupError(
+            f"{name} {_IF_NOT_NEWEST[outcome]}, and {newest} is newer: restore that into an empty folder. "
+            "If it is damaged, move it elsewhere and repeat this command."
+        )

@@ -21,11 +21,15 @@ _RESUMED: Final = f"{WORK_FOLDER}/resumed"
 class SharedRestoration(Restoration):
     """Takes the keys from the spare folder as any restore does, and then gives that folder up."""
 
+    def verify_latest(self, file: Path) -> None:
+        """Check as any restore does, unless this one has already given the spare folder up."""
+        if not is_file(self.site / _RESUMED):
+            super().verify_latest(file)
+
     def resume_elections(self) -> None:
         """Apply the restore table to each election, and say what became of it."""
         # Once a subfolder is erased, the table would no longer let its vote continue.
         if not is_file(self.site / _RESUMED):
-            self._verify_nothing_forgotten()
             self._for_each(lambda election: self._restore(election, dry_run=False))
             write_durably(self.site / _RESUMED, b"")
         self._for_each(self._detach)
@@ -34,17 +38,14 @@ class SharedRestoration(Restoration):
             "spare folder, which hold secrets."
         )
 
-    def _verify_nothing_forgotten(self) -> None:
+    def _verify_spare_is_lost(self, election: IndexedElection) -> None:
         """Refuse to give a vote up while the old site, which may have its keys, is on this machine."""
         old = Path(self.index.site)
-        if self.spare or not is_file(old / FILE) or old.samefile(self.site):
-            return
-        for election in filter(self._has, self.index.elections):
-            if self._outcome(election, dry_run=True) in ("cancel-only", "read-only"):
-                raise BackupError(
-                    f"{election.name} is under way, and could not continue from this backup alone. Keep the old site "
-                    f"until the vote has ended, or stop it and repeat this command with: --spare {old}"
-                )
+        if is_file(old / FILE) and not old.samefile(self.site):
+            raise BackupError(
+                f"{election.name} is under way, and could not continue from this backup alone. Keep the old site "
+                f"until the vote has ended, or stop it and repeat this command with: --spare {old}"
+            )
 
     def _detach(self, election: IndexedElection) -> None:
         if self._has(election):

@@ -447,12 +447,17 @@ def backup_key(folder: Path) -> None:
     "--dry-run", is_flag=True, help="Only test the backup and your key; FOLDER may be the running site."
 )
 @click.option(
-    "--assume-latest", is_flag=True,
-    help="Continue a count without the spare folder. Only if no trustee has signed or decrypted since the backup.",
+    "--assume-latest", metavar="ELECTION", multiple=True,
+    help="Continue this election's count without the spare folder. Only if nobody has a longer log than the backup.",
 )  # fmt: skip
 @shared_option
 def restore(
-    file: Path, folder: Path, spare: Path | None, dry_run: bool, assume_latest: bool, postgresql: str
+    file: Path,
+    folder: Path,
+    spare: Path | None,
+    dry_run: bool,
+    assume_latest: tuple[str, ...],
+    postgresql: str,
 ) -> None:
     """Restore the backup FILE into an empty FOLDER. Switch the old machine off first.
 

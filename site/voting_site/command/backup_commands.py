@@ -72,7 +72,7 @@ def write_backup(site: Path, file: Path, *, restoring: bool = False) -> None:
     )
     if not (settings.SPARE or shared_site(site)):
         click.echo(
-            "SPARE is not set: if this machine is lost, this file cannot restore a vote that has not closed."
+            "SPARE is not set: if this machine is lost, this file cannot safely restore a vote under way."
         )
     if not dry_run_passed(site):
         click.echo(f"Keep its key away from this machine: {_command('backup-key', site)}")
@@ -107,7 +107,7 @@ def restore_site(
     set_up: _SetUp,
     service: str = "",
     *,
-    assume_latest: bool = False,
+    assume_latest: tuple[str, ...] = (),
 ) -> None:
     """Restore a backup, say what becomes of each election, and back up again.
 
@@ -166,7 +166,7 @@ def try_backup(
     set_up: _SetUp,
     service: str = "",
     *,
-    assume_latest: bool = False,
+    assume_latest: tuple[str, ...] = (),
 ) -> None:
     """Restore a backup into a temporary folder on SQLite, and say what a real restore would do.
 
@@ -192,7 +192,7 @@ def try_backup(
 
                 restoration = Restoration(trial, index, spare, click.echo, assume_latest)
                 restoration.load_databases(lambda _folder: ("", ""))
-                restoration.preview_elections()
+                restoration.preview_elections(file)
     if any(election.problem for election in index.elections):
         raise BackupError("The dry run failed: this backup lacks an election.")
     click.echo("\nThe dry run passed: the key opens this backup, and it is whole. Nothing was restored.")

@@ -19,6 +19,10 @@ from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
 
 RESTORED_FILE: Final = "restored.json"
+RESTORED_SIZE_FILE: Final = "restored.size"
+"""The size of the backup's log, which the restore lengthens. No snapshot has this file."""
+UNDECIDED_FILE: Final = "undecided"
+"""Every snapshot has this file, and signs nothing until the restore table has been applied to it."""
 RestoreOutcome = Literal["ended", "away", "draft", "read-only", "closed", "cancel-only", "not-open", "halted"]
 """The row of the restore table that applies to an election."""
 RESTRICTIONS: Final = {
@@ -95,6 +99,8 @@ def restriction(directory: Location) -> str:
 
 def verify_unrestricted(directory: Location, *tolerated: str, failure: type[StateError] = StateError) -> None:
     """Raise `failure` if a restore imposes anything but `tolerated` on an election."""
+    if is_file(ElectionFolder(directory).private / UNDECIDED_FILE):
+        raise failure(Phrase("This election comes from a backup; finish restoring it first."), check="BAK-6")
     if (found := restriction(directory)) and found not in tolerated:
         raise failure(RESTRICTIONS[found], check="BAK-6", subject=found)
 

@@ -16,6 +16,7 @@ from typing import BinaryIO, Final, Literal, cast
 from evote._internal.clock import Clock, system_clock
 from evote.board.file_closure_markers import is_voter_data_purged
 from evote.board.log_writer_state import STATE_FILE
+from evote.board.restore_marker import RESTORED_SIZE_FILE, UNDECIDED_FILE
 from evote.box import locks
 from evote.box.election_phase import log_phase
 from evote.box.rollback_detection import HighWaterMark
@@ -128,7 +129,8 @@ def snapshot_election(
     """Copy an election as it is at one instant. Casts stop only while the register is read and the ballots listed.
 
     The copy is secret: it holds the roll, the attendance and the service's keys. To use it, write its files into
-    an empty folder and call `load_snapshot`. `write` and `skip` are those of `snapshot_files`.
+    an empty folder and call `load_snapshot`, then `restore_election`.
+    `write` and `skip` are those of `snapshot_files`.
 
     Spec: BAK-10
     """
@@ -154,11 +156,12 @@ def snapshot_election(
                 most = HighWaterMark(private).read()
                 counts = _Counts.make(marks=stores[0].count(), ballots=stores[1].count(), most=most)
         pause = time.monotonic() - began
-        apart = {*proxies, private / _ROWS}
+        apart = {*proxies, private / _ROWS, private / RESTORED_SIZE_FILE, private / UNDECIDED_FILE}
         databases = {f"{store.name}{end}" for store in stores or () for end in ("", "-journal")}
         snapshot_files(
             directory, "", write, lambda path: path in apart or str(path) in databases or skip(path)
         )
+        write(f"private/{UNDECIDED_FILE}", b"")
         for path, file in proxies.items():
             _copy(file, f"private/{path.name}", write)
         for table, chunks in tables.items():

@@ -20,7 +20,14 @@ from evote.board.log_writer_state import LOG_KEY
 from evote.board.manifest_draft_file import read_draft, set_frozen
 from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import ElectionFolder
-from evote.board.restore_marker import RESTORED_FILE, Restored, RestoreOutcome, restriction
+from evote.board.restore_marker import (
+    RESTORED_FILE,
+    RESTORED_SIZE_FILE,
+    UNDECIDED_FILE,
+    Restored,
+    RestoreOutcome,
+    restriction,
+)
 from evote.board.spare_folder import SPARE_FILE, SPARE_MARK, claim_spares, configured_spare, read_log_head
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.board.witness.client import verify_no_rollback
@@ -47,7 +54,6 @@ from evote.storage.files import (
     storing,
     write_durably,
 )
-from evote.storage.shared_folder import SharedFolder
 
 _RESTORED: Final = "The election was restored from a backup."
 _CONTINUING: Final = ("closed", "not-open", "halted")
@@ -71,12 +77,12 @@ def restore_election(
         spares: Where else to look for the keys: a spare folder that has moved, or the election's old folder.
         backup_time: The snapshot's time.
         dry_run: Only decide.
-        assume_latest: Let a closed vote continue without a spare. Ask the trustees first: if the lost machine logged
+        assume_latest: Let a closed vote continue without a spare. If the lost machine or another restore logged
             anything after the snapshot, this forks the log.
         clock: Returns POSIX seconds.
 
     Raises:
-        CouldNotCheck: The vote is closed, and needs its spare or `assume_latest` (BAK-4). Do not serve the folder.
+        CouldNotCheck: The vote is closed, and needs its spare or `assume_latest` (BAK-4).
     """
     folder = ElectionFolder(directory)
     sources = list(_sources(folder.private, spares))
@@ -92,7 +98,9 @@ def restore_election(
             outcome = _decide(context, sources)
             if outcome == "closed" and not (assume_latest or _any_followed_log(context, sources)):
                 raise CouldNotCheck(
-                    "No spare folder shows whether the count went on after this backup.", check="BAK-4"
+                    "The backup's log has {size} entries, and no spare folder shows whether more followed.",
+                    size=_backup_log_size(context),
+                    check="BAK-4",
                 )
             if not dry_run:
                 _apply(context, outcome, sources, backup_time)
@@ -106,6 +114,7 @@ def restore_election(
         if outcome == "draft":
             _mark(folder, outcome, backup_time, 0, 0)
             _renew_draft(folder)
+        remove_file(folder.private / UNDECIDED_FILE)
     return outcome
 
 
@@ -136,15 +145,14 @@ def _decide(context: BoxContext, sources: Sequence[Path]) -> RestoreOutcome:
 
 
 def _any_followed_log(context: BoxContext, sources: Sequence[Path]) -> bool:
-    return any(_followed_log(context, source) for source in sources)
+    """A source that lags behind the backup was cut off before it, and cannot show that nothing was signed later."""
+    return any(head and head.size >= _backup_log_size(context) for head in map(read_log_head, sources))
 
 
-def _followed_log(context: BoxContext, source: Path) -> bool:
-    """A spare that lags behind the backup was disconnected, so it cannot show that nothing was signed later."""
-    head, signed = read_log_head(source), context.record.log(context.election).checkpoint
-    # So was a standby, unless this restore is being repeated and has itself lengthened the log.
-    is_standby = SharedFolder.find(source) and not slot_keys_in(context.private)
-    return head is not None and (head.size >= signed.size or not (is_standby or is_file(source / SPARE_MARK)))
+def _backup_log_size(context: BoxContext) -> int:
+    if is_file(noted := context.private / RESTORED_SIZE_FILE):  # this restore is being repeated
+        return int(read_bounded(noted, 20))
+    return context.record.log(context.election).checkpoint.size
 
 
 def _is_outdated(context: BoxContext, sources: Sequence[Path]) -> bool:
@@ -200,6 +208,7 @@ def _slot_key(context: BoxContext, sources: Sequence[Path]) -> SlotKey | None:
 
 def _apply(context: BoxContext, outcome: RestoreOutcome, sources: Sequence[Path], backup_time: int) -> None:
     folder, ballots = ElectionFolder(context.directory), context.ballots
+    write_durably(folder.private / RESTORED_SIZE_FILE, b"%d" % _backup_log_size(context), mode=0o600)
     if restriction(folder.path) != outcome:  # a halt that was never lifted keeps the time of the first loss
         _mark(folder, outcome, backup_time, ballots.store.count(), len(context.election.amendments))
     if outcome == "read-only":  # the spare stays as it is, for a later backup
@@ -208,6 +217,7 @@ def _apply(context: BoxContext, outcome: RestoreOutcome, sources: Sequence[Path]
     if source := _server_key_source(context, sources):
         copy_server_key(source, folder.private)
     _choose_spare(folder.private, sources)
+    remove_file(folder.private / UNDECIDED_FILE)
     with open_log(folder.path):  # finishes or undoes an interrupted append
         folder.record.log(context.election).verify_log()
     if outcome not in _CONTINUING:

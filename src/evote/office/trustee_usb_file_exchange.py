@@ -22,7 +22,7 @@ from evote.board.trustee_inbox import DRILL_CONTRIBUTION, DRILL_SHARES, INBOX, i
 from evote.board.unsealed_key_record_reader import CEREMONY_FILES, CIRCLE_FILES, ceremony_folder
 from evote.box import locks
 from evote.encoding import Document
-from evote.errors import REFUSALS, EvoteError, StateError, WrongFile
+from evote.errors import REFUSALS, BoardInconsistency, EvoteError, StateError, WrongFile
 from evote.notices import notice
 from evote.office.ceremony.dealer_key_generation import dealing_lock, read_circle, save_deal, superseded_keys
 from evote.office.ceremony.share_handover import read_share_files
@@ -241,7 +241,7 @@ def _verify_target(directory: Location, folder: Location) -> None:
 
 
 def _verify_no_damage(directory: Location, folder: Location, names: list[str]) -> None:
-    """Refuse to export a damaged public record over what may be its last good copy.
+    """Refuse to export a damaged or outdated public record over what may be its last good copy.
 
     Spec: ANS-4
     """
@@ -256,7 +256,22 @@ def _verify_no_damage(directory: Location, folder: Location, names: list[str]) -
         if is_truncated or not data:
             raise damaged_file_error(directory / name)
     record = ElectionFolder(directory).record
-    record.log(record.election()).verify_log()
+    (log := record.log(election := record.election())).verify_log()
+    there = ElectionFolder(folder).record
+    if there.bytes_of(paths.SEAL) != record.bytes_of(paths.SEAL):  # a resealing starts a new log
+        return
+    try:
+        earlier = there.log(election).checkpoint
+    except REFUSALS:  # the export repairs a damaged copy
+        return
+    try:
+        log.verify_extends(earlier)
+    except BoardInconsistency:
+        raise StateError(
+            "{folder} holds a later or different log of this election; keep it, and choose an empty folder.",
+            folder=printable(folder),
+            check="EXC-4",
+        ) from None
 
 
 def _holds_same_election(directory: Location, folder: Location) -> bool:

@@ -99,7 +99,16 @@ def test_unmounted_spare_is_reported_and_leaves_only_cancelling(old, spare, tmp_
 
 def test_closed_vote_signs_nothing_unless_its_log_is_known_to_be_whole(hosted_at, tmp_path) -> None:
     new = back_up(old := hosted_at("decryption"), tmp_path / "new")
-    with pytest.raises(CouldNotCheck, match="No spare folder"):
+    with pytest.raises(CouldNotCheck, match="no spare folder"):
         restore(new)
+    with pytest.raises(StateError, match="finish restoring"):
+        new.office.take_over()
     assert read_files(new.office.record) == read_files(old.office.record)
     assert restore(new, old.folder, dry_run=True) == restore(new, assume_latest=True) == "closed"
+
+    for _ in range(2):  # the assumption was wrong: the old log is as long, then longer
+        old.office.take_over()
+        old.office.export(stick := tmp_path / "stick")
+        with pytest.raises(StateError, match="later or different log"):
+            new.office.export(stick)
+        assert read_files(stick / "record") == read_files(old.office.record)

@@ -30,7 +30,7 @@ def describe_backup(desk_election: DeskElection) -> str:
         sentences.append(_("Officers must repeat the corrections and revocations made since the backup."))
     if restored.outcome == "halted" and (count := _reached_only_by_post(desk_election)):
         text = _(
-            "Voters whom only a letter reaches: %(count)s. If the vote continues, the organiser must tell them to "
+            "Voters whom only a letter reaches: %(count)s. Once voting resumes, the organiser must tell them to "
             "sign in, and to vote again unless they are shown as having voted."
         )
         sentences.append(text % {"count": count})

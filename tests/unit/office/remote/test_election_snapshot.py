@@ -11,7 +11,7 @@ import pytest
 
 from evote import BallotBox
 from evote.errors import StateError, WrongFile
-from evote.frontend.files import load_snapshot, snapshot_election, try_lock, write_durably
+from evote.frontend.files import load_snapshot, restore_election, snapshot_election, try_lock, write_durably
 from support.hosted import HostedElection
 from support.hosted_stages import HostedAt
 
@@ -48,7 +48,7 @@ def test_ballot_cast_during_snapshot_is_accepted_and_left_out_with_its_mark(voti
     assert {name: files[name] for name in before} == before
     assert load_snapshot(unpack(before, tmp_path)) == load_snapshot(tmp_path) == 2
     assert files_of(tmp_path) == before
-    shutil.copy(voting.folder / "private/slot.key", tmp_path / "private")
+    assert restore_election(tmp_path, [voting.folder], backup_time=0, clock=voting.clock) == "halted"
     with BallotBox.open(tmp_path, clock=voting.clock) as box:
         assert box.publish(forced=True) == 2
 
