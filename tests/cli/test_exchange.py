@@ -330,6 +330,31 @@ def test_interrupted_export_writes_only_missing_files_on_rerun(at, tmp_path, mon
     assert export_election(office, stick).written == 0
 
 
+@pytest.mark.parametrize("copied", [None, "checkpoint", "seal.json"])
+def test_export_replaces_log_after_resealing_even_if_interrupted(at, tmp_path, copied: str | None) -> None:
+    office, stick = at("sealed"), tmp_path / "stick"
+    export_election(office, stick)
+    manifest = office / "manifest.json"
+    manifest.write_text(manifest.read_text().replace("Election of the tests", "Another election"))
+    succeed("seal", office, "--reason", "the title was wrong")
+    assert tree(stick / "record") != tree(office / "record")
+    if copied:
+        shutil.copy(office / "record" / copied, stick / "record")
+    export_election(office, stick)
+    assert tree(stick / "record") == tree(office / "record")
+
+
+@pytest.mark.parametrize("left", [None, b"", b"\xffdamaged"])
+def test_export_repairs_missing_or_damaged_checkpoint(at, tmp_path, left: bytes | None) -> None:
+    office, stick = at("sealed"), tmp_path / "stick"
+    export_election(office, stick)
+    (checkpoint := stick / "record" / "checkpoint").unlink()
+    if left is not None:
+        checkpoint.write_bytes(left)
+    assert export_election(office, stick).written == 1
+    assert tree(stick / "record") == tree(office / "record")
+
+
 def test_export_removes_stale_record_files_from_usb_drive(at, tmp_path) -> None:
     office, stick = at("opened"), tmp_path / "stick"
     export_election(office, stick)
