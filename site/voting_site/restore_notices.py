@@ -15,12 +15,14 @@ from evote import PublicElection
 from evote.frontend.files import is_file, last_continuation, restriction
 
 RestoreState = Literal["", "halted", "stopped", "continued"]
-"""To voters, a vote that is read-only and one that can only be cancelled are both "stopped", unless it had closed."""
+"""The state "stopped" is read-only or cancel-only, except for an online-only vote that had closed."""
 
 
 def restore_state(folder: Path, public: PublicElection) -> RestoreState:
     """Return what a restore means for an election's voters. If there was none, this looks for one file."""
-    if (imposed := restriction(folder)) and not is_file(folder / "record/close.json"):
+    if (imposed := restriction(folder)) and (
+        public.in_force.paper or not is_file(folder / "record/close.json")
+    ):
         return "halted" if imposed == "halted" else "stopped"
     return "continued" if last_continuation(public) else ""
 

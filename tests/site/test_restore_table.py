@@ -114,8 +114,8 @@ def test_closed_vote_is_counted_without_a_spare_only_on_the_operators_word(
     machine.spare.mkdir()
     command, signed = ("restore", machine.file, machine.new), machine.hosted.read("record/checkpoint")
     assert " ".join(ASSUMED) in machine.run(*command, "--dry-run")
-    for more in ((), ("--assume-latest", "desk/another")):
-        assert f"log has {int(signed.splitlines()[1])} entries" in machine.run(*command, *more, status=1)
+    assert f"log has {int(signed.splitlines()[1])} entries" in machine.run(*command, status=1)
+    assert "no election another" in machine.run(*command, "--assume-latest", "another", status=1)
     assert (machine.new / "desk/election/record/checkpoint").read_bytes() == signed
     verify_record(machine.restore("closed, with every ballot", *ASSUMED).run_until("ended").office.record)
 
@@ -145,13 +145,35 @@ def test_outdated_copy_of_the_old_folder_is_no_spare(stage, said, hosted_at, tmp
     assert said in machine.run("restore", machine.file, machine.new, "--spare", outdated, "--dry-run")
 
 
+@pytest.mark.parametrize("stage", ["scheduled", "voting"])
+def test_file_continues_a_vote_only_once_even_without_a_spare(stage, hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at(stage)).back_up()
+    shutil.rmtree(machine.spare)
+    machine.spare.mkdir()
+    machine.run("restore", machine.file, machine.new, "--spare", machine.old)
+    again = ("restore", machine.file, tmp_path / "again")
+    for more in (("--spare", machine.old), ()):
+        assert "has a longer log" in machine.run(*again, *more, status=1)
+    (written,) = tmp_path.glob("restored-*")
+    written.write_bytes(written.read_bytes()[:-100])
+    assert "If it is damaged" in machine.run(*again, status=1)
+
+
+def test_later_backup_serves_after_a_read_only_restore(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting")).back_up()
+    machine.hosted.run_until("decryption")
+    machine.run("backup", machine.old, later := tmp_path / "later")
+    machine.restore("read-only")
+    assert "The count goes on" in machine.run("restore", later, tmp_path / "again")
+
+
 def test_count_is_not_continued_twice_when_the_spare_turns_up(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("decryption")).back_up()
     found = machine.spare.rename(tmp_path / "found")
     machine.spare.mkdir()
     machine.restore("closed", *ASSUMED)
     again = ("restore", machine.file, tmp_path / "again", "--spare", found)
-    assert "earlier restore may have continued" in machine.run(*again, status=1)
+    assert "has a longer log" in machine.run(*again, status=1)
     shutil.rmtree(tmp_path / "again/desk/election")
     assert "left out" in machine.run(*again)
 

@@ -259,6 +259,8 @@ def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
     assert "halted" in run("restore", file, second, "--dry-run", now=now)
 
     for name, more in {"single": (), "again": ("--postgresql", services("again"))}.items():
+        for earlier in tmp_path.glob("restored-*"):  # these are alternatives: a file serves only once
+            earlier.unlink()
         said = run("restore", file, tmp_path / name, "--spare", second, *more, now=now)
         assert "halted. Ballots kept: 3" in said
         assert (tmp_path / name / "desk/election/private/box.db").exists() == (not more)

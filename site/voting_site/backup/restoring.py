@@ -17,10 +17,11 @@ from django.conf import settings
 from django.core.management import call_command
 
 from evote.errors import CouldNotCheck, EvoteError
-from evote.frontend.files import is_file, is_folder, load_snapshot, paths_in, remove_file, restore_election
+from evote.frontend.files import is_file, is_folder, load_snapshot, remove_file, restore_election
 from voting_site.backup import site_rows
-from voting_site.backup.file import SUFFIX, BackupError
+from voting_site.backup.file import BackupError
 from voting_site.backup.index import ROWS_FILE, Index, IndexedElection
+from voting_site.backup.newer_files import LEAVE_OUT, NewerFiles
 from voting_site.backup.spare import leftover_key_warnings
 from voting_site.backup.unpacking import change_settings
 from voting_site.configuration import FILE
@@ -38,25 +39,15 @@ _OUTCOMES: Final = {
     'Failing that, see "Count a copy of the record" in docs/how-to/backup.md, or vote again.',
     "closed": "closed, with every ballot. The count goes on.",
     "unconfirmed": "closed, but continuing could publish a second, different log. {doubt} Restore with --spare if "
-    "you can. Otherwise ask the trustees and observers for the second line of the file `checkpoint` in their "
-    "copies of the record. If no number is higher, add: --assume-latest {name}\n"
-    'If one is, see "Count a copy of the record" in docs/how-to/backup.md.',
+    "you can. Otherwise ask the trustees and observers. If nobody has signed or decrypted since, and no copy of "
+    "record/checkpoint has a higher number on its second line, add: --assume-latest {name}\n"
+    'See "A count without its spare folder" in docs/how-to/backup.md.',
     "cancel-only": "can only be cancelled: the spare folder is missing or outdated, or lacks its slot key. "
     "If you find that folder, restore this same file again with --spare.",
     "not-open": "not open yet. It opens as planned.",
     "halted": "halted. Ballots kept: {ballots}; any other cast since the backup is lost. The organiser and the "
     "committee decide whether to continue.",
 }
-_IF_NOT_NEWEST: Final = {
-    "read-only": "would be read-only",
-    "cancel-only": "could only be cancelled",
-    "halted": "could lose ballots",
-    **dict.fromkeys(("closed", "unconfirmed"), "could lose a part of its count"),
-}
-_LEAVE_OUT: Final = (
-    "To restore the site without an election, move its folder out of the new site, and out of the "
-    "setting ELECTIONS if it is there."
-)
 
 
 @dataclass
@@ -74,6 +65,8 @@ class Restoration:
     def load_databases(self, stores: TargetStores = lambda _folder: (None, None)) -> None:
         """Fill the site's database and every election's stores; keep those that have survived."""
         self._verify_spare()
+        if unknown := set(self.assume_latest) - {election.name for election in self.index.elections}:
+            raise BackupError(f"--assume-latest: this backup has no election {min(unknown)}.")
         if is_file(rows := self.site / ROWS_FILE):
             if not site_rows.load_rows(rows, self.index.migrations):
                 self.say("The site's database has survived, and is kept as it is.")
@@ -91,11 +84,8 @@ class Restoration:
 
         self._for_each(load)
 
-    def verify_latest(self, file: Path) -> None:
+    def verify_latest(self, newer: NewerFiles) -> None:
         """Refuse to lose a vote or ballots, or to fork a log, for want of the spare or of the newest file."""
-        newer = [
-            one for one in paths_in(file.parent, f"*{SUFFIX}") if one.stat().st_mtime > file.stat().st_mtime
-        ]
         for election in filter(self._has, self.index.elections):
             try:
                 outcome = self._outcome(election, dry_run=True)
@@ -103,8 +93,8 @@ class Restoration:
                 continue
             if outcome in ("read-only", "cancel-only", "unconfirmed") and not self.spare:
                 self._verify_spare_is_lost(election)
-            if newer:
-                _verify_older_file_serves(election.name, outcome, newer)
+            if outcome not in ("ended", "away", "draft"):
+                newer.verify_none_is_better(self.site, election.name)
             if outcome == "unconfirmed" and election.name not in self.assume_latest:
                 raise BackupError(self._describe(election, outcome))
 
@@ -116,13 +106,12 @@ class Restoration:
                 "an open vote is then lost too."
             )
 
-    def preview_elections(self, file: Path) -> None:
+    def preview_elections(self, newer: NewerFiles) -> None:
         """Say what would become of each election, and why a real restore would refuse."""
         self._for_each(lambda election: self._restore(election, dry_run=True))
         try:
-            replace(self, assume_latest=self._ballots.keys()).verify_latest(
-                file
-            )  # that doubt was just stated
+            # Any need for --assume-latest was just stated.
+            replace(self, assume_latest=self._ballots.keys()).verify_latest(newer)
         except BackupError as refusal:
             self.say(f"A real restore would refuse: {refusal}")
 
@@ -162,7 +151,7 @@ class Restoration:
             except EvoteError as error:
                 failures.append(f"{election.name}: {error}")
         if failures:
-            raise BackupError("\n".join([*failures, f"Correct this and repeat the command. {_LEAVE_OUT}"]))
+            raise BackupError("\n".join([*failures, f"Correct this and repeat the command. {LEAVE_OUT}"]))
 
     def _outcome(self, election: IndexedElection, *, dry_run: bool, assume_latest: bool = False) -> str:
         spares = [self.spare, self.spare / election.name] if self.spare else []
@@ -195,20 +184,3 @@ class Restoration:
         self.say(self._describe(election, outcome))
         if self._ballots[election.name] > election.ballots:
             self.say("  Its box has survived, with the ballots cast since the backup.")
-
-
-def _verify_older_file_serves(name: str, outcome: str, newer: list[Path]) -> None:
-    newest = max(newer, key=lambda one: one.stat().st_mtime)
-    # If an earlier restore left this file usable, it had no spare, and its own backups cannot continue an open vote.
-    was_restored = any(one.name.startswith("restored-") for one in newer)
-    if was_restored and outcome in ("closed", "unconfirmed"):
-        raise BackupError(
-            f"An earlier restore may have continued {name}, and doing so again would publish a second, different "
-            f"log. Count it on that restore's site, or restore {newest} into an empty folder. If that restore "
-            f"left this election out, move its backups elsewhere. {_LEAVE_OUT}"
-        )
-    if outcome in _IF_NOT_NEWEST and (outcome == "read-only" or not was_restored):
-        raise BackupError(
-            f"{name} {_IF_NOT_NEWEST[outcome]}, and {newest} is newer: restore that into an empty folder. "
-            "If it is damaged, move it elsewhere and repeat this command."
-        )

@@ -12,6 +12,7 @@ from typing import Final
 from evote.frontend.files import detach_spare, is_file, write_durably
 from voting_site.backup.file import BackupError
 from voting_site.backup.index import WORK_FOLDER, IndexedElection
+from voting_site.backup.newer_files import NewerFiles
 from voting_site.backup.restoring import Restoration
 from voting_site.configuration import FILE
 
@@ -21,10 +22,10 @@ _RESUMED: Final = f"{WORK_FOLDER}/resumed"
 class SharedRestoration(Restoration):
     """Takes the keys from the spare folder as any restore does, and then gives that folder up."""
 
-    def verify_latest(self, file: Path) -> None:
+    def verify_latest(self, newer: NewerFiles) -> None:
         """Check as any restore does, unless this one has already given the spare folder up."""
         if not is_file(self.site / _RESUMED):
-            super().verify_latest(file)
+            super().verify_latest(newer)
 
     def resume_elections(self) -> None:
         """Apply the restore table to each election, and say what became of it."""

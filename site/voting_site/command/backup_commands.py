@@ -29,6 +29,7 @@ from voting_site.backup.key import (
     parse_key,
     record_dry_run,
 )
+from voting_site.backup.newer_files import NewerFiles
 from voting_site.backup.unpacking import change_settings, unpacked, verify_restorable
 from voting_site.command.sharing.creation import as_first_server, shared_site
 from voting_site.command.sharing.databases import verify_empty_databases
@@ -137,7 +138,7 @@ def restore_site(
                 site, index, spare, click.echo, assume_latest
             )
             restoration.load_databases()
-            restoration.verify_latest(file)
+            restoration.verify_latest(NewerFiles(file, key))
             restoration.resume_elections()
             record_dry_run(site, key)
         click.echo(f"\nThe site is restored. Start it with: {_command('serve', site)}")
@@ -192,7 +193,7 @@ def try_backup(
 
                 restoration = Restoration(trial, index, spare, click.echo, assume_latest)
                 restoration.load_databases(lambda _folder: ("", ""))
-                restoration.preview_elections(file)
+                restoration.preview_elections(NewerFiles(file, key))
     if any(election.problem for election in index.elections):
         raise BackupError("The dry run failed: this backup lacks an election.")
     click.echo("\nThe dry run passed: the key opens this backup, and it is whole. Nothing was restored.")

@@ -10,9 +10,9 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.translation import gettext as _
 
-from evote.frontend.files import restriction
 from evote.record import paths
 from voting_site.elections.registry import ELECTION_FAILURES, served_elections
+from voting_site.restore_notices import restore_state
 from voting_site.suspended_contests import is_wholly_suspended
 from voting_site.time_formatting import from_timestamp, time_with_zone
 from voting_site.votes import Vote, all_votes, using_vote
@@ -44,7 +44,7 @@ def _listed(vote: Vote) -> ListedVote:
         public, finished, record = served.public, served.is_finished, served.record
         opened, closed = record.has(paths.OPEN), record.has(paths.CLOSE)
         ending = served.ending
-        is_interrupted = not finished and restriction(served.folder)
+        is_interrupted = not finished and restore_state(served.folder, public) in ("halted", "stopped")
     except ELECTION_FAILURES:
         return ListedVote(vote, vote.path, _("This vote cannot be shown at the moment"))
     hours, now = public.timetable, time.time()

@@ -22,7 +22,7 @@ RESTORED_FILE: Final = "restored.json"
 RESTORED_SIZE_FILE: Final = "restored.size"
 """The size of the backup's log, which the restore lengthens. No snapshot has this file."""
 UNDECIDED_FILE: Final = "undecided"
-"""Every snapshot has this file, and signs nothing until the restore table has been applied to it."""
+"""Every snapshot has this file, and logs nothing until the restore table has been applied to it."""
 RestoreOutcome = Literal["ended", "away", "draft", "read-only", "closed", "cancel-only", "not-open", "halted"]
 """The row of the restore table that applies to an election."""
 RESTRICTIONS: Final = {

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the backups that are newer than the one being restored, and the logs in them.
+
+Spec: BAK-17
+"""
+
+from __future__ import annotations
+
+from functools import cached_property
+from pathlib import Path
+from typing import Final
+
+from evote.frontend.files import is_file, open_plain, paths_in, read_bounded
+from voting_site.backup.file import SUFFIX, BackupError, read_backup
+
+_CHECKPOINT: Final = "record/checkpoint"
+_MAX_CHECKPOINT_BYTES: Final = 1 << 20
+_IF_DAMAGED: Final = "If it is damaged, move it elsewhere and repeat this command."
+LEAVE_OUT: Final = (
+    "To restore the site without an election, move its folder out of the new site, and out of the setting ELECTIONS "
+    "if it is there."
+)
+
+
+class NewerFiles:
+    """The backups beside a file that were written after it."""
+
+    def __init__(self, file: Path, key: bytes) -> None:
+        written = {one: one.stat().st_mtime for one in paths_in(file.parent, f"*{SUFFIX}")}
+        newer = (one for one in written if written[one] > file.stat().st_mtime)
+        self._files, self._key = sorted(newer, key=written.__getitem__, reverse=True), key
+
+    def verify_none_is_better(self, site: Path, election: str) -> None:
+        """Refuse to take an election under way from the older file, which is unpacked in `site`."""
+        if self._files and not any(one.name.startswith("restored-") for one in self._files):
+            raise BackupError(
+                f"{election} could lose ballots or log entries, and {self._files[0]} is newer: restore that into "
+                f"an empty folder. {_IF_DAMAGED}"
+            )
+        # A restore that could not continue the election logged nothing, and then only the older file can.
+        name = Path(election, _CHECKPOINT)
+        own = _log_size(read_bounded(site / name, _MAX_CHECKPOINT_BYTES)) if is_file(site / name) else 0
+        for file in self._files:
+            if self._log_sizes[file].get(name, 0) > own:
+                raise BackupError(
+                    f"{file} is newer, and has a longer log of {election}: restore that into an empty folder. "
+                    f"This file would publish a second, different log. {LEAVE_OUT}"
+                )
+
+    @cached_property
+    def _log_sizes(self) -> dict[Path, dict[Path, int]]:
+        return {file: self._read(file) for file in self._files}
+
+    def _read(self, file: Path) -> dict[Path, int]:
+        try:
+            with open_plain(file) as opened:
+                members = read_backup(opened, self._key)
+                return {Path(name): _log_size(data) for name, data in members if name.endswith(_CHECKPOINT)}
+        except BackupError:
+            raise BackupError(f"{file} is newer, but this key does not open it. {_IF_DAMAGED}") from None
+
+
+def _log_size(checkpoint: bytes) -> int:
+    size = b"".join(checkpoint.split(b"\n")[1:2])
+    return int(size) if size.isdigit() else 0
