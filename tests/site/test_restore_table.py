@@ -130,6 +130,7 @@ def test_closed_vote_is_not_forked_while_its_spare_is_unmounted(hosted_at, tmp_p
     away.rename(machine.spare)
     restored = machine.restore("read-only")
     assert restore_state(restored.folder, restored.office.election) == ""  # no ballot was lost
+    assert "--until closed" in str(restored.office.agenda().command)
 
 
 @pytest.mark.parametrize(
