@@ -4,7 +4,7 @@
 
 python -m benchmarks.first_hour                  # 3,000 voters in ten minutes; then in one, with failures
 python -m benchmarks.first_hour --voters 300 --seconds 60 --no-failures
-python -m benchmarks.first_hour --voters 40 --seconds 20 --against OTHER_CHECKOUT --at-most 0.8
+python -m benchmarks.first_hour --voters 1000 --seconds 300 --against OTHER_CHECKOUT --at-most 0.8
 python -m benchmarks.first_hour --voters 300 --seconds 60 --standby --against . --at-most 1.15
 
 In the last run a worker is killed when a third have voted, and the database restarts at two thirds.
