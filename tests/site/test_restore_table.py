@@ -160,6 +160,12 @@ def test_file_continues_a_vote_only_once_even_without_a_spare(stage, hosted_at, 
     assert "If it is damaged" in machine.run(*again, status=1)
 
 
+def test_dry_run_ignores_a_backup_that_the_running_site_has_just_deleted(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting")).back_up()
+    (tmp_path / "listed.evote-backup").symlink_to(tmp_path / "deleted")
+    assert "would refuse" not in machine.run("restore", machine.file, machine.old, "--dry-run")
+
+
 def test_later_backup_serves_after_a_read_only_restore(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("voting")).back_up()
     machine.hosted.run_until("decryption")

@@ -6,6 +6,7 @@ Spec: BAK-17
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
 from typing import Final
@@ -26,8 +27,11 @@ class NewerFiles:
     """The backups beside a file that were written after it."""
 
     def __init__(self, file: Path, key: bytes) -> None:
-        written = {one: one.stat().st_mtime for one in paths_in(file.parent, f"*{SUFFIX}")}
-        newer = (one for one in written if written[one] > file.stat().st_mtime)
+        written = {}
+        for one in (file, *paths_in(file.parent, f"*{SUFFIX}")):
+            with suppress(FileNotFoundError):  # during a dry run, the site goes on deleting its older backups
+                written[one] = one.stat().st_mtime
+        newer = (one for one in written if written[one] > written.get(file, 0))
         self._files, self._key = sorted(newer, key=written.__getitem__, reverse=True), key
 
     def verify_none_is_better(self, site: Path, election: str) -> None:
