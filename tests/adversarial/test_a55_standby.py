@@ -136,9 +136,13 @@ def test_databases_disks_and_backups_hold_no_slot_key_and_no_link(sandbox: Sandb
         search.add_folder(data := sandbox.folder / f"postgresql-{node}")
         search.add(f"the log of database {node}", databases.nodes[node].log.read_bytes())
         assert (data / "pg_wal" / first_segment).exists()
-        for files in ("pg_wal/0*", "base/*/*"):  # the node does have the vote; a page may cut a value
+        # The log does reach back to the casts, and the tables do have the ballots; a page may cut a value.
+        for files, values in (
+            ("pg_wal/0*", [row.key for row in sealed]),
+            ("base/*/*", truth.digests.values()),
+        ):
             held = b"".join(file.read_bytes() for file in data.glob(files))
-            assert sum(digest in held for digest in truth.digests.values()) > MIN_CASTS / 2
+            assert sum(value in held for value in values) > MIN_CASTS / 2
     for member, program in databases.etcd.items():
         search.add(f"the log of etcd {member}", program.log.read_bytes())
         search.add_folder(sandbox.folder / f"etcd-{member}")

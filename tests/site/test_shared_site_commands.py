@@ -231,6 +231,7 @@ def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
     run("backup", old, file, now=now)
     upgrade = ("restore", file, first, "--postgresql", services("evote"))
     spare.rename(tmp_path / "unmounted")
+    assert f"--spare {old}" in run(*upgrade, "--dry-run", now=now)
     assert f"--spare {old}" in run(*upgrade, now=now, status=1)
     assert "other databases" in evote_site(*upgrade[:3], typed=KEY, status=1)
     assert "unfinished" in evote_site("share", first, tmp_path / "join", status=1)

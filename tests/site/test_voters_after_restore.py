@@ -10,10 +10,11 @@ from pathlib import Path
 
 import pytest
 from django.core import mail
+from django.utils import translation
 from playwright.sync_api import Browser, expect
 
 from evote import BallotBox, Choice, Office, encrypt_ballot
-from evote.frontend.files import attach_spare, restore_election
+from evote.frontend.files import attach_spare, read_restored, restore_election
 from support.accessibility import axe_faults
 from support.local_site import LocalSite
 from support.outbox import send_due
@@ -96,6 +97,22 @@ def test_interrupted_vote_offers_no_ballot_and_reminds_nobody(start_site: Start,
     assert (reminder.stage, reminder.cursor) == ("scheduled" if outcome == "halted" else "stopped", "")
     site.clock.move_to(CLOSES + 7200)
     assert "Voting is interrupted" in Stranger(site).visit("/").text
+
+
+def test_read_only_vote_that_had_closed_is_shown_as_closed(site: LocalSite) -> None:
+    from voting_site.pages.vote_list import listed_votes
+
+    lift_halt(site)
+    site.clock.move_to(CLOSES + 7200)
+    Office(site.election).close_vote()
+    marker = read_restored(site.election).replace(outcome="read-only")
+    (site.election / "private/restored.json").write_bytes(marker.to_bytes())
+    anna = signed_in(site, ANNA)
+    for path in ("/", "/scrutins/", "/proof/", "/results/"):
+        assert anna.http.get(path).status_code == 200
+        assert "cannot continue" not in anna.visit(path).text
+    with translation.override("en"):
+        assert [one.state for one in listed_votes()] == ["Voting is closed"]
 
 
 @pytest.mark.parametrize(("is_late", "advice"), [(False, AGAIN), (True, "The closing time has passed.")])

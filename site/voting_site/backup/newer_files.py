@@ -11,6 +11,8 @@ from functools import cached_property
 from pathlib import Path
 from typing import Final
 
+from evote.board import Checkpoint
+from evote.errors import EvoteError
 from evote.frontend.files import is_file, open_plain, paths_in, read_bounded
 from voting_site.backup.file import SUFFIX, BackupError, read_backup
 
@@ -43,27 +45,32 @@ class NewerFiles:
             )
         # A restore that could not continue the election logged nothing, and then only the older file can.
         name = Path(election, _CHECKPOINT)
-        own = _log_size(read_bounded(site / name, _MAX_CHECKPOINT_BYTES)) if is_file(site / name) else 0
-        for file in self._files:
-            if self._log_sizes[file].get(name, 0) > own:
+        own = read_bounded(site / name, _MAX_CHECKPOINT_BYTES) if is_file(site / name) else None
+        for file, checkpoints in self._checkpoints.items():
+            if _log_size(checkpoints.get(name), file) > _log_size(own, site / name):
                 raise BackupError(
                     f"{file} is newer, and has a longer log of {election}: restore that into an empty folder. "
                     f"This file would publish a second, different log. {LEAVE_OUT}"
                 )
 
     @cached_property
-    def _log_sizes(self) -> dict[Path, dict[Path, int]]:
+    def _checkpoints(self) -> dict[Path, dict[Path, bytes]]:
         return {file: self._read(file) for file in self._files}
 
-    def _read(self, file: Path) -> dict[Path, int]:
+    def _read(self, file: Path) -> dict[Path, bytes]:
         try:
             with open_plain(file) as opened:
                 members = read_backup(opened, self._key)
-                return {Path(name): _log_size(data) for name, data in members if name.endswith(_CHECKPOINT)}
+                return {Path(name): data for name, data in members if name.endswith(_CHECKPOINT)}
         except BackupError:
             raise BackupError(f"{file} is newer, but this key does not open it. {_IF_DAMAGED}") from None
 
 
-def _log_size(checkpoint: bytes) -> int:
-    size = b"".join(checkpoint.split(b"\n")[1:2])
-    return int(size) if size.isdigit() else 0
+def _log_size(note: bytes | None, source: Path) -> int:
+    """Return the size in a signed checkpoint, or 0 if there is no log. The backup key has authenticated it."""
+    if note is None:
+        return 0
+    try:
+        return Checkpoint.from_text(note.decode(errors="replace").partition("\n\n")[0] + "\n").size
+    except EvoteError:
+        raise BackupError(f"A checkpoint in {source} cannot be read. {_IF_DAMAGED}") from None

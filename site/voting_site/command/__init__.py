@@ -473,7 +473,7 @@ def restore(
             spare and spare.absolute(),
             partial(django_for, restoring=True),
             postgresql,
-            assume_latest=assume_latest,
+            assume_latest,
         )
 
 

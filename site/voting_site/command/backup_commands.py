@@ -102,13 +102,7 @@ def _introduce(index: Index) -> None:
 
 
 def restore_site(
-    file: Path,
-    site: Path,
-    spare: Path | None,
-    set_up: _SetUp,
-    service: str = "",
-    *,
-    assume_latest: tuple[str, ...] = (),
+    file: Path, site: Path, spare: Path | None, set_up: _SetUp, service: str, assume_latest: tuple[str, ...]
 ) -> None:
     """Restore a backup, say what becomes of each election, and back up again.
 
@@ -161,13 +155,7 @@ def _trial_parent(site: Path) -> Path | None:
 
 
 def try_backup(
-    file: Path,
-    site: Path,
-    spare: Path | None,
-    set_up: _SetUp,
-    service: str = "",
-    *,
-    assume_latest: tuple[str, ...] = (),
+    file: Path, site: Path, spare: Path | None, set_up: _SetUp, service: str, assume_latest: tuple[str, ...]
 ) -> None:
     """Restore a backup into a temporary folder on SQLite, and say what a real restore would do.
 
@@ -190,8 +178,11 @@ def try_backup(
             os.environ.pop("SITE_POSTGRESQL", None)
             with set_up(trial):
                 from voting_site.backup.restoring import Restoration
+                from voting_site.backup.shared_restoring import SharedRestoration
 
-                restoration = Restoration(trial, index, spare, click.echo, assume_latest)
+                restoration = (SharedRestoration if service else Restoration)(
+                    trial, index, spare, click.echo, assume_latest
+                )
                 restoration.load_databases(lambda _folder: ("", ""))
                 restoration.preview_elections(NewerFiles(file, key))
     if any(election.problem for election in index.elections):

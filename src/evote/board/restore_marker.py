@@ -21,7 +21,7 @@ from evote.storage.files import is_file, read_document
 RESTORED_FILE: Final = "restored.json"
 RESTORED_SIZE_FILE: Final = "restored.size"
 """The size of the backup's log, which the restore lengthens. No snapshot has this file."""
-UNDECIDED_FILE: Final = "undecided"
+RESTORE_PENDING_FILE: Final = "restore-pending"
 """Every snapshot has this file, and logs nothing until the restore table has been applied to it."""
 RestoreOutcome = Literal["ended", "away", "draft", "read-only", "closed", "cancel-only", "not-open", "halted"]
 """The row of the restore table that applies to an election."""
@@ -99,7 +99,7 @@ def restriction(directory: Location) -> str:
 
 def verify_unrestricted(directory: Location, *tolerated: str, failure: type[StateError] = StateError) -> None:
     """Raise `failure` if a restore imposes anything but `tolerated` on an election."""
-    if is_file(ElectionFolder(directory).private / UNDECIDED_FILE):
+    if is_file(ElectionFolder(directory).private / RESTORE_PENDING_FILE):
         raise failure(Phrase("This election comes from a backup; finish restoring it first."), check="BAK-6")
     if (found := restriction(directory)) and found not in tolerated:
         raise failure(RESTRICTIONS[found], check="BAK-6", subject=found)

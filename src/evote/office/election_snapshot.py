@@ -16,7 +16,7 @@ from typing import BinaryIO, Final, Literal, cast
 from evote._internal.clock import Clock, system_clock
 from evote.board.file_closure_markers import is_voter_data_purged
 from evote.board.log_writer_state import STATE_FILE
-from evote.board.restore_marker import RESTORED_SIZE_FILE, UNDECIDED_FILE
+from evote.board.restore_marker import RESTORE_PENDING_FILE, RESTORED_SIZE_FILE
 from evote.box import locks
 from evote.box.election_phase import log_phase
 from evote.box.rollback_detection import HighWaterMark
@@ -156,12 +156,12 @@ def snapshot_election(
                 most = HighWaterMark(private).read()
                 counts = _Counts.make(marks=stores[0].count(), ballots=stores[1].count(), most=most)
         pause = time.monotonic() - began
-        apart = {*proxies, private / _ROWS, private / RESTORED_SIZE_FILE, private / UNDECIDED_FILE}
+        apart = {*proxies, private / _ROWS, private / RESTORED_SIZE_FILE, private / RESTORE_PENDING_FILE}
         databases = {f"{store.name}{end}" for store in stores or () for end in ("", "-journal")}
         snapshot_files(
             directory, "", write, lambda path: path in apart or str(path) in databases or skip(path)
         )
-        write(f"private/{UNDECIDED_FILE}", b"")
+        write(f"private/{RESTORE_PENDING_FILE}", b"")
         for path, file in proxies.items():
             _copy(file, f"private/{path.name}", write)
         for table, chunks in tables.items():

@@ -21,9 +21,9 @@ from evote.board.manifest_draft_file import read_draft, set_frozen
 from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import ElectionFolder
 from evote.board.restore_marker import (
+    RESTORE_PENDING_FILE,
     RESTORED_FILE,
     RESTORED_SIZE_FILE,
-    UNDECIDED_FILE,
     Restored,
     RestoreOutcome,
     restriction,
@@ -114,7 +114,7 @@ def restore_election(
         if outcome == "draft":
             _mark(folder, outcome, backup_time, 0, 0)
             _renew_draft(folder)
-        remove_file(folder.private / UNDECIDED_FILE)
+        remove_file(folder.private / RESTORE_PENDING_FILE)
     return outcome
 
 
@@ -217,7 +217,7 @@ def _apply(context: BoxContext, outcome: RestoreOutcome, sources: Sequence[Path]
     if source := _server_key_source(context, sources):
         copy_server_key(source, folder.private)
     _choose_spare(folder.private, sources)
-    remove_file(folder.private / UNDECIDED_FILE)
+    remove_file(folder.private / RESTORE_PENDING_FILE)
     with open_log(folder.path):  # finishes or undoes an interrupted append
         folder.record.log(context.election).verify_log()
     if outcome not in _CONTINUING:

@@ -303,7 +303,7 @@ def _resealing_step(facts: ElectionFacts, wait: Wait) -> Agenda:
 
 
 def _step_on_copy(facts: ElectionFacts) -> Agenda:
-    """Return the next step before the closing, in a copy of the folder that lacks the office's private files."""
+    """Return the step of a folder that can only be verified: a copy before the closing, or a read-only restore."""
     until = "closed" if facts.phase == Phase.CLOSED else "open" if facts.is_opened else "sealed"
     verify = Phrase("evote verify {record} --until {stage}", record=facts.record.path, stage=until)
     wait = Wait("service", Phrase("the office's private folder, which is not here"))

@@ -141,7 +141,8 @@ def export_election(directory: Location, folder: Location) -> Exported:
     """Copy the files that trustees need to `folder`, skipping unchanged ones. Nothing in `private/` is read.
 
     Raises:
-        StateError: The target is an office's own folder, or holds another election or uncollected files (EXC-4).
+        StateError: The target is an office's own folder, or holds another election, a later or different log, or
+            uncollected files (EXC-4).
         StorageError: The target is unwritable or holds a symbolic link.
 
     Spec: EXC-4

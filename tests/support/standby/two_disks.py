@@ -24,11 +24,11 @@ _OWN = re.compile(
 _WITHIN_A_SESSION = 300
 
 
-def two_servers(sandbox: Sandbox, cluster: Cluster, **settings: str) -> Site:
+def two_servers(sandbox: Sandbox, cluster: Cluster) -> Site:
     """Return a site that is set up, with `a` active. This process can reach its databases too."""
     services = (f"[evote_{name}] {address} " for name, address in fresh_databases(cluster).items())
     file = sandbox.write("pg_service.conf", "".join(services).replace(" ", "\n"))
-    site = Site(sandbox, Balancer(sandbox), SimpleNamespace(service_file=file), **settings)
+    site = Site(sandbox, Balancer(sandbox), SimpleNamespace(service_file=file))
     site.serve_pair()
     return site
 
