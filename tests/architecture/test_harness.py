@@ -11,10 +11,9 @@ import sys
 from pathlib import Path
 
 import pytest
-from gmpy2 import mpz
 
 from evote.manifest.templates import sample_key_policy
-from support import factored_powers, simulator
+from support import simulator
 from support.ports import reserved_port
 
 TESTS = Path(__file__).parents[1]
@@ -104,10 +103,3 @@ def test_every_pytest_worker_generates_same_toy_key() -> None:
     )
     assert (here.record, here.secrets) == (elsewhere.record, elsewhere.secrets)
     assert simulator.dealt(mode="REAL")[0].record.modulus != here.record.modulus
-
-
-@pytest.mark.parametrize(("p", "q"), [(7, 11), (7, 7), (7, 15)])
-def test_powers_by_factors_equal_plain_powers(p, q) -> None:
-    factored_powers.register(mpz(p), mpz(q))
-    for base in range(p * q + 1):
-        assert all(factored_powers.power(base, e, p * q) == pow(base, e, p * q) for e in range(62))

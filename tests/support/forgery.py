@@ -47,7 +47,6 @@ from evote.record.ballot import Ballot, BallotProof, proof_bytes
 from evote.record.key_share import KeyShare
 from evote.record.keys import CertificateRecord, KeyGroup, KeyRecord, TrusteeRecord
 from evote.record.sealed_election_data import PublicElection
-from support import factored_powers
 from support.toy_keys import restated
 
 
@@ -96,7 +95,6 @@ def deal_by_hand(
         shifts: Trustee id -> what the dealer adds to this trustee's share.
         policy: By default the bureau's.
     """
-    factored_powers.register(p, q)
     key, policy = PublicKey(parameter_set("toy-512"), p * q), policy or sample_key_policy()
     order = (p >> 1) * (q >> 1)
     clearing = delta(max(group.size for group in policy.groups))
