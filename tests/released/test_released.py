@@ -26,7 +26,8 @@ from support.django_in_process import configured, site_environment
 from support.folders import DATA_ONLY
 
 HERE = Path(__file__).parent
-FIRST, SECOND, THIRD = RELEASES = HERE / "025168e", HERE / "2c6b6981", HERE / "22c658a1"
+RELEASES = HERE / "025168e", HERE / "2c6b6981", HERE / "22c658a1", HERE / "9c32cdc2"
+FIRST, SECOND, THIRD, FOURTH = RELEASES
 every_release = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
 
 
