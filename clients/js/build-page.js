@@ -8,12 +8,15 @@ import { fileURLToPath } from "node:url";
 
 import { buildSync, version } from "esbuild";
 
+import { catalogueFaults, sortCatalogue } from "./catalogue.js";
+
 const root = fileURLToPath(new URL(".", import.meta.url));
 const read = (name) => readFileSync(join(root, name), "utf8");
 const sha256 = (text, encoding) => createHash("sha256").update(text).digest(encoding);
 
 /** Paths are relative to this folder. `directives` are added to the Content Security Policy. */
-export function buildPage(id, { entry, styles, template, directives, output }) {
+export function buildPage(id, { entry, french, styles, template, directives, output }) {
+  writeFileSync(join(root, french), sortCatalogue(read(french)));
   const { outputFiles, metafile, warnings } = buildSync({
     absWorkingDir: root,
     entryPoints: [entry],
@@ -27,6 +30,12 @@ export function buildPage(id, { entry, styles, template, directives, output }) {
     write: false,
   });
   if (warnings.length) process.exit(1);
+  const speaking = Object.keys(metafile.inputs).filter((name) => /^(trustee\/page|checker)\/[^/]+$/.test(name) && name !== french);
+  const faults = catalogueFaults(read(french), Object.fromEntries(speaking.map((name) => [name, read(name)])));
+  if (faults.length) {
+    console.error(faults.map((fault) => `${french}: ${fault}`).join("\n"));
+    process.exit(1);
+  }
   const script = `\n${outputFiles[0].text}`;
   const style = `\n${styles.map(read).join("\n")}`;
   if (/<\/script|<!--/i.test(script)) throw new Error("The script contains text that would end its element.");
@@ -43,7 +52,7 @@ export function buildPage(id, { entry, styles, template, directives, output }) {
   ].join("; ");
 
   // In the format of sha256sum, so that a stale build is found without npm.
-  const sources = [...Object.keys(metafile.inputs), "build-page.js", `${id}/build.js`, ...styles, template]
+  const sources = [...Object.keys(metafile.inputs), "build-page.js", "catalogue.js", `${id}/build.js`, ...styles, template]
     .sort()
     .map((name) => `${sha256(read(name), "hex")}  ${name}`)
     .join("\n");

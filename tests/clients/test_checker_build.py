@@ -32,14 +32,6 @@ def test_checker_was_built_from_the_current_sources() -> None:
     assert "checker/vendor/LICENSE-qr:" in PAGE
 
 
-def test_checker_texts_have_the_same_placeholders_in_both_languages() -> None:
-    sources = "".join(one.read_text(encoding="utf-8") for one in CLIENT.glob("checker/*.js"))
-    pairs = re.findall(r'\bt\(\s*"([^"]+)",\s*"([^"]+)"', sources)
-    assert len(pairs) == len(re.findall(r"\bt\(", sources)) > 50
-    for english, french in pairs:
-        assert {*re.findall(r"\{\w+\}", english)} == {*re.findall(r"\{\w+\}", french)}, english
-
-
 @pytest.mark.e2e
 def test_build_from_the_pinned_packages_reproduces_the_checker(tmp_path: Path) -> None:
     copy = tmp_path / "client"

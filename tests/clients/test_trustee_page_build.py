@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from support.node import CLIENT, ROOT, npm
+from support.node import CLIENT, ROOT, npm, run
 
 PAGE = (ROOT / "src" / "evote" / "web" / "trustee.html").read_text(encoding="utf-8")
 REBUILD = "Run `npm ci && npm run trustee` in clients/js."
@@ -47,12 +47,10 @@ def test_content_security_policy_allows_only_the_page_s_own_script_and_style() -
     assert not re.search(r"innerHTML|outerHTML|insertAdjacentHTML|document\.write|\beval\(", PAGE)
 
 
-def test_english_and_french_texts_have_the_same_placeholders() -> None:
-    sources = "".join(one.read_text(encoding="utf-8") for one in CLIENT.glob("trustee/page/*.js"))
-    pairs = re.findall(r'\bt\(\s*"([^"]+)",\s*"([^"]+)"', sources)
-    assert len(pairs) == len(re.findall(r"\bt\(", sources)) > 200
-    for english, french in pairs:
-        assert {*re.findall(r"\{\w+\}", english)} == {*re.findall(r"\{\w+\}", french)}, english
+@pytest.mark.smoke
+def test_build_refuses_a_french_catalogue_that_does_not_match_the_sources() -> None:
+    report = run("node", "--test", "--test-reporter=tap", CLIENT / "test" / "page" / "catalogue.test.js")
+    assert re.search(r"^ok .*No translation", report, re.MULTILINE)
 
 
 @pytest.mark.e2e

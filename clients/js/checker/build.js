@@ -6,6 +6,7 @@ import { buildPage } from "../build-page.js";
 
 buildPage("checker", {
   entry: "checker/main.js",
+  french: "checker/french.js",
   styles: ["trustee/page/style.css", "checker/style.css"],
   template: "checker/template.html",
   directives: ["trusted-types 'none'", "connect-src @LOG@"],

@@ -15,9 +15,9 @@ export function showContent(election, { contest: id, choice, sections, weight })
     h2(contest.title),
     questionsOf(contest).map((question, i) => element("div", {}, contest.questions && p(question.title), showAnswer(question, marks[i]))),
     facts(
-      contest.college !== contest.title && [t("College", "Collège"), contest.college],
-      sections.length > 0 && [t("Counted with", "Dépouillé avec"), listed(sections)],
-      [t("Number of votes", "Nombre de voix"), number(weight)],
+      contest.college !== contest.title && [t("College"), contest.college],
+      sections.length > 0 && [t("Counted with"), listed(sections)],
+      [t("Number of votes"), number(weight)],
     ),
   );
 }
@@ -31,14 +31,14 @@ function showAnswer(question, { marked, struck, levels }) {
   if (levels?.some(Boolean)) return isRanked(question) ? showRanking(question, levels) : showGrades(question, levels);
   if (marked.length === 0)
     return [
-      answer(blank ? t("Blank vote", "Vote blanc") : t("Nothing ticked", "Aucune case cochée")),
-      strike && small(t("A list with every name struck out is also a blank vote.", "Une liste dont tous les noms sont rayés vaut aussi vote blanc.")),
-      isRanked(question) && small(t("A ranking in which all options are equal is also a blank vote.", "Un classement où toutes les options sont ex æquo vaut aussi vote blanc.")),
+      answer(blank ? t("Blank vote") : t("Nothing ticked")),
+      strike && small(t("A list with every name struck out is also a blank vote.")),
+      isRanked(question) && small(t("A ranking in which all options are equal is also a blank vote.")),
     ];
   const { candidates } = options[marked[0] - 1];
   return [
     ...marked.map((place) => answer(nameAt(options, place))),
-    strike && p(struck.length ? t("Names struck out:", "Noms rayés :") : t("No name is struck out.", "Aucun nom n'est rayé.")),
+    strike && p(struck.length ? t("Names struck out:") : t("No name is struck out.")),
     struck.length > 0 && bullets(struck.map((place) => nameAt(candidates, place))),
   ];
 }
@@ -48,12 +48,12 @@ function showRanking({ options }, ranks) {
   const tiers = [...new Set(ranks)].sort((x, y) => (x || Infinity) - (y || Infinity)).map((rank) => {
     const names = ranks.flatMap((given, i) => (given === rank ? [nameAt(options, i + 1)] : []));
     const label =
-      rank === 0 ? t("Unranked, so last", "Non classé, donc en dernier")
-      : names.length > 1 ? t("Rank {rank}, equal", "Rang {rank}, ex æquo", { rank })
-      : t("Rank {rank}", "Rang {rank}", { rank }); // prettier-ignore
+      rank === 0 ? t("Unranked, so last")
+      : names.length > 1 ? t("Rank {rank}, equal", { rank })
+      : t("Rank {rank}", { rank }); // prettier-ignore
     return element("div", { class: "level" }, p(label), names.map(answer));
   });
-  return [...tiers, small(t("Only the order counts: ranks are renumbered without gaps.", "Seul l'ordre compte : les rangs sont renumérotés à la suite."))];
+  return [...tiers, small(t("Only the order counts: ranks are renumbered without gaps."))];
 }
 
 /** @param {import("../src/kinds.js").Question} question @param {number[]} grades From 1. */
@@ -61,12 +61,12 @@ function showGrades(question, grades) {
   const scale = scaleOf(question);
   return [
     ...grades.map((grade, i) => element("div", { class: "level" }, p(nameAt(question.options, i + 1)), answer(scale[grade - 1]))),
-    grades.includes(scale.length) && small(t("An option left without a grade gets the lowest.", "Une option laissée sans mention reçoit la plus basse.")),
+    grades.includes(scale.length) && small(t("An option left without a grade gets the lowest.")),
   ];
 }
 
 /** Namesakes get their place, or a page could swap them unseen. @param {{ name: string }[]} named @param {number} place From 1. */
 function nameAt(named, place) {
   const { name } = named[place - 1];
-  return named.filter((one) => one.name === name).length > 1 ? t("{name} (no. {place})", "{name} (n° {place})", { name, place }) : name;
+  return named.filter((one) => one.name === name).length > 1 ? t("{name} (no. {place})", { name, place }) : name;
 }

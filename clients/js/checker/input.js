@@ -8,9 +8,9 @@ import { readCamera, readPicture } from "./scanner.js";
 /** @typedef {import("../trustee/page/words.js").Phrase} Phrase */
 /** @typedef {(text: string, pasted: boolean) => Promise<Phrase | undefined>} Take Returns why the text led to no answer, if so. */
 
-const NO_CAMERA = t("The camera is not available. Allow it in your browser, or use a picture.", "La caméra n'est pas disponible. Autorisez-la dans votre navigateur, ou utilisez une photo.");
-const UNREADABLE = t("No QR code could be read in this picture. Try a closer one.", "Aucun QR code n'a pu être lu sur cette photo. Reprenez-la de plus près.");
-export const FAILED = t("This phone could not finish the check. Try again.", "Ce téléphone n'a pas pu terminer le contrôle. Réessayez.");
+const NO_CAMERA = t("The camera is not available. Allow it in your browser, or use a picture.");
+const UNREADABLE = t("No QR code could be read in this picture. Try a closer one.");
+export const FAILED = t("This phone could not finish the check. Try again.");
 
 /** @param {Phrase} label Of the camera's button. @param {Take} take @param {AbortSignal} left Aborts when the screen is replaced. */
 export function codeInput(label, take, left) {
@@ -29,7 +29,7 @@ export function codeInput(label, take, left) {
     if (busy) return;
     busy = true;
     filming?.abort();
-    fill(status, working(t("Checking…", "Contrôle en cours…")));
+    fill(status, working(t("Checking…")));
     await new Promise((resolve) => setTimeout(resolve, 50)); // let it be painted: a large ballot takes seconds
     const problem = await Promise.resolve(read()).then((text) => (text === undefined ? UNREADABLE : take(text, isPasted))).catch(() => FAILED);
     fill(status, problem && notice("wait", problem));
@@ -40,7 +40,7 @@ export function codeInput(label, take, left) {
   async function film() {
     const { signal } = (filming = new AbortController());
     fill(status);
-    fill(camera, t("Stop the camera", "Arrêter la caméra"));
+    fill(camera, t("Stop the camera"));
     viewfinder.hidden = false;
     viewfinder.scrollIntoView({ block: "center" });
     const text = await readCamera(video, signal).catch(() => fill(status, !signal.aborted && notice("wait", NO_CAMERA)));
@@ -61,10 +61,10 @@ export function codeInput(label, take, left) {
     camera,
     status,
     details(
-      t("Other ways to read the QR code", "Autres moyens de lire le QR code"),
-      button(t("Use a picture", "Utiliser une photo"), () => picture.click()),
-      element("div", { class: "field" }, element("label", { for: "pasted" }, t("Text of the QR code, or ballot reference", "Texte du QR code, ou référence du bulletin")), pasted),
-      button(t("Check this text", "Contrôler ce texte"), () => submit(() => pasted.value, true)),
+      t("Other ways to read the QR code"),
+      button(t("Use a picture"), () => picture.click()),
+      element("div", { class: "field" }, element("label", { for: "pasted" }, t("Text of the QR code, or ballot reference")), pasted),
+      button(t("Check this text"), () => submit(() => pasted.value, true)),
     ),
     picture,
   );

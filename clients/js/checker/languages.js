@@ -2,7 +2,10 @@
 // The checker's choice of language.
 
 import { byId, element, fill, language, setLanguage } from "../trustee/page/dom.js";
-import { catalogues, t } from "../trustee/page/words.js";
+import { catalogues, setFrench, t } from "../trustee/page/words.js";
+import french from "./french.js";
+
+setFrench(french);
 
 /** Speak the phone's language if it is offered, and show the switch. @param {Record<string, Record<string, string>>} further */
 export function offerLanguages(further) {
@@ -35,5 +38,5 @@ function menu(names) {
   const select = element("select", { id: "language" }, [...names].map(([code, name]) => element("option", { value: code, lang: code }, name)));
   select.value = language();
   select.addEventListener("change", () => setLanguage(select.value));
-  return [element("label", { for: "language" }, t("Language", "Langue")), select];
+  return [element("label", { for: "language" }, t("Language")), select];
 }

@@ -16,11 +16,11 @@ import { Session } from "./session.js";
 
 /** @typedef {{ election: string, files: string[], phone: string, log: string, closed: boolean, languages?: Record<string, Record<string, string>> }} Settings */
 
-const NAME = t("Ballot checker", "Application de contrôle");
-const UNRELATED = t("This is not a commitment code, an opening code or a whole receipt.", "Ce n'est ni le QR code du récapitulatif, ni un code d'ouverture, ni un accusé de réception complet.");
-const MISCOPIED = t("This text is incomplete or not valid for this election. Copy all of it again. If this message returns, do not vote on that computer, and tell the bureau.", "Ce texte est incomplet ou n'est pas valable pour cette élection. Copiez-le de nouveau en entier. Si ce message revient, ne votez pas sur cet ordinateur et prévenez le bureau de vote.");
-const SAME = t("You have already scanned this QR code. Continue on the computer first.", "Vous avez déjà scanné ce QR code. Poursuivez d'abord sur l'ordinateur.");
-const NO_STORAGE = t("This browser's storage failed. You can audit while this page stays open, but the check after the closing may leave out ballots.", "Le stockage de ce navigateur est défaillant. Vous pouvez contrôler tant que cette page reste ouverte, mais le contrôle après la clôture pourra omettre des bulletins.");
+const NAME = t("Ballot checker");
+const UNRELATED = t("This is not a commitment code, an opening code or a whole receipt.");
+const MISCOPIED = t("This text is incomplete or not valid for this election. Copy all of it again. If this message returns, do not vote on that computer, and tell the bureau.");
+const SAME = t("You have already scanned this QR code. Continue on the computer first.");
+const NO_STORAGE = t("This browser's storage failed. You can audit while this page stays open, but the check after the closing may leave out ballots.");
 
 let shown = new AbortController();
 
@@ -72,7 +72,7 @@ function run(election, { election: id, phone, log, closed }) {
   }
 
   async function readLog() {
-    show("reading", () => ({ title: t("Public log", "Journal public"), body: [working(t("Reading…", "Lecture en cours…"))] }));
+    show("reading", () => ({ title: t("Public log"), body: [working(t("Reading…"))] }));
     try {
       const finding = await checkLog(election, session.memory().ballots, log, (...given) => fetch(...given));
       show(`log-${finding.answer}`, (left) => viewOfLog(finding, context(left)));
@@ -82,17 +82,17 @@ function run(election, { election: id, phone, log, closed }) {
   }
 
   fill(byId("event"), election.manifest.title);
-  fill(byId("mode"), t("Test election", "Élection de test"));
+  fill(byId("mode"), t("Test election"));
   byId("mode").hidden = election.manifest.mode !== "TEST";
   fill(
     byId("foot"),
-    small(t("Election id, to compare with the one that the bureau announced:", "Identifiant de l'élection, à comparer avec celui annoncé par le bureau de vote :")),
+    small(t("Election id, to compare with the one that the bureau announced:")),
     digest(id, "election"),
     details(
-      t("What this phone keeps", "Ce que conserve ce téléphone"),
-      p(t("Only digests of encrypted ballots, for the check after the closing. No choice or picture is stored or sent. Delete any picture that you took of an opening code: it reveals the audited choice.", "Seulement des empreintes de bulletins chiffrés, pour le contrôle après la clôture. Aucun choix ni aucune image ne sont conservés ou transmis. Supprimez vos photos de codes d'ouverture : elles révèlent le choix contrôlé.")),
-      p(t("Without the digests, this phone cannot make that check.", "Sans les empreintes, ce téléphone ne pourra pas faire ce contrôle.")),
-      button(t("Erase the digests", "Effacer les empreintes"), () => act(() => session.forget())),
+      t("What this phone keeps"),
+      p(t("Only digests of encrypted ballots, for the check after the closing. No choice or picture is stored or sent. Delete any picture that you took of an opening code: it reveals the audited choice.")),
+      p(t("Without the digests, this phone cannot make that check.")),
+      button(t("Erase the digests"), () => act(() => session.forget())),
     ),
   );
   // Phones keep a tab for days without loading it again, and the closing may have come meanwhile.
@@ -104,7 +104,7 @@ function run(election, { election: id, phone, log, closed }) {
 
 /** @param {import("../trustee/page/words.js").Phrase} reason */
 const fail = (reason) =>
-  show("failed", () => ({ title: UNCHECKED, tone: "wait", body: [notice("wait", reason), button(t("Reload the page", "Recharger la page"), () => location.reload())] }));
+  show("failed", () => ({ title: UNCHECKED, tone: "wait", body: [notice("wait", reason), button(t("Reload the page"), () => location.reload())] }));
 
 async function start() {
   offerLanguages({}); // in case the settings are damaged
@@ -113,7 +113,7 @@ async function start() {
   const settings = JSON.parse(byId("settings").textContent ?? "");
   offerLanguages(settings.languages ?? {});
   // A page that frames this one could cover its answers, and a policy in the page itself cannot forbid frames.
-  if (top !== self) return fail(t("Open the checker in its own tab, at the address that the bureau announced.", "Ouvrez l'application de contrôle dans son propre onglet, à l'adresse annoncée par le bureau de vote."));
+  if (top !== self) return fail(t("Open the checker in its own tab, at the address that the bureau announced."));
   await verifyDevice();
   const [seal, manifest, keys, ...amendments] = settings.files.map(readBase64url);
   run(await Election.read({ seal, manifest, keys, amendments }, readHex(settings.election)), settings);
@@ -122,7 +122,7 @@ async function start() {
 start().catch((error) =>
   fail(
     error instanceof DeviceError
-      ? t("This browser is too old, or the page's address does not begin with https.", "Ce navigateur est trop ancien, ou l'adresse de la page ne commence pas par https.")
-      : t("This copy of the checker is damaged. Tell the bureau.", "Cet exemplaire de l'application de contrôle est endommagé. Prévenez le bureau de vote."),
+      ? t("This browser is too old, or the page's address does not begin with https.")
+      : t("This copy of the checker is damaged. Tell the bureau."),
   ),
 );

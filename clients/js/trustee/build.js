@@ -6,6 +6,7 @@ import { buildPage } from "../build-page.js";
 
 buildPage("trustee", {
   entry: "trustee/page/main.js",
+  french: "trustee/page/french.js",
   styles: ["trustee/page/style.css", "trustee/page/sheets.css"],
   template: "trustee/page/template.html",
   directives: [

@@ -37,34 +37,34 @@ export async function lapsedNotice(proposal) {
   if (!signed || signed === hex(proposal.digest)) return undefined;
   const why =
     proposal.kind === "minutes" && proposal.election.paperActs.length < 2
-      ? t("The minutes have changed since you signed. Read the remarks above, and sign again.", "Le procès-verbal a changé depuis votre signature. Lisez les observations ci-dessus, puis signez de nouveau.")
-      : t("This replaces what you signed. Read it before you sign again.", "Cet acte remplace celui que vous avez signé. Relisez-le avant de signer de nouveau.");
-  return notice("wait", strong(t("Your earlier signature no longer counts", "Votre signature précédente ne vaut plus")), why);
+      ? t("The minutes have changed since you signed. Read the remarks above, and sign again.")
+      : t("This replaces what you signed. Read it before you sign again.");
+  return notice("wait", strong(t("Your earlier signature no longer counts")), why);
 }
 
 /** @param {import("../verify/index.js").ElectionFacts} election */
 export const testNotice = ({ manifest }) =>
-  manifest.mode === "TEST" && notice("wait", t("This is a test election. Its result does not count.", "Ceci est une élection de test. Son résultat ne compte pas."));
+  manifest.mode === "TEST" && notice("wait", t("This is a test election. Its result does not count."));
 
 /** @param {string} id */
 export const electionId = (id) =>
   element(
     "div",
     { class: "paper keep flow" },
-    h2(t("Election id", "Identifiant de l'élection")),
-    p(t("Compare it with the other trustees' in your own chat or e-mail. Then give it to the voters yourselves.", "Comparez-le à celui des autres détenteurs par votre propre messagerie. Communiquez-le ensuite vous-mêmes aux électeurs.")),
+    h2(t("Election id")),
+    p(t("Compare it with the other trustees' in your own chat or e-mail. Then give it to the voters yourselves.")),
     digest(id, "election-id"),
-    copyButton(id, t("Copy the id", "Copier l'identifiant")),
+    copyButton(id, t("Copy the id")),
   );
 
 /** @param {Visit} visit @param {AbortSignal} signal @param {string} name `seal`, `open` or `amend-<n>`. */
 export async function signAct(visit, signal, name) {
   const purpose =
-    name === "seal" ? t("The election is ready to be read and sealed.", "L'élection est prête à être relue et scellée.")
-    : name === "open" ? t("The opening of the vote awaits your signature.", "L'ouverture du vote attend votre signature.")
-    : t("An amendment awaits your signature.", "Un acte modificatif attend votre signature."); // prettier-ignore
+    name === "seal" ? t("The election is ready to be read and sealed.")
+    : name === "open" ? t("The opening of the vote awaits your signature.")
+    : t("An amendment awaits your signature."); // prettier-ignore
   const share = await unlock(visit, signal, purpose);
-  busy(t("Checking what you are asked to sign…", "Vérification de l'acte à signer…"));
+  busy(t("Checking what you are asked to sign…"));
   const duty = await prepareSigning(name, share, visit.context(share, signal), visit.answers);
   const proposal = duty.subject;
   while (duty.needs.includes("voting-codes")) await checkCredentials(visit, signal, share, duty);
@@ -82,9 +82,9 @@ const replacement = ({ supersedes, reason }) =>
   supersedes.length > 0 &&
   notice(
     "wait",
-    strong(t("This election replaces one that was already sealed", "Cette élection en remplace une qui était déjà scellée")),
-    quoted(t("Reason given: {reason}", "Motif indiqué : {reason}", { reason })),
-    t("Once the new opening is signed, tell the voters yourselves that this former id is void:", "Une fois la nouvelle ouverture signée, annoncez vous-mêmes aux électeurs que cet ancien identifiant est caduc :"),
+    strong(t("This election replaces one that was already sealed")),
+    quoted(t("Reason given: {reason}", { reason })),
+    t("Once the new opening is signed, tell the voters yourselves that this former id is void:"),
     digest(digits(supersedes[0])),
   );
 
@@ -94,24 +94,24 @@ async function signSeal(visit, signal, { act, election, former }, send, lapsed) 
   signal.throwIfAborted();
   show(
     "seal",
-    t("Read the election, and sign the seal", "Relisez l'élection et signez le scellement"),
-    lead(t("Sealing fixes everything below. This page has checked the key and its test. Only you can check that the hours, the candidates and the number of voters are those that the committee decided.", "Le scellement fige tout ce qui suit. Cette page a vérifié la clé et son essai. Il vous revient de vérifier que les horaires, les candidatures et le nombre d'électeurs sont ceux que le bureau a décidés.")),
+    t("Read the election, and sign the seal"),
+    lead(t("Sealing fixes everything below. This page has checked the key and its test. Only you can check that the hours, the candidates and the number of voters are those that the committee decided.")),
     testNotice(election),
     replacement(act),
     former && describeDifferences(former, election),
     describeElection(election.manifest),
-    paper(h2(t("Who made the key", "Qui a créé la clé")), makers),
-    small(t("This page does not check the tie rules. Anybody can, from the published record.", "Cette page ne vérifie pas les règles de départage. Chacun peut le faire à partir du dossier public.")),
+    paper(h2(t("Who made the key")), makers),
+    small(t("This page does not check the tie rules. Anybody can, from the published record.")),
     lapsed,
   );
-  await ask(signal, undefined, [submit(t("Sign the seal", "Signer le scellement"), "sign-seal"), small(t("If anything is wrong, do not sign, and tell the organiser.", "En cas d'erreur, ne signez pas et prévenez l'organisateur."))], send);
+  await ask(signal, undefined, [submit(t("Sign the seal"), "sign-seal"), small(t("If anything is wrong, do not sign, and tell the organiser."))], send);
   visit.sealRead = act.manifest;
-  conclude(notice("good", t("You have signed the seal. Keep this page open: the opening comes next.", "Vous avez signé le scellement. Laissez cette page ouverte : l'ouverture vient ensuite.")));
+  conclude(notice("good", t("You have signed the seal. Keep this page open: the opening comes next.")));
 }
 
 /** DKG-9: trustees who took part, observers and absent trustees are listed apart. @param {import("../api.js").Api} api @param {import("../verify/index.js").ElectionFacts} election */
 async function describeKeyMakers(api, { seal, keys }) {
-  if (!seal.circle) return p(t("It was made on one computer at a ceremony, and then split into shares.", "Elle a été créée sur un seul ordinateur lors d'une cérémonie, puis partagée en fragments."));
+  if (!seal.circle) return p(t("It was made on one computer at a ceremony, and then split into shares."));
   const bytes = await api.file("acts/proposed/circle.json", CIRCLE.limit);
   // The file with this digest was verified with the seal.
   if (!bytes || hex(await sha256(bytes)) !== digits(seal.circle)) throw new Unchecked("changed", "circle.json");
@@ -120,29 +120,29 @@ async function describeKeyMakers(api, { seal, keys }) {
   /** @param {import("./words.js").Phrase} label @param {{ name: string }[]} people @returns {[import("./words.js").Phrase, import("./words.js").Phrase] | false} */
   const row = (label, people) => people.length > 0 && [label, listed(people.map(({ name }) => name))];
   return facts(
-    row(t("Trustees who took part", "Détenteurs présents"), participants.filter(({ trustee }) => trustee)),
-    row(t("Observers", "Observateurs"), participants.filter(({ trustee }) => !trustee)),
-    row(t("Absent trustees", "Détenteurs absents"), trustees.filter(({ id }) => absent.some(({ trustee }) => trustee === id))),
+    row(t("Trustees who took part"), participants.filter(({ trustee }) => trustee)),
+    row(t("Observers"), participants.filter(({ trustee }) => !trustee)),
+    row(t("Absent trustees"), trustees.filter(({ id }) => absent.some(({ trustee }) => trustee === id))),
   );
 }
 
 /** Offer to check the list of voters against the seal (ATT-8) and against the committee's own file (ATT-10). @param {import("../../src/kinds.js").Manifest} manifest */
 function rollCheck(manifest) {
-  const list = field(t("The list exported by the organiser", "La liste exportée par l'organisateur"), undefined, { type: "file", name: "list", accept: ".csv" });
-  const roll = field(t("The committee's own roll (optional)", "La liste électorale du bureau (facultatif)"), t("A CSV file.", "Un fichier CSV."), { type: "file", name: "roll", accept: ".csv" });
+  const list = field(t("The list exported by the organiser"), undefined, { type: "file", name: "list", accept: ".csv" });
+  const roll = field(t("The committee's own roll (optional)"), t("A CSV file."), { type: "file", name: "roll", accept: ".csv" });
   const outcome = element("div", { role: "status", id: "roll-outcome" });
   const check = async () => {
     const files = [list, roll].map(({ input }) => input.files?.[0]);
-    if (!files[0]) return fill(outcome, notice("wait", t("First choose the exported list.", "Choisissez d'abord la liste exportée.")));
-    if (files.some((file) => file && file.size > LIST_LIMIT)) return fill(outcome, notice("wait", t("This file is too large to be checked here.", "Ce fichier est trop volumineux pour être vérifié ici.")));
-    fill(outcome, working(t("Checking the list…", "Vérification de la liste…")));
+    if (!files[0]) return fill(outcome, notice("wait", t("First choose the exported list.")));
+    if (files.some((file) => file && file.size > LIST_LIMIT)) return fill(outcome, notice("wait", t("This file is too large to be checked here.")));
+    fill(outcome, working(t("Checking the list…")));
     try {
       const [exported, own] = await Promise.all(files.map(async (file) => file && new Uint8Array(await file.arrayBuffer())));
       const lines = (await verifyRollList(manifest, /** @type {Uint8Array} */ (exported), own)).length;
       fill(outcome, notice(
         "good",
-        t("The list is the sealed one. Lines: {lines}.", "Cette liste est bien celle qui est scellée. Lignes : {lines}.", { lines }),
-        own ? t("It matches the committee's roll.", "Elle concorde avec la liste électorale du bureau.") : t("The seal does not cover the names: only your own roll can check them.", "Le scellement ne couvre pas les noms : seule votre propre liste permet de les vérifier."),
+        t("The list is the sealed one. Lines: {lines}.", { lines }),
+        own ? t("It matches the committee's roll.") : t("The seal does not cover the names: only your own roll can check them."),
       )); // prettier-ignore
     } catch (error) {
       const { tone, text, detail } = explain(error);
@@ -150,8 +150,8 @@ function rollCheck(manifest) {
     }
   };
   return details(
-    t("Check who is on the roll (optional)", "Vérifier qui est inscrit (facultatif)"),
-    paper(p(t("The files are read on this computer, and sent nowhere.", "Les fichiers sont lus sur cet ordinateur et ne sont envoyés nulle part.")), list.node, roll.node, button(t("Check the list", "Vérifier la liste"), check), outcome),
+    t("Check who is on the roll (optional)"),
+    paper(p(t("The files are read on this computer, and sent nowhere.")), list.node, roll.node, button(t("Check the list"), check), outcome),
   );
 }
 
@@ -162,29 +162,29 @@ async function signOpening(visit, signal, { act, election }, send, lapsed) {
   const read = visit.sealRead === seal.manifest;
   show(
     "open",
-    t("Compare the election id, and sign the opening", "Comparez l'identifiant et signez l'ouverture"),
+    t("Compare the election id, and sign the opening"),
     lead(
       act.early
-        ? t("The election is sealed. With enough signatures, the vote opens before its sealed hour.", "L'élection est scellée. Avec assez de signatures, le vote ouvre avant l'heure scellée.")
-        : t("The election is sealed. With enough signatures, the vote opens by itself on {opens}. A signed opening cannot be withdrawn.", "L'élection est scellée. Avec assez de signatures, le vote s'ouvrira de lui-même le {opens}. Une ouverture signée ne peut pas être retirée.", { opens: moment(manifest.timetable.opens) }),
+        ? t("The election is sealed. With enough signatures, the vote opens before its sealed hour.")
+        : t("The election is sealed. With enough signatures, the vote opens by itself on {opens}. A signed opening cannot be withdrawn.", { opens: moment(manifest.timetable.opens) }),
     ),
     testNotice(election),
     replacement(seal),
-    read ? [h2(electionName(manifest)), details(t("Read the election again", "Relire l'élection"), describeElection(manifest))] : describeElection(manifest),
+    read ? [h2(electionName(manifest)), details(t("Read the election again"), describeElection(manifest))] : describeElection(manifest),
     !manifest.issuer && rollCheck(manifest), // here and not with the seal, since the list can be exported only once it is sealed (ATT-7)
     electionId(election.id),
     lapsed,
   );
-  const same = tick(t("The other trustees see the same id", "Les autres détenteurs voient le même identifiant"), "same-id");
-  await ask(signal, same.node, [submit(t("Sign the opening", "Signer l'ouverture"), "sign-open")], () => {
-    requireTicked([same], t("Compare the id first, then tick the box. If it differs, do not sign.", "Comparez d'abord l'identifiant, puis cochez la case. S'il diffère, ne signez pas."));
+  const same = tick(t("The other trustees see the same id"), "same-id");
+  await ask(signal, same.node, [submit(t("Sign the opening"), "sign-open")], () => {
+    requireTicked([same], t("Compare the id first, then tick the box. If it differs, do not sign."));
     return send();
   });
   const { graceEnds, paper: onPaper } = election.inForce;
   const next = onPaper
-    ? t("Keep your link and your activation code. One of you prints the sheets for the paper vote on {closed}. You count after {ends}.", "Conservez votre lien et votre code d'activation. L'un de vous imprimera les feuilles du vote papier le {closed}. Vous dépouillerez après le {ends}.", { closed: moment(graceEnds), ends: moment(onPaper.ends) })
-    : t("Keep your link and your activation code. You need both for the count, which can begin on {ends} at the latest.", "Conservez votre lien et votre code d'activation. Ils vous serviront au dépouillement, qui pourra commencer au plus tard le {ends}.", { ends: moment(graceEnds) });
-  conclude(notice("good", strong(t("You have signed the opening", "Vous avez signé l'ouverture")), next));
+    ? t("Keep your link and your activation code. One of you prints the sheets for the paper vote on {closed}. You count after {ends}.", { closed: moment(graceEnds), ends: moment(onPaper.ends) })
+    : t("Keep your link and your activation code. You need both for the count, which can begin on {ends} at the latest.", { ends: moment(graceEnds) });
+  conclude(notice("good", strong(t("You have signed the opening")), next));
 }
 
 /** @param {AbortSignal} signal @param {Proposal & { kind: "amend" }} proposal @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
@@ -196,12 +196,12 @@ async function signAmendment(signal, { act, election }, send, lapsed) {
     title,
     lead(effect),
     testNotice(election),
-    paper(facts([t("Election", "Élection"), electionName(election.manifest)], ...rows, [t("Reason given", "Motif indiqué"), quoted(act.reason)])),
-    p(t("This is amendment {number}. It changes no ballot, and appears in the minutes.", "Il s'agit de l'acte modificatif n° {number}. Il ne change aucun bulletin et figure au procès-verbal.", { number: act.number })),
+    paper(facts([t("Election"), electionName(election.manifest)], ...rows, [t("Reason given"), quoted(act.reason)])),
+    p(t("This is amendment {number}. It changes no ballot, and appears in the minutes.", { number: act.number })),
     lapsed,
   );
-  await ask(signal, undefined, [submit(t("Sign the amendment", "Signer l'acte modificatif"), "sign-amend")], send);
-  conclude(notice("good", t("You have signed the amendment. It takes effect once enough trustees have signed.", "Vous avez signé l'acte modificatif. Il prend effet dès qu'assez de détenteurs l'ont signé.")));
+  await ask(signal, undefined, [submit(t("Sign the amendment"), "sign-amend")], send);
+  conclude(notice("good", t("You have signed the amendment. It takes effect once enough trustees have signed.")));
 }
 
 /** CAN-3. @param {Visit} visit @param {AbortSignal} signal @param {import("../verify/index.js").Duty<any>} duty @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
@@ -209,40 +209,40 @@ async function signCancellation(visit, signal, duty, send, lapsed) {
   const { name, act, election } = duty.subject;
   show(
     "cancel",
-    t("Cancel the vote", "Annuler le vote"),
-    lead(t("With enough signatures, the vote ends without a result or minutes, and the reason is published. A new vote needs a new key.", "Avec assez de signatures, le vote prend fin sans résultat ni procès-verbal, et le motif est publié. Un nouveau vote exigera une nouvelle clé.")),
+    t("Cancel the vote"),
+    lead(t("With enough signatures, the vote ends without a result or minutes, and the reason is published. A new vote needs a new key.")),
     testNotice(election),
-    paper(facts([t("Election", "Élection"), electionName(election.manifest)], [t("Reason given", "Motif indiqué"), quoted(act.reason)])),
+    paper(facts([t("Election"), electionName(election.manifest)], [t("Reason given"), quoted(act.reason)])),
     notice(
       "wait",
-      strong(t("Signing is final", "Votre signature est définitive")),
-      t("This browser will never decrypt this vote, even if the cancellation is withdrawn. Do not decrypt it anywhere else: somebody could then see the result, and choose whether to cancel.", "Ce navigateur ne déchiffrera jamais ce vote, même si l'annulation est retirée. Ne le déchiffrez pas ailleurs : quelqu'un pourrait alors voir le résultat, puis choisir d'annuler ou non."),
-      t("Sign only if the committee has decided so, and you have not decrypted.", "Ne signez que si le bureau en a décidé ainsi, et si vous n'avez pas déchiffré."),
+      strong(t("Signing is final")),
+      t("This browser will never decrypt this vote, even if the cancellation is withdrawn. Do not decrypt it anywhere else: somebody could then see the result, and choose whether to cancel."),
+      t("Sign only if the committee has decided so, and you have not decrypted."),
     ),
     lapsed,
   );
-  const nobody = tick(t("Every trustee who sent me a fingerprint tells me that they have not decrypted", "Chaque détenteur qui m'a envoyé une empreinte m'assure ne pas avoir déchiffré"), "nobody-decrypted");
+  const nobody = tick(t("Every trustee who sent me a fingerprint tells me that they have not decrypted"), "nobody-decrypted");
   const isAsked = () => duty.needs.includes("nobody-decrypted");
   nobody.node.hidden = !isAsked();
-  const actions = [submit(t("Sign the cancellation", "Signer l'annulation"), "sign-cancel"), submit(t("Do not sign", "Ne pas signer"), "decline", true)];
+  const actions = [submit(t("Sign the cancellation"), "sign-cancel"), submit(t("Do not sign"), "decline", true)];
   const signed = await ask(signal, nobody.node, actions, async (pressed) => {
     if (pressed === "decline") return false;
     await sending(() => duty.review()); // the closing time may have come since the screen was shown
     if (isAsked()) {
       nobody.node.hidden = false;
-      requireTicked([nobody], t("Ask each of them, then tick the box. If anybody has decrypted, do not sign.", "Interrogez chacun d'eux, puis cochez la case. Si quelqu'un a déchiffré, ne signez pas."));
+      requireTicked([nobody], t("Ask each of them, then tick the box. If anybody has decrypted, do not sign."));
       await sending(() => duty.stateNobodyDecrypted());
     }
     await send();
     return true;
   });
-  if (signed) conclude(notice("good", t("You have signed the cancellation. It takes effect once enough trustees have signed.", "Vous avez signé l'annulation. Elle prend effet dès qu'assez de détenteurs l'ont signée.")));
+  if (signed) conclude(notice("good", t("You have signed the cancellation. It takes effect once enough trustees have signed.")));
   else decline(visit, name);
 }
 
 /** @param {Visit} visit @param {string} name Of the proposal. */
 export function decline(visit, name) {
-  conclude(notice("plain", t("You have not signed. Tell the organiser and the other trustees. To sign after all, reload this page.", "Vous n'avez pas signé. Prévenez l'organisateur et les autres détenteurs. Pour signer malgré tout, rechargez cette page.")));
+  conclude(notice("plain", t("You have not signed. Tell the organiser and the other trustees. To sign after all, reload this page.")));
   visit.decline(name);
 }
 
@@ -255,46 +255,46 @@ function describeChange(change, { manifest, inForce }) {
   if (change.what === "hours") {
     const isEarlier = change.closes < inForce.closes;
     return {
-      title: isEarlier ? t("Close the vote early", "Avancer la clôture du vote") : t("Extend the vote", "Prolonger le vote"),
+      title: isEarlier ? t("Close the vote early") : t("Extend the vote"),
       effect: isEarlier
-        ? t("Whoever has not voted by the new closing time could no longer vote. This page cannot tell whether everybody has. Enough trustees must sign before that time; otherwise the vote goes on.", "Quiconque n'aurait pas voté à la nouvelle heure de clôture ne le pourrait plus. Cette page ne peut pas savoir si tout le monde a voté. Assez de détenteurs doivent signer avant cette heure ; sinon, le vote continue.")
-        : t("The vote would close later. This cannot be undone.", "Le vote serait clos plus tard. Cette décision est définitive."),
+        ? t("Whoever has not voted by the new closing time could no longer vote. This page cannot tell whether everybody has. Enough trustees must sign before that time; otherwise the vote goes on.")
+        : t("The vote would close later. This cannot be undone."),
       rows: [
-        [t("Present closing", "Clôture actuelle"), moment(inForce.closes)],
-        [t("New closing", "Nouvelle clôture"), moment(change.closes)],
-        [t("Connected voters may finish until", "Les électeurs connectés peuvent terminer jusqu'au"), moment(change.grace_ends)],
-        inForce.paper && [change.paper ? t("Present paper vote", "Vote papier actuel") : t("Paper vote, unchanged", "Vote papier, inchangé"), describePaperHours(inForce.paper)],
-        change.paper && [t("Postponed paper vote", "Vote papier reporté"), describePaperHours(change.paper)],
+        [t("Present closing"), moment(inForce.closes)],
+        [t("New closing"), moment(change.closes)],
+        [t("Connected voters may finish until"), moment(change.grace_ends)],
+        inForce.paper && [change.paper ? t("Present paper vote") : t("Paper vote, unchanged"), describePaperHours(inForce.paper)],
+        change.paper && [t("Postponed paper vote"), describePaperHours(change.paper)],
       ],
     };
   }
   if (change.what === "software") {
     return {
-      title: t("Change the server's software", "Changer le logiciel du serveur"),
-      effect: t("Compare the new fingerprint with the one published for that release.", "Comparez la nouvelle empreinte à celle publiée pour cette version."),
+      title: t("Change the server's software"),
+      effect: t("Compare the new fingerprint with the one published for that release."),
       rows: [
-        [t("Present software", "Logiciel actuel"), describeSoftware(inForce.software)],
-        [t("New software", "Nouveau logiciel"), describeSoftware(change.software)],
+        [t("Present software"), describeSoftware(inForce.software)],
+        [t("New software"), describeSoftware(change.software)],
       ],
     };
   }
   if (change.what === "reference-key") {
     return {
-      title: t("Replace the key that signs receipts", "Remplacer la clé qui signe les accusés de réception"),
+      title: t("Replace the key that signs receipts"),
       effect:
         change.cause === "stolen"
-          ? t("You would declare the present key stolen. Receipts that it signed would no longer prove that a ballot was dropped.", "Vous déclareriez la clé actuelle volée. Les accusés qu'elle a signés ne prouveraient plus qu'un bulletin a été écarté.")
-          : t("You would declare the present key lost. Receipts that it signed stay valid. If a restore has halted the vote, it continues without the ballots that were lost.", "Vous déclareriez la clé actuelle perdue. Les accusés qu'elle a signés restent valables. Si une restauration a interrompu le vote, il se poursuit sans les bulletins perdus."),
-      rows: [[t("New key", "Nouvelle clé"), change.key]],
+          ? t("You would declare the present key stolen. Receipts that it signed would no longer prove that a ballot was dropped.")
+          : t("You would declare the present key lost. Receipts that it signed stay valid. If a restore has halted the vote, it continues without the ballots that were lost."),
+      rows: [[t("New key"), change.key]],
     };
   }
   const resuming = change.what === "resume";
   const ids = change.contests.length ? change.contests : manifest.contests.map(({ id }) => id).filter((id) => inForce.suspended.includes(id) === resuming);
   return {
-    title: resuming ? t("Resume the vote", "Reprendre le vote") : t("Suspend the vote", "Suspendre le vote"),
+    title: resuming ? t("Resume the vote") : t("Suspend the vote"),
     effect: resuming
-      ? t("Ballots would be accepted again.", "Les bulletins seraient de nouveau acceptés.")
-      : t("No ballot would be accepted until the committee resumes the vote. Ballots already cast are kept.", "Aucun bulletin ne serait accepté jusqu'à ce que le bureau décide la reprise. Les bulletins déjà déposés sont conservés."),
-    rows: [[t("Contests", "Scrutins"), listed(ids.map((id) => contestName(manifest, id)))]],
+      ? t("Ballots would be accepted again.")
+      : t("No ballot would be accepted until the committee resumes the vote. Ballots already cast are kept."),
+    rows: [[t("Contests"), listed(ids.map((id) => contestName(manifest, id)))]],
   };
 }

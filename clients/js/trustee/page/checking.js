@@ -16,11 +16,11 @@ import { moment, period, say, t } from "./words.js";
 async function writeList(duty) {
   const { id, deadline, timestamp, codes } = await duty.newList();
   const heading = [
-    t("Tracking codes of the ballots in the closed box", "Codes de vérification des bulletins de l'urne close"),
-    t("If your code is not here, tell two trustees before the deadline.", "Si votre code n'y figure pas, prévenez deux détenteurs de la clé avant la date limite."),
+    t("Tracking codes of the ballots in the closed box"),
+    t("If your code is not here, tell two trustees before the deadline."),
     "",
-    t("Election: {id}", "Élection : {id}", { id }),
-    t("Deadline: {time} ({timestamp})", "Date limite : {time} ({timestamp})", { time: moment(deadline), timestamp }),
+    t("Election: {id}", { id }),
+    t("Deadline: {time} ({timestamp})", { time: moment(deadline), timestamp }),
     "",
   ].map((line) => say(line, duty.subject.election.manifest.languages[0]));
   return { name: `tracking-codes-${id.slice(0, 8)}.txt`, text: [...heading, ...codes, ""].join("\n"), deadline };
@@ -30,7 +30,7 @@ async function writeList(duty) {
 async function saveList(duty) {
   const { name, text, deadline } = await writeList(duty);
   download(name, utf8(text));
-  return notice("plain", t("Look for {name} in your downloads, and send it now. Its deadline is {time}. You can close this page until then.", "Retrouvez {name} dans vos téléchargements et diffusez-le dès maintenant. Sa date limite est le {time}. Vous pouvez fermer cette page d'ici là.", { name, time: moment(deadline) }));
+  return notice("plain", t("Look for {name} in your downloads, and send it now. Its deadline is {time}. You can close this page until then.", { name, time: moment(deadline) }));
 }
 
 /** @param {HTMLInputElement} input */
@@ -38,7 +38,7 @@ async function chosenList(input) {
   const file = input.files?.[0];
   if (file && file.size > MAX_LIST_BYTES) throw new Mistake(NOT_DUE["not-a-list"], input);
   const bytes = await file?.arrayBuffer().catch(() => undefined);
-  if (!bytes) throw new Mistake(t("Choose the list that voters received.", "Choisissez la liste reçue par les électeurs."), input);
+  if (!bytes) throw new Mistake(t("Choose the list that voters received."), input);
   return decodeList(new Uint8Array(bytes));
 }
 
@@ -58,36 +58,36 @@ export async function holdCheckingPeriod(signal, receipts, sheets) {
   const missing = new AbortController();
   show(
     "checking",
-    t("Let voters check, then decrypt", "Laissez les électeurs vérifier, puis déchiffrez"),
-    lead(t("The box is closed. Before it is decrypted, voters have {period} to check that their ballots are in it.", "L'urne est close. Avant son déchiffrement, les électeurs ont {period} pour vérifier que leur bulletin s'y trouve.", length)),
+    t("Let voters check, then decrypt"),
+    lead(t("The box is closed. Before it is decrypted, voters have {period} to check that their ballots are in it.", length)),
     testNotice(election),
     sheets,
     paper(h2(electionName(election.manifest)), describeTurnout(election.manifest, box, duty.smallCounts)),
     paper(
-      h2(t("1. One of you sends the list of tracking codes", "1. L'un de vous diffuse la liste des codes de vérification")),
-      p(t("Use one channel that all voters and trustees read, such as a mailing list or a screen in the room, and not the voting site. The list shows neither names nor votes.", "Utilisez un même canal, lu par tous les électeurs et détenteurs : une liste de diffusion ou un écran dans la salle, mais pas le site de vote. La liste ne montre ni noms ni votes.")),
-      actionButton(t("Save the list", "Enregistrer la liste"), "save-list", () => saveList(duty)),
-      small(t("Skip this if voters already have it. A list that was sent late, or is wrong, is replaced by a new one.", "Passez cette étape si les électeurs l'ont déjà. Une liste diffusée en retard, ou erronée, est remplacée par une nouvelle.")),
+      h2(t("1. One of you sends the list of tracking codes")),
+      p(t("Use one channel that all voters and trustees read, such as a mailing list or a screen in the room, and not the voting site. The list shows neither names nor votes.")),
+      actionButton(t("Save the list"), "save-list", () => saveList(duty)),
+      small(t("Skip this if voters already have it. A list that was sent late, or is wrong, is replaced by a new one.")),
     ),
-    paper(h2(t("2. Ask anybody who is not on it for their receipt", "2. Demandez son accusé à quiconque n'y trouve pas son code")), receipts.place(() => duty.lacksBallots && missing.abort())),
+    paper(h2(t("2. Ask anybody who is not on it for their receipt")), receipts.place(() => duty.lacksBallots && missing.abort())),
   );
   if (duty.needs.includes("paper-act")) {
-    add(element("div", { id: "awaits-paper" }, notice("plain", NOT_DUE["no-paper-count"], t("You can close this page.", "Vous pouvez fermer cette page."))));
+    add(element("div", { id: "awaits-paper" }, notice("plain", NOT_DUE["no-paper-count"], t("You can close this page."))));
     return pause(signal);
   }
-  const list = field(t("The list, as voters received it", "La liste, telle que les électeurs l'ont reçue"), t("Take it from that channel. It is read on this computer, and sent nowhere.", "Reprenez-la sur ce canal. Elle est lue sur cet ordinateur et n'est envoyée nulle part."), { type: "file", name: "checking-list" });
-  const waited = tick(t("Voters have had this list for {period}, and no trustee has a complaint left open", "Les électeurs disposent de cette liste depuis {period}, et aucun détenteur n'a de réclamation en suspens", length), "no-complaints");
+  const list = field(t("The list, as voters received it"), t("Take it from that channel. It is read on this computer, and sent nowhere."), { type: "file", name: "checking-list" });
+  const waited = tick(t("Voters have had this list for {period}, and no trustee has a complaint left open", length), "no-complaints");
   const content = [
-    h2(t("3. After its deadline, each of you decrypts", "3. Après la date limite, chacun de vous déchiffre")),
-    election.manifest.mode === "TEST" && p(t("In a test, you need not wait.", "Pour un test, il est inutile d'attendre.")),
+    h2(t("3. After its deadline, each of you decrypts")),
+    election.manifest.mode === "TEST" && p(t("In a test, you need not wait.")),
     list.node,
     waited.node,
   ];
-  const action = duty.needs.includes("voting-codes") ? t("Go on to the voters' signatures", "Passer aux signatures des électeurs") : t("Decrypt", "Déchiffrer");
+  const action = duty.needs.includes("voting-codes") ? t("Go on to the voters' signatures") : t("Decrypt");
   await ask(AbortSignal.any([signal, missing.signal]), content, [submit(action, "decrypt-checked")], async () => {
     await receipts.requireRead();
     await sending(async () => duty.checkList(await chosenList(list.input)));
-    requireTicked([waited], t("Ask the other trustees whether anybody has complained, then tick the box.", "Demandez aux autres détenteurs s'ils ont reçu une réclamation, puis cochez la case."));
+    requireTicked([waited], t("Ask the other trustees whether anybody has complained, then tick the box."));
     await sending(() => duty.stateNoComplaints());
   }).catch((error) => {
     if (error !== missing.signal.reason) throw error;

@@ -28,10 +28,10 @@ const SLOW = { seconds: 600, bytes: 100e6 };
 /** @param {Visit} visit @param {AbortSignal} signal */
 export async function count(visit, signal) {
   const awaitsFigures = visit.state.paper === "awaited";
-  const purpose = awaitsFigures ? t("The online vote has ended.", "Le vote en ligne est terminé.") : t("The vote has ended, and the ballots can be counted.", "Le vote est terminé et les bulletins peuvent être dépouillés.");
+  const purpose = awaitsFigures ? t("The online vote has ended.") : t("The vote has ended, and the ballots can be counted.");
   const share = await unlock(visit, signal, purpose);
   const context = visit.context(share, signal);
-  busy(t("Reading the closing…", "Lecture de l'acte de clôture…"));
+  busy(t("Reading the closing…"));
   const preview = await previewCount(share, context, visit.answers);
   const { election } = preview.subject;
   if (election.inForce.cancelled) throw new NotDue("CAN-2", "cancelled");
@@ -55,7 +55,7 @@ export async function count(visit, signal) {
     const refused = new AbortController();
     const comparing = compareFingerprints(AbortSignal.any([signal, refused.signal]), receipts, others, sheets);
     verify().then(
-      () => signal.aborted || report(notice("good", t("This page has checked every ballot.", "Cette page a vérifié chaque bulletin."))),
+      () => signal.aborted || report(notice("good", t("This page has checked every ballot."))),
       // Other failures wait until the fingerprints are compared, so that nothing pasted is lost.
       (error) => error instanceof Wrong && refused.abort(error),
     );
@@ -114,11 +114,11 @@ export async function count(visit, signal) {
     else await checkCredentials(visit, signal, share, duty, receipts);
   }
   receipts.close();
-  const decrypting = t("Decrypting your part of the totals…", "Déchiffrement de votre part des totaux…");
+  const decrypting = t("Decrypting your part of the totals…");
   busy(decrypting);
   const files = await duty.decrypt({ pool: visit.pool, signal, onProgress: (done, total) => busy(decrypting, done / total) });
   for (const { name, bytes } of files) await visit.api.putInbox(name, bytes);
-  conclude(notice("good", t("Your part of the decryption is sent. The results come next.", "Votre part du déchiffrement est envoyée. Les résultats viennent ensuite.")));
+  conclude(notice("good", t("Your part of the decryption is sent. The results come next.")));
 }
 
 /** Verify every ballot against the closing, whether that is proposed or already signed. @param {Parameters<typeof prepareDecryption>} given @returns {Promise<Duty>} */
@@ -133,16 +133,16 @@ async function prepareCount(...given) {
 
 /** @param {Duty[]} duties */
 const describeSigned = (duties) =>
-  t("You have signed {acts}.", "Vous avez signé {acts}.", { acts: listed(duties.map(({ kind }) => (kind === "paper" ? t("the paper count", "le dépouillement papier") : t("the closing", "la clôture")))) });
+  t("You have signed {acts}.", { acts: listed(duties.map(({ kind }) => (kind === "paper" ? t("the paper count") : t("the closing")))) });
 
 /** @param {Duty} duty */
 function afterSigning({ kind, lacksBallots, subject }) {
-  if (lacksBallots) return t("This page does not decrypt, since a ballot is missing.", "Cette page ne déchiffre pas, car il manque un bulletin.");
-  if (subject.election.manifest.checking_minutes && kind === "decrypt") return t("Keep this page open: once enough trustees have signed, it asks for the list that voters received.", "Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, elle vous demandera la liste reçue par les électeurs.");
-  if (subject.election.manifest.checking_minutes) return t("Keep this page open: once enough trustees have signed, it gives you the list to send to the voters.", "Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, elle vous donnera la liste à diffuser aux électeurs.");
+  if (lacksBallots) return t("This page does not decrypt, since a ballot is missing.");
+  if (subject.election.manifest.checking_minutes && kind === "decrypt") return t("Keep this page open: once enough trustees have signed, it asks for the list that voters received.");
+  if (subject.election.manifest.checking_minutes) return t("Keep this page open: once enough trustees have signed, it gives you the list to send to the voters.");
   return subject.election.manifest.issuer
-    ? t("Keep this page open: once enough trustees have signed, you check the voters' signatures.", "Laissez cette page ouverte : dès qu'assez de détenteurs auront signé, vous contrôlerez les signatures des électeurs.")
-    : t("Keep this page open: it decrypts by itself once enough trustees have signed.", "Laissez cette page ouverte : elle déchiffrera d'elle-même dès qu'assez de détenteurs auront signé.");
+    ? t("Keep this page open: once enough trustees have signed, you check the voters' signatures.")
+    : t("Keep this page open: it decrypts by itself once enough trustees have signed.");
 }
 
 /**
@@ -159,40 +159,40 @@ async function compareFingerprints(signal, receipts, others, sheets) {
   const { closing: { fingerprint }, bytes, seconds } = duty.subject; // prettier-ignore
   show(
     "fingerprints",
-    t("Check that you all count the same box", "Vérifiez que vous dépouillez tous la même urne"),
-    lead(t("You will never be asked to count a different box. If you are, refuse: two counts could reveal a person's vote.", "On ne vous demandera jamais de dépouiller une autre urne. Si cela arrive, refusez : deux dépouillements pourraient révéler le vote d'une personne.")),
+    t("Check that you all count the same box"),
+    lead(t("You will never be asked to count a different box. If you are, refuse: two counts could reveal a person's vote.")),
     (seconds > SLOW.seconds || bytes > SLOW.bytes) &&
-      notice("wait", t("Checking the ballots will download {size} MB and take about {time} on this device. Use a computer with a good connection if you can. If you are interrupted, the check resumes where it stopped.", "La vérification des bulletins téléchargera {size} Mo et prendra environ {time} sur cet appareil. Utilisez si possible un ordinateur bien connecté. En cas d'interruption, elle reprend où elle s'était arrêtée.", { size: Math.ceil(bytes / 1e6), time: duration(seconds) })),
+      notice("wait", t("Checking the ballots will download {size} MB and take about {time} on this device. Use a computer with a good connection if you can. If you are interrupted, the check resumes where it stopped.", { size: Math.ceil(bytes / 1e6), time: duration(seconds) })),
     sheets,
     receipts.place(),
     element(
       "div",
       { class: "paper keep flow" },
-      h2(t("1. Send this fingerprint to all the other trustees", "1. Envoyez cette empreinte à tous les autres détenteurs")),
-      p(t("Use your own group chat or e-mail, and include those who are absent. This site never sends it.", "Utilisez votre propre messagerie, sans oublier les absents. Ce site ne l'envoie jamais.")),
+      h2(t("1. Send this fingerprint to all the other trustees")),
+      p(t("Use your own group chat or e-mail, and include those who are absent. This site never sends it.")),
       digest(fingerprint, "fingerprint"),
-      copyButton(fingerprint, t("Copy the fingerprint", "Copier l'empreinte")),
+      copyButton(fingerprint, t("Copy the fingerprint")),
     ),
   );
-  const sent = tick(t("I have sent mine to all of them", "J'ai envoyé la mienne à tous"), "sent");
+  const sent = tick(t("I have sent mine to all of them"), "sent");
   const rows = others.map((name) => ({
     name,
-    pasted: field(t("From {name}", "De {name}", { name }), undefined, { ...VERBATIM, name: "fingerprint" }),
-    none: tick(t("Nothing has come from {name}", "Je n'ai rien reçu de {name}", { name }), "none"),
+    pasted: field(t("From {name}", { name }), undefined, { ...VERBATIM, name: "fingerprint" }),
+    none: tick(t("Nothing has come from {name}", { name }), "none"),
   }));
   const content = [
-    h2(t("2. Paste the first fingerprint that each of them sent you", "2. Collez la première empreinte que chacun vous a envoyée")),
+    h2(t("2. Paste the first fingerprint that each of them sent you")),
     ...rows.map(({ pasted, none }) => element("div", {}, pasted.node, none.node)),
     sent.node,
   ];
-  return ask(signal, content, [submit(t("Compare the fingerprints", "Comparer les empreintes"), "compare")], async () => {
+  return ask(signal, content, [submit(t("Compare the fingerprints"), "compare")], async () => {
     const received = rows.map(({ name, pasted: { input } }) => ({ name, input, text: input.value })).filter(({ text }) => text.trim());
     const unanswered = rows.find(({ pasted, none }) => !pasted.input.value.trim() && !none.input.checked);
     const broken = received[await sending(() => duty.compareFingerprints(received, !unanswered && sent.input.checked))];
     if (duty.needs.includes("difference")) return;
-    if (broken) throw new Mistake(t("The fingerprint from {name} is not whole. Paste all its 64 characters, and nothing else.", "L'empreinte de {name} est incomplète. Collez ses 64 caractères, et rien d'autre.", { name: broken.name }), broken.input);
-    if (unanswered) throw new Mistake(t("Paste the fingerprint from {name}, or tick that nothing has come.", "Collez l'empreinte de {name}, ou cochez que vous n'avez rien reçu.", { name: unanswered.name }), unanswered.pasted.input);
-    requireTicked([sent], t("Send your fingerprint to all the others, then tick the box.", "Envoyez votre empreinte à tous les autres, puis cochez la case."));
+    if (broken) throw new Mistake(t("The fingerprint from {name} is not whole. Paste all its 64 characters, and nothing else.", { name: broken.name }), broken.input);
+    if (unanswered) throw new Mistake(t("Paste the fingerprint from {name}, or tick that nothing has come.", { name: unanswered.name }), unanswered.pasted.input);
+    requireTicked([sent], t("Send your fingerprint to all the others, then tick the box."));
     await receipts.requireRead();
   });
 }
@@ -201,14 +201,14 @@ async function compareFingerprints(signal, receipts, others, sheets) {
 function showDifference(signal, duty) {
   show(
     "different-box",
-    t("Stop: the fingerprints differ", "Arrêtez : les empreintes diffèrent"),
-    notice("bad", strong(t("This page does not decrypt", "Cette page ne déchiffre pas")), t("The fingerprint from {names} is not yours, so you may have been shown different boxes.", "L'empreinte de {names} n'est pas la vôtre : on vous a peut-être montré des urnes différentes.", { names: listed(duty.differing) })),
-    p(t("Tell all the trustees now, so that nobody decrypts. Keep the messages, and call in an independent expert. Do not accept a second, corrected fingerprint.", "Prévenez immédiatement tous les détenteurs, pour que personne ne déchiffre. Conservez les messages et faites appel à un expert indépendant. N'acceptez pas une seconde empreinte, même « corrigée ».")),
+    t("Stop: the fingerprints differ"),
+    notice("bad", strong(t("This page does not decrypt")), t("The fingerprint from {names} is not yours, so you may have been shown different boxes.", { names: listed(duty.differing) })),
+    p(t("Tell all the trustees now, so that nobody decrypts. Keep the messages, and call in an independent expert. Do not accept a second, corrected fingerprint.")),
   );
   const slip = details(
-    t("I pasted something else by mistake", "J'ai collé autre chose par erreur"),
-    p(t("Go back only if what you pasted was not the first fingerprint that this person sent, for instance the election id.", "Ne revenez en arrière que si vous avez collé autre chose que la première empreinte de cette personne, par exemple l'identifiant de l'élection.")),
-    submit(t("Paste again", "Coller de nouveau"), "paste-again", true),
+    t("I pasted something else by mistake"),
+    p(t("Go back only if what you pasted was not the first fingerprint that this person sent, for instance the election id.")),
+    submit(t("Paste again"), "paste-again", true),
   );
   return ask(signal, undefined, [slip], () => sending(() => duty.retractDifference()));
 }
@@ -219,15 +219,15 @@ function showDifference(signal, duty) {
 function wordsToGoOn({ signs, onlySigns, figures }, { lacksBallots, subject }) {
   const hasCodes = subject.election.manifest.issuer !== undefined;
   if (figures?.duty) {
-    const title = t("Compare with the sheets, and sign", "Comparez avec les feuilles, puis signez");
-    if (!onlySigns && !hasCodes && !lacksBallots) return [title, t("Sign and decrypt", "Signer et déchiffrer")];
-    return [title, signs ? t("Sign the closing and the paper count", "Signer la clôture et le dépouillement papier") : t("Sign the paper count", "Signer le dépouillement papier")];
+    const title = t("Compare with the sheets, and sign");
+    if (!onlySigns && !hasCodes && !lacksBallots) return [title, t("Sign and decrypt")];
+    return [title, signs ? t("Sign the closing and the paper count") : t("Sign the paper count")];
   }
-  if (signs && (onlySigns || hasCodes || lacksBallots)) return [t("Sign the closing", "Signez la clôture"), t("Sign the closing", "Signer la clôture")];
-  if (lacksBallots) return [t("Read the closing", "Relisez la clôture"), t("Go on without decrypting", "Poursuivre sans déchiffrer")];
-  if (hasCodes) return [t("Read the closing", "Relisez la clôture"), t("Go on to the voters' signatures", "Passer aux signatures des électeurs")];
-  if (signs) return [t("Sign the closing, and decrypt", "Signez la clôture et déchiffrez"), t("Sign and decrypt", "Signer et déchiffrer")];
-  return [t("Decrypt the totals", "Déchiffrez les totaux"), t("Decrypt", "Déchiffrer")];
+  if (signs && (onlySigns || hasCodes || lacksBallots)) return [t("heading|Sign the closing"), t("Sign the closing")];
+  if (lacksBallots) return [t("Read the closing"), t("Go on without decrypting")];
+  if (hasCodes) return [t("Read the closing"), t("Go on to the voters' signatures")];
+  if (signs) return [t("Sign the closing, and decrypt"), t("Sign and decrypt")];
+  return [t("Decrypt the totals"), t("Decrypt")];
 }
 
 /** @param {AbortSignal} signal @param {ReceiptCheck} receipts Its duty has verified the box. @param {Press} press @param {HTMLElement} [sheets] */
@@ -247,22 +247,22 @@ async function askToDecrypt(signal, receipts, press, sheets) {
     "decrypt",
     title,
     election.manifest.paper
-      ? lead(t("This page has checked every electronic ballot, and that there are as many as online voters. Only totals are decrypted, once enough trustees have signed the closing and the paper count.", "Cette page a vérifié chaque bulletin électronique, et qu'il y en a autant que de votants en ligne. Seuls des totaux sont déchiffrés, une fois la clôture et le dépouillement papier signés par assez de détenteurs."))
-      : lead(t("This page has checked every ballot, and that there are as many as voters marked on the list. Only totals are decrypted.", "Cette page a vérifié chaque bulletin, et qu'il y en a autant que d'émargements. Seuls des totaux sont déchiffrés.")),
+      ? lead(t("This page has checked every electronic ballot, and that there are as many as online voters. Only totals are decrypted, once enough trustees have signed the closing and the paper count."))
+      : lead(t("This page has checked every ballot, and that there are as many as voters marked on the list. Only totals are decrypted.")),
     testNotice(election),
-    closing.early && notice("wait", t("The vote was stopped before its closing time.", "Le vote a été arrêté avant l'heure de clôture.")),
+    closing.early && notice("wait", t("The vote was stopped before its closing time.")),
     paper(
       h2(electionName(election.manifest)),
-      facts([t("Closing time", "Heure de clôture"), moment(election.inForce.closes)], [t("Election id", "Identifiant de l'élection"), digest(election.id)]),
+      facts([t("Closing time"), moment(election.inForce.closes)], [t("Election id"), digest(election.id)]),
       describeTurnout(election.manifest, box, duty.smallCounts),
     ),
     describeCorrections(election),
     figures && describePaperAct(election.manifest, figures.act, figures.duty?.subject.warnings),
     signs && election.manifest.paper && !figures &&
-      notice("wait", t("Signing now lets the checking period begin. It also publishes the online turnout before the paper vote has been counted: sign only if the election's rules allow that.", "Signer maintenant permet d'ouvrir le délai de vérification, mais publie la participation en ligne avant le dépouillement papier : ne signez que si les règles de l'élection le permettent.")),
+      notice("wait", t("Signing now lets the checking period begin. It also publishes the online turnout before the paper vote has been counted: sign only if the election's rules allow that.")),
     sheets,
     receipts.place(reword),
-    !signs && p(t("The closing needs no further signature from you.", "La clôture n'attend plus votre signature.")),
+    !signs && p(t("The closing needs no further signature from you.")),
     lapsed,
   );
   const statement = figures?.duty && sheetsStatement(figures.duty);

@@ -40,7 +40,7 @@ export async function checkCredentials(visit, signal, share, duty, receipts) {
 
   const check = async () => {
     const files = await form.readFiles();
-    busy(t("Checking the list…", "Vérification de la liste…"));
+    busy(t("Checking the list…"));
     const passed = await duty.checkCodes({ readList: () => visit.api.until(signal).attendance(), ...files }).catch(asMistake).finally(() => report());
     if (passed) return passed;
     describe();
@@ -49,7 +49,7 @@ export async function checkCredentials(visit, signal, share, duty, receipts) {
   };
   const goOn = async () => {
     await receipts?.requireRead();
-    requireTicked([form.decided], t("Only the committee can decide this. If it has, tick the box.", "Seul le bureau peut en décider. S'il l'a fait, cochez la case."));
+    requireTicked([form.decided], t("Only the committee can decide this. If it has, tick the box."));
     await duty.decide("voting-codes", () => postStatement(visit, share, statement()));
     return undefined;
   };
@@ -57,7 +57,7 @@ export async function checkCredentials(visit, signal, share, duty, receipts) {
   signal.throwIfAborted();
   if (!passed) return;
   conclude(describeReport(passed.report, isClosed));
-  await ask(signal, undefined, [submit(isClosed ? t("Decrypt", "Déchiffrer") : t("Go on to the opening", "Passer à l'ouverture"), "checked")], () => receipts?.requireRead());
+  await ask(signal, undefined, [submit(isClosed ? t("Decrypt") : t("Go on to the opening"), "checked")], () => receipts?.requireRead());
   await passed.accept();
 }
 
@@ -65,11 +65,11 @@ export async function checkCredentials(visit, signal, share, duty, receipts) {
 function introduce({ manifest }, isClosed) {
   show(
     isClosed ? "decrypt" : "open",
-    isClosed ? t("Check the voters' signatures", "Contrôlez les signatures des électeurs") : t("Check the voters' keys", "Contrôlez les clés des électeurs"),
+    isClosed ? t("Check the voters' signatures") : t("Check the voters' keys"),
     lead(
       isClosed
-        ? t("Before you decrypt, this page checks that each attendance mark was signed with the right voting code.", "Avant le déchiffrement, cette page vérifie que chaque émargement a été signé avec le bon code de vote.")
-        : t("Before you sign the opening, this page checks that the sealed keys are those of the voting codes that the issuer made.", "Avant la signature de l'ouverture, cette page vérifie que les clés scellées sont celles des codes de vote créés par le poste émetteur."),
+        ? t("Before you decrypt, this page checks that each attendance mark was signed with the right voting code.")
+        : t("Before you sign the opening, this page checks that the sealed keys are those of the voting codes that the issuer made."),
     ),
     h2(electionName(manifest)),
   );
@@ -78,26 +78,26 @@ function introduce({ manifest }, isClosed) {
 /** @param {boolean} isClosed */
 function makeForm(isClosed) {
   const issuer = field(
-    t("keys.csv and notes.csv: choose both at once", "keys.csv et notes.csv : choisissez les deux à la fois"),
-    t("Get the newest ones from whoever runs the issuer, never from the voting site. They stay on this computer.", "Demandez les plus récents à la personne qui tient le poste émetteur ; ne les prenez jamais sur le site de vote. Ils restent sur cet ordinateur."),
+    t("keys.csv and notes.csv: choose both at once"),
+    t("Get the newest ones from whoever runs the issuer, never from the voting site. They stay on this computer."),
     { type: "file", name: "issuer-files", accept: ".csv", multiple: "" },
   );
-  const roll = field(t("The committee's own roll (optional)", "La liste électorale du bureau (facultatif)"), t("A CSV file.", "Un fichier CSV."), { type: "file", name: "roll", accept: ".csv" });
+  const roll = field(t("The committee's own roll (optional)"), t("A CSV file."), { type: "file", name: "roll", accept: ".csv" });
   const outcome = element("div", { id: "refusal", class: "flow", tabindex: "-1" });
   const wording = quoted();
-  const decided = tick(t("The committee has decided so", "Le bureau en a décidé ainsi"), "decided");
+  const decided = tick(t("The committee has decided so"), "decided");
   const without = details(
-    t("Go on without a successful check", "Poursuivre sans contrôle réussi"),
-    p(t("Nothing then rules out that the server votes for people who abstain. This sentence goes into the minutes, under your name:", "Rien n'exclut alors que le serveur vote à la place d'abstentionnistes. Cette phrase sera inscrite au procès-verbal, sous votre nom :")),
+    t("Go on without a successful check"),
+    p(t("Nothing then rules out that the server votes for people who abstain. This sentence goes into the minutes, under your name:")),
     wording,
     decided.node,
-    submit(isClosed ? t("State this, and decrypt", "Le déclarer et déchiffrer") : t("State this, and go on", "Le déclarer et poursuivre"), "go-on", true),
+    submit(isClosed ? t("State this, and decrypt") : t("State this, and go on"), "go-on", true),
   );
   return {
     outcome,
     decided,
     content: [outcome, issuer.node, roll.node],
-    actions: [submit(t("Check", "Contrôler"), "check-credentials"), without],
+    actions: [submit(t("Check"), "check-credentials"), without],
     /** @param {import("../verify/index.js").Duty<any>} duty @param {string} statement */
     describe({ refusal, mayWaiveCodes }, statement) {
       fill(outcome, refusal && describeRefusal(refusal), !mayWaiveCodes && p(explain(new Wrong("ELG-5", "keys-refused", "")).text));
@@ -108,7 +108,7 @@ function makeForm(isClosed) {
     },
     async readFiles() {
       const [chosen, own] = [[...(issuer.input.files ?? [])], roll.input.files?.[0]];
-      if (chosen.length !== 2) throw new Mistake(t("Choose two files, keys.csv and notes.csv. Hold Ctrl or ⌘ to add the second.", "Choisissez deux fichiers, keys.csv et notes.csv. Maintenez Ctrl ou ⌘ pour ajouter le second."), issuer.input);
+      if (chosen.length !== 2) throw new Mistake(t("Choose two files, keys.csv and notes.csv. Hold Ctrl or ⌘ to add the second."), issuer.input);
       return { issuerFiles: await Promise.all(chosen.map(readFile)), roll: own && (await readFile(own)) };
     },
   };
@@ -121,11 +121,11 @@ function asMistake(error) {
 
 /** @param {File} file */
 async function readFile(file) {
-  if (file.size > MAX_ISSUER_FILE_BYTES) throw new Mistake(t("This file is too large to be checked here.", "Ce fichier est trop volumineux pour être vérifié ici."));
+  if (file.size > MAX_ISSUER_FILE_BYTES) throw new Mistake(t("This file is too large to be checked here."));
   try {
     return new Uint8Array(await file.arrayBuffer());
   } catch {
-    throw new Mistake(t("{name} could not be read; it may have been replaced. Choose it again.", "{name} n'a pas pu être lu ; il a peut-être été remplacé. Choisissez-le de nouveau.", { name: file.name }));
+    throw new Mistake(t("{name} could not be read; it may have been replaced. Choose it again.", { name: file.name }));
   }
 }
 
@@ -135,10 +135,10 @@ function describeRefusal({ check, code, subject, voters }) {
   const isVerdict = !DEPENDS_ON_FILES.includes(code);
   return notice(
     isVerdict ? "bad" : "wait",
-    strong(isVerdict ? t("Stop: the check has failed", "Arrêtez : le contrôle a échoué") : t("Your files do not match the election", "Vos fichiers ne concordent pas avec l'élection")),
+    strong(isVerdict ? t("Stop: the check has failed") : t("Your files do not match the election")),
     text,
     ...(voters.length ? describeVoters(voters) : []),
-    t("Tell all the other trustees now, by your own means, so that none of them goes on.", "Prévenez immédiatement tous les autres détenteurs, par vos propres moyens, pour qu'aucun ne poursuive."),
+    t("Tell all the other trustees now, by your own means, so that none of them goes on."),
     small(detail),
   );
 }
@@ -147,8 +147,8 @@ function describeRefusal({ check, code, subject, voters }) {
 function describeVoters(voters) {
   const isCut = voters.length > VOTERS_SHOWN;
   return [
-    p(t("Voter ids ({count}): {ids}", "Identifiants des électeurs ({count}) : {ids}", { count: voters.length, ids: voters.slice(0, VOTERS_SHOWN).join(", ") + (isCut ? ", …" : "") })),
-    isCut && button(t("Download all the ids", "Télécharger tous les identifiants"), () => download("voters.txt", utf8(`${voters.join("\n")}\n`))),
+    p(t("Voter ids ({count}): {ids}", { count: voters.length, ids: voters.slice(0, VOTERS_SHOWN).join(", ") + (isCut ? ", …" : "") })),
+    isCut && button(t("Download all the ids"), () => download("voters.txt", utf8(`${voters.join("\n")}\n`))),
   ];
 }
 
@@ -157,24 +157,24 @@ function describeReport({ voters, marks, replaced, byProxy, toAsk, notes, rollCo
   return [
     notice(
       "good",
-      isClosed ? t("Every attendance mark has a valid signature.", "Chaque émargement porte une signature valide.") : t("Every sealed key comes from the issuer.", "Chaque clé scellée provient du poste émetteur."),
-      rollCompared && t("The list matches the committee's roll.", "La liste concorde avec la liste électorale du bureau."),
+      isClosed ? t("Every attendance mark has a valid signature.") : t("Every sealed key comes from the issuer."),
+      rollCompared && t("The list matches the committee's roll."),
     ),
     paper(
       facts(
-        [t("Voters on the roll", "Électeurs inscrits"), number(voters)],
-        [t("Entries in your notes.csv", "Entrées de votre fichier notes.csv"), number(notes)],
-        isClosed && [t("Attendance marks", "Émargements"), number(marks)],
-        isClosed && [t("Made with a replacement letter", "Dont avec un courrier de remplacement"), number(replaced)],
-        isClosed && [t("Made by proxy", "Dont par procuration"), number(byProxy)],
+        [t("Voters on the roll"), number(voters)],
+        [t("Entries in your notes.csv"), number(notes)],
+        isClosed && [t("Attendance marks"), number(marks)],
+        isClosed && [t("Made with a replacement letter"), number(replaced)],
+        isClosed && [t("Made by proxy"), number(byProxy)],
       ),
-      replaced + byProxy > 0 && p(t("Compare the last two figures with the requests and the mandates that the committee has received.", "Comparez les deux derniers nombres aux demandes et aux mandats reçus par le bureau.")),
+      replaced + byProxy > 0 && p(t("Compare the last two figures with the requests and the mandates that the committee has received.")),
     ),
     toAsk.length > 0 &&
       notice(
         "wait",
-        strong(t("Ask these voters whether they voted", "Demandez à ces électeurs s'ils ont voté")),
-        t("Their mark was signed with a voting code, or under a proxy, that the issuer has replaced.", "Leur émargement a été signé avec un code de vote, ou en vertu d'une procuration, que le poste émetteur a remplacé."),
+        strong(t("Ask these voters whether they voted")),
+        t("Their mark was signed with a voting code, or under a proxy, that the issuer has replaced."),
         ...describeVoters(toAsk),
       ),
   ];

@@ -20,13 +20,13 @@ import { plural, say, t } from "./words.js";
 export function statementOnCodes({ id, manifest }, isClosed, rule) {
   const values = {
     id: id.slice(0, 16),
-    act: isClosed ? t("count the ballots", "dépouiller") : t("open the vote", "ouvrir le vote"),
-    what: isClosed ? t("signatures", "signatures") : t("keys", "clés"),
+    act: isClosed ? t("count the ballots") : t("open the vote"),
+    what: isClosed ? t("signatures") : t("keys"),
     rule: rule ?? "",
   };
   const statement = rule
-    ? t("The committee decided to {act} although my check of the voters' {what} failed (rule {rule}, election {id}).", "Le bureau a décidé de {act} malgré l'échec de mon contrôle des {what} des électeurs (règle {rule}, élection {id}).", values)
-    : t("The committee decided to {act} although I have not checked the voters' {what} (election {id}).", "Le bureau a décidé de {act} sans que j'aie contrôlé les {what} des électeurs (élection {id}).", values);
+    ? t("The committee decided to {act} although my check of the voters' {what} failed (rule {rule}, election {id}).", values)
+    : t("The committee decided to {act} although I have not checked the voters' {what} (election {id}).", values);
   return say(statement, /** @type {any} */ (manifest).languages[0]);
 }
 
@@ -35,8 +35,8 @@ export function statementOnMissing({ id, manifest }, count) {
   const values = { id: id.slice(0, 16), count };
   const statement = plural(
     count,
-    t("The committee decided to count the ballots although {count} ballot that the server accepted is missing (rule CKP-3, election {id}).", "Le bureau a décidé de dépouiller malgré l'absence de {count} bulletin accepté par le serveur (règle CKP-3, élection {id}).", values),
-    t("The committee decided to count the ballots although {count} ballots that the server accepted are missing (rule CKP-3, election {id}).", "Le bureau a décidé de dépouiller malgré l'absence de {count} bulletins acceptés par le serveur (règle CKP-3, élection {id}).", values),
+    t("The committee decided to count the ballots although {count} ballot that the server accepted is missing (rule CKP-3, election {id}).", values),
+    t("The committee decided to count the ballots although {count} ballots that the server accepted are missing (rule CKP-3, election {id}).", values),
   );
   return say(statement, /** @type {any} */ (manifest).languages[0]);
 }

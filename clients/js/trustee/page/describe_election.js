@@ -14,23 +14,23 @@ import { listed, moment, number, period, plural, say, sentences, t } from "./wor
 
 /** @type {Record<string, Phrase>} */
 const RULES = {
-  "highest-average": t("by the highest average", "à la plus forte moyenne"),
-  "largest-remainder": t("by the largest remainder", "au plus fort reste"),
-  "most-votes": t("the most votes", "le plus grand nombre de voix"),
-  "most-candidates": t("the most candidates", "le plus grand nombre de candidats"),
-  "oldest-candidate": t("the greater age", "le bénéfice de l'âge"),
-  lot: t("a drawing of lots", "un tirage au sort"),
-  "run-off": t("a run-off", "un second tour"),
-  valid: t("of the valid votes", "des suffrages exprimés"),
-  voters: t("of those who voted", "des votants"),
-  registered: t("of the electorate", "des inscrits"),
+  "highest-average": t("by the highest average"),
+  "largest-remainder": t("by the largest remainder"),
+  "most-votes": t("the most votes"),
+  "most-candidates": t("the most candidates"),
+  "oldest-candidate": t("the greater age"),
+  lot: t("a drawing of lots"),
+  "run-off": t("a run-off"),
+  valid: t("of the valid votes"),
+  voters: t("of those who voted"),
+  registered: t("of the electorate"),
 };
 
 /** The bases of a majority where votes are weighted. @type {Record<string, Phrase>} */
 const WEIGHTED_BASES = {
   valid: RULES.valid,
-  voters: t("of the votes of those who voted", "des voix des votants"),
-  registered: t("of the electorate's votes", "des voix des inscrits"),
+  voters: t("of the votes of those who voted"),
+  registered: t("of the electorate's votes"),
 };
 
 /** @param {import("../../src/kinds.js").BallotList[]} options */
@@ -42,7 +42,7 @@ const WEIGHTS_UNFOLDED = 10;
 
 /** Below this, a pairwise table often has a cell of 0, which tells something about every voter. */
 const FEW_RANKINGS = 20;
-const TABLE_EXPOSES = t("With fewer than {few} ballots, the pairwise table of a ranking may show how people voted.", "Avec moins de {few} bulletins, le tableau des duels d'un classement peut révéler des votes.", { few: FEW_RANKINGS });
+const TABLE_EXPOSES = t("With fewer than {few} ballots, the pairwise table of a ranking may show how people voted.", { few: FEW_RANKINGS });
 
 /** @param {Contest} contest @param {number} ballots */
 const exposesRankings = (contest, ballots) => ballots > 0 && ballots < FEW_RANKINGS && questionsOf(contest).some(isRanked);
@@ -56,8 +56,8 @@ export const electionName = ({ event, title }) => (title.startsWith(event) ? tit
 /** Who can decrypt together. @param {{ groups: { threshold: number, members: { name: string, role: string }[] }[] }} policy */
 export const describePolicy = (policy) =>
   policy.groups.map(({ threshold, members }, place) => {
-    const names = listed(members.map(({ name, role }) => (role === "substitute" ? t("{name} (substitute)", "{name} (membre suppléant)", { name }) : name)));
-    return p(place ? t("and {threshold} of {names}", "et {threshold} parmi {names}", { threshold, names }) : t("{threshold} of {names}", "{threshold} parmi {names}", { threshold, names }));
+    const names = listed(members.map(({ name, role }) => (role === "substitute" ? t("{name} (substitute)", { name }) : name)));
+    return p(place ? t("and {threshold} of {names}", { threshold, names }) : t("{threshold} of {names}", { threshold, names }));
   });
 
 /** @param {import("../../src/kinds.js").Software} software */
@@ -66,13 +66,13 @@ export const describeSoftware = (software) => [p(`${software.name} ${software.re
 /** Their absence is stated too, since a server could leave them out of the seal (RMT-23). @param {Manifest} manifest */
 const describeCodes = ({ issuer }) =>
   issuer
-    ? [p(t("Used: each voter needs the voting code made by this issuer.", "Utilisés : chaque électeur a besoin du code de vote créé par ce poste émetteur.")), element("p", { class: "small", translate: "no" }, issuer)]
-    : t("Not used: signing in is enough to vote. If the committee decided on voting codes, do not sign.", "Non utilisés : il suffit de se connecter pour voter. Si le bureau a prévu des codes de vote, ne signez pas.");
+    ? [p(t("Used: each voter needs the voting code made by this issuer.")), element("p", { class: "small", translate: "no" }, issuer)]
+    : t("Not used: signing in is enough to vote. If the committee decided on voting codes, do not sign.");
 
 /** @param {import("../../src/kinds.js").PaperVoting} voting */
 export const describePaperHours = ({ channels, opens, ends }) => [
-  channels.includes("station") && p(t("Polling station: from {opens} to {ends}.", "Vote à l'urne : du {opens} au {ends}.", { opens: moment(opens), ends: moment(ends) })),
-  channels.includes("post") && p(t("Postal votes: until {ends}.", "Vote par correspondance : jusqu'au {ends}.", { ends: moment(ends) })),
+  channels.includes("station") && p(t("Polling station: from {opens} to {ends}.", { opens: moment(opens), ends: moment(ends) })),
+  channels.includes("post") && p(t("Postal votes: until {ends}.", { ends: moment(ends) })),
 ];
 
 /** Everything that a seal fixes. @param {Manifest} manifest */
@@ -87,11 +87,11 @@ export function describeElection(manifest) {
     const text = say(sentences(...own), "en");
     const repeats = own.length > 1 && text === previous;
     previous = text;
-    return own.length ? [repeats ? t("The rules are those of the question above.", "Les règles sont celles de la question précédente.") : sentences(...own)] : [];
+    return own.length ? [repeats ? t("The rules are those of the question above.") : sentences(...own)] : [];
   };
   return [
     describeSettings(manifest),
-    shared.length > 0 && paper(h2(t("Rules for every question below", "Règles communes à tous les votes ci-dessous")), small(sentences(...shared))),
+    shared.length > 0 && paper(h2(t("Rules for every question below")), small(sentences(...shared))),
     ...manifest.contests.map((contest) =>
       paper(...describeContest(manifest, contest), ...questionsOf(contest).map((question) => describeQuestion(contest, question, ownRules(contest, question)))),
     ),
@@ -105,36 +105,36 @@ export function describeSettings(manifest) {
   return paper(
     h2(electionName(manifest)),
     facts(
-      [t("Opens", "Ouverture"), moment(timetable.opens)],
-      [t("Closes", "Clôture"), moment(timetable.closes)],
-      timetable.grace_ends > timetable.closes && [t("Connected voters may finish until", "Les électeurs connectés peuvent terminer jusqu'au"), moment(timetable.grace_ends)],
-      manifest.early_closing && [t("Closing early", "Clôture anticipée"), t("The committee may bring the closing forward.", "Le bureau peut avancer la clôture.")],
-      manifest.paper && [t("Paper vote", "Vote papier"), describePaperHours(manifest.paper)],
-      [t("Votes are counted", "Dépouillement"), manifest.checking_minutes ? t("After voters have had {period} to check that their ballots are in the box", "Après un délai de {period}, laissé aux électeurs pour vérifier que leur bulletin est dans l'urne", { period: period(manifest.checking_minutes) }) : manifest.paper ? t("After the paper vote", "Après le vote papier") : t("At once, after the closing", "Dès la clôture")],
-      manifest.sign_in === "link" && [t("Signing in", "Connexion"), t("By the personal link alone: whoever gets a voter's link can sign in as that voter.", "Par le seul lien personnel : quiconque obtient le lien d'un électeur peut se connecter à sa place.")],
-      manifest.ballot_audit === false && [t("Ballot audit", "Contrôle du bulletin"), t("Not offered: voters cannot test that their device encrypts what they chose.", "Non proposé : les électeurs ne peuvent pas tester si leur appareil chiffre bien leur choix.")],
-      [t("Needed to count", "Détenteurs requis pour dépouiller"), describePolicy(manifest.policy)],
-      [t("Voting codes", "Codes de vote"), describeCodes(manifest)],
-      manifest.proxy_limit !== undefined && [t("Most proxies that one elector may hold", "Nombre maximal de procurations par électeur"), number(manifest.proxy_limit)],
+      [t("Opens"), moment(timetable.opens)],
+      [t("Closes"), moment(timetable.closes)],
+      timetable.grace_ends > timetable.closes && [t("Connected voters may finish until"), moment(timetable.grace_ends)],
+      manifest.early_closing && [t("Closing early"), t("The committee may bring the closing forward.")],
+      manifest.paper && [t("Paper vote"), describePaperHours(manifest.paper)],
+      [t("Votes are counted"), manifest.checking_minutes ? t("After voters have had {period} to check that their ballots are in the box", { period: period(manifest.checking_minutes) }) : manifest.paper ? t("After the paper vote") : t("At once, after the closing")],
+      manifest.sign_in === "link" && [t("Signing in"), t("By the personal link alone: whoever gets a voter's link can sign in as that voter.")],
+      manifest.ballot_audit === false && [t("Ballot audit"), t("Not offered: voters cannot test that their device encrypts what they chose.")],
+      [t("Needed to count"), describePolicy(manifest.policy)],
+      [t("Voting codes"), describeCodes(manifest)],
+      manifest.proxy_limit !== undefined && [t("Most proxies that one elector may hold"), number(manifest.proxy_limit)],
     ),
     manifest.paper &&
       notice(
         "wait",
-        t("The committee counts the paper ballots by hand. Nothing proves those figures: they rest on the trustees' signatures.", "Le bureau dépouille les bulletins papier à la main. Rien ne prouve ces chiffres : ils reposent sur la signature des détenteurs."),
-        t("Electronic and paper votes are counted separately. If very few people vote one way, online or on paper, the result may show their choice.", "Les votes électroniques et les votes papier sont dépouillés séparément. Si très peu d'électeurs votent en ligne, ou sur papier, le résultat peut révéler leur choix."),
+        t("The committee counts the paper ballots by hand. Nothing proves those figures: they rest on the trustees' signatures."),
+        t("Electronic and paper votes are counted separately. If very few people vote one way, online or on paper, the result may show their choice."),
       ),
     hasDisjointQuorums(manifest.policy) &&
-      notice("wait", t("Two separate groups of trustees could each decrypt without the other. If the server gave them different boxes, the two results could reveal a vote.", "Deux groupes distincts de détenteurs pourraient déchiffrer l'un sans l'autre. Si le serveur leur présentait des urnes différentes, les deux résultats pourraient révéler un vote.")),
+      notice("wait", t("Two separate groups of trustees could each decrypt without the other. If the server gave them different boxes, the two results could reveal a vote.")),
     details(
-      t("Technical settings", "Réglages techniques"),
+      t("Technical settings"),
       facts(
-        [t("Fewest ballots counted separately", "Seuil de regroupement des bulletins"), number(counting.minimum)],
-        [t("Encrypted ballots are published", "Publication des bulletins chiffrés"), listed([...publication.times.map(moment), t("at the closing", "à la clôture")])],
-        [t("Until the closing, they are shown to", "Jusqu'à la clôture, ils sont montrés"), publication.audience === "public" ? t("everybody", "à tous") : t("the committee", "au bureau")],
-        witnesses.length > 0 && [t("Witnesses of the log", "Témoins du journal"), t("{cosigners} of {names}", "{cosigners} parmi {names}", { cosigners, names: listed(witnesses.map((/** @type {{ key: string }} */ one) => one.key)) })],
-        [t("Name of the log", "Nom du journal"), manifest.origin],
-        [t("Key size", "Taille de la clé"), manifest.parameters],
-        [t("Software", "Logiciel"), describeSoftware(manifest.software)],
+        [t("Fewest ballots counted separately"), number(counting.minimum)],
+        [t("Encrypted ballots are published"), listed([...publication.times.map(moment), t("at the closing")])],
+        [t("Until the closing, they are shown to"), publication.audience === "public" ? t("everybody") : t("the committee")],
+        witnesses.length > 0 && [t("Witnesses of the log"), t("{cosigners} of {names}", { cosigners, names: listed(witnesses.map((/** @type {{ key: string }} */ one) => one.key)) })],
+        [t("Name of the log"), manifest.origin],
+        [t("Key size"), manifest.parameters],
+        [t("Software"), describeSoftware(manifest.software)],
       ),
     ),
   );
@@ -156,15 +156,15 @@ export function describeContest(manifest, contest) {
   return [
     h2(contest.title),
     facts(
-      contest.body !== contest.title && [t("Body", "Instance"), contest.body],
-      contest.college !== contest.title && [t("College", "Collège"), contest.college],
-      [t("Voters on the roll", "Électeurs inscrits"), number(voters)],
-      weight !== voters && [t("Their total weight", "Total de leurs voix"), number(weight)],
-      units.length > 1 && [t("Counted separately", "Dépouillés séparément"), bullets(units.map((unit, place) => [sections(unit.sections), " (", number(rolls[place].voters), ")"]))],
-      paired && [t("Substitutes for", "Suppléants de"), paired.title],
+      contest.body !== contest.title && [t("Body"), contest.body],
+      contest.college !== contest.title && [t("College"), contest.college],
+      [t("Voters on the roll"), number(voters)],
+      weight !== voters && [t("Their total weight"), number(weight)],
+      units.length > 1 && [t("Counted separately"), bullets(units.map((unit, place) => [sections(unit.sections), " (", number(rolls[place].voters), ")"]))],
+      paired && [t("Substitutes for"), paired.title],
     ),
     /** @type {any} */ (contest).accept_small &&
-      notice("wait", t("This contest is counted however few people vote. With very few, the result can show how they voted.", "Ce scrutin sera dépouillé même s'il y a très peu de votants. Le résultat peut alors révéler leur vote.")),
+      notice("wait", t("This contest is counted however few people vote. With very few, the result can show how they voted.")),
     describeRareWeights(rolls, manifest.counting.minimum, units.length > 1 ? units.map((unit) => sections(unit.sections)) : []),
     exposesRankings(contest, voters) && notice("wait", TABLE_EXPOSES),
   ];
@@ -176,32 +176,32 @@ function describeRareWeights(rolls, minimum, names) {
     weights
       .filter(({ voters }) => weights.length > 1 && voters < Math.max(FEW_VOTERS, minimum))
       .map((held) => {
-        const line = plural(held.voters, t("Weight {weight}: {voters} voter", "{weight} voix : {voters} électeur", held), t("Weight {weight}: {voters} voters", "{weight} voix : {voters} électeurs", held));
+        const line = plural(held.voters, t("Weight {weight}: {voters} voter", held), t("Weight {weight}: {voters} voters", held));
         return names[place] ? [line, " (", names[place], ")"] : line;
       }),
   );
   if (!lines.length) return undefined;
-  const list = lines.length > WEIGHTS_UNFOLDED ? details(t("Show these {count} weights", "Afficher ces {count} nombres de voix", { count: lines.length }), bullets(lines)) : bullets(lines);
-  return notice("wait", t("Few voters have these weights. Anyone can see whether they voted, and the result may reveal how.", "Peu d'électeurs ont ces nombres de voix. Chacun peut voir s'ils ont voté, et le résultat peut révéler leur vote."), list);
+  const list = lines.length > WEIGHTS_UNFOLDED ? details(t("Show these {count} weights", { count: lines.length }), bullets(lines)) : bullets(lines);
+  return notice("wait", t("Few voters have these weights. Anyone can see whether they voted, and the result may reveal how."), list);
 }
 
 /** A question's rules, apart from its number of seats. @param {Manifest} manifest @param {Contest} contest @param {import("../../src/kinds.js").Question} question @returns {Phrase[]} */
 export function rulesOf(manifest, contest, question) {
   const { voters, weight } = electorateOf(manifest, contest);
   const { least, most, options } = question;
-  const grades = scaleOf(question).map((grade) => t("“{grade}”", "« {grade} »", { grade }));
+  const grades = scaleOf(question).map((grade) => t("“{grade}”", { grade }));
   const marks =
-    isRanked(question) && arePeople(options) ? t("Voters rank the candidates. Equal ranks are allowed, and unranked candidates come last.", "Les électeurs classent les candidats. Les ex æquo sont admis, et les candidats non classés viennent en dernier.")
-    : grades.length && arePeople(options) ? t("Voters give each candidate a grade. From best to worst: {grades}. A candidate without a grade gets the lowest.", "Les électeurs attribuent une mention à chaque candidat. De la meilleure à la moins bonne : {grades}. Un candidat sans mention reçoit la plus basse.", { grades: listed(grades) })
-    : isRanked(question) ? t("Voters rank the options. Equal ranks are allowed, and unranked options come last.", "Les électeurs classent les options. Les ex æquo sont admis, et les options non classées viennent en dernier.")
-    : grades.length ? t("Voters give each option a grade. From best to worst: {grades}. An option without a grade gets the lowest.", "Les électeurs attribuent une mention à chaque option. De la meilleure à la moins bonne : {grades}. Une option sans mention reçoit la plus basse.", { grades: listed(grades) })
-    : most === 1 ? (least ? t("Voters make one choice.", "Les électeurs font un seul choix.") : t("Voters make at most one choice.", "Les électeurs font au plus un choix."))
-    : least === most ? t("Voters make exactly {most} choices.", "Les électeurs font exactement {most} choix.", { most })
-    : t("Voters make {least} to {most} choices.", "Les électeurs font de {least} à {most} choix.", { least, most }); // prettier-ignore
+    isRanked(question) && arePeople(options) ? t("Voters rank the candidates. Equal ranks are allowed, and unranked candidates come last.")
+    : grades.length && arePeople(options) ? t("Voters give each candidate a grade. From best to worst: {grades}. A candidate without a grade gets the lowest.", { grades: listed(grades) })
+    : isRanked(question) ? t("Voters rank the options. Equal ranks are allowed, and unranked options come last.")
+    : grades.length ? t("Voters give each option a grade. From best to worst: {grades}. An option without a grade gets the lowest.", { grades: listed(grades) })
+    : most === 1 ? (least ? t("Voters make one choice.") : t("Voters make at most one choice."))
+    : least === most ? t("Voters make exactly {most} choices.", { most })
+    : t("Voters make {least} to {most} choices.", { least, most }); // prettier-ignore
   const voting = sentences(
     marks,
-    question.blank && t("They may vote blank.", "Le vote blanc est possible."),
-    question.strike && t("They may strike out names.", "Les ratures sont possibles."),
+    question.blank && t("They may vote blank."),
+    question.strike && t("They may strike out names."),
   );
   return [voting, ...describeRule(question.result ?? { ...contest, rule: "seats" }, options, weight !== voters)].filter(Boolean);
 }
@@ -213,9 +213,9 @@ export function describeQuestion(contest, question, rules) {
     question.title !== contest.title && h3(question.title),
     ...(question.details ?? []).map((paragraph) => p(paragraph)),
     question.attachment && attached(question.attachment),
-    seats && p(plural(seats, t("One seat is to be filled.", "Un siège est à pourvoir."), t("{seats} seats are to be filled.", "{seats} sièges sont à pourvoir.", { seats }))),
+    seats && p(plural(seats, t("One seat is to be filled."), t("{seats} seats are to be filled.", { seats }))),
     ...rules.map((rule) => small(rule)),
-    options.length ? bullets(options.map(describeOption), "ol") : p(t("There are no candidates.", "Aucune candidature.")),
+    options.length ? bullets(options.map(describeOption), "ol") : p(t("There are no candidates.")),
     .../** @type {any} */ (contest.questions ? question : contest).drawing.map(describeDrawing),
   ];
 }
@@ -223,53 +223,53 @@ export function describeQuestion(contest, question, rules) {
 /** How the order of the lists was drawn (LOT-8). @param {any} drawing */
 function describeDrawing({ method, attempts, witnesses, remark }) {
   const names = (/** @type {{ name: string }[]} */ people) => listed(people.map(({ name }) => name));
-  if (method === "by-hand") return small(sentences(t("This order was drawn by hand, before {names}.", "Cet ordre a été tiré au sort à la main, devant {names}.", { names: listed(witnesses) }), remark));
+  if (method === "by-hand") return small(sentences(t("This order was drawn by hand, before {names}.", { names: listed(witnesses) }), remark));
   const told = attempts.map((/** @type {{ participants: { name: string, revealed: unknown[] }[] }} */ { participants }) => {
     const silent = participants.filter(({ revealed }) => !revealed.length);
     return silent.length
-      ? t("A drawing failed, because {names} revealed no secret.", "Un tirage a échoué, faute de secret révélé par {names}.", { names: names(silent) })
-      : t("This order was drawn from the secrets of {names}.", "Cet ordre a été tiré au sort à partir des secrets de {names}.", { names: names(participants) });
+      ? t("A drawing failed, because {names} revealed no secret.", { names: names(silent) })
+      : t("This order was drawn from the secrets of {names}.", { names: names(participants) });
   });
   return small(sentences(...told, remark));
 }
 
 /** @param {import("../../src/kinds.js").Threshold} threshold */
 const atLeast = ({ numerator, denominator }) =>
-  2 * numerator === denominator ? t("at least half", "au moins la moitié") : t("at least {part}", "au moins {part}", { part: `${numerator}/${denominator}` });
+  2 * numerator === denominator ? t("at least half") : t("at least {part}", { part: `${numerator}/${denominator}` });
 
 /** A majority of one half must be exceeded (SEA-16). @param {import("../../src/kinds.js").Threshold} threshold */
-const majorityOf = (threshold) => (2 * threshold.numerator === threshold.denominator ? t("more than half", "plus de la moitié") : atLeast(threshold));
+const majorityOf = (threshold) => (2 * threshold.numerator === threshold.denominator ? t("more than half") : atLeast(threshold));
 
 /** @param {any} result A question's `result`, or a contest of lists. @param {import("../../src/kinds.js").BallotList[]} options @param {boolean} weighted */
 function describeRule({ rule, seats, method, tie_rule: ties, majority, of, quorum, struck, incomplete, abstentions, reserved = [], reserved_to: reservedTo, quorum_of: quorumOf, none_of_the_above: noneId }, options, weighted) {
   const [bases, people] = [weighted ? WEIGHTED_BASES : RULES, arePeople(options)];
   const none = options.find(({ id }) => id === noneId);
   return [
-    rule === "seats" && t("Seats are shared in proportion to the votes, {method}.", "Les sièges sont répartis à la proportionnelle, {method}.", { method: RULES[method] }),
-    ...reserved.map((/** @type {{ category: string, seats: number }} */ entry) => t("Seats reserved for the category “{category}”: {seats}.", "Sièges réservés à la catégorie « {category} » : {seats}.", entry)),
-    reservedTo && t("If several lists could fill a reserved seat, their candidates are separated by {rule}.", "Si plusieurs listes peuvent pourvoir un siège réservé, leurs candidats sont départagés par {rule}.", { rule: RULES[reservedTo] }),
-    rule === "most-votes" && t("Those with the most votes are elected.", "Sont élus ceux qui ont le plus de voix."),
-    method === "schulze" && people && t("Schulze method: the candidates are compared in pairs, and one who beats all others comes first.", "Méthode de Schulze : les candidats sont comparés deux à deux, et celui qui l'emporte sur tous les autres arrive en tête."),
-    method === "schulze" && !people && t("Schulze method: the options are compared in pairs, and one that beats all others comes first.", "Méthode de Schulze : les options sont comparées deux à deux, et celle qui l'emporte sur toutes les autres arrive en tête."),
-    method === "borda" && people && t("Borda count: on each ballot, a candidate gets one point for every candidate ranked below them.", "Méthode de Borda : sur chaque bulletin, un candidat reçoit un point par candidat moins bien classé."),
-    method === "borda" && !people && t("Borda count: on each ballot, an option gets one point for every option ranked below it.", "Méthode de Borda : sur chaque bulletin, une option reçoit un point par option moins bien classée."),
-    rule === "judgment" && people && t("Majority judgment: the candidates are ordered by the best grade that more than half of the valid votes reach.", "Jugement majoritaire : les candidats sont classés selon la meilleure mention qu'atteint plus de la moitié des suffrages exprimés."),
-    rule === "judgment" && !people && t("Majority judgment: the options are ordered by the best grade that more than half of the valid votes reach.", "Jugement majoritaire : les options sont classées selon la meilleure mention qu'atteint plus de la moitié des suffrages exprimés."),
-    ["ranking", "judgment"].includes(rule) && seats > 1 && t("This method is not proportional.", "Cette méthode n'est pas proportionnelle."),
-    none && t("Only those who come ahead of “{name}” can win.", "Pour l'emporter, il faut devancer « {name} ».", { name: none.name }),
-    rule === "counts" && t("The votes are only counted.", "Les voix sont seulement décomptées."),
-    majority?.numerator > 0 && t("Winning takes {part} {base}.", "Pour l'emporter, il faut {part} {base}.", { part: majorityOf(majority), base: bases[of] }),
-    abstentions && t("Abstentions are counted apart.", "Les abstentions sont comptées à part."),
+    rule === "seats" && t("Seats are shared in proportion to the votes, {method}.", { method: RULES[method] }),
+    ...reserved.map((/** @type {{ category: string, seats: number }} */ entry) => t("Seats reserved for the category “{category}”: {seats}.", entry)),
+    reservedTo && t("If several lists could fill a reserved seat, their candidates are separated by {rule}.", { rule: RULES[reservedTo] }),
+    rule === "most-votes" && t("Those with the most votes are elected."),
+    method === "schulze" && people && t("Schulze method: the candidates are compared in pairs, and one who beats all others comes first."),
+    method === "schulze" && !people && t("Schulze method: the options are compared in pairs, and one that beats all others comes first."),
+    method === "borda" && people && t("Borda count: on each ballot, a candidate gets one point for every candidate ranked below them."),
+    method === "borda" && !people && t("Borda count: on each ballot, an option gets one point for every option ranked below it."),
+    rule === "judgment" && people && t("Majority judgment: the candidates are ordered by the best grade that more than half of the valid votes reach."),
+    rule === "judgment" && !people && t("Majority judgment: the options are ordered by the best grade that more than half of the valid votes reach."),
+    ["ranking", "judgment"].includes(rule) && seats > 1 && t("This method is not proportional."),
+    none && t("Only those who come ahead of “{name}” can win.", { name: none.name }),
+    rule === "counts" && t("The votes are only counted."),
+    majority?.numerator > 0 && t("Winning takes {part} {base}.", { part: majorityOf(majority), base: bases[of] }),
+    abstentions && t("Abstentions are counted apart."),
     quorum?.numerator > 0 &&
       (rule === "seats" // SEA-15
-        ? t("The quorum is reached if the valid votes come to {part} {base}.", "Le quorum est atteint si les suffrages exprimés représentent {part} {base}.", { part: atLeast(quorum), base: bases.registered })
-        : t("The quorum is reached if those who vote make up {part} {base}.", "Le quorum est atteint si les votants représentent {part} {base}.", { part: atLeast(quorum), base: (quorumOf ? RULES : bases).registered })),
-    quorum?.numerator > 0 && quorumOf && t("The quorum counts people, whatever their number of votes.", "Le quorum se compte en personnes, quel que soit leur nombre de voix."),
-    struck === "behind" && t("Names struck out by 10% or more go behind the others.", "Les noms raturés à 10 % ou plus passent après les autres."),
-    struck === "by-votes" && t("If a name is struck out by 10% or more, its list is ranked by votes.", "Si un nom est raturé à 10 % ou plus, sa liste est classée par nombre de voix."),
-    incomplete === "vacant" && t("Seats that a list cannot fill stay vacant.", "Les sièges qu'une liste ne peut pourvoir restent vacants."),
-    incomplete === "second" && t("Seats that a list cannot fill go to the other lists.", "Les sièges qu'une liste ne peut pourvoir vont aux autres listes."),
-    ties && t("A tie is settled by {ties}.", "Une égalité est départagée par {ties}.", { ties: ties.map((/** @type {string} */ tie) => RULES[tie]).reduce((/** @type {Phrase} */ first, /** @type {Phrase} */ next) => t("{first}, then {next}", "{first}, puis {next}", { first, next })) }),
+        ? t("The quorum is reached if the valid votes come to {part} {base}.", { part: atLeast(quorum), base: bases.registered })
+        : t("The quorum is reached if those who vote make up {part} {base}.", { part: atLeast(quorum), base: (quorumOf ? RULES : bases).registered })),
+    quorum?.numerator > 0 && quorumOf && t("The quorum counts people, whatever their number of votes."),
+    struck === "behind" && t("Names struck out by 10% or more go behind the others."),
+    struck === "by-votes" && t("If a name is struck out by 10% or more, its list is ranked by votes."),
+    incomplete === "vacant" && t("Seats that a list cannot fill stay vacant."),
+    incomplete === "second" && t("Seats that a list cannot fill go to the other lists."),
+    ties && t("A tie is settled by {ties}.", { ties: ties.map((/** @type {string} */ tie) => RULES[tie]).reduce((/** @type {Phrase} */ first, /** @type {Phrase} */ next) => t("{first}, then {next}", { first, next })) }),
   ];
 }
 
@@ -280,13 +280,13 @@ function describeOption({ name, affiliation, unions, candidates, professions }) 
     strong(name),
     affiliation !== name && ` (${affiliation})`,
     names.length > 0 && names.join() !== name && p(names.join(", ")),
-    unions.length > 0 && small(t("Common list: {split}", "Liste commune : {split}", { split: unions.map((union) => `${union.name} ${union.parts}`).join(", ") })),
+    unions.length > 0 && small(t("Common list: {split}", { split: unions.map((union) => `${union.name} ${union.parts}`).join(", ") })),
     ...professions.map(attached),
   ];
 }
 
 /** @param {{ file: string }} attachment */
-const attached = ({ file }) => small(t("Attached: {file}", "Pièce jointe : {file}", { file }));
+const attached = ({ file }) => small(t("Attached: {file}", { file }));
 
 /** @param {Phrase[]} headings @param {HTMLElement[]} rows */
 export const table = (headings, rows) =>
@@ -305,12 +305,12 @@ export function contestName(manifest, id) {
   return manifest.contests.some((other) => other.id !== id && other.title === title) ? `${title}, ${college}` : title;
 }
 
-const WITHHELD = t("Too few ballots: this contest is not counted, to keep the votes secret.", "Trop peu de bulletins : ce scrutin n'est pas dépouillé, pour préserver le secret du vote.");
+const WITHHELD = t("Too few ballots: this contest is not counted, to keep the votes secret.");
 
 /** @param {Manifest} manifest @param {import("../verify/index.js").Box} box @param {import("../verify/index.js").Box["contests"]} smallCounts Those to warn of. */
 export const describeTurnout = (manifest, box, smallCounts) => [
   table(
-    [t("Contest", "Scrutin"), t("On the roll", "Inscrits"), manifest.paper ? t("Online votes", "Votes en ligne") : t("Ballots", "Bulletins")],
+    [t("Contest"), t("On the roll"), manifest.paper ? t("Online votes") : t("Ballots")],
     box.contests.map(({ contest, registered, ballots }) => row(contestName(manifest, contest), [registered, ballots])),
   ),
   ...box.contests.filter((one) => one.withheld).map((one) => notice("wait", strong(contestName(manifest, one.contest)), WITHHELD)),
@@ -323,9 +323,9 @@ export const describeTurnout = (manifest, box, smallCounts) => [
 
 /** @param {{ ballots: number, fewest: number }} counted */
 function describeExposure({ ballots, fewest }) {
-  if (ballots === 1) return t("There is only one ballot: the result will show how that person voted.", "Il n'y a qu'un bulletin : le résultat révélera le vote de cette personne.");
-  if (ballots === fewest) return t("There are only {ballots} ballots: the result may show how these people voted.", "Il n'y a que {ballots} bulletins : le résultat peut révéler le vote de ces personnes.", { ballots });
-  return t("Very few of those who voted have the same weight, or are counted together: the result may show how they voted.", "Certains votants sont très peu nombreux à avoir le même nombre de voix, ou à être dépouillés ensemble : le résultat peut révéler leur vote.");
+  if (ballots === 1) return t("There is only one ballot: the result will show how that person voted.");
+  if (ballots === fewest) return t("There are only {ballots} ballots: the result may show how these people voted.", { ballots });
+  return t("Very few of those who voted have the same weight, or are counted together: the result may show how they voted.");
 }
 
 /**
@@ -343,10 +343,10 @@ export const describeResults = ({ election: { manifest, paperActs }, box, result
     const onPaper = paperCountOf(paperActs.at(-1), contest.id);
     return paper(
       h2(contestName(manifest, contest.id)),
-      small(t("On the roll: {registered}. Voted: {ballots}.", "Inscrits : {registered}. Votants : {ballots}.", { registered, ballots: ballots + (onPaper?.envelopes ?? 0) })),
+      small(t("On the roll: {registered}. Voted: {ballots}.", { registered, ballots: ballots + (onPaper?.envelopes ?? 0) })),
       result.withheld && p(WITHHELD),
       !result.withheld && weight !== registered &&
-        small(t("The totals for each choice count votes, not people. Turnout in votes: {cast} of {weight}.", "Le total de chaque choix compte des voix, et non des personnes. Participation en voix : {cast} sur {weight}.", { cast: result.weight, weight })),
+        small(t("The totals for each choice count votes, not people. Turnout in votes: {cast} of {weight}.", { cast: result.weight, weight })),
       ...result.questions.map((counts, place) => {
         const question = questions[place];
         return [
@@ -365,8 +365,8 @@ function describeVotes(question, { blank, votes, struck }) {
     row(option.name, inVotes(votes[index])),
     ...(struck[index] ?? []).map((times, rank) => row(option.candidates[rank].name, [votes[index] - times, times], true)),
   ]);
-  if (question.blank) rows.push(row(t("Blank", "Votes blancs"), inVotes(blank)));
-  return table([t("Choice", "Choix"), t("Votes", "Voix"), ...(question.strike ? [t("Strike-outs", "Ratures")] : [])], rows);
+  if (question.blank) rows.push(row(t("Blank"), inVotes(blank)));
+  return table([t("Choice"), t("Votes"), ...(question.strike ? [t("Strike-outs")] : [])], rows);
 }
 
 /**
@@ -380,13 +380,13 @@ function describeChannels(question, online, onPaper) {
     row(name, withTotal(online.votes[i], onPaper.votes[i])),
     ...(online.struck[i] ?? []).map((times, j) => row(struckOut(candidates[j].name), withTotal(times, onPaper.struck[i][j]), true)),
   ]);
-  if (question.blank || onPaper.blank) rows.push(row(t("Blank", "Votes blancs"), withTotal(online.blank, onPaper.blank)));
-  rows.push(row(t("Void", "Votes nuls"), ["–", onPaper.void, onPaper.void]));
-  return table([t("Choice", "Choix"), t("Online", "En ligne"), t("Paper", "Papier"), "Total"], rows);
+  if (question.blank || onPaper.blank) rows.push(row(t("Blank"), withTotal(online.blank, onPaper.blank)));
+  rows.push(row(t("Void"), ["–", onPaper.void, onPaper.void]));
+  return table([t("Choice"), t("Online"), t("Paper"), "Total"], rows);
 }
 
 /** @param {string} name */
-export const struckOut = (name) => t("Struck out: {name}", "Ratures : {name}", { name });
+export const struckOut = (name) => t("Struck out: {name}", { name });
 
 /** A pairwise table, or merit profiles. @param {import("../../src/kinds.js").Question} question @param {number[][]} cells @param {number} blank */
 function describeTable(question, cells, blank) {
@@ -396,13 +396,13 @@ function describeTable(question, cells, blank) {
   return [
     ranked
       ? arePeople(options)
-        ? p(t("Pairwise table: how many ballots rank the row's candidate above the column's.", "Tableau des duels : nombre de bulletins qui classent le candidat de la ligne devant celui de la colonne."))
-        : p(t("Pairwise table: how many ballots rank the row's option above the column's.", "Tableau des duels : nombre de bulletins qui classent l'option de la ligne devant celle de la colonne."))
+        ? p(t("Pairwise table: how many ballots rank the row's candidate above the column's."))
+        : p(t("Pairwise table: how many ballots rank the row's option above the column's."))
       : arePeople(options)
-        ? p(t("Merit profiles: how many votes give each candidate each grade.", "Profils de mérite : nombre de voix par candidat et par mention."))
-        : p(t("Merit profiles: how many votes give each option each grade.", "Profils de mérite : nombre de voix par option et par mention.")),
-    element("div", { class: "wide", tabindex: "0" }, table([arePeople(options) ? t("Candidate", "Candidat") : "Option", ...columns], rows)),
-    p(t("Blank votes: {blank}", "Votes blancs : {blank}", { blank })),
+        ? p(t("Merit profiles: how many votes give each candidate each grade."))
+        : p(t("Merit profiles: how many votes give each option each grade.")),
+    element("div", { class: "wide", tabindex: "0" }, table([arePeople(options) ? t("Candidate") : "Option", ...columns], rows)),
+    p(t("Blank votes: {blank}", { blank })),
   ];
 }
 
@@ -411,23 +411,23 @@ function describeOutcome(contest, { options, result }, { lists, winners = [], ti
   const nameOf = (/** @type {string} */ id) => options.find((option) => option.id === id)?.name ?? id;
   const filled = /** @type {{ list: string, elected: string[] }[]} */ (lists).filter(({ elected }) => elected.length > 0);
   const names = listed(winners.map(nameOf));
-  const whoIsElected = t("Elected: {names}", "Élus : {names}", { names });
-  const describeTier = (/** @type {string[]} */ ids) => sentences(listed(ids.map(nameOf)), ids.length > 1 && t("(equal)", "(ex æquo)"));
+  const whoIsElected = t("Elected: {names}", { names });
+  const describeTier = (/** @type {string[]} */ ids) => sentences(listed(ids.map(nameOf)), ids.length > 1 && t("(equal)"));
   const isRunOff = tied.length > 0 && /** @type {any} */ (result)?.tie_rule?.includes("run-off");
   const lines = [
-    quorum === false && t("The quorum is not reached.", "Le quorum n'est pas atteint."),
-    ...filled.map(({ list, elected }) => t("Elected from {list}: {names}", "Élus de la liste {list} : {names}", { list: nameOf(list), names: listed(elected) })),
+    quorum === false && t("The quorum is not reached."),
+    ...filled.map(({ list, elected }) => t("Elected from {list}: {names}", { list: nameOf(list), names: listed(elected) })),
     result?.rule === "most-votes" && winners.length > 0 && whoIsElected,
     order && winners.length > 0 &&
-      (options.every(({ id, candidates }) => candidates.length || !winners.includes(id)) ? whoIsElected : t("Chosen: {names}", "Choix retenu : {names}", { names })),
+      (options.every(({ id, candidates }) => candidates.length || !winners.includes(id)) ? whoIsElected : t("Chosen: {names}", { names })),
     result?.rule === "answer" &&
-      (winners.length ? t("The answer is: {answer}", "Réponse retenue : {answer}", { answer: nameOf(winners[0]) }) : t("No answer is adopted.", "Aucune réponse n'est retenue.")),
-    median.length > 0 && t("Median grade: {grade}", "Mention médiane : {grade}", { grade: nameOf(median[0]) }),
-    isRunOff && t("Tied: {names}. A run-off must decide between them.", "À égalité : {names}. Un second tour doit les départager.", { names: listed(tied.map(nameOf)) }),
-    vacant > 0 && !isRunOff && t("Vacant seats: {vacant}", "Sièges vacants : {vacant}", { vacant }),
+      (winners.length ? t("The answer is: {answer}", { answer: nameOf(winners[0]) }) : t("No answer is adopted.")),
+    median.length > 0 && t("Median grade: {grade}", { grade: nameOf(median[0]) }),
+    isRunOff && t("Tied: {names}. A run-off must decide between them.", { names: listed(tied.map(nameOf)) }),
+    vacant > 0 && !isRunOff && t("Vacant seats: {vacant}", { vacant }),
   ].filter(Boolean);
   const why =
     vacant > 0 && quorum !== false && Boolean(contest.substitutes_of) &&
-    small(t("Whoever is elected as a full member cannot also be a substitute, so a list may have too few candidates left for its seats.", "Une personne élue titulaire ne peut pas être aussi suppléante : une liste peut donc manquer de candidats pour pourvoir ses sièges.")); // prettier-ignore
-  return lines.length > 0 && notice("plain", small(t("According to the minutes", "Selon le procès-verbal")), ...lines.map((line) => p(strong(line))), order && valid > 0 && bullets(order.map(describeTier), "ol"), why);
+    small(t("Whoever is elected as a full member cannot also be a substitute, so a list may have too few candidates left for its seats.")); // prettier-ignore
+  return lines.length > 0 && notice("plain", small(t("According to the minutes")), ...lines.map((line) => p(strong(line))), order && valid > 0 && bullets(order.map(describeTier), "ol"), why);
 }

@@ -13,11 +13,11 @@ import { listed, moment, t } from "./words.js";
 /** @typedef {import("./words.js").Phrase} Phrase */
 /** @typedef {{ label: Phrase, of: (count: import("../verify/kinds.js").PaperContest) => number, list?: string }} CountRow `list` is that of a struck name. */
 
-export const CLOSING_DIGEST = t("Fingerprint of the closing", "Empreinte de la clôture");
+export const CLOSING_DIGEST = t("Fingerprint of the closing");
 /** @type {["opened" | "closed", Phrase][]} */
 export const HOURS = [
-  ["opened", t("Paper voting opened at", "Ouverture du vote papier")],
-  ["closed", t("Paper voting closed at", "Clôture du vote papier")],
+  ["opened", t("Paper voting opened at")],
+  ["closed", t("Paper voting closed at")],
 ];
 
 /** @param {(CountRow | false | undefined)[]} rows */
@@ -27,21 +27,21 @@ const present = (rows) => rows.flatMap((one) => one || []);
 export function countSheet(manifest, id) {
   const channels = manifest.paper?.channels ?? [];
   const attendance = present([
-    channels.includes("station") && { label: t("Signatures at the polling station", "Émargements des votes à l'urne"), of: (count) => count.station },
-    channels.includes("post") && { label: t("Postal votes marked on the attendance list", "Émargements des votes par correspondance"), of: (count) => count.post },
-    manifest.proxy_limit !== undefined && { label: t("Of all these, votes by proxy", "Sur l'ensemble, votes par procuration"), of: (count) => count.represented ?? 0 },
-    channels.includes("post") && { label: t("Postal envelopes set aside unopened", "Plis écartés sans être ouverts"), of: (count) => count.set_aside },
-    { label: t("Envelopes and loose ballots in the ballot box", "Enveloppes et bulletins sans enveloppe trouvés dans l'urne"), of: (count) => count.envelopes },
+    channels.includes("station") && { label: t("Signatures at the polling station"), of: (count) => count.station },
+    channels.includes("post") && { label: t("Postal votes marked on the attendance list"), of: (count) => count.post },
+    manifest.proxy_limit !== undefined && { label: t("Of all these, votes by proxy"), of: (count) => count.represented ?? 0 },
+    channels.includes("post") && { label: t("Postal envelopes set aside unopened"), of: (count) => count.set_aside },
+    { label: t("Envelopes and loose ballots in the ballot box"), of: (count) => count.envelopes },
   ]);
   const questions = questionsOf(contestOf(manifest, id)).map((question, q) => ({ title: question.title, strike: question.strike, rows: rowsOfQuestion(question, q) }));
-  return [{ title: t("Attendance and envelopes", "Émargements et enveloppes"), strike: false, rows: attendance }, ...questions];
+  return [{ title: t("Attendance and envelopes"), strike: false, rows: attendance }, ...questions];
 }
 
 /** @param {import("../../src/kinds.js").Question} question @param {number} q Its index. */
 function rowsOfQuestion({ least, strike, options }, q) {
   const rows = present([
-    least > 0 && { label: t("Blank ballots", "Bulletins blancs"), of: (count) => count.questions[q].blank },
-    { label: t("Void ballots", "Bulletins nuls"), of: (count) => count.questions[q].void },
+    least > 0 && { label: t("Blank ballots"), of: (count) => count.questions[q].blank },
+    { label: t("Void ballots"), of: (count) => count.questions[q].void },
   ]);
   for (const [i, { name: list, candidates }] of options.entries()) {
     rows.push({ label: list, of: (count) => count.questions[q].votes[i] });
@@ -52,16 +52,16 @@ function rowsOfQuestion({ least, strike, options }, q) {
 }
 
 /** @param {string} note */
-const describeNote = (note) => quoted(t("The committee's note: {note}", "Note du bureau : {note}", { note }));
+const describeNote = (note) => quoted(t("The committee's note: {note}", { note }));
 
 /** Any note lets these pass, even "Nothing to report". @param {PaperWarnings["differences"][0]} differences */
 const describeDifferences = ({ unequal, excess }) =>
   (unequal || excess) &&
   notice(
     "wait",
-    unequal && t("Envelopes ({envelopes}) and signatures ({signed}) differ.", "Le nombre d'enveloppes ({envelopes}) diffère de celui des émargements ({signed}).", unequal),
-    excess && t("Voters online ({online}) and on paper ({paper}) outnumber the electors ({electors}).", "Les votants en ligne ({online}) et sur papier ({paper}) sont plus nombreux que les inscrits ({electors}).", excess),
-    t("Check that the note explains this before you sign.", "Avant de signer, vérifiez que la note l'explique."),
+    unequal && t("Envelopes ({envelopes}) and signatures ({signed}) differ.", unequal),
+    excess && t("Voters online ({online}) and on paper ({paper}) outnumber the electors ({electors}).", excess),
+    t("Check that the note explains this before you sign."),
   );
 
 /** Everything that a paper act states. @param {Manifest} manifest @param {PaperAct} act @param {PaperWarnings} [warnings] For whoever signs it. */
@@ -69,40 +69,40 @@ export const describePaperAct = (manifest, act, warnings) =>
   element(
     "div",
     { class: "paper keep flow", id: "paper-figures" },
-    h2(t("The paper count", "Le dépouillement papier")),
-    p(t("This page has checked only that these figures add up. It cannot tell whether they match the papers.", "Cette page a seulement vérifié la cohérence de ces chiffres. Elle ne peut pas savoir s'ils correspondent aux bulletins papier.")),
+    h2(t("The paper count")),
+    p(t("This page has checked only that these figures add up. It cannot tell whether they match the papers.")),
     facts([CLOSING_DIGEST, digest(digits(act.closing), "closing-digest")], ...HOURS.map(([hour, label]) => /** @type {[Phrase, Phrase]} */ ([label, moment(act[hour])]))),
     warnings?.early &&
-      notice("wait", t("The polling station opened before the online vote was closed, on {closed}. Check the hours, and that nobody voted twice.", "Le vote à l'urne a été ouvert avant la clôture du vote en ligne, intervenue le {closed}. Vérifiez les horaires, et que personne n'a voté deux fois.", { closed: moment(warnings.early.closed) })),
+      notice("wait", t("The polling station opened before the online vote was closed, on {closed}. Check the hours, and that nobody voted twice.", { closed: moment(warnings.early.closed) })),
     act.contests.map((count, i) => [
       h3(contestName(manifest, count.contest)),
       ...countSheet(manifest, count.contest).map(({ title, rows }) => table([title, "Total"], rows.map(({ label, of, list }) => row(label, [of(count)], Boolean(list))))),
       warnings && describeDifferences(warnings.differences[i]),
       count.note && notice("wait", describeNote(count.note)),
       count.envelopes > 0 && count.envelopes < manifest.counting.minimum &&
-        notice("wait", t("Very few people voted on paper: these figures are published, and may show how they voted.", "Très peu d'électeurs ont voté sur papier : ces chiffres sont publiés et peuvent révéler leur vote.")),
+        notice("wait", t("Very few people voted on paper: these figures are published, and may show how they voted.")),
     ]),
   );
 
 /** What an act changes in the one before it. @param {Manifest} manifest @param {PaperAct} former @param {PaperAct} act */
 export function describeCorrection(manifest, former, act) {
   /** @param {Phrase} label @param {Phrase} before @param {Phrase} now */
-  const change = (label, before, now) => [p(strong(label)), facts([t("Before", "Avant"), before], [t("Now", "Désormais"), now])];
+  const change = (label, before, now) => [p(strong(label)), facts([t("Before"), before], [t("Now"), now])];
   const hours = HOURS.flatMap(([hour, label]) => (former[hour] === act[hour] ? [] : change(label, moment(former[hour]), moment(act[hour]))));
   const contests = act.contests.flatMap((count, i) => {
     const before = former.contests[i];
     const changes = countSheet(manifest, count.contest).flatMap(({ title, rows }) => {
       const changed = rows.filter(({ of }) => of(before) !== of(count));
-      const lines = changed.map(({ label, of, list }) => row(list ? t("{label} ({list})", "{label} ({list})", { label, list }) : label, [of(before), of(count)]));
-      return lines.length ? [table([title, t("Before", "Avant"), t("Now", "Désormais")], lines)] : [];
+      const lines = changed.map(({ label, of, list }) => row(list ? t("{label} ({list})", { label, list }) : label, [of(before), of(count)]));
+      return lines.length ? [table([title, t("Before"), t("Now")], lines)] : [];
     });
-    const note = before.note === count.note ? [] : change(t("The committee's note", "Note du bureau"), before.note || "–", count.note || "–");
+    const note = before.note === count.note ? [] : change(t("The committee's note"), before.note || "–", count.note || "–");
     return changes.length + note.length ? [h3(contestName(manifest, count.contest)), ...changes, ...note] : [];
   });
   return paper(
-    h2(t("Correction {number}: what has changed", "Rectification n° {number} : ce qui a changé", { number: act.number - 1 })),
-    notice("wait", t("The paper count is corrected when the electronic result could already be known.", "Le dépouillement papier est rectifié alors que le résultat électronique pouvait déjà être connu."), quoted(t("Reason given: {reason}", "Motif indiqué : {reason}", { reason: act.reason }))),
-    hours.length + contests.length ? [hours, contests] : p(t("Nothing has changed.", "Rien n'a changé.")),
+    h2(t("Correction {number}: what has changed", { number: act.number - 1 })),
+    notice("wait", t("The paper count is corrected when the electronic result could already be known."), quoted(t("Reason given: {reason}", { reason: act.reason }))),
+    hours.length + contests.length ? [hours, contests] : p(t("Nothing has changed.")),
   );
 }
 
@@ -121,12 +121,12 @@ export function describePaperTrust({ manifest, keys, paperActs }, box) {
   };
   const trust = notice(
     "plain",
-    strong(t("The votes are verified, except for the paper ballots", "Les voix sont vérifiées, sauf pour les bulletins papier")),
-    t("Electronic ballots: {ballots}. Their count is proved.", "Bulletins électroniques : {ballots}. Leur décompte est prouvé.", values),
+    strong(t("The votes are verified, except for the paper ballots")),
+    t("Electronic ballots: {ballots}. Their count is proved.", values),
     signers.length
-      ? t("Paper ballots: {envelopes}. Their figures were signed by {names}, and are added correctly.", "Bulletins papier : {envelopes}. Leurs chiffres ont été signés par {names} et sont correctement additionnés.", values)
-      : t("Paper ballots: {envelopes}. Their figures are added correctly, but nobody signed them.", "Bulletins papier : {envelopes}. Leurs chiffres sont correctement additionnés, mais personne ne les a signés.", values),
-    t("This page cannot show that they match the papers, or that nobody voted both online and on paper. That rests on the trustees' signatures, and on the lists and ballots that the committee keeps.", "Cette page ne peut établir ni qu'ils correspondent aux bulletins, ni que personne n'a voté à la fois en ligne et sur papier. Cela repose sur les signatures des détenteurs, ainsi que sur les listes et les bulletins que le bureau conserve."),
+      ? t("Paper ballots: {envelopes}. Their figures were signed by {names}, and are added correctly.", values)
+      : t("Paper ballots: {envelopes}. Their figures are added correctly, but nobody signed them.", values),
+    t("This page cannot show that they match the papers, or that nobody voted both online and on paper. That rests on the trustees' signatures, and on the lists and ballots that the committee keeps."),
   );
   const notes = act.contests.map(({ contest, note }) => note && notice("wait", strong(contestName(manifest, contest)), describeNote(note)));
   return element("div", { id: "paper-trust", class: "flow" }, trust, notes);

@@ -20,53 +20,53 @@ function describeEnding(ended) {
   const named = { title: electionName(ended.election.manifest) };
   if (ended.ending === "adopted") {
     return [
-      lead(t("The minutes of “{title}” are adopted. Once the shares are destroyed, nobody can ever decrypt a ballot. The result can still be verified.", "Le procès-verbal de « {title} » est adopté. Une fois les fragments détruits, plus personne ne pourra déchiffrer un bulletin. Le résultat reste vérifiable.", named)),
-      details(t("See the results again", "Revoir les résultats"), describeResults(ended)),
+      lead(t("The minutes of “{title}” are adopted. Once the shares are destroyed, nobody can ever decrypt a ballot. The result can still be verified.", named)),
+      details(t("See the results again"), describeResults(ended)),
     ];
   }
   return [
     lead(
       ended.ending === "cancelled"
-        ? t("The committee has cancelled “{title}”. This page has checked that.", "Le bureau a annulé « {title} ». Cette page l'a vérifié.", named)
-        : t("The organiser has declared “{title}” abandoned. No trustee has signed that, and it does not bind you.", "L'organisateur a déclaré « {title} » abandonné. Aucun détenteur n'a signé cette déclaration, qui ne vous engage pas.", named),
+        ? t("The committee has cancelled “{title}”. This page has checked that.", named)
+        : t("The organiser has declared “{title}” abandoned. No trustee has signed that, and it does not bind you.", named),
     ),
-    quoted(t("Reason given: {reason}", "Motif indiqué : {reason}", { reason: ended.reason })),
-    notice("wait", t("Once the shares are destroyed, these ballots can never be counted. Keep yours while anybody can still challenge this decision.", "Une fois les fragments détruits, ces bulletins ne pourront plus jamais être dépouillés. Conservez le vôtre tant que cette décision peut être contestée.")),
+    quoted(t("Reason given: {reason}", { reason: ended.reason })),
+    notice("wait", t("Once the shares are destroyed, these ballots can never be counted. Keep yours while anybody can still challenge this decision.")),
   ];
 }
 
 /** Destruction is for later, so it gets a screen only when the organiser or the trustee asks. @param {Visit} visit @param {AbortSignal} signal */
 export async function offerToDestroy(visit, signal) {
-  const call = Boolean(visit.state.destruction_requested) && t("The organiser is closing the file, and asks you to destroy your key share.", "L'organisateur clôt le dossier et vous demande de détruire votre fragment de clé.");
+  const call = Boolean(visit.state.destruction_requested) && t("The organiser is closing the file, and asks you to destroy your key share.");
   if (call && visit.state.stage === "minutes") {
     // KEY-12 allows no statement here.
     show(
       "destroy",
-      t("The file is closed without minutes", "Le dossier est clos sans procès-verbal"),
+      t("The file is closed without minutes"),
       lead(call),
-      notice("wait", t("According to the server, too few trustees have signed the minutes, and the result stays provisional. This page has not checked that, and signs nothing.", "Selon le serveur, trop peu de détenteurs ont signé le procès-verbal et le résultat reste provisoire. Cette page ne l'a pas vérifié et ne signe rien.")),
-      p(t("If the other trustees confirm that the vote is over, destroy every note of your activation code and every copy of your share file. Then tell the organiser.", "Si les autres détenteurs confirment que le vote est terminé, détruisez toute trace de votre code d'activation et toute copie de votre fichier de fragment. Prévenez ensuite l'organisateur.")),
+      notice("wait", t("According to the server, too few trustees have signed the minutes, and the result stays provisional. This page has not checked that, and signs nothing.")),
+      p(t("If the other trustees confirm that the vote is over, destroy every note of your activation code and every copy of your share file. Then tell the organiser.")),
     );
     for (;;) await visit.changed(signal);
   }
   if (!call) {
     showStatus(visit.state);
     offerFinalMinutes(visit);
-    const later = p(t("Keep your link and your activation code while the election can be challenged. When the organiser closes the file, you will be asked to destroy your key share.", "Conservez votre lien et votre code d'activation tant que l'élection peut être contestée. Quand l'organisateur clora le dossier, il vous sera demandé de détruire votre fragment de clé."));
-    await ask(signal, later, [submit(t("Go on to destroy my share", "Passer à la destruction de mon fragment"), "to-destroy", true)], () => {});
+    const later = p(t("Keep your link and your activation code while the election can be challenged. When the organiser closes the file, you will be asked to destroy your key share."));
+    await ask(signal, later, [submit(t("Go on to destroy my share"), "to-destroy", true)], () => {});
   }
-  const share = await unlock(visit, signal, sentences(call, t("Your code is needed one last time, to sign that your share is destroyed.", "Votre code sert une dernière fois, pour attester la destruction de votre fragment.")));
+  const share = await unlock(visit, signal, sentences(call, t("Your code is needed one last time, to sign that your share is destroyed.")));
   const ended = await verifyEnding(visit.context(share, signal));
   const { election } = ended;
   signal.throwIfAborted();
-  show("destroy", t("Destroy your key share", "Détruisez votre fragment de clé"), describeEnding(ended), call && p(call));
+  show("destroy", t("Destroy your key share"), describeEnding(ended), call && p(call));
   offerFinalMinutes(visit);
   const done = [
-    tick(t("I have destroyed every note of my activation code", "J'ai détruit toute trace de mon code d'activation"), "destroyed"),
-    tick(t("I have erased every copy of my share file, if I had any", "J'ai effacé toute copie de mon fichier de fragment, si j'en avais"), "destroyed"),
+    tick(t("I have destroyed every note of my activation code"), "destroyed"),
+    tick(t("I have erased every copy of my share file, if I had any"), "destroyed"),
   ];
-  await ask(signal, done.map(({ node }) => node), [submit(t("Sign that my share is destroyed", "Attester la destruction de mon fragment"), "destroy")], async () => {
-    requireTicked(done, t("Do both first, and tick the boxes.", "Faites d'abord ces deux choses, puis cochez les cases."));
+  await ask(signal, done.map(({ node }) => node), [submit(t("Sign that my share is destroyed"), "destroy")], async () => {
+    requireTicked(done, t("Do both first, and tick the boxes."));
     const entry = shareEntry(share.keys.digest, share.trustee.id);
     // If the storage cannot be read, it gave no cached file either.
     if (await memory.get(entry).catch(() => undefined)) await memory.set(entry, true);
@@ -74,5 +74,5 @@ export async function offerToDestroy(visit, signal) {
     await sending(() => visit.api.putInbox(name, bytes));
   });
   visit.share = undefined;
-  conclude(notice("good", strong(t("Your statement is recorded", "Votre attestation est enregistrée")), t("This browser no longer has your share, and the server deletes its copy. Thank you.", "Ce navigateur ne détient plus votre fragment, et le serveur efface sa copie. Merci.")));
+  conclude(notice("good", strong(t("Your statement is recorded")), t("This browser no longer has your share, and the server deletes its copy. Thank you.")));
 }

@@ -23,7 +23,7 @@ function statementsOf(node) {
 /** @param {Manifest} manifest */
 function partsOf(manifest) {
   /** @type {Map<string, { title: Phrase, statements: Element[] }>} */
-  const parts = new Map([["", { title: t("Whole election", "Ensemble de l'élection"), statements: statementsOf(describeSettings(manifest)) }]]);
+  const parts = new Map([["", { title: t("Whole election"), statements: statementsOf(describeSettings(manifest)) }]]);
   for (const contest of manifest.contests) {
     const name = contestName(manifest, contest.id);
     parts.set(contest.id, { title: name, statements: statementsOf(flow(describeContest(manifest, contest))) });
@@ -48,10 +48,10 @@ function describePart(title, before, after) {
   const changes = [
     was.only.length + is.only.length > 0 &&
       facts(
-        was.only.length > 0 && [is.only.length ? t("Before", "Avant") : t("Removed", "Retiré"), flow(was.only)],
-        is.only.length > 0 && [was.only.length ? t("Now", "Désormais") : t("Added", "Ajouté"), flow(is.only)],
+        was.only.length > 0 && [is.only.length ? t("Before") : t("Removed"), flow(was.only)],
+        is.only.length > 0 && [was.only.length ? t("Now") : t("Added"), flow(is.only)],
       ),
-    !isSame(was.kept, is.kept) && p(t("The order has changed.", "L'ordre a changé.")),
+    !isSame(was.kept, is.kept) && p(t("The order has changed.")),
   ];
   return changes.some(Boolean) ? [h3(title), ...changes] : [];
 }
@@ -61,11 +61,11 @@ const questionsIn = ({ manifest }) => manifest.contests.flatMap(questionsOf);
 
 /** What is sealed, and no description shows. @type {[(sealed: Sealed) => unknown, Phrase][]} */
 const UNDESCRIBED = [
-  [({ seal }) => seal.keys, t("The key is a new one.", "La clé est nouvelle.")],
-  [({ manifest }) => manifest.mode, t("One of the two is a test, and the other is not.", "L'une des deux est un test, l'autre non.")],
-  [({ manifest }) => manifest.roll.map(({ root }) => root), t("The list of voters was made again, and may name other people.", "La liste électorale a été refaite, et peut comporter d'autres personnes.")],
-  [(sealed) => questionsIn(sealed).flatMap(({ attachment, options }) => [attachment ?? [], ...options.map(({ professions }) => professions)].flat()), t("The attached files differ.", "Les pièces jointes diffèrent.")],
-  [(sealed) => questionsIn(sealed).flatMap(({ options }) => options.flatMap(({ candidates }) => candidates.map((one) => one.age_rank))), t("The candidates' order of age, which can settle a tie, differs.", "L'ordre d'âge des candidats, qui peut départager une égalité, diffère.")],
+  [({ seal }) => seal.keys, t("The key is a new one.")],
+  [({ manifest }) => manifest.mode, t("One of the two is a test, and the other is not.")],
+  [({ manifest }) => manifest.roll.map(({ root }) => root), t("The list of voters was made again, and may name other people.")],
+  [(sealed) => questionsIn(sealed).flatMap(({ attachment, options }) => [attachment ?? [], ...options.map(({ professions }) => professions)].flat()), t("The attached files differ.")],
+  [(sealed) => questionsIn(sealed).flatMap(({ options }) => options.flatMap(({ candidates }) => candidates.map((one) => one.age_rank))), t("The candidates' order of age, which can settle a tie, differs.")],
 ];
 
 /** @param {Sealed} former @param {Sealed} proposed */
@@ -73,14 +73,14 @@ export function describeDifferences(former, proposed) {
   const [before, after] = [partsOf(former.manifest), partsOf(proposed.manifest)];
   const described = [...new Map([...before, ...after])].flatMap(([id, { title }]) => describePart(title, before.get(id)?.statements ?? [], after.get(id)?.statements ?? []));
   const orders = [before, after].map((parts) => [...parts.keys()].filter((id) => before.has(id) && after.has(id)));
-  if (!isSame(orders[0], orders[1])) described.push(p(t("The questions come in another order.", "L'ordre des scrutins ou des questions a changé.")));
+  if (!isSame(orders[0], orders[1])) described.push(p(t("The questions come in another order.")));
   const others = UNDESCRIBED.filter(([of]) => !isSame(of(former), of(proposed))).map(([, phrase]) => phrase);
   return element(
     "div",
     { class: "paper keep flow", id: "differences" },
-    h2(t("What has changed", "Ce qui a changé")),
-    described.length ? described : p(t("Nothing in the description below.", "Rien dans la description ci-dessous.")),
+    h2(t("What has changed")),
+    described.length ? described : p(t("Nothing in the description below.")),
     others.length > 0 && bullets(others),
-    small(t("The comparison is with the former id above. If that is not the id that you know, read everything again.", "La comparaison porte sur l'ancien identifiant ci-dessus. Si ce n'est pas celui que vous connaissez, relisez tout.")),
+    small(t("The comparison is with the former id above. If that is not the id that you know, read everything again.")),
   );
 }

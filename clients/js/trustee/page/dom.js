@@ -103,8 +103,8 @@ export function copyButton(text, label) {
   const outcome = element("span", { role: "status" });
   const copy = () =>
     navigator.clipboard.writeText(text).then(
-      () => fill(outcome, t("Copied.", "Copié.")),
-      () => fill(outcome, t("The browser refused. Select the text, and copy it.", "Le navigateur a refusé. Sélectionnez le texte et copiez-le.")),
+      () => fill(outcome, t("Copied.")),
+      () => fill(outcome, t("The browser refused. Select the text, and copy it.")),
     );
   return element("div", { class: "buttons" }, button(label, copy), outcome);
 }

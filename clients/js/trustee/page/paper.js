@@ -17,8 +17,8 @@ import { moment, t } from "./words.js";
 /** @typedef {import("../verify/index.js").Context} Context */
 /** @typedef {import("../verify/index.js").Duty<any>} Duty */
 
-const PRINT = t("Print the attendance list and count sheets", "Imprimer la liste d'émargement et les feuilles de dépouillement");
-const AGAIN = t("Print the sheets again", "Réimprimer les feuilles");
+const PRINT = t("Print the attendance list and count sheets");
+const AGAIN = t("Print the sheets again");
 
 /** Offer the sheets until the figures are proposed. @param {Visit} visit @param {AbortSignal} signal */
 export async function printSheets(visit, signal) {
@@ -26,12 +26,12 @@ export async function printSheets(visit, signal) {
     showStatus(visit.state);
     await ask(signal, undefined, [submit(AGAIN, "to-sheets", true)], () => {});
   }
-  const purpose = t("The online vote has ended, and the sheets for the paper vote can be printed.", "Le vote en ligne est terminé : les feuilles du vote papier peuvent être imprimées.");
+  const purpose = t("The online vote has ended, and the sheets for the paper vote can be printed.");
   const context = visit.context(await unlock(visit, signal, purpose), signal);
   show(
     "sheets",
-    t("Print the sheets for the paper vote", "Imprimez les feuilles du vote papier"),
-    lead(t("The list shows who has voted online, so that nobody votes twice. One trustee prints it. Nothing is signed or decrypted.", "La liste indique qui a voté en ligne, pour que personne ne vote deux fois. Un seul détenteur l'imprime. Rien n'est signé ni déchiffré.")),
+    t("Print the sheets for the paper vote"),
+    lead(t("The list shows who has voted online, so that nobody votes twice. One trustee prints it. Nothing is signed or decrypted.")),
     sheetsOffer(visit, signal, context),
   );
   for (; ; await visit.changed(signal)) reportWaiting(visit.state);
@@ -46,7 +46,7 @@ export function sheetsDuringCount(visit, signal, context) {
 
 /** @param {Visit} visit @param {AbortSignal} signal @param {Context} context */
 function sheetsOffer(visit, signal, context) {
-  const roll = field(t("The committee's own roll (optional)", "La liste électorale du bureau (facultatif)"), t("A CSV file. Only it can check the names. It is read on this computer, and sent nowhere.", "Un fichier CSV, seul moyen de vérifier les noms. Il est lu sur cet ordinateur et n'est envoyé nulle part."), { type: "file", name: "own-roll", accept: ".csv" });
+  const roll = field(t("The committee's own roll (optional)"), t("A CSV file. Only it can check the names. It is read on this computer, and sent nowhere."), { type: "file", name: "own-roll", accept: ".csv" });
   const bar = element("progress", { "aria-labelledby": "print-sheets", hidden: "" });
   /** @param {import("../verify/index.js").Progress} progress */
   const onProgress = ({ done, total }) => Object.assign(bar, { hidden: false, value: done / Math.max(1, total) });
@@ -62,13 +62,13 @@ function sheetsOffer(visit, signal, context) {
       return describeSheets(attendance);
     } catch (error) {
       const { tone, text, detail } = explain(error);
-      return notice(tone, strong(t("No sheets were made", "Aucune feuille n'a été établie")), text, detail && small(detail));
+      return notice(tone, strong(t("No sheets were made")), text, detail && small(detail));
     } finally {
       bar.hidden = true;
     }
   };
   const offer = paper(
-    visit.state.sheets_fetched && notice("wait", t("Somebody has already fetched the list. Use one copy only: with two, a person could vote twice.", "Quelqu'un a déjà récupéré la liste. N'utilisez qu'un exemplaire : avec deux, une personne pourrait voter deux fois.")),
+    visit.state.sheets_fetched && notice("wait", t("Somebody has already fetched the list. Use one copy only: with two, a person could vote twice.")),
     roll.node,
     actionButton(PRINT, "print-sheets", press),
     bar,
@@ -90,10 +90,10 @@ async function chosenRoll(input) {
 const describeSheets = (attendance) =>
   notice(
     "good",
-    strong(t("The list matches the closing", "La liste concorde avec la clôture")),
+    strong(t("The list matches the closing")),
     describeNames(attendance.rollCompared),
     facts([CLOSING_DIGEST, digest(attendance.digest)]),
-    t("If no print window has opened, use your browser's Print command. Keep the sheets for the count, after {ends}.", "Si aucune fenêtre d'impression ne s'est ouverte, utilisez la commande Imprimer du navigateur. Conservez les feuilles pour le dépouillement, après le {ends}.", { ends: moment(attendance.election.inForce.paper?.ends ?? 0) }),
+    t("If no print window has opened, use your browser's Print command. Keep the sheets for the count, after {ends}.", { ends: moment(attendance.election.inForce.paper?.ends ?? 0) }),
   );
 
 /** @typedef {{ act: import("../verify/kinds.js").PaperAct, duty?: Duty }} Figures With a duty, the trustee is asked to sign them. */
@@ -118,15 +118,15 @@ export async function prepareFigures(visit, share, { subject, context }) {
 
 /** The statement without which no paper count is signed. @param {Duty} duty */
 export function sheetsStatement(duty) {
-  const matches = tick(t("Both match the sheets", "Les deux correspondent aux feuilles"), "paper-sheets");
+  const matches = tick(t("Both match the sheets"), "paper-sheets");
   return {
     content: [
-      strong(t("Compare the fingerprint of the closing, and the figures, with the signed sheets.", "Comparez l'empreinte de la clôture, puis les chiffres, aux feuilles signées.")),
+      strong(t("Compare the fingerprint of the closing, and the figures, with the signed sheets.")),
       matches.node,
-      small(t("If anything is wrong, do not sign, and tell the organiser.", "En cas d'erreur, ne signez pas et prévenez l'organisateur.")),
+      small(t("If anything is wrong, do not sign, and tell the organiser.")),
     ],
     confirm() {
-      requireTicked([matches], t("Compare with the sheets first, then tick the box.", "Comparez d'abord avec les feuilles, puis cochez la case."));
+      requireTicked([matches], t("Compare with the sheets first, then tick the box."));
       return sending(() => duty.stateSheetsMatch());
     },
   };
@@ -134,8 +134,8 @@ export function sheetsStatement(duty) {
 
 /** @param {Visit} visit @param {AbortSignal} signal @param {string} name `paper-<n>`, from 2 on. */
 export async function signCorrection(visit, signal, name) {
-  const share = await unlock(visit, signal, t("A correction of the paper count awaits your signature.", "Une rectification du dépouillement papier attend votre signature."));
-  busy(t("Checking what you are asked to sign…", "Vérification de l'acte à signer…"));
+  const share = await unlock(visit, signal, t("A correction of the paper count awaits your signature."));
+  busy(t("Checking what you are asked to sign…"));
   const duty = await prepareSigning(name, share, visit.context(share, signal), visit.answers);
   if (duty.subject.kind !== "paper") throw new TypeError("Another act was verified.");
   const { act, election, warnings } = duty.subject;
@@ -143,21 +143,21 @@ export async function signCorrection(visit, signal, name) {
   signal.throwIfAborted();
   show(
     "correction",
-    t("Correct the paper count", "Rectifier le dépouillement papier"),
-    lead(t("With enough signatures, the results are worked out from these figures. The former ones stay in the published record and in the minutes.", "Avec assez de signatures, les résultats sont calculés d'après ces chiffres. Les précédents restent au dossier public et au procès-verbal.")),
+    t("Correct the paper count"),
+    lead(t("With enough signatures, the results are worked out from these figures. The former ones stay in the published record and in the minutes.")),
     testNotice(election),
     describeCorrection(election.manifest, election.paperActs[act.number - 2], act),
     describePaperAct(election.manifest, act, warnings),
     lapsed,
   );
   const statement = sheetsStatement(duty);
-  const actions = [submit(t("Sign the correction", "Signer la rectification"), "sign-correction"), submit(t("Do not sign", "Ne pas signer"), "decline", true)];
+  const actions = [submit(t("Sign the correction"), "sign-correction"), submit(t("Do not sign"), "decline", true)];
   const signed = await ask(signal, statement.content, actions, async (pressed) => {
     if (pressed === "decline") return false;
     await statement.confirm();
     await sending(() => sign(visit, duty));
     return true;
   });
-  if (signed) conclude(notice("good", t("You have signed the correction. It takes effect once enough trustees have signed.", "Vous avez signé la rectification. Elle prend effet dès qu'assez de détenteurs l'ont signée.")));
+  if (signed) conclude(notice("good", t("You have signed the correction. It takes effect once enough trustees have signed.")));
   else decline(visit, name);
 }

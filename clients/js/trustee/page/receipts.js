@@ -13,17 +13,17 @@ import { t } from "./words.js";
 
 /** The fold for receipts, below the warning if a ballot is missing. One follows the trustee through the screens of the count. */
 export class ReceiptCheck {
-  #text = field(t("Receipts", "Accusés de réception"), t("Paste one or several, with their long reference. A tracking code is not enough.", "Collez-en un ou plusieurs, avec leur longue référence. Un code de vérification ne suffit pas."), { ...VERBATIM, rows: "4", name: "receipts" });
-  #files = field(t("Or choose saved receipts", "Ou choisissez des accusés enregistrés"), undefined, { type: "file", name: "receipt-files", multiple: "" });
+  #text = field(t("Receipts"), t("Paste one or several, with their long reference. A tracking code is not enough."), { ...VERBATIM, rows: "4", name: "receipts" });
+  #files = field(t("Or choose saved receipts"), undefined, { type: "file", name: "receipt-files", multiple: "" });
   #outcome = element("div", { id: "receipt-outcome", class: "flow", role: "status" });
   #warning = element("div", { id: "missing-ballots", class: "flow", tabindex: "-1" });
   #fold = details(
-    t("Check receipts: yours, and any you were given", "Vérifier des accusés de réception : les vôtres et ceux qu'on vous a remis"),
+    t("Check receipts: yours, and any you were given"),
     paper(
-      p(t("This shows whether the server has removed these ballots from the box. The receipts are checked on this computer, and sent nowhere.", "Vous saurez si le serveur a retiré ces bulletins de l'urne. Les accusés sont vérifiés sur cet ordinateur et ne sont envoyés nulle part.")),
+      p(t("This shows whether the server has removed these ballots from the box. The receipts are checked on this computer, and sent nowhere.")),
       this.#text.node,
       this.#files.node,
-      button(t("Check the receipts", "Vérifier les accusés"), () => this.#press()),
+      button(t("Check the receipts"), () => this.#press()),
       this.#outcome,
     ),
   );
@@ -60,7 +60,7 @@ export class ReceiptCheck {
 
   /** Call this when a screen's own button is pressed, so that no receipt is passed over and no verdict goes unread. */
   async requireRead() {
-    if (await sending(() => this.finish())) throw new Mistake(t("Not every receipt was found. Read the result above, then press again.", "Certains accusés n'ont pas été retrouvés. Lisez le résultat ci-dessus, puis appuyez de nouveau."));
+    if (await sending(() => this.finish())) throw new Mistake(t("Not every receipt was found. Read the result above, then press again."));
   }
 
   /** Take no further receipt: decryption begins. */
@@ -77,7 +77,7 @@ export class ReceiptCheck {
   }
 
   #press() {
-    if (this.#isEmpty) fill(this.#outcome, notice("wait", t("First paste a receipt, or choose its file.", "Collez d'abord un accusé, ou choisissez son fichier.")));
+    if (this.#isEmpty) fill(this.#outcome, notice("wait", t("First paste a receipt, or choose its file.")));
     else this.finish().catch(() => {}); // the outcome says why
   }
 
@@ -85,7 +85,7 @@ export class ReceiptCheck {
     if (this.#isEmpty) return false;
     const [pasted, files] = [this.#text.input.value, this.#chosen];
     this.#fold.open = true;
-    fill(this.#outcome, working(t("Checking the receipts…", "Vérification des accusés…")));
+    fill(this.#outcome, working(t("Checking the receipts…")));
     try {
       if (files.reduce((bytes, { size }) => bytes + size, 0) > MAX_RECEIPT_CHARACTERS) throw new Unchecked("receipts-size");
       const texts = await Promise.all(files.map((file) => file.text().catch(() => Promise.reject(new Unchecked("receipts-file")))));
@@ -113,12 +113,12 @@ export class ReceiptCheck {
     fill(this.#warning, missing.length > 0 && [
       notice(
         "bad",
-        strong(t("A ballot that the server accepted is missing. Others may be. Tell every trustee.", "Un bulletin accepté par le serveur manque dans l'urne. D'autres peuvent manquer. Prévenez tous les détenteurs.")),
-        t("Receipts without a ballot: {count}. Send them to the other trustees, who can check them too.", "Accusés sans bulletin : {count}. Envoyez-les aux autres détenteurs, qui pourront les vérifier à leur tour.", { count: missing.length }),
-        small(t("For an expert: rule {rule}", "Pour un expert : règle {rule}", { rule: "CKP-3" })),
+        strong(t("A ballot that the server accepted is missing. Others may be. Tell every trustee.")),
+        t("Receipts without a ballot: {count}. Send them to the other trustees, who can check them too.", { count: missing.length }),
+        small(t("For an expert: rule {rule}", { rule: "CKP-3" })),
       ),
-      ...lost.map(({ reason = "" }) => quoted(t("A signed amendment may explain a missing ballot: {reason}", "Un acte modificatif signé peut expliquer un bulletin manquant : {reason}", { reason }))),
-      copyButton(missing.join("\n"), t("Copy these receipts", "Copier ces accusés")),
+      ...lost.map(({ reason = "" }) => quoted(t("A signed amendment may explain a missing ballot: {reason}", { reason }))),
+      copyButton(missing.join("\n"), t("Copy these receipts")),
     ]); // prettier-ignore
   }
 }
@@ -128,9 +128,9 @@ function describeVerdicts(receipts) {
   const [found, missing] = ["found", "missing"].map((wanted) => new Set(receipts.filter(({ verdict }) => verdict === wanted).map(({ reference }) => reference)).size);
   const invalid = receipts.filter(({ verdict }) => verdict === "invalid").length;
   return [
-    missing > 0 && notice("bad", t("Missing from this box: {missing}.", "Absents de cette urne : {missing}.", { missing })),
-    found > 0 && notice("good", t("Found in this box: {found}.", "Retrouvés dans cette urne : {found}.", { found })),
-    invalid > 0 && notice("wait", t("Invalid: {invalid}. Such a text is cut off, mistyped or not signed by this election. It proves nothing, and does not stop the count.", "Non valables : {invalid}. Un tel texte est tronqué, mal recopié ou n'est pas signé par cette élection. Il ne prouve rien et n'arrête pas le dépouillement.", { invalid })),
+    missing > 0 && notice("bad", t("Missing from this box: {missing}.", { missing })),
+    found > 0 && notice("good", t("Found in this box: {found}.", { found })),
+    invalid > 0 && notice("wait", t("Invalid: {invalid}. Such a text is cut off, mistyped or not signed by this election. It proves nothing, and does not stop the count.", { invalid })),
   ];
 }
 
@@ -147,27 +147,27 @@ export function stopForMissingBallots(visit, signal, share, receipts) {
   const { duty } = receipts;
   const statement = () => statementOnMissing(duty.subject.election, duty.missing.length);
   const wording = quoted(statement());
-  const decided = tick(t("The committee has decided so", "Le bureau en a décidé ainsi"), "risk-accepted");
+  const decided = tick(t("The committee has decided so"), "risk-accepted");
   const reword = () => {
     if (wording.textContent !== statement()) decided.input.checked = false;
     fill(wording, statement());
   };
   show(
     "missing-ballots",
-    t("Stop: a ballot is missing", "Arrêtez : il manque un bulletin"),
-    p(t("This page does not decrypt. A server that removes ballots changes the result, and can learn the votes of those that remain. A restored backup also loses ballots. Ask the organiser to explain, and decide together: have the organiser propose to cancel the vote, or accept the risk.", "Cette page ne déchiffre pas. Un serveur qui retire des bulletins modifie le résultat et peut connaître le contenu de ceux qui restent. La restauration d'une sauvegarde fait aussi perdre des bulletins. Demandez des explications à l'organisateur, puis décidez ensemble : lui faire proposer l'annulation du vote, ou accepter le risque.")),
+    t("Stop: a ballot is missing"),
+    p(t("This page does not decrypt. A server that removes ballots changes the result, and can learn the votes of those that remain. A restored backup also loses ballots. Ask the organiser to explain, and decide together: have the organiser propose to cancel the vote, or accept the risk.")),
     receipts.place(reword),
   );
   const regardless = details(
-    t("The committee accepts the risk", "Le bureau accepte le risque"),
-    p(t("This sentence goes into the minutes, under your name:", "Cette phrase sera inscrite au procès-verbal, sous votre nom :")),
+    t("The committee accepts the risk"),
+    p(t("This sentence goes into the minutes, under your name:")),
     wording,
     decided.node,
-    submit(duty.needs.length > 1 ? t("State this, and go on", "Le déclarer et poursuivre") : t("State this, and decrypt", "Le déclarer et déchiffrer"), "accept-risk", true),
+    submit(duty.needs.length > 1 ? t("State this, and go on") : t("State this, and decrypt"), "accept-risk", true),
   );
   return ask(signal, undefined, [regardless], async () => {
     await receipts.requireRead();
-    requireTicked([decided], t("Only the committee can decide this. If it has, tick the box.", "Seul le bureau peut en décider. S'il l'a fait, cochez la case."));
+    requireTicked([decided], t("Only the committee can decide this. If it has, tick the box."));
     await sending(() => duty.decide("missing-ballots", () => postStatement(visit, share, statement())));
   });
 }

@@ -18,17 +18,17 @@ export class Mistake extends Error {
 }
 
 const KEY_STEPS = {
-  join: t("Join", "Accueil"),
-  number: t("Number", "Numéro"),
-  code: t("Your code", "Votre code"),
-  custody: t("Test", "Essai"),
-  seal: t("Seal", "Scellement"),
-  open: t("Opening", "Ouverture"),
+  join: t("Join"),
+  number: t("Number"),
+  code: t("Your code"),
+  custody: t("Test"),
+  seal: t("Seal"),
+  open: t("Opening"),
 };
 const COUNT_STEPS = {
-  fingerprints: t("Fingerprints", "Empreintes"),
-  decrypt: t("Count", "Dépouillement"),
-  minutes: t("Minutes", "Procès-verbal"),
+  fingerprints: t("Fingerprints"),
+  decrypt: t("Count"),
+  minutes: t("Minutes"),
 };
 
 const main = () => /** @type {HTMLElement} */ (document.querySelector("main"));

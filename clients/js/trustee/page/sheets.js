@@ -56,7 +56,7 @@ function sharingElectors(contests, electors) {
 
 /** @param {Attendance} attendance @param {Phrase} title */
 const heading = ({ election: { manifest }, digest }, title) => [
-  small(electionName(manifest), manifest.mode === "TEST" && [" – ", strong(t("Test election. Results are not binding.", "Élection de test, sans valeur."))]),
+  small(electionName(manifest), manifest.mode === "TEST" && [" – ", strong(t("Test election. Results are not binding."))]),
   h2(title),
   small(CLOSING_DIGEST, " ", element("code", {}, grouped(digest, 4))),
 ];
@@ -72,36 +72,36 @@ function cover(attendance, contests) {
     return row(contestName(manifest, id), [own.length, online, own.length - online]);
   });
   const instructions = [
-    station ? t("Use one copy only. With several polling stations, divide its pages between them.", "N'utilisez qu'un seul exemplaire. S'il y a plusieurs lieux de vote, répartissez ses pages entre eux.") : t("Use one copy only.", "N'utilisez qu'un seul exemplaire."),
-    t("Accept no paper ballot where the box says “Voted online”. If the elector denies having voted, record that in the remarks for the minutes.", "N'acceptez aucun bulletin papier lorsque la case indique « A voté en ligne ». Si l'électeur conteste avoir voté, consignez-le dans les observations du procès-verbal."),
-    station && t("At the polling station, the elector signs in the box of each contest in which they vote.", "À l'urne, l'électeur signe dans la case de chaque scrutin auquel il participe."),
+    station ? t("Use one copy only. With several polling stations, divide its pages between them.") : t("Use one copy only."),
+    t("Accept no paper ballot where the box says “Voted online”. If the elector denies having voted, record that in the remarks for the minutes."),
+    station && t("At the polling station, the elector signs in the box of each contest in which they vote."),
     manifest.proxy_limit !== undefined &&
-      t("The holder of a proxy signs on the giver's line. Holders' names come from the server: check each mandate, and the limit of {limit} for each holder.", "Le mandataire signe sur la ligne de son mandant. Les noms des mandataires proviennent du serveur : contrôlez chaque procuration, ainsi que la limite de {limit} par mandataire.", { limit: manifest.proxy_limit }),
+      t("The holder of a proxy signs on the giver's line. Holders' names come from the server: check each mandate, and the limit of {limit} for each holder.", { limit: manifest.proxy_limit }),
     post &&
-      t("Take the postal envelopes last, once voting has ended. If the elector's box is free, tick “By post”, initial it, and put the inner envelope into the ballot box. Otherwise set the envelope aside unopened, and write the reason on it.", "Traitez les plis reçus par correspondance en dernier, une fois le vote terminé. Si la case de l'électeur est libre, cochez « Par correspondance », paraphez-la et déposez l'enveloppe intérieure dans l'urne. Sinon, écartez le pli sans l'ouvrir et inscrivez-y le motif."),
-    t("Mix each contest's envelopes before opening any, then fill in its count sheet.", "Mélangez les enveloppes de chaque scrutin avant de les ouvrir, puis remplissez sa feuille de dépouillement."),
+      t("Take the postal envelopes last, once voting has ended. If the elector's box is free, tick “By post”, initial it, and put the inner envelope into the ballot box. Otherwise set the envelope aside unopened, and write the reason on it."),
+    t("Mix each contest's envelopes before opening any, then fill in its count sheet."),
   ];
   return element(
     "section",
     { class: "flow" },
-    element("div", {}, heading(attendance, t("Attendance list and count sheets", "Liste d'émargement et feuilles de dépouillement"))),
-    p(strong(t("Confidential: this list shows who voted. It is not published.", "Confidentiel : cette liste indique qui a voté. Elle n'est pas publiée."))),
+    element("div", {}, heading(attendance, t("Attendance list and count sheets"))),
+    p(strong(t("Confidential: this list shows who voted. It is not published."))),
     p(
-      t("Who voted online was checked against the closing whose fingerprint is on every page.", "Les votes en ligne indiqués ont été contrôlés d'après la clôture dont l'empreinte figure sur chaque page."),
+      t("Who voted online was checked against the closing whose fingerprint is on every page."),
       " ",
       describeNames(rollCompared),
     ),
     describePaperHours(voting),
     bullets(instructions, "ol"),
-    table([t("Contest", "Scrutin"), t("Registered voters", "Inscrits"), t("Online votes", "Votes en ligne"), t("May vote on paper", "Peuvent voter sur papier")], turnout),
+    table([t("Contest"), t("Registered voters"), t("Online votes"), t("May vote on paper")], turnout),
   );
 }
 
 /** @param {boolean} rollCompared */
 export const describeNames = (rollCompared) =>
   rollCompared
-    ? t("The names were checked against the committee's own roll.", "Les noms ont été contrôlés d'après la liste électorale du bureau.")
-    : t("The names come from the server: compare them with the committee's own roll.", "Les noms proviennent du serveur : comparez-les à la liste électorale du bureau.");
+    ? t("The names were checked against the committee's own roll.")
+    : t("The names come from the server: compare them with the committee's own roll.");
 
 /** @param {number} columns @param {Content[]} content */
 const fullRow = (columns, ...content) => element("tr", { class: "full" }, element("td", { colspan: String(columns) }, ...content));
@@ -135,10 +135,10 @@ function attendanceList(attendance, contests, electors) {
   const width = inColumns ? contests.length : BOXES_PER_LINE;
   /** @param {Attendance["lines"][0]} [line] */
   const box = (line) => {
-    if (!line) return element("td", { class: "barred" }, inColumns && t("Not an elector", "Non inscrit(e)"));
+    if (!line) return element("td", { class: "barred" }, inColumns && t("Not an elector"));
     const label = !inColumns && small(contestName(manifest, line.contest));
-    if (line.voted) return element("td", { class: "barred" }, label, strong(t("Voted online", "A voté en ligne")));
-    return element("td", { class: "free" }, label, manifest.paper?.channels.includes("post") && element("p", { class: "post" }, t("By post", "Par correspondance")));
+    if (line.voted) return element("td", { class: "barred" }, label, strong(t("Voted online")));
+    return element("td", { class: "free" }, label, manifest.paper?.channels.includes("post") && element("p", { class: "post" }, t("By post")));
   };
   const rows = [...electors.values()].flatMap(({ id, name, lines }) => {
     const own = contests.flatMap((contest) => lines.get(contest.id) ?? []);
@@ -151,7 +151,7 @@ function attendanceList(attendance, contests, electors) {
       element(
         "tr",
         { class: inColumns ? "elector" : line ? "elector labelled continued" : "elector labelled" },
-        element("th", { scope: "row" }, name, holder && small(t("Proxy held by {name} ({id})", "Mandataire : {name} ({id})", { name: holder.name, id: holder.id }))),
+        element("th", { scope: "row" }, name, holder && small(t("Proxy held by {name} ({id})", { name: holder.name, id: holder.id }))),
         element("td", {}, id),
         Array.from({ length: width }, (_, column) => box(places[line * width + column])),
       ),
@@ -159,8 +159,8 @@ function attendanceList(attendance, contests, electors) {
   });
   /** @type {[Phrase, string][]} */
   const boxes = contests.slice(0, width).map(({ id }) => [inColumns ? contestName(manifest, id) : "Signature", ""]);
-  const title = t("Attendance list: {colleges}", "Liste d'émargement : {colleges}", { colleges: [...new Set(contests.map(({ college }) => college))].join(", ") });
-  return sheet(attendance, title, [[t("Name", "Nom"), width > 1 ? "name" : ""], [t("No. on the roll", "N° d'inscription"), "figure"], ...boxes], rows);
+  const title = t("Attendance list: {colleges}", { colleges: [...new Set(contests.map(({ college }) => college))].join(", ") });
+  return sheet(attendance, title, [[t("Name"), width > 1 ? "name" : ""], [t("No. on the roll"), "figure"], ...boxes], rows);
 }
 
 /** @param {Attendance} attendance @param {Contest} contest */
@@ -168,13 +168,13 @@ function blankCountSheet(attendance, { id }) {
   const { manifest } = attendance.election;
   const rows = [
     ...HOURS.map(([, label]) => element("tr", {}, element("th", { scope: "row" }, label), element("td", { colspan: "2" }))),
-    fullRow(3, t("Count paper ballots only. Count every envelope: remove none to make the figures agree.", "Ne comptez que les bulletins papier. Comptez toutes les enveloppes : n'en retirez aucune pour faire concorder les chiffres.")),
+    fullRow(3, t("Count paper ballots only. Count every envelope: remove none to make the figures agree.")),
     ...countSheet(manifest, id).flatMap(({ title, strike, rows: own }) => [
-      ...(strike ? [fullRow(3, t("A ballot on which every name is struck out counts as blank.", "Un bulletin dont tous les noms sont raturés compte comme blanc."))] : []),
-      element("tr", { class: "columns" }, [title, t("Tally marks", "Pointage"), "Total"].map((label) => element("th", { scope: "col" }, label))),
+      ...(strike ? [fullRow(3, t("A ballot on which every name is struck out counts as blank."))] : []),
+      element("tr", { class: "columns" }, [title, t("Tally marks"), "Total"].map((label) => element("th", { scope: "col" }, label))),
       ...own.map(({ label, list }) => row(label, ["", ""], Boolean(list))),
     ]),
-    fullRow(3, element("div", { class: "boxes" }, small(t("Note on any difference (it is published: name no elector)", "Note sur un éventuel écart (publiée : ne nommez aucun électeur)")))),
+    fullRow(3, element("div", { class: "boxes" }, small(t("Note on any difference (it is published: name no elector)")))),
   ];
-  return sheet(attendance, t("Count sheet: {contest}", "Feuille de dépouillement : {contest}", { contest: contestName(manifest, id) }), [["", ""], ["", ""], ["", "figure"]], rows);
+  return sheet(attendance, t("Count sheet: {contest}", { contest: contestName(manifest, id) }), [["", ""], ["", ""], ["", "figure"]], rows);
 }

@@ -28,14 +28,14 @@ export async function start(script) {
   // Opening a link in this tab changes only the fragment. The same link again must not end a meeting.
   addEventListener("hashchange", () => (address + location.hash === tabLink() ? hideToken() : location.reload()));
   offerLanguages(await cache.get("language"));
-  fill(byId("seat"), t("Trustee's page", "Page du détenteur de clé"));
-  fill(byId("foot"), small(t("Your activation code and your opened key share never leave this page. Nobody else ever needs your code.", "Votre code d'activation et votre fragment de clé ouvert ne quittent jamais cette page. Personne d'autre n'a besoin de votre code.")));
+  fill(byId("seat"), t("Trustee's page"));
+  fill(byId("foot"), small(t("Your activation code and your opened key share never leave this page. Nobody else ever needs your code.")));
   if (top !== self || !navigator.locks || !crypto.subtle || !AbortSignal.any) return refuseBrowser();
 
   const kept = given || tabLink() || (await cache.get(`link/${address}`)) || "";
   const isCut = given && !given.endsWith(OTHER_LINK);
-  let link = readLink(kept) ?? (await askForLink(isCut ? t("The link that you opened is incomplete.", "Le lien que vous avez ouvert est incomplet.") : undefined));
-  byId("foot").append(button(t("Use another link", "Utiliser un autre lien"), () => location.replace(OTHER_LINK), "link"));
+  let link = readLink(kept) ?? (await askForLink(isCut ? t("The link that you opened is incomplete.") : undefined));
+  byId("foot").append(button(t("Use another link"), () => location.replace(OTHER_LINK), "link"));
   const pool = new WorkerPool(workerMaker(script));
   for (;;) {
     const text = `${link.base}#${link.token}`;
@@ -51,8 +51,8 @@ export async function start(script) {
     });
     link = await askForLink(
       deleted
-        ? t("The server has no election at this link. The organiser may have deleted it, for instance after a test. If you did not expect that, ask them.", "Le serveur n'a aucune élection à cette adresse. L'organisateur l'a peut-être supprimée, par exemple après un test. Si cela vous surprend, contactez-le.")
-        : t("This link is no longer valid. Ask the organiser for a new one.", "Ce lien n'est plus valable. Demandez-en un nouveau à l'organisateur."),
+        ? t("The server has no election at this link. The organiser may have deleted it, for instance after a test. If you did not expect that, ask them.")
+        : t("This link is no longer valid. Ask the organiser for a new one."),
     );
   }
 }
@@ -87,19 +87,19 @@ function offerLanguages(chosen) {
 function refuseBrowser() {
   show(
     "unsupported",
-    t("This page cannot work here", "Cette page ne peut pas fonctionner ici"),
-    lead(t("Open your link in a tab of its own, in a current version of Chrome, Edge or Firefox, on a computer. The link must begin with https.", "Ouvrez votre lien dans un onglet à part, avec une version récente de Chrome, Edge ou Firefox, sur un ordinateur. Le lien doit commencer par https.")),
+    t("This page cannot work here"),
+    lead(t("Open your link in a tab of its own, in a current version of Chrome, Edge or Firefox, on a computer. The link must begin with https.")),
   );
 }
 
 /** @param {import("./words.js").Phrase} [why] @returns {Promise<Link>} */
 function askForLink(why) {
-  show("link", t("Paste your personal link", "Collez votre lien personnel"), why && lead(why), p(t("The organiser sent you a link for this election. Copy all of it from that message.", "L'organisateur vous a envoyé un lien pour cette élection. Copiez-le en entier depuis ce message.")));
-  const { input, node } = field(t("Your link", "Votre lien"), undefined, { ...VERBATIM, name: "link", inputmode: "url" });
-  return ask(NEVER, node, [submit(t("Continue", "Continuer"), "link")], () => {
+  show("link", t("Paste your personal link"), why && lead(why), p(t("The organiser sent you a link for this election. Copy all of it from that message.")));
+  const { input, node } = field(t("Your link"), undefined, { ...VERBATIM, name: "link", inputmode: "url" });
+  return ask(NEVER, node, [submit(t("Continue"), "link")], () => {
     const link = readLink(input.value);
     if (link) return link;
-    throw new Mistake(t("This is not a whole link. It begins with https, and ends with # and 43 characters.", "Ce lien n'est pas complet. Il commence par https et se termine par # suivi de 43 caractères."), input);
+    throw new Mistake(t("This is not a whole link. It begins with https, and ends with # and 43 characters."), input);
   });
 }
 
@@ -137,11 +137,11 @@ async function inOneTab(link, visit) {
     await running;
     show(
       "other-tab",
-      t("This page is open in another tab", "Cette page est ouverte dans un autre onglet"),
-      lead(t("Go back to that tab, and close this one.", "Retournez à cet onglet et fermez celui-ci.")),
-      p(t("If you continue here, the other tab stops. While the key is being made, everybody then has to start again.", "Si vous continuez ici, l'autre onglet s'arrête. Pendant la création de la clé, tout le monde doit alors recommencer.")),
+      t("This page is open in another tab"),
+      lead(t("Go back to that tab, and close this one.")),
+      p(t("If you continue here, the other tab stops. While the key is being made, everybody then has to start again.")),
     );
-    await ask(NEVER, undefined, [submit(t("Continue in this tab", "Continuer dans cet onglet"), "take-over", true)], () => {});
+    await ask(NEVER, undefined, [submit(t("Continue in this tab"), "take-over", true)], () => {});
     options = { steal: true };
   }
 }

@@ -64,7 +64,7 @@ export async function attend(visit, leave) {
   visit.addEventListener("change", () => visit.revoked && ended.abort());
   visit.watch(whole);
   lockDuringCheckingPeriod(whole);
-  const slow = setTimeout(() => shown() || show("connecting", t("Connecting to the server", "Connexion au serveur")), FIRST_ANSWER);
+  const slow = setTimeout(() => shown() || show("connecting", t("Connecting to the server")), FIRST_ANSWER);
   await visit.changed(whole).catch(() => {});
   clearTimeout(slow);
   while (!whole.aborted) {
@@ -74,7 +74,7 @@ export async function attend(visit, leave) {
     const stopIfOvertaken = () => {
       if (dueTask(visit).id === task.id) return;
       if (!task.optional && document.querySelector("form:not([aria-busy=true])")) {
-        add(notice("plain", t("This step is no longer asked of you: the election has moved on.", "Cette étape ne vous est plus demandée : l'élection a avancé.")));
+        add(notice("plain", t("This step is no longer asked of you: the election has moved on.")));
       }
       stop.abort();
     };
@@ -178,36 +178,36 @@ async function wait(visit, signal) {
 async function offerElectionId(visit, signal) {
   while (visit.state.stage !== "scheduled" && visit.state.stage !== "voting") await visit.changed(signal);
   if (visit.state.you.role !== "trustee" || document.getElementById("election-id")) return;
-  if (!visit.share) await ask(signal, undefined, [submit(t("Show the election id", "Afficher l'identifiant de l'élection"), "show-id", true)], () => {});
-  const share = await unlock(visit, signal, t("With your code, this page checks that the election was sealed under your key.", "Avec votre code, cette page vérifie que l'élection a été scellée avec votre clé."));
+  if (!visit.share) await ask(signal, undefined, [submit(t("Show the election id"), "show-id", true)], () => {});
+  const share = await unlock(visit, signal, t("With your code, this page checks that the election was sealed under your key."));
   add(electionId((await verifyElection(visit.context(share, signal))).id));
   showStatus(visit.state);
 }
 
 /** @param {Visit} _ @param {AbortSignal} signal */
 function refuseStation(_, signal) {
-  show("station", t("This link is for the ceremony's laptop", "Ce lien est destiné à l'ordinateur de la cérémonie"), lead(t("Paste it into the desk on that laptop. Each trustee has a link of their own for this page.", "Collez-le dans le poste d'organisation de cet ordinateur. Chaque détenteur a son propre lien pour cette page.")));
+  show("station", t("This link is for the ceremony's laptop"), lead(t("Paste it into the desk on that laptop. Each trustee has a link of their own for this page.")));
   return pause(signal);
 }
 
 /** @param {Visit} visit @param {AbortSignal} signal */
 async function drill(visit, signal) {
-  const share = await unlock(visit, signal, t("Every key share must be tested before the election is sealed.", "Chaque fragment de clé doit être mis à l'essai avant le scellement."));
-  const testing = t("Testing your key share…", "Essai de votre fragment de clé…");
+  const share = await unlock(visit, signal, t("Every key share must be tested before the election is sealed."));
+  const testing = t("Testing your key share…");
   busy(testing);
   await runDrill(visit.api.until(signal), share, {
     pool: visit.pool,
     signal,
     onProgress: (done, total) => busy(testing, done / total),
-    onWaiting: (names) => busy(t("Waiting for {names}…", "En attente de {names}…", { names: listed(names) })),
+    onWaiting: (names) => busy(t("Waiting for {names}…", { names: listed(names) })),
   });
 }
 
 /** KEY-10. @param {Visit} visit @param {AbortSignal} signal */
 async function checkShare(visit, signal) {
-  const share = await unlock(visit, signal, t("Please confirm that your code still opens your key share, so that a lost code is noticed in time.", "Merci de confirmer que votre code ouvre toujours votre fragment de clé, pour qu'une perte soit connue à temps."));
+  const share = await unlock(visit, signal, t("Please confirm that your code still opens your key share, so that a lost code is noticed in time."));
   const election = await verifyElection(visit.context(share, signal));
   const { name, bytes } = await share.stateChecked(readHex(election.id), Math.floor(Date.now() / 1000));
   await visit.api.putInbox(name, bytes);
-  conclude(notice("good", t("Your code opens your key share, and the committee can now see that it does.", "Votre code ouvre votre fragment de clé, et le bureau en est informé.")));
+  conclude(notice("good", t("Your code opens your key share, and the committee can now see that it does.")));
 }

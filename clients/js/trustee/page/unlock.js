@@ -22,8 +22,8 @@ export async function currentKeys(api) {
 
 /** The field for an activation code. It is masked, since the screen may be shared on the call. @param {import("./words.js").Phrase} hint */
 export function codeField(hint) {
-  const { input, node } = field(t("Your activation code", "Votre code d'activation"), hint, { ...VERBATIM, name: "code", class: "short masked" });
-  const visible = tick(t("Show what I type", "Afficher ma saisie"), "visible");
+  const { input, node } = field(t("Your activation code"), hint, { ...VERBATIM, name: "code", class: "short masked" });
+  const visible = tick(t("Show what I type"), "visible");
   // Not `type="password"` where a style can mask it: the browser would offer to store the code, next to the cached file.
   const styled = CSS.supports("-webkit-text-security", "disc");
   const mask = () => (styled ? input.classList.toggle("masked", !visible.input.checked) : (input.type = visible.input.checked ? "text" : "password"));
@@ -41,13 +41,13 @@ export function asRandomCode(typed) {
 /** Read a chosen share file. @param {HTMLInputElement} input */
 export async function chosenShare(input) {
   const file = input.files?.[0];
-  if (!file) throw new Mistake(t("Choose your share file.", "Choisissez votre fichier de fragment."), input);
+  if (!file) throw new Mistake(t("Choose your share file."), input);
   try {
     const bytes = new Uint8Array(await file.slice(0, SHARE_FILE.limit + 1).arrayBuffer());
     readShareHeader(bytes);
     return bytes;
   } catch {
-    throw new Mistake(t("This is not a share file, or it cannot be read. Choose another file.", "Ce fichier n'est pas un fragment de clé, ou il est illisible. Choisissez-en un autre."), input);
+    throw new Mistake(t("This is not a share file, or it cannot be read. Choose another file."), input);
   }
 }
 
@@ -60,13 +60,13 @@ export async function chosenShare(input) {
  */
 export function openingMistake(error, code, file) {
   if (error.code === "wrong-code") {
-    return new Mistake(t("This code does not open your key share. Check it letter by letter, and try again.", "Ce code n'ouvre pas votre fragment de clé. Vérifiez-le lettre par lettre et réessayez."), code);
+    return new Mistake(t("This code does not open your key share. Check it letter by letter, and try again."), code);
   }
   if (error.code === "device") {
-    return new Mistake(t("This computer could not open the share. Close other programs, and try again.", "Cet ordinateur n'a pas pu ouvrir le fragment. Fermez d'autres programmes et réessayez."));
+    return new Mistake(t("This computer could not open the share. Close other programs, and try again."));
   }
   if (!(error instanceof Refused)) return error;
-  return new Mistake(t("This share file is damaged, or belongs to another key. Choose the file of this election. If it is the right one, tell the other trustees.", "Ce fichier de fragment est endommagé ou appartient à une autre clé. Choisissez celui de cette élection. Si c'est le bon, prévenez les autres détenteurs."), file);
+  return new Mistake(t("This share file is damaged, or belongs to another key. Choose the file of this election. If it is the right one, tell the other trustees."), file);
 }
 
 /**
@@ -87,25 +87,25 @@ export async function unlock(visit, signal, purpose) {
   signal.throwIfAborted();
 
   const dealt = keys.document.ceremony === "dealer";
-  show("unlock", t("Type your activation code", "Saisissez votre code d'activation"), lead(purpose));
-  const code = codeField(dealt ? t("The code that you chose or received at the key ceremony.", "Le code choisi ou reçu lors de la cérémonie des clés.") : t("The 16 letters that you wrote down when the key was made.", "Les 16 lettres notées lors de la création de la clé."));
+  show("unlock", t("Type your activation code"), lead(purpose));
+  const code = codeField(dealt ? t("The code that you chose or received at the key ceremony.") : t("The 16 letters that you wrote down when the key was made."));
   const file = field(
-    t("Your share file", "Votre fichier de fragment"),
-    dealt ? t("It is on the USB stick from the key ceremony. It is not sent anywhere.", "Il est sur la clé USB de la cérémonie. Il n'est envoyé nulle part.") : t("The file that you downloaded when the key was made.", "Le fichier téléchargé lors de la création de la clé."),
+    t("Your share file"),
+    dealt ? t("It is on the USB stick from the key ceremony. It is not sent anywhere.") : t("The file that you downloaded when the key was made."),
     { type: "file", name: "share" },
   );
   footnote(details(
-    t("I have lost my code", "J'ai perdu mon code"),
-    p(t("Nobody can recover it. Tell the organiser and the other trustees now. Before the vote opens, a new key can be made. Afterwards, the others must be enough to count; if they are not, the vote must be repeated.", "Personne ne peut le retrouver. Prévenez dès maintenant l'organisateur et les autres détenteurs. Avant l'ouverture du vote, une nouvelle clé peut être créée. Ensuite, les autres doivent suffire pour dépouiller ; sinon, le vote est à refaire.")),
+    t("I have lost my code"),
+    p(t("Nobody can recover it. Tell the organiser and the other trustees now. Before the vote opens, a new key can be made. Afterwards, the others must be enough to count; if they are not, the vote must be repeated.")),
   )); // prettier-ignore
-  const content = stored ? [...code.nodes, details(t("Use my own copy of the share file", "Utiliser ma propre copie du fichier"), file.node)] : [file.node, ...code.nodes];
-  visit.share = await ask(signal, content, [submit(t("Open my key share", "Ouvrir mon fragment de clé"), "unlock")], async () => {
+  const content = stored ? [...code.nodes, details(t("Use my own copy of the share file"), file.node)] : [file.node, ...code.nodes];
+  visit.share = await ask(signal, content, [submit(t("Open my key share"), "unlock")], async () => {
     const bytes = stored && !file.input.files?.length ? stored : await chosenShare(file.input);
-    if (!code.input.value.trim()) throw new Mistake(t("Type your activation code.", "Saisissez votre code d'activation."), code.input);
-    busy(t("Opening your key share…", "Ouverture de votre fragment de clé…"));
+    if (!code.input.value.trim()) throw new Mistake(t("Type your activation code."), code.input);
+    busy(t("Opening your key share…"));
     try {
       const { trustee, name } = readShareHeader(bytes);
-      if (trustee !== you.id) throw new Mistake(t("This share file belongs to {name}. Choose your own.", "Ce fichier de fragment appartient à {name}. Choisissez le vôtre.", { name }), file.input);
+      if (trustee !== you.id) throw new Mistake(t("This share file belongs to {name}. Choose your own.", { name }), file.input);
       const open = (/** @type {string} */ text) => openShare(bytes, text, keys, { pool: visit.pool });
       const [typed, tidied] = [code.input.value, asRandomCode(code.input.value)];
       // A code that its holder chose may happen to have sixteen letters too.

@@ -149,11 +149,11 @@ export class Visit extends EventTarget {
 
 /** The text stays the same within a step, so that a screen reader says it once. @param {string} step @param {number} total */
 function checking(step, total) {
-  if (step === "key") return t("Checking the key…", "Vérification de la clé…");
-  if (step === "ballots") return t("Checking every ballot ({total})…", "Vérification de chaque bulletin ({total})…", { total });
-  if (step === "signatures") return t("Checking every signature ({total})…", "Vérification de chaque signature ({total})…", { total });
-  if (step === "count") return t("Checking the count…", "Vérification du décompte…");
-  return t("Checking the public log…", "Vérification du journal public…");
+  if (step === "key") return t("Checking the key…");
+  if (step === "ballots") return t("Checking every ballot ({total})…", { total });
+  if (step === "signatures") return t("Checking every signature ({total})…", { total });
+  if (step === "count") return t("Checking the count…");
+  return t("Checking the public log…");
 }
 
 /** Show what surrounds every screen: whose page this is, and what needs attention. @param {Visit} visit @param {boolean} reached @param {boolean} unknownKey */
@@ -161,30 +161,30 @@ function showFrame({ state, share, invitedMode }, reached, unknownKey) {
   const drift = state && reached ? Math.abs(state.time - Date.now() / 1000) : 0;
   update(
     byId("notices"),
-    !reached && notice("wait", t("The server does not answer. Check your connection, and keep this page open: it tries again by itself.", "Le serveur ne répond pas. Vérifiez votre connexion et laissez cette page ouverte : elle réessaie d'elle-même.")),
+    !reached && notice("wait", t("The server does not answer. Check your connection, and keep this page open: it tries again by itself.")),
     unknownKey &&
       notice(
         "wait",
-        strong(t("This browser has no memory of this election", "Ce navigateur n'a aucun souvenir de cette élection")),
-        t("A key has been made in your name. If you took part, and have your activation code, go on. If not, somebody else may have used your link: tell the other trustees, and have the organiser start again with new links.", "Une clé a été créée en votre nom. Si vous y avez participé et avez votre code d'activation, continuez. Sinon, quelqu'un a peut-être utilisé votre lien : prévenez les autres détenteurs et demandez à l'organisateur de recommencer avec de nouveaux liens."),
+        strong(t("This browser has no memory of this election")),
+        t("A key has been made in your name. If you took part, and have your activation code, go on. If not, somebody else may have used your link: tell the other trustees, and have the organiser start again with new links."),
       ),
-    state?.hold && notice("wait", t("The organiser has put the opening on hold. The vote will not open until the hold is lifted.", "L'organisateur a bloqué l'ouverture. Le vote ne s'ouvrira pas tant que ce blocage n'est pas levé.")),
+    state?.hold && notice("wait", t("The organiser has put the opening on hold. The vote will not open until the hold is lifted.")),
     state?.abandoned &&
       !state.destruction_requested &&
       notice(
         "wait",
-        strong(t("The organiser has declared this vote abandoned", "L'organisateur a déclaré ce vote abandonné")),
-        quoted(t("Reason given: {reason}", "Motif indiqué : {reason}", { reason: String(state.abandoned) })),
-        t("That is the organiser's word alone, and does not bind you. If enough trustees have their activation codes, you can still count.", "Cette déclaration n'engage que l'organisateur. Si assez de détenteurs ont leur code d'activation, vous pouvez encore dépouiller."),
+        strong(t("The organiser has declared this vote abandoned")),
+        quoted(t("Reason given: {reason}", { reason: String(state.abandoned) })),
+        t("That is the organiser's word alone, and does not bind you. If enough trustees have their activation codes, you can still count."),
       ),
-    state?.alerts.map((alert) => notice("bad", strong(t("The server reports a problem", "Le serveur signale un problème")), alert)),
+    state?.alerts.map((alert) => notice("bad", strong(t("The server reports a problem")), alert)),
     drift > CLOCK_TOLERANCE &&
-      notice("wait", t("This computer's clock and the server's differ by about {gap}. Set your clock right, or tell the organiser.", "L'horloge de cet ordinateur et celle du serveur diffèrent d'environ {gap}. Mettez la vôtre à l'heure, ou prévenez l'organisateur.", { gap: duration(Math.round(drift / 300) * 300) })),
+      notice("wait", t("This computer's clock and the server's differ by about {gap}. Set your clock right, or tell the organiser.", { gap: duration(Math.round(drift / 300) * 300) })),
   );
   if (!state) return;
   update(byId("event"), state.event);
   // The server's word is the last resort: called a test election, a real act would be signed without care.
   update(byId("seat"), share?.trustee.name ?? state.you.name);
   byId("mode").hidden = (invitedMode ?? share?.keys.document.mode ?? state.mode) !== "TEST";
-  if (!byId("mode").hasChildNodes()) fill(byId("mode"), t("Test election. Results are not binding.", "Élection de test, sans valeur."));
+  if (!byId("mode").hasChildNodes()) fill(byId("mode"), t("Test election. Results are not binding."));
 }

@@ -1,11 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-// Texts in English and French. Both stand side by side where they are used, so that neither can be missing.
+// Texts in English and French. The sources hold the English; each page's `french.js` holds the French.
 
 /** @typedef {string} Language "en", "fr", or one of `catalogues`. */
 /** @typedef {string | ((language: Language) => string)} Phrase A plain string is the same in both languages. */
 
 /** The checker's further languages, each from the English text to its own. @type {Map<Language, Record<string, string>>} */
 export const catalogues = new Map();
+
+/** @type {Record<string, string>} */
+let french = {};
+
+/** @param {Record<string, string>} catalogue The page's `french.js`, which its build has found complete. */
+export function setFrench(catalogue) {
+  french = catalogue;
+}
+
+/** @param {string} english @param {Language} language */
+function translate(english, language) {
+  if (language === "fr") return french[english].replace(/ ([:;?!%»])/g, "\u00a0$1").replaceAll("« ", "«\u00a0");
+  return catalogues.get(language)?.[english] ?? english.replace(/^\w+\|/, "");
+}
 
 /** @param {Language} language */
 const localeOf = (language) => ({ en: "en-GB", fr: "fr-FR" })[language] ?? language;
@@ -16,13 +30,12 @@ export const say = (phrase, language) => (typeof phrase === "string" ? phrase : 
 /**
  * Make a phrase. French gets its no-break spaces, curly apostrophes and elided "de" here; values are inserted unchanged.
  *
- * @param {string} english With placeholders such as `{name}`.
- * @param {string} french
+ * @param {string} english With placeholders such as `{name}`. A text with two translations starts with a context, as in `heading|Sign`.
  * @param {Record<string, Phrase | number | bigint>} [values]
  * @returns {Phrase}
  */
-export const t = (english, french, values = {}) => (language) =>
-  (language !== "fr" ? (catalogues.get(language)?.[english] ?? english) : french.replace(/ ([:;?!%»])/g, "\u00a0$1").replaceAll("« ", "«\u00a0"))
+export const t = (english, values = {}) => (language) =>
+  translate(english, language)
     .replaceAll("'", "’")
     .replace(/(\b[dD]e )?\{(\w+)\}/g, (_, of = "", name) => {
       const value = values[name];
@@ -52,7 +65,7 @@ export const sentences = (...parts) => (language) => parts.flatMap((part) => (pa
 const zoneAt = (seconds) => (language) => {
   const format = new Intl.DateTimeFormat(localeOf(language), { timeZoneName: "long" });
   const [before, hour, after] = [-3600, 0, 3600].map((shift) => new Date((seconds + shift) * 1000).getHours());
-  if (!catalogues.has(language) && format.resolvedOptions().timeZone === "Europe/Paris" && hour !== before && hour !== after) return say(t("Paris time", "heure de Paris"), language);
+  if (!catalogues.has(language) && format.resolvedOptions().timeZone === "Europe/Paris" && hour !== before && hour !== after) return say(t("Paris time"), language);
   return format.formatToParts(seconds * 1000).find(({ type }) => type === "timeZoneName")?.value ?? "";
 };
 
@@ -78,7 +91,7 @@ export const duration = (seconds) =>
 
 /** An exact length of time, in words. @param {number} minutes At least two. @returns {Phrase} */
 export const period = (minutes) =>
-  minutes % 60 || minutes === 60 ? t("{minutes} minutes", "{minutes} minutes", { minutes }) : t("{hours} hours", "{hours} heures", { hours: minutes / 60 });
+  minutes % 60 || minutes === 60 ? t("{minutes} minutes", { minutes }) : t("{hours} hours", { hours: minutes / 60 });
 
 /** @param {string} digits @param {number} size */
 export const grouped = (digits, size) => digits.replace(new RegExp(`(.{${size}})(?=.)`, "g"), "$1 ");
