@@ -38,7 +38,7 @@ from collections.abc import Callable, Iterable
 from concurrent.futures import ProcessPoolExecutor
 from fractions import Fraction
 from functools import lru_cache, reduce
-from itertools import accumulate, count, islice, pairwise, product, repeat
+from itertools import accumulate, combinations, count, islice, pairwise, product, repeat
 from typing import Any, BinaryIO
 from unicodedata import ucd_3_2_0 as unicode
 
@@ -2026,6 +2026,11 @@ class Verifier:
             told += [
                 f"Former figures: {canonical(x).decode()}" for x in old.contests if x not in new.contests
             ]
+        for old, new in combinations(self.paper, 2):  # PAP-5
+            for x, y in zip(old.contests, new.contests):
+                if 0 < (change := abs(x.envelopes - y.envelopes)) < self.manifest.counting.minimum:
+                    acts = f"paper acts {old.number} and {new.number}"
+                    told.append(f"{x.contest}: {acts} differ by only {change} envelopes, so choices may show")
         return told
 
     def known_files(self) -> None:

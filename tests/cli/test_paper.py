@@ -13,7 +13,7 @@ import time_machine
 from evote import Office, Trustee
 from evote.documents.paper_table import write_count_table
 from support.hosted import CLOSES, CODE, OPENS, TRUSTEES, hosted_draft
-from support.paper import COUNT, PAPER, paper_at, paper_draft
+from support.paper import COUNT, ONE_MORE, PAPER, paper_at, paper_draft
 from support.remote_in_process import answering_with
 
 from .conftest import DAY, succeed
@@ -73,6 +73,17 @@ def test_table_is_written_checked_and_proposed(paper_at) -> None:
     assert (act.contests, act.opened, act.closed) == ((COUNT,), PAPER.opens, PAPER.ends + 60)
     succeed(*paper, "--sheet", "again.csv")
     assert Path("again.csv").read_bytes() == typed
+
+
+@pytest.mark.parametrize("answer", [False, True, None], ids=["no", "yes", "script"])
+def test_correction_that_reveals_a_vote_is_confirmed_at_a_terminal(paper_at, monkeypatch, answer) -> None:
+    office = paper_at("decryption").office
+    Path("count.csv").write_bytes(write_count_table(office.election, [ONE_MORE], "en"))
+    monkeypatch.setattr("evote.cli.paper.is_interactive", lambda: answer is not None)
+    monkeypatch.setattr("evote.cli.paper.confirm", lambda _: answer)
+    told = said("paper", office.folder, "--enter", "count.csv", "--reason", "Admitted.")
+    assert "differ by only 1 envelope" in told
+    assert (office.paper_status().proposed is None) == (answer is False)
 
 
 @pytest.mark.e2e

@@ -14,7 +14,7 @@ from evote.frontend.drafts import count_sheet
 from support.accessibility import axe  # noqa: F401 - fixture
 from support.browser_trustee import BrowserTrustee
 from support.hosted import CLOSES, HostedElection
-from support.paper import COUNT, ONLINE, PAPER, paper_at, paper_draft  # noqa: F401 - fixture
+from support.paper import COUNT, ONE_MORE, ONLINE, PAPER, paper_at, paper_draft  # noqa: F401 - fixture
 from support.site_browser import browser  # noqa: F401 - fixture
 from support.trustee_page_fixtures import Visitor, serve, stack, visitor  # noqa: F401 - fixtures
 
@@ -127,6 +127,7 @@ def test_one_press_signs_and_decrypts_and_a_correction_shows_what_changed(
     )
     alice.reads("Before\tNow\nB\t8\t11\nC\t11\t8\n")
     examine(alice, axe)
+    assert "very few envelopes" not in alice.text()
     assert "online (52) and on paper (69) outnumber the electors (120)" in alice.text()
     assert "station opened before the online vote was closed" in alice.text()
     assert "then tick the box" in alice.attempt("sign-correction")
@@ -145,6 +146,18 @@ def test_one_press_signs_and_decrypts_and_a_correction_shows_what_changed(
     examine(alice, axe)
     alice.sign_minutes()
     hosted.run_until("ended", players=("bruno", "chloe"))
+
+
+def test_signer_is_warned_of_a_correction_that_reveals_a_vote(paper_at, serve, visitor: Visitor) -> None:
+    """PAP-5."""
+    hosted = serve(paper_at("paper")).hosted
+    hosted.at(PAPER.ends)
+    hosted.exchange.enter_paper([COUNT])
+    hosted.run_until("minutes", players=("bruno", "chloe"))
+    hosted.exchange.enter_paper([ONE_MORE], reason="A postal vote is admitted.")
+    alice = visitor(hosted, "alice")
+    alice.unlock()
+    alice.reads("differ by very few envelopes")
 
 
 @pytest.mark.parametrize("is_away", [False, True])

@@ -151,7 +151,9 @@ def test_with_server_held_key_organiser_prints_corrects_and_confirms(counting: S
     outdated = copy.copy(desk)
 
     assert "nothing to correct" in desk.follow(CORRECT).fill(reason="None").press(COUNT).alert
-    desk.follow(CHANGE).save(SWAPPED)
+    one_more = {"station": 4, "envelopes": 4, "q0.votes.1": 1}
+    assert "differ by only 1 envelope" in desk.follow(CHANGE).save(one_more).text
+    assert "differ by only" not in desk.follow(CHANGE).save(FIGURES | SWAPPED).text
     assert "finish or discard" in outdated.press(CONFIRM).alert
     assert "Give a reason" in fault(desk.fill(reason="").press(COUNT), "reason")
     desk.fill(reason="Two lists were swapped.").press(COUNT)

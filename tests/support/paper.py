@@ -30,6 +30,10 @@ COUNT = PaperContest.make(
     note="One envelope more than signatures.",
     questions=[{"blank": 1, "void": 2, "votes": [6, 11, 8], "struck": [[2, 0, 0, 0], [0] * 4, [0] * 4]}],
 )
+ONE_MORE = COUNT.replace(
+    post=7, set_aside=1, envelopes=29, questions=[COUNT.questions[0].replace(votes=[6, 12, 8])]
+)
+"""`COUNT` once a postal vote for B is admitted."""
 _STAGES = ("voting", "paper", "decryption", "minutes", "ended")
 
 
@@ -59,7 +63,9 @@ def paper_draft(policy: KeyPolicy | None = None, **fields: Any) -> Draft:
 def _built(factory: pytest.TempPathFactory, stage: str) -> HostedElection:
     def build(root: Path) -> None:
         if stage == "voting":
-            hosted = HostedElection.create(root, paper_draft(), voters=120)
+            draft = paper_draft()
+            draft = draft.replace(counting=draft.counting.replace(minimum=2))
+            hosted = HostedElection.create(root, draft, voters=120)
         else:
             hosted = _built(factory, _STAGES[_STAGES.index(stage) - 1]).copy_to(root)
         if stage == "decryption":

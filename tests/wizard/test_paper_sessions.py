@@ -22,7 +22,7 @@ from evote.office.trustee.task import following
 from evote.record import PaperContest, PaperQuestion
 from evote.wizard import QuitSession, WizardUI, run_remote_session, run_tally, run_trustee_session
 from support.hosted import CODE, OPENS, HostedElection
-from support.paper import COUNT, ONLINE, PAPER, paper_at, paper_draft
+from support.paper import COUNT, ONE_MORE, ONLINE, PAPER, paper_at, paper_draft
 from support.remote_in_process import answering_with
 from support.trustee_front_ends import evote, link, share
 
@@ -150,6 +150,14 @@ def test_bureau_states_the_actual_hours(paper_at, stage: str) -> None:
 
 
 @pytest.mark.e2e
+def test_bureau_can_give_up_a_change_that_reveals_a_vote(paper_at) -> None:
+    hosted = in_one_room(paper_at("paper"))
+    proposed = hosted.office.enter_paper([COUNT])
+    choices = "as a table", filling(hosted, ONE_MORE), "Change the figures"
+    assert "differ by only 1 envelope" in Sitting(hosted, "office", *choices, decline="all the same").said
+    assert hosted.office.paper_status().proposed == proposed
+
+
 def test_postal_count_has_one_hour_and_is_corrected_instead_of_drawing_lots(tmp_path) -> None:
     contest = Contest.of_lists("Council", {"A": ["A1"], "B": ["B1"]}, seats=1).replace(accept_small=True)
     draft = paper_draft(contests=[contest], paper=PAPER.replace(channels=["post"], opens=PAPER.ends))

@@ -16,6 +16,8 @@ from evote.cli.terminal import options
 from evote.cli.terminal.console import progress_bar, say, say_each
 from evote.cli.terminal.i18n import Refusal, language_chosen, language_in_use, usage_error
 from evote.cli.terminal.paper_voting import say_paper_hours, say_paper_steps
+from evote.cli.terminal.prompts import confirm
+from evote.cli.terminal.raw_keyboard_input import is_interactive
 from evote.documents.paper_table import MAX_TABLE_BYTES, read_count_table, write_count_table
 from evote.documents.signed_act_text import describe_act
 from evote.errors import StateError
@@ -27,6 +29,7 @@ from evote.office.trustee.paper_sheets import prepare_paper_sheets
 from evote.phrases import printable
 from evote.protocol.paper_count import NO_PAPER
 from evote.storage.files import exists, holds, read_bounded, write_durably
+from evote.wizard.paper_steps import ENTER_ANYWAY
 from evote.wizard.prompts import show_lines
 
 
@@ -170,6 +173,10 @@ def _enter(office: Office, file: Path, opened: int | None, closed: int | None, r
         )
     if before.acts and not reason.strip():
         raise Refusal("A paper count is already in force. To correct it, say why with --reason.")
+    if is_interactive() and (warnings := office.paper_warnings(counts)):  # a script gets them as notices
+        say_each(warnings)
+        if not confirm(ENTER_ANYWAY):
+            raise Refusal("Nothing was entered.")
     # A hosted election's server may be at work on the same files.
     target = (
         Exchange(office.folder, actor=office.actor) if ElectionFolder(office.folder).is_hosted else office

@@ -6,7 +6,7 @@ Spec: PAP-3
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from evote.documents.paper_form import count_as_text, count_sheet
 from evote.documents.question_text import contest_name
@@ -15,7 +15,7 @@ from evote.manifest import Manifest, PaperVoting
 from evote.phrases import Phrase
 from evote.protocol.paper_count import paper_problems
 from evote.record import Closing, PaperAct, PaperContest
-from evote.verify.paper_text import describe_small_paper_counts
+from evote.verify.paper_text import describe_small_paper_changes, describe_small_paper_counts
 
 
 def describe_planned_hours(paper: PaperVoting) -> Phrase:
@@ -51,9 +51,10 @@ def describe_paper_warnings(act: PaperAct, closing: Closing, manifest: Manifest)
 
 
 def describe_paper_act(
-    act: PaperAct, former: PaperAct | None, manifest: Manifest
+    act: PaperAct, earlier: Sequence[PaperAct], manifest: Manifest
 ) -> Iterator[Phrase | bytes]:
-    """Yield a verified act with the rows of the count sheets, marking what differs from the one that it corrects."""
+    """Yield a verified act with the rows of the count sheets, marking what differs from the last earlier one."""
+    former = earlier[-1] if earlier else None
     if former:
         yield Phrase("Act: the paper count is corrected, {time}.", time=hour_in_words(act.time))
         yield Phrase("Reason: {reason}", reason=act.reason)
@@ -72,6 +73,7 @@ def describe_paper_act(
         yield Phrase("{text}", text=contest_name(manifest, count.contest))
         yield from (Phrase("  {line}", line=line) for line in _rows(manifest, count, before))
     yield from describe_small_paper_counts(manifest, act)
+    yield from describe_small_paper_changes(manifest, act.contests, earlier)
     yield Phrase(
         "Only the arithmetic was checked here. That the figures match the ballots rests on your signatures."
     )

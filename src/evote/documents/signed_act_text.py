@@ -94,8 +94,8 @@ def describe_act(
     elif isinstance(act, Closing):
         yield from _describe_closing(act, election.manifest)
     elif isinstance(act, PaperAct):
-        former = record.paper_acts()[act.number - 2] if act.number > 1 else None
-        yield from describe_paper_act(act, former, election.manifest)
+        earlier = record.paper_acts()[: act.number - 1] if act.number > 1 else ()
+        yield from describe_paper_act(act, earlier, election.manifest)
         yield from describe_paper_warnings(
             act, closing or record.read(paths.CLOSE, Closing), election.manifest
         )

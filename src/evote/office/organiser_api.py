@@ -39,7 +39,7 @@ from evote.office.ceremony.dealer_key_generation import (
 )
 from evote.office.ceremony.quorum_decryption_drill import complete_drill
 from evote.office.ceremony.share_handover import ShareWriter, common_folder_writer, unclaimed_share_files
-from evote.office.count.paper_acts import PaperStatus, propose_paper, read_paper_status
+from evote.office.count.paper_acts import PaperStatus, propose_paper, read_paper_status, secrecy_warnings
 from evote.office.count.pipeline import Outcome, finish_tally, start_tally
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.count.tie_break_drawing_lookup import open_ties
@@ -656,6 +656,13 @@ class Office(Generic[LocationT_co]):
         """Return the paper figures that were entered so far, and whether more can be."""
         return read_paper_status(self.folder, self.clock())
 
+    def paper_warnings(self, contests: Sequence[PaperContest]) -> tuple[Phrase, ...]:
+        """Return what to tell the organiser before `enter_paper` sends these figures; usually nothing.
+
+        Figures that differ from earlier ones by a few envelopes can reveal the votes in them (PAP-5).
+        """
+        return secrecy_warnings(self.election.manifest, self.paper_status(), contests)
+
     def enter_paper(
         self,
         contests: Sequence[PaperContest],
@@ -667,6 +674,7 @@ class Office(Generic[LocationT_co]):
         """Propose the paper count for the bureau to sign; `start_count` or `count` then publishes it (PAP-3).
 
         It replaces a proposal that has no quorum yet. After that, it is a correction, and needs a `reason`.
+        Show `paper_warnings` first: here they are only issued as notices.
 
         Args:
             contests: A count for each contest with candidates, in order, even if nobody voted on paper.

@@ -14,7 +14,12 @@ from evote.record.log_entry import Kind
 from evote.verify.endings import COUNTED
 from evote.verify.event_chain_check import verify_not_withdrawn
 from evote.verify.options_and_state import AuditState
-from evote.verify.paper_text import describe_paper_notes, describe_paper_trust, describe_small_paper_counts
+from evote.verify.paper_text import (
+    describe_paper_notes,
+    describe_paper_trust,
+    describe_small_paper_changes,
+    describe_small_paper_counts,
+)
 from evote.verify.report import Report
 
 
@@ -83,5 +88,9 @@ def add_paper_verdict(report: Report, state: AuditState, *, counted: bool = Fals
         election, state.closing, acts, counted=counted or report.stage == "end"
     )
     report.paper += describe_paper_notes(election.manifest, acts)
-    said, small = set(map(str, report.remarks)), describe_small_paper_counts(election.manifest, acts[-1])
-    report.remarks += [remark for remark in small if str(remark) not in said]
+    warnings = list(describe_small_paper_counts(election.manifest, acts[-1]))
+    for index, act in enumerate(acts):
+        warnings += describe_small_paper_changes(election.manifest, act.contests, acts[:index])
+    for warning in warnings:
+        if str(warning) not in map(str, report.remarks):
+            report.remarks.append(warning)

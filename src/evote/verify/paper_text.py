@@ -6,7 +6,7 @@ Spec: PAP-5, PAP-7
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise, zip_longest
 from typing import Final
 
@@ -117,6 +117,26 @@ def describe_small_paper_counts(manifest: Manifest, act: PaperAct) -> Iterator[P
                 minimum=manifest.counting.minimum,
                 contest=_name(manifest, count),
                 ballots=Phrase("{number} paper ballot", "{number} paper ballots", count.envelopes),
+            )
+
+
+def describe_small_paper_changes(
+    manifest: Manifest, counts: Iterable[PaperContest], earlier: Sequence[PaperAct]
+) -> Iterator[Phrase]:
+    """Warn of each contest whose envelopes differ from an earlier act's by fewer than the sealed minimum.
+
+    The difference between the two sets of figures is a count of those envelopes alone.
+    """
+    for count in counts:
+        formers = [former for act in earlier for former in act.contests if former.contest == count.contest]
+        changes = {abs(count.envelopes - former.envelopes) for former in formers} - {0}
+        if changes and min(changes) < manifest.counting.minimum:
+            yield Phrase(
+                "{contest}: two versions of the paper count differ by only {envelopes}. With fewer than {minimum}, "
+                "comparing them can reveal how people voted.",
+                minimum=manifest.counting.minimum,
+                contest=_name(manifest, count),
+                envelopes=Phrase("{number} envelope", "{number} envelopes", min(changes)),
             )
 
 

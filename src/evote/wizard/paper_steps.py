@@ -34,6 +34,7 @@ from evote.wizard.prompts import (
     MenuEntry,
     ask,
     ask_folder,
+    confirm,
     offer,
     show_failure,
     tell,
@@ -46,6 +47,7 @@ from evote.wizard.signing import HELP_SHARES, collect_signatures, with_signature
 from evote.wizard.typed_time import parse_time
 from evote.wizard.ui import current_ui
 
+ENTER_ANYWAY: Final = Phrase("Enter these figures all the same?")
 _STATE_HOURS: Final = Phrase(
     "State the actual hours of the paper vote; anyone who has signed must sign again"
 )
@@ -156,6 +158,11 @@ class PaperSteps:
         if problems:
             tell_each(problems)
             raise ParameterError("Nothing was entered. Correct the table, and save it again.", check="PAP-4")
+        if warnings := self.office.paper_warnings(counts):
+            tell_each(warnings)
+            if not confirm(ENTER_ANYWAY):
+                tell("Nothing was entered.")
+                return
         reason = ask(_REASON) if status.acts else ""
         self.office.enter_paper(counts, reason=reason)
         tell_in_terminal(

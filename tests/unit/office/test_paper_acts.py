@@ -11,7 +11,8 @@ from evote.board.log_writer import LogWriter
 from evote.board.log_writer_state import LOG_KEY, STATE_FILE
 from evote.documents.render import read_verified
 from evote.keys import deal_keys, propose_seal, run_drill
-from evote.office import RemoteDuty
+from evote.notices import collect_notices
+from evote.office import RemoteDuty, prepare_duty
 from evote.office.endings import end_of_voting
 from evote.office.trustee.proposal import read_verified_closing
 from evote.protocol import add_paper, derive_outcomes
@@ -20,7 +21,8 @@ from evote.record import PaperAct, PaperContest, PaperQuestion, QuestionMinutes
 from evote.verify.report import no_progress
 from support import document_text
 from support.hosted import CLOSES, CODE, HostedElection, hosted_draft
-from support.paper import COUNT, PAPER, paper_at, paper_draft
+from support.paper import COUNT, ONE_MORE, PAPER, paper_at, paper_draft
+from support.second_verifier import second_report
 
 __all__ = ["paper_at"]
 
@@ -126,6 +128,37 @@ def test_correction_replaces_the_minutes_even_after_a_crash_and_stays_visible(pa
     assert elected(hosted) == ["A2", "A3", "B1", "B2"]
     assert [entry.count for entry in minutes_of(hosted).paper.acts] == [COUNT, RECOUNT]
     assert all(text in str(report) for text in ("Two piles were mixed up", "B: 11."))
+
+
+def test_correction_by_one_envelope_warns_organiser_signers_and_verifiers(paper_at):
+    """PAP-5."""
+    hosted, warning = paper_at("minutes"), "differ by only 1 envelope"
+    assert hosted.office.paper_warnings([RECOUNT]) == ()
+    assert warning in str(*hosted.office.paper_warnings([ONE_MORE]))
+    with collect_notices() as noticed:
+        hosted.exchange.enter_paper([ONE_MORE], reason="A postal vote is admitted.")
+    assert warning in str(*noticed.sentences)
+    assert warning in prepare_duty(hosted.folder, "paper-2", None, clock=hosted.clock).summary()
+    sign(hosted, "paper-2")
+    hosted.exchange.advance()
+    assert warning in str(hosted.run_until("ended", players=QUORUM).office.verify())
+    assert warning in str(second_report(hosted.office.record).paper_verdict())
+
+
+def test_new_figures_are_compared_with_every_act_and_with_the_proposal_that_they_replace():
+    hosted = server_held()
+    hosted.at(PAPER.ends)
+
+    def warned():
+        return [number for number in range(1, 12) if hosted.office.paper_warnings(sheet(number, 0))]
+
+    assert warned() == []
+    hosted.exchange.enter_paper(sheet(1, 0))
+    assert warned() == [2, 3]
+    hosted.exchange.advance()
+    hosted.exchange.enter_paper(sheet(5, 0), reason="A station was left out.")
+    hosted.exchange.advance()
+    assert warned() == [2, 3, 4, 6, 7]
 
 
 def test_correction_lapses_once_a_quorum_has_signed_the_minutes(paper_at):

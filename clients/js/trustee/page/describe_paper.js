@@ -3,6 +3,7 @@
 
 import { questionsOf } from "../../src/questions.js";
 import { total } from "../verify/kinds.js";
+import { isSmallChange } from "../verify/paper.js";
 import { contestName, contestOf, digits, row, struckOut, table } from "./describe_election.js";
 import { digest, element, facts, h2, h3, notice, p, paper, quoted, strong } from "./dom.js";
 import { listed, moment, t } from "./words.js";
@@ -84,8 +85,10 @@ export const describePaperAct = (manifest, act, warnings) =>
     ]),
   );
 
-/** What an act changes in the one before it. @param {Manifest} manifest @param {PaperAct} former @param {PaperAct} act */
-export function describeCorrection(manifest, former, act) {
+/** What an act changes in the one before it. @param {{ manifest: Manifest, paperActs: PaperAct[] }} election @param {PaperAct} act */
+export function describeCorrection({ manifest, paperActs }, act) {
+  const earlier = paperActs.slice(0, act.number - 1);
+  const former = earlier[earlier.length - 1];
   /** @param {Phrase} label @param {Phrase} before @param {Phrase} now */
   const change = (label, before, now) => [p(strong(label)), facts([t("Before"), before], [t("Now"), now])];
   const hours = HOURS.flatMap(([hour, label]) => (former[hour] === act[hour] ? [] : change(label, moment(former[hour]), moment(act[hour]))));
@@ -97,7 +100,11 @@ export function describeCorrection(manifest, former, act) {
       return lines.length ? [table([title, t("Before"), t("Now")], lines)] : [];
     });
     const note = before.note === count.note ? [] : change(t("The committee's note"), before.note || "–", count.note || "–");
-    return changes.length + note.length ? [h3(contestName(manifest, count.contest)), ...changes, ...note] : [];
+    if (changes.length + note.length === 0) return [];
+    const warning =
+      isSmallChange(manifest, count, earlier) &&
+      notice("wait", t("Two versions of the paper count differ by very few envelopes. Both are published, and comparing them may show how those people voted."));
+    return [h3(contestName(manifest, count.contest)), ...changes, ...note, warning];
   });
   return paper(
     h2(t("Correction {number}: what has changed", { number: act.number - 1 })),
@@ -107,7 +114,7 @@ export function describeCorrection(manifest, former, act) {
 }
 
 /** @param {import("../verify/index.js").ElectionFacts} election */
-export const describeCorrections = ({ manifest, paperActs }) => paperActs.slice(1).map((act, i) => describeCorrection(manifest, paperActs[i], act));
+export const describeCorrections = (election) => election.paperActs.slice(1).map((act) => describeCorrection(election, act));
 
 /** What is proved of the results, and what is not. @param {import("../verify/index.js").ElectionFacts} election @param {import("../verify/index.js").Box} box */
 export function describePaperTrust({ manifest, keys, paperActs }, box) {

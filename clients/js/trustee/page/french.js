@@ -605,6 +605,7 @@ export default {
   "Trustees who took part": "Détenteurs présents",
   "Try again": "Réessayer",
   "Two separate groups of trustees could each decrypt without the other. If the server gave them different boxes, the two results could reveal a vote.": "Deux groupes distincts de détenteurs pourraient déchiffrer l'un sans l'autre. Si le serveur leur présentait des urnes différentes, les deux résultats pourraient révéler un vote.",
+  "Two versions of the paper count differ by very few envelopes. Both are published, and comparing them may show how those people voted.": "Deux versions du dépouillement papier ne diffèrent que de très peu d'enveloppes. Toutes deux sont publiées, et leur comparaison peut révéler le vote des personnes concernées.",
   "Type your activation code": "Saisissez votre code d'activation",
   "Type your activation code.": "Saisissez votre code d'activation.",
   "Type your code from the paper": "Saisissez votre code d'après le papier",

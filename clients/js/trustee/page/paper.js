@@ -146,7 +146,7 @@ export async function signCorrection(visit, signal, name) {
     t("Correct the paper count"),
     lead(t("With enough signatures, the results are worked out from these figures. The former ones stay in the published record and in the minutes.")),
     testNotice(election),
-    describeCorrection(election.manifest, election.paperActs[act.number - 2], act),
+    describeCorrection(election, act),
     describePaperAct(election.manifest, act, warnings),
     lapsed,
   );

@@ -62,6 +62,21 @@ export function paperWarnings({ manifest, countings }, closing, act) {
   return { differences, early: manifest.paper?.channels.includes("station") && act.opened < closing.time && { closed: closing.time } };
 }
 
+/**
+ * Return whether a contest's envelopes differ from an earlier act's by fewer than the sealed minimum. The difference
+ * between the two sets of figures is then a count of those envelopes alone.
+ *
+ * Spec: PAP-5
+ *
+ * @param {import("../../src/kinds.js").Manifest} manifest
+ * @param {PaperContest} count
+ * @param {PaperAct[]} earlier
+ */
+export function isSmallChange(manifest, count, earlier) {
+  const changes = earlier.map((act) => Math.abs(count.envelopes - (paperCountOf(act, count.contest) ?? count).envelopes));
+  return changes.some((change) => change > 0 && change < manifest.counting.minimum);
+}
+
 /** Return whether so many envelopes could give these figures. @param {import("../../src/kinds.js").Question} question @param {PaperContest["questions"][0]} figures @param {number} envelopes */
 function addsUp({ options, least, most, strike }, { blank, void: spoilt, votes, struck }, envelopes) {
   const names = strike ? options.map(({ candidates }) => candidates.length) : [];

@@ -106,6 +106,10 @@ class PaperEntry:
         """Return a contest's count, by default as saved; or None and what is wrong with it."""
         return read_count(self.manifest, self.closing, contest, typed or self.typed(contest))
 
+    def finished_counts(self) -> tuple[PaperContest, ...]:
+        """Return the counts of the contests whose saved figures are consistent."""
+        return tuple(count for contest in self.contests if (count := self.read(contest)[0]))
+
     def first_unfinished(self) -> str:
         """Return the first page that needs the organiser."""
         return next((contest for contest in self.contests if not self.read(contest)[0]), REVIEW)

@@ -123,7 +123,15 @@ def review_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         ]
         early = list(describe_early_station(entry.manifest, entry.closing, entry.hours["opened"]))
         return _render(
-            request, status, entry, REVIEW, sheets=sheets, early=early, typed=typed, form_error=form_error
+            request,
+            status,
+            entry,
+            REVIEW,
+            sheets=sheets,
+            early=early,
+            secrecy_warnings=status.desk_election.office.paper_warnings(entry.finished_counts()),
+            typed=typed,
+            form_error=form_error,
         )
 
 
@@ -147,7 +155,7 @@ def _submit_review(
 def _propose(status: ElectionStatus, entry: PaperEntry, typed: dict[str, str]) -> None:
     if refusal := _refusal(status, entry):
         raise FormError(refusal)
-    counts = tuple(count for contest in entry.contests if (count := entry.read(contest)[0]))
+    counts = entry.finished_counts()
     if len(counts) < len(entry.contests):
         raise FormError(_("Finish every count sheet first."))
     acts, missing = entry.state.acts, _("Give a reason. It will be published.")

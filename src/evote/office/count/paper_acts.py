@@ -6,7 +6,7 @@ Spec: PAP-3, ACT-8, ACT-11, RES-5
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, replace
 
@@ -18,6 +18,8 @@ from evote.board.restore_marker import RESTRICTIONS, restriction
 from evote.box import locks
 from evote.errors import StateError, proposing
 from evote.languages import hour_in_words
+from evote.manifest import Manifest
+from evote.notices import notice
 from evote.office.count.count_stage_publishing import recovered_log
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.endings import is_cancellation_signed
@@ -32,6 +34,7 @@ from evote.record.log_entry import Entry, Kind
 from evote.record.operations_audit_log import withdrawal
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree
+from evote.verify.paper_text import describe_small_paper_changes
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +65,15 @@ def read_paper_status(directory: Location, now: float) -> PaperStatus:
     name = folder.paper_proposal()
     proposed = folder.read(name, PaperAct) if name and not folder.is_in_force(name) else None
     return PaperStatus(folder.closing(), folder.record.paper_acts(), proposed, _refusal(folder, now))
+
+
+def secrecy_warnings(
+    manifest: Manifest, status: PaperStatus, contests: Iterable[PaperContest]
+) -> tuple[Phrase, ...]:
+    """Return a warning for each contest whose new figures, beside earlier ones, can reveal votes (PAP-5)."""
+    # A replaced proposal counts too: trustees have read it, and the log gets its digest, which can be guessed.
+    earlier = (*status.acts, status.proposed) if status.proposed else status.acts
+    return tuple(describe_small_paper_changes(manifest, contests, earlier))
 
 
 def _refusal(folder: ActsFolder, now: float) -> Phrase | None:
@@ -152,6 +164,8 @@ def propose_paper(
             )
         with proposing():
             verify_paper_act(election, status.closing, act, number, signed=False)
+        for warning in secrecy_warnings(election.manifest, status, act.contests):
+            notice("{text}", text=warning)
         name = paper_name(number)
         if status.proposed:
             if status.proposed.replace(time=act.time, signatures=()) == act and not folder.is_withdrawn(name):
