@@ -1213,6 +1213,7 @@ class Verifier:
         """`run` is map, or that of a pool of processes: it computes powers, and nothing else. `tell` takes a line."""
         self.record, self.until, self.wanted, self.run, self.tell = record, until, election, run, tell
         self.cancelled = self.abandoned = ""  # the reason that was published
+        self.minutes_digest = ""
         self.paper = []  # the paper acts; the last one counts
         self.unchecked = ""  # why, if something kept this program from judging
         self.findings, self.notes, self.announced, self.counted, self.election = [], [], {}, False, b""
@@ -2388,6 +2389,7 @@ class Verifier:
         act = self.derived("minutes.json", "minutes-act", "MIN-2", minutes=files)
         check(self.by_bureau(act, "minutes") not in self.withdrawn, "ACT-11 minutes.json")
         check(act.time >= self.close.time, "MIN-2 minutes.json (before the closing)")
+        self.minutes_digest = statement(act, "act", "signatures").hex()
         for path in self.below("destroyed/"):
             said = self.derived(path, "share-destruction", "KEY-12", trustee=path[10:-5])
             message = statement(said, "share-statement", "signature")
@@ -2433,6 +2435,9 @@ def main() -> int:
     found = verifier.election.hex()
     for line in (*(f"Note: {note}" for note in verifier.notes), f"Election {found}, up to: {options.until}"):
         tell(line)
+    minutes = verifier.minutes_digest if verified else ""
+    if minutes:
+        tell(f"Digest of the minutes, to compare with the trustees' announcements: {minutes}")
     unchecked = f"COULD NOT BE CHECKED, which says nothing of the record: {verifier.unchecked}"
     if verified and verifier.cancelled:
         tell("Cancelled by the bureau: no result.")
@@ -2448,6 +2453,7 @@ def main() -> int:
                 {
                     "verified": None if verifier.unchecked else verified,
                     "election": found,
+                    "minutes": minutes,
                     "cancelled": verifier.cancelled if verified else "",
                     "paper_ballots": verifier.paper_ballots() if verified else None,
                     "paper": paper,

@@ -30,7 +30,7 @@ export function buildPage(id, { entry, french, styles, template, directives, out
     write: false,
   });
   if (warnings.length) process.exit(1);
-  const speaking = Object.keys(metafile.inputs).filter((name) => /^(trustee\/page|checker)\/[^/]+$/.test(name) && name !== french);
+  const speaking = Object.keys(metafile.inputs).filter((name) => /^(trustee\/page|trustee\/verify|checker)\/[^/]+$/.test(name) && name !== french);
   const faults = catalogueFaults(read(french), Object.fromEntries(speaking.map((name) => [name, read(name)])));
   if (faults.length) {
     console.error(faults.map((fault) => `${french}: ${fault}`).join("\n"));

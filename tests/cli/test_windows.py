@@ -58,7 +58,7 @@ READING = {
 }
 """Command that needs no more than a finished election -> its arguments, and words that it prints."""
 TESTED_APART = {
-    *("trustee", "sync", "tally list", "paper"),
+    *("trustee", "sync", "tally list", "tally announce", "paper"),
     *("check", "sign", "share check", "share recode", "share destroy", "tally decrypt", "tally guided"),
     *(f"ceremony {step}" for step in ("check", "guided", "expect", "join", "fetch", "open")),
     *(f"draw {step}" for step in ("commit", "accept", "reveal")),
@@ -383,6 +383,8 @@ def run_election(office: Path, tmp_path: Path, on_windows) -> None:
     succeed("tally", "start", office)
     everybody("tally decrypt", ["garnier", "roux"])
     succeed("tally", "finish", office)
+    succeed("export", office, tmp_path / "ended")
+    assert "procès-verbal" in succeed("tally", "announce", tmp_path / "ended")
     everybody("share destroy", [])
     assert (office / "inbox" / "moreau" / "destroyed.json").is_file()
     assert [file.name for file in (tmp_path / "clé USB").iterdir()] == ["moreau.code"]

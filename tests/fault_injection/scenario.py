@@ -361,6 +361,7 @@ STEPS = [
     Step("withdraw e minutes", 1),
     *_per_trustee("sign e --workers 1", TRUSTEES[2:]),
     Step("tally finish e --workers 1"),
+    Step("tally announce e --workers 1"),
     Step("verify e/record --json --workers 1"),
     Step("audit_record", call=lambda: evote.audit_record("e/record").verified),
     Step("RecordFolder, LogReader", call=_read_log),

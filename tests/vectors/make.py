@@ -41,6 +41,7 @@ def main(*arguments: str) -> int:
         tally,
         trustee_duties,
         trustee_endings,
+        trustee_memory,
         trustee_paper,
     )
 
@@ -54,7 +55,8 @@ def main(*arguments: str) -> int:
     rankings.extend(files)
     format_version_4.extend(files)
     paper.extend(files)
-    files |= {one.name: one for one in counts.files()}  # last, since its batches draw from the source
+    for module in (counts, trustee_memory):  # last, since their batches draw from the source
+        files |= {one.name: one for one in module.files()}
     made = {FOLDER / f"{name}.json": one.to_text().encode() for name, one in files.items()}
     before = {path: path.read_bytes() for path in FOLDER.glob("*.json")}
     if "--check" not in arguments:

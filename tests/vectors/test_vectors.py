@@ -23,7 +23,7 @@ ROOT = FOLDER.parents[1]
 READING = ({"ENC-1", "ENC-5"}, {"PAR-3", "KEY-8"})
 """Of these two, the order in which a document is read decides which is named."""
 FILES = {path.stem: json.loads(path.read_bytes()) for path in sorted(FOLDER.glob("*.json"))}
-DUTIES = ("trustee-duties", "trustee-endings", "trustee-paper")
+DUTIES = ("trustee-duties", "trustee-endings", "trustee-paper", "trustee-memory")
 """Their cases need a trustee's folder and memory, so tests/unit/office/trustee runs them."""
 
 

@@ -86,7 +86,7 @@ _PORTABLE: Final = {
     *("minutes", "results", "lists print"),
     *("attendance check", "attendance check-list", "archive verify", "archive open-roll"),
     *("trustee", "sync", "paper"),
-    *("share", "sign", "tally guided", "tally list", "tally decrypt"),
+    *("share", "sign", "tally guided", "tally list", "tally decrypt", "tally announce"),
     *("draw commit", "draw reveal", "draw accept"),
     *(f"ceremony {step}" for step in ("guided", "codes", "check", "join", "expect", "fetch", "open")),
 }

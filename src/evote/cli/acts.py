@@ -29,6 +29,7 @@ from evote.record import Amendment
 from evote.record.quorum_text import describe_need, role_name
 from evote.storage.file_location_type import local_path
 from evote.storage.files import make_folder
+from evote.wizard.duty_dialogue import verify_statements_made
 from evote.wizard.prompts import show_lines
 from evote.wizard.remote_stage_text import describe_task
 from evote.wizard.share_operations import verify_duty
@@ -78,6 +79,7 @@ def sign(
         if name == DECRYPT:  # a duty, but no act
             folder.read_any(name)
         task = _show(directory, name, share_file, workers)
+        verify_statements_made(task, out)
         if name == OPEN:
             task = credentials.settle(task, directory)
         task = signing.settle(task)

@@ -203,7 +203,7 @@ _fingerprint_option = click.option(
     "fingerprints",
     multiple=True,
     metavar="HEX",
-    help="The ballot box's fingerprint that another trustee sent, or none. Repeatable.",
+    help="The first fingerprint of the box that a trustee sent, you included; or none. Repeatable.",
 )
 
 

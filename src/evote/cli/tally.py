@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands of the tally: start, decrypt, finish."""
+"""Commands of the tally: start, list, decrypt, finish, announce."""
 
 from __future__ import annotations
 
@@ -35,12 +35,14 @@ from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.organiser_api import Office
 from evote.office.remote_client.local_copy import is_copy_from_server
 from evote.office.trustee.decisions import with_decisions
-from evote.office.trustee.duties import DECRYPT, ONLY_TO_DISPUTE
+from evote.office.trustee.duties import DECRYPT
 from evote.phrases import Phrase, printable
 from evote.protocol.sum_verification import needs_opening
 from evote.record import paths
 from evote.record.quorum_text import describe_need, role_name
+from evote.tally.decrypt import ONLY_TO_DISPUTE
 from evote.verify import VerifiedClosing
+from evote.wizard.announcement import show_announcement
 from evote.wizard.checking_period import save_list
 from evote.wizard.prompts import show_lines
 from evote.wizard.results_summary import show_results
@@ -279,6 +281,20 @@ def finish(
         report = office.verify(progress=progress)
     print_report(report)
     raise SystemExit(0 if report.verified else 1)
+
+
+@tally.command()
+@options.folder_argument
+@options.workers_option
+def announce(directory: Path, workers: int | None) -> None:
+    """Verify the ended record against what this machine has seen and signed, and print the text for the electors.
+
+    Each trustee runs it on the machine on which they signed, with a new copy, and sends the text. It needs no share.
+
+    Example: evote tally announce election
+    """
+    verify_not_a_record(directory)
+    show_announcement(directory, workers)
 
 
 def _warn_of_omitted_remarks(directory: Path, before: str, remarks: str | None) -> None:

@@ -64,6 +64,7 @@ if TYPE_CHECKING:
     from evote.office.setup.table_input import Table
     from evote.office.setup.works_council import WorksCouncil
     from evote.office.status_and_next_step import Agenda, Wait
+    from evote.office.trustee.announcement import EndAnnouncement, announce_end
     from evote.office.trustee.paper_sheets import PaperSheets, prepare_paper_sheets
     from evote.office.trustee.pending import Duty
     from evote.office.trustee.preparation import prepare_duty
@@ -97,6 +98,7 @@ __all__ = [
     "ElectionStage",
     "EligibilityRule",
     "EligibilityRules",
+    "EndAnnouncement",
     "Exchange",
     "ExchangeRefusal",
     "ExchangeStatus",
@@ -126,6 +128,7 @@ __all__ = [
     "Task",
     "Wait",
     "WorksCouncil",
+    "announce_end",
     "follows_first_round",
     "id_from_cell",
     "import_roll",

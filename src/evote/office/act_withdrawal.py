@@ -30,6 +30,7 @@ from evote.office.ceremony.share_check_and_destruction import read_destructions
 from evote.office.count.paper_acts import is_obsolete
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.setup.sealing import PROPOSED_KEYS
+from evote.office.trustee.unrecorded_acts import complete_proposed_minutes, note_signers
 from evote.record import Closing
 from evote.record.operations_audit_log import withdrawal
 from evote.storage.file_location_type import Location
@@ -70,6 +71,7 @@ def withdraw_act(
         if name == MINUTES:
             _verify_no_share_destroyed(folder)
             Remarks(directory).save_for_next_proposal()
+        note_signers(folder, name)
         Journal(private).record(
             "act-withdrawn",
             actor=actor,
@@ -81,6 +83,7 @@ def withdraw_act(
         folder.clear(name)
         if name == SEAL:
             remove_tree(private / PROPOSED_KEYS)
+    complete_proposed_minutes(directory, actor=actor, now=moment)
 
 
 def _verify_no_sheets(folder: ActsFolder, now: float) -> None:

@@ -29,6 +29,7 @@ from evote.office.ceremony.share_handover import read_share_files
 from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.lots.in_progress_drawing_files import FOLDER as DRAWS
 from evote.office.trustee.decisions import add_decisions, decisions_file, has_decisions, read_decisions
+from evote.office.trustee.unrecorded_acts import complete_proposed_minutes
 from evote.office.trustee_file_checks import DEALT_KEYS, InboxValidator
 from evote.phrases import printable
 from evote.record import DecryptionShare, Seal, paths
@@ -115,6 +116,7 @@ def collect_posts(
     _collect_decisions(directory, folder, collected)
     for path, document in _find_new_posts(directory, folder, collected):
         write_durably(path, document.to_bytes())
+    complete_proposed_minutes(directory, actor=actor, now=clock())
     return collected
 
 

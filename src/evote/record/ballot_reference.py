@@ -100,8 +100,8 @@ def _extract_reference(text: str) -> str:
 
 def find_references(
     text: str, election: bytes, is_signed: Callable[[Reference], bool]
-) -> Iterator[Reference | None]:
-    """Yield every signed reference in untrusted text, and None for each stretch that only looks like one.
+) -> Iterator[tuple[Reference | None, bool]]:
+    """Yield every reference in untrusted text and whether it is signed; None for a stretch that only looks like one.
 
     A stretch counts if it has a reference's form, or begins as this election's do. Stretches may overlap, since a
     reference that is cut short runs on into the next, which it must not hide.
@@ -114,20 +114,21 @@ def find_references(
     while found := candidates.search(symbols, start):
         at, start = found.start(), found.start() + 1
         if is_pending and at >= covered:
-            yield None
+            yield None, False
             is_pending = False
+        reference = None
         with suppress(EncodingError):
-            if is_signed(reference := Reference.parse(found[0])):
-                yield reference
-                start, is_pending = found.end(), False
-                continue
-        if symbols.startswith(marker, at + 8):
-            yield None
+            reference = Reference.parse(found[0])
+        if reference and is_signed(reference):
+            yield reference, True
+            start, is_pending = found.end(), False
+        elif symbols.startswith(marker, at + 8):
+            yield reference, False
             covered, is_pending = at + _CHARACTERS, False
         elif at >= covered:  # reported later, unless it turns out to be a label and the beginning of the next
             covered, is_pending = at + _CHARACTERS, True
     if is_pending:
-        yield None
+        yield None, False
 
 
 def count_references(text: str) -> int:

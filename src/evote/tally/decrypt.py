@@ -4,13 +4,13 @@
 The sums come from ballots that this process has verified, under an election that it has verified. A usage log refuses
 a second set of ballots, because subtracting two results would reveal the votes in which the sets differ.
 
-Spec: SHR
+Spec: SHR, CAN-2, CKP-5
 """
 
 from __future__ import annotations
 
 from functools import partial
-from typing import Protocol
+from typing import Final, Protocol
 
 from evote.crypto.thread_pool import parallel_map
 from evote.encoding.fields import MAX_TIME
@@ -30,6 +30,10 @@ from evote.protocol.tally import VerifiedSums
 from evote.record.key_share import KeyShare, prove_share, verify_own_share
 from evote.record.sealed_election_data import verify_usable
 from evote.record.tally import DecryptionShare, Machine
+
+ONLY_TO_DISPUTE: Final = Phrase(
+    "The bureau has cancelled this vote. Decrypt only if you dispute that; the record takes no result."
+)
 
 
 class ShareUsageLog(Protocol):
@@ -69,6 +73,9 @@ def decrypt_sums(
     usage: ShareUsageLog,
     now: float | None = None,
     machine: Machine = "own",
+    *,
+    dispute: bool = False,
+    deadline: float | None = None,
 ) -> tuple[DecryptionShare, ...]:
     """Return a trustee's signed and proved decryption share of every encrypted sum that holds at least one ballot.
 
@@ -83,10 +90,14 @@ def decrypt_sums(
         usage: What the share has decrypted before; updated before anything is computed.
         now: The time in POSIX seconds. Mode REAL needs it, and decrypts nothing before the closing time.
         machine: "common" declares that several trustees decrypt on this machine (SHR-7).
+        dispute: Decrypt although the bureau has cancelled the vote.
+        deadline: With a checking period: that of the list which the electors received, in POSIX seconds. Mode REAL
+            decrypts nothing before it, nor until one period after the closing. Without it there is a notice.
 
     Raises:
         StateError: The share is of another key (KEY-8) or was used for other ballots, or it is too early, or there
-            are too few ballots (SHR-5); or a paper count must come first (PAP-3).
+            are too few ballots (SHR-5); or a paper count must come first (PAP-3); or the vote is cancelled
+            (CAN-2); or electors are still checking (CKP-5).
         VerificationError: The election is invalid, as `PublicElection` describes.
         StorageError: `usage` cannot be saved (SHR-5).
 
@@ -97,6 +108,8 @@ def decrypt_sums(
     election = sums.election
     verify_usable(election)
     verify_own_share(election.keys, share)
+    if election.cancellation and not dispute:
+        raise StateError(ONLY_TO_DISPUTE, check="CAN-2")
     if election.manifest.mode == "REAL":
         verify_closed(election.timetable.closes, now)
     verify_paper_counted(election, sums.paper if isinstance(sums, VerifiedClosing) else ())
@@ -106,6 +119,8 @@ def decrypt_sums(
     elif not totals:  # nobody has signed this box, so the share stays free for the true one
         _decline_small_box(election.manifest)
         return ()
+    if totals and now is not None and election.manifest.mode == "REAL":
+        _verify_checking_period_over(sums, now, deadline)
     usage.bind(election.keys.digest(), election.id, sums.point.root)
     contexts = [sum_context(election, total) for total in totals]
     proofs = parallel_map(partial(prove_share, election.keys, share), contexts, election.key.n.bit_length())
@@ -124,6 +139,35 @@ def decrypt_sums(
         )
         signed.append(unsigned.replace(signature=share.signing_key.sign(unsigned.signed_bytes())))
     return tuple(signed)
+
+
+def _verify_checking_period_over(
+    sums: VerifiedSums | VerifiedClosing, now: float, deadline: float | None
+) -> None:
+    """The server dates the closing, so one period after it is only a floor; the list's deadline is the trustees'."""
+    election = sums.election
+    if not (period := 60 * (election.manifest.checking_minutes or 0)):
+        return
+    closes = election.timetable.closes
+    if deadline is not None and not closes + period <= deadline <= MAX_TIME:
+        raise ParameterError(
+            "Give the list's deadline in POSIX seconds; it is at least one checking period after the closing time.",
+            check="CKP-5",
+        )
+    closed = max(closes, sums.closing.time) if isinstance(sums, VerifiedClosing) else closes
+    if now < (ends := max(closed + period, deadline or 0)):
+        raise StateError(
+            "By this machine's clock it is {now}, and electors can check their ballots until {ends} at least; "
+            "nothing can be opened before then.",
+            now=utc(now),
+            ends=utc(ends),
+            check="CKP-5",
+        )
+    if deadline is None:
+        notice(
+            "This vote has a checking period, and nothing shows that electors have had it. Pass the deadline of their "
+            "list to decrypt_sums."
+        )
 
 
 def _verify_marked(closing: VerifiedClosing) -> None:

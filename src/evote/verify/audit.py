@@ -103,6 +103,8 @@ def audit_record(
         with report.step("The election is the one expected", "ACT-1") as step, step.finding(paths.SEAL):
             if report.election != election.hex():
                 raise VerificationError("The record is not from the expected election.", check="ACT-1")
+    if not report.verified:
+        report.minutes = ""
     return report
 
 
@@ -221,6 +223,8 @@ def _run_steps(
     _audit_stage(report)
     add_notes(report, state)
     add_paper_verdict(report, state)
+    if state.minutes and report.verified:
+        report.minutes = state.minutes.signed_bytes().hex()
     return state
 
 

@@ -21,6 +21,7 @@ from evote.verify.paper_text import EXCEPT_PAPER
 Stage = Literal["nothing", "sealed", "open", "closed", "end"]
 _MAX_FINDINGS_SHOWN: Final = 10
 STAGES: tuple[Stage, ...] = ("nothing", "sealed", "open", "closed", "end")
+MINUTES_DIGEST: Final = Phrase("Digest of the minutes, to compare with the trustees' announcements: {digest}")
 _NOT_YET: Final[dict[Stage, Phrase]] = {
     "nothing": Phrase("Nothing was verified."),
     "sealed": Phrase("According to the record, the election is not sealed yet."),
@@ -128,6 +129,8 @@ class Report:
         paper_ballots: How many paper ballots the bureau has declared; None without a paper count. No record can prove
             them, so show `paper` with any verdict.
         paper: Sentences on what is proved and what rests on signatures, with the bureau's notes and corrections.
+        minutes: The digest that trustees signed for the adopted minutes, in hexadecimal, to compare with the one that
+            they announce; "" unless the record is verified to its end, with a result.
     """
 
     until: Stage
@@ -140,6 +143,7 @@ class Report:
     abandoned: str = ""
     paper_ballots: int | None = None
     paper: list[Phrase] = field(default_factory=list)
+    minutes: str = ""
 
     def __bool__(self) -> bool:
         return self.verified
@@ -151,6 +155,8 @@ class Report:
         lines = [verified, *map(str, self.paper)] if self.verified else ["NOT VERIFIED"]
         if self.cancelled:
             lines.append(str(CANCELLED))
+        if self.minutes:
+            lines.append(str(MINUTES_DIGEST.filled(digest=self.minutes)))
         for shown in (finding for step in self.steps for finding in step.shortened):
             where = "" if shown.subject in shown.detail else f"{shown.subject}: "
             lines.append(f"FAILED {shown.check}  {where}{shown.detail}")

@@ -3,7 +3,7 @@
 
 What is needed, and whether an answer will do, is decided in `office/trustee/`.
 
-Spec: CKP-2, CKP-3, RMT-11, ELG-5, ELG-11
+Spec: CKP-2, CKP-3, RMT-11, RMT-24, ELG-5, ELG-11
 """
 
 from __future__ import annotations
@@ -21,16 +21,18 @@ from evote.office.organiser_api import Office
 from evote.office.trustee.credentials import ListSource, export_list
 from evote.office.trustee.duties import (
     MATCHES_SHEETS,
-    MISSING_BALLOT,
     NOBODY_DECRYPTED,
+    describe_missing,
     no_complaints_statement,
 )
 from evote.office.trustee.task import (
     Task,
     facts_of,
+    folder_of,
     following,
     may_decide_on_codes,
     meet_need,
+    post_statements,
     verify_paper_counted,
     verify_settled,
 )
@@ -54,6 +56,7 @@ from evote.wizard.runner import LATER, QuitSession, choose_or_quit
 from evote.wizard.ui import GoBack, current_ui
 
 NONE_RECEIVED: Final = ("none", "aucune", "aucun")
+_FINGERPRINT_DIGITS: Final = 64
 CHECK_RECEIPTS: Final = Phrase("Check receipts: yours, and any you were given")
 SAVE_LIST: Final = Phrase("Save the list of tracking codes, to send it to electors")
 _OPEN: Final = Phrase("The deadline has passed: open the list as electors received it")
@@ -92,6 +95,7 @@ class DutyDialogue:
         """
         verify_not_cancelled(task.election)  # whatever the server asks for; a dispute takes a command
         verify_paper_counted(task)
+        verify_statements_made(task)
         is_new_box = task.fingerprint and (self._last is None or self._last.fingerprint != task.fingerprint)
         task = following(task, self._last) if self._last else task
         if "checking-list" in task.needs:  # first: whoever only saves the list needs nothing else
@@ -164,6 +168,26 @@ def _settle_list(task: Task) -> Task:
     return task
 
 
+def add_statements(task: Task, out: Path | None = None) -> bool:
+    """If minutes lack a line on a signed act, add it to the remarks and say so; return whether they did."""
+    if "signed-acts" not in task.needs:
+        return False
+    post_statements(facts_of(task), out or folder_of(task))
+    tell("This goes into the remarks, and the minutes must then be proposed again:")
+    tell_each(facts_of(task).statements())
+    return True
+
+
+def verify_statements_made(task: Task, out: Path | None = None) -> None:
+    """Raise `StateError` after `add_statements` has had to add a line; nothing is then asked in vain."""
+    if add_statements(task, out):
+        if facts_of(task).place == "server":
+            tell("Next, send it to the server: evote sync {directory}", directory=folder_of(task))
+        elif facts_of(task).place == "exported":
+            tell("Take {folder} back to the bureau, and ask for a new copy.", folder=out or folder_of(task))
+        verify_settled(task)
+
+
 def agrees_to_cancel() -> bool:
     """Ask whether to sign a cancellation that has been shown; whoever declines can still close and count."""
     return confirm("Sign the cancellation? Whoever signs can never decrypt this vote.")
@@ -234,8 +258,10 @@ def check_receipts(task: Task) -> Task:
 
 
 def _decide_on_missing_ballots(task: Task) -> Task:
-    if task.lines[-1:] != (MISSING_BALLOT,):  # else it has just been shown
-        tell(MISSING_BALLOT)
+    facts = facts_of(task)
+    warning = describe_missing(facts, facts.missing_receipts() - facts.accepted)[-1]
+    if task.lines[-1:] != (warning,):  # else it has just been shown
+        tell(warning)
     tell(
         "A server that removes ballots can learn from the result how the remaining voters voted. Nothing is decrypted "
         "here unless the bureau accepts that risk, and the minutes say so."
@@ -269,6 +295,11 @@ def show_box_fingerprint(task: Task) -> None:
     )
     tell_each([task.fingerprint])
     tell("You will never be asked to count a different box. If you are, refuse.")
+    if task.asks_own_fingerprint:
+        tell(
+            "This machine remembers no earlier comparison. If you have already sent a fingerprint, from anywhere, "
+            "give the first that you sent together with those that you received."
+        )
 
 
 def compare_fingerprints(task: Task) -> Task:
@@ -286,11 +317,19 @@ def compare_fingerprints(task: Task) -> Task:
                 Phrase("Paste the first fingerprint that {name} sent, or type 'none':", name=other.name)
             )
             try:
-                task.with_fingerprints([] if pasted.lower() in NONE_RECEIVED else [pasted])
+                task.with_fingerprints(_split_fingerprints(pasted))
                 break
             except ParameterError as error:
                 tell(error.phrase)
     return task.with_fingerprints([])
+
+
+def _split_fingerprints(pasted: str) -> list[str]:
+    """Return the fingerprints in one answer, which may have the trustee's own after the other's, or after 'none'."""
+    digits = "".join(word for word in pasted.split() if word.lower() not in NONE_RECEIVED)
+    if len(digits) % _FINGERPRINT_DIGITS or not pasted.strip():
+        return [pasted]  # to be refused
+    return [digits[at : at + _FINGERPRINT_DIGITS] for at in range(0, len(digits), _FINGERPRINT_DIGITS)]
 
 
 def _compare_at_station(task: Task) -> Task:

@@ -41,6 +41,7 @@ from evote.office.trustee.duties import DECRYPT
 from evote.office.trustee.task import Task, facts_of
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
+from evote.wizard.announcement import show_announcement
 from evote.wizard.dealer_key_generation_steps import (
     HANDOVER_DESCRIPTION,
     current_keys,
@@ -48,7 +49,13 @@ from evote.wizard.dealer_key_generation_steps import (
     hand_over_guided,
 )
 from evote.wizard.dkg_steps import HELP_WRITING, show_dkg_participants, show_key_fingerprint
-from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, agrees_to_cancel, check_receipts
+from evote.wizard.duty_dialogue import (
+    CHECK_RECEIPTS,
+    DutyDialogue,
+    add_statements,
+    agrees_to_cancel,
+    check_receipts,
+)
 from evote.wizard.election_setup_session import show_draft
 from evote.wizard.paper_vote import (
     PAPER_DESCRIPTION,
@@ -262,6 +269,13 @@ class StationSteps:
         self._to_sign, self._task = tasks, None
 
     def _settle_acts(self) -> None:
+        last = self._to_sign[-1]
+        if "signed-acts" in last.needs and self._first_time(" ".join(last.lacking)):
+            add_statements(
+                last
+            )  # the next synchronisation sends them; only a server that ignores them stops us
+            self._to_sign = []
+            return
         self._to_sign = list(map(self._shares.dialogue.settle, self._to_sign))
 
     def _settle(self, task: Task) -> None:
@@ -373,6 +387,8 @@ class StationSteps:
 
     def _verify_record(self) -> None:
         verify_finished_record(Office(self.directory, workers=None))
+        if not ElectionFolder(self.directory).record.is_cancelled():
+            show_announcement(self.directory)
         self._done.add("verified")
 
     def _offer_destruction(self, keys: KeyRecord, left: Sequence[TrusteeRecord], abandoned: str) -> None:

@@ -45,8 +45,9 @@ from evote.record.key_verification import verify_key_record
 from evote.record.keys import KeyRecord
 from evote.record.sealed_election_data import PublicElection
 from evote.wizard import dkg_steps
+from evote.wizard.announcement import show_announcement
 from evote.wizard.dkg_key_meeting import POLL_SECONDS, KeyMeetingDialogue
-from evote.wizard.duty_dialogue import DutyDialogue, agrees_to_cancel
+from evote.wizard.duty_dialogue import DutyDialogue, add_statements, agrees_to_cancel
 from evote.wizard.paper_vote import (
     PAPER_DESCRIPTION,
     PAPER_VOTE,
@@ -85,6 +86,9 @@ _WAITING_STAGES: Final = ("key", "drill", "seal", "opening", "closing", "decrypt
 _FIRST_PAPER: Final = paper_name(1)
 _KEEP_TEXT: Final = Phrase(
     "If the remarks are closed, write yours on the printed minutes, and sign them by hand."
+)
+_SIGNED_ANOTHER: Final = Phrase(
+    "You have signed another version of this act. The server still has that signature."
 )
 _VERIFIED: Final = Phrase("The following was verified against this copy of the record.")
 
@@ -133,6 +137,7 @@ class RemoteTrusteeSession:
         show_lines(describe_stage(self.state, self.files.copy))
         if self.state.stage == "ended" and self.state.you.role == "trustee":
             save_minutes(self.files.copy)
+            show_announcement(self.files.copy, self.workers)
 
     def _is_meeting(self) -> bool:
         return self.state.stage in _WAITING_STAGES or awaits_signatures(self.state, self.files.copy)
@@ -335,7 +340,7 @@ class RemoteTrusteeSession:
         heading = len(list(describe_election_id(election))) if closing else 0
         show_lines(list(describe_task(count))[heading:])
         if name in self._signed:
-            tell("This has changed since you signed, so your earlier signature no longer counts.")
+            tell(_SIGNED_ANOTHER)
         question = (
             Phrase("{statement} Confirm this, sign, and then decrypt?")
             if paper_number(name) == 1 and not election.manifest.checking_minutes
@@ -375,11 +380,14 @@ class RemoteTrusteeSession:
         if is_cancellation(proposal) and not agrees_to_cancel():
             self._done.add(proposal.act.signed_bytes())
             return False
+        if add_statements(task):  # the next synchronisation sends them
+            self._done.add(proposal.act.signed_bytes())
+            return True
         task = self._dialogue.settle(task)
         if name == OPEN:
             tell("Compare the election id with the other trustees in writing, and announce it to the voters.")
         if name in self._signed:
-            tell("This has changed since you signed, so your earlier signature no longer counts.")
+            tell(_SIGNED_ANOTHER)
         if name == MINUTES:
             if not self._accepts_minutes():
                 return True

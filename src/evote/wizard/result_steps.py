@@ -24,6 +24,7 @@ from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.files import is_file
+from evote.wizard.announcement import show_announcement
 from evote.wizard.lot_drawing_steps import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import MenuEntry, confirm, offer, progress_bar, show_lines, tell
@@ -291,6 +292,7 @@ class ResultSteps:
     def _verify_step(self) -> GuidedStep:
         def verify() -> None:
             verify_finished_record(self.office)
+            show_announcement(self.office.folder)
             self.verified = True
 
         return GuidedStep(

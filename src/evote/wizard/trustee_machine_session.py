@@ -29,6 +29,7 @@ from evote.phrases import Phrase, printable
 from evote.record import KeyShareFile, paths
 from evote.record.keys import KeyRecord
 from evote.storage.files import is_file, is_folder
+from evote.wizard.announcement import show_announcement
 from evote.wizard.dkg_menus import fetch_share_guided, trustee_dkg_menu
 from evote.wizard.dkg_steps import show_dkg_participants, show_key_fingerprint
 from evote.wizard.duty_dialogue import DutyDialogue, agrees_to_cancel
@@ -91,6 +92,8 @@ def _run_session(directory: Path) -> None:
         "is verified before the code is asked for."
     )
     current_ui().begin_step(Phrase("A trustee's session"), description, mode, ())
+    if record.has(paths.END):  # first: it needs no share, and the share may be destroyed
+        show_announcement(directory)
     known: Path | None = None
 
     def serve() -> None:

@@ -1,17 +1,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A trustee's copies of small elections on a server, from the proposed seal to the closing."""
+"""A trustee's copies of small elections on a server, from the proposed seal to the end."""
 
 from __future__ import annotations
 
 import json
+import os
 import tempfile
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 from typing import Any, Final
+from unittest.mock import patch
 
+from evote import Office
 from evote.ballot import Choice, encrypt_ballot
 from evote.board import Entry, Kind, LogWriter
+from evote.board.acts_awaiting_signatures import ActsFolder
 from evote.crypto.big_integer_arithmetic import mpz
 from evote.crypto.merkle import leaf_hash
 from evote.crypto.signed_notes import NoteSigner
@@ -19,8 +23,9 @@ from evote.crypto.signing import SigningKey
 from evote.keys.dealer import deal_keys
 from evote.keys.trial_decryption_drill import contribute_to_drill, finish_drill, make_drill_shares
 from evote.manifest import Draft, Manifest, PaperVoting, RollCommitment
-from evote.record import PaperAct, PaperContest, PaperQuestion, paths
-from evote.record.amendments import Amendment, Change, ReferenceKeyChange
+from evote.office.count.decryption_shares import post_decryption_shares
+from evote.record import MinutesAct, PaperAct, PaperContest, PaperQuestion, paths
+from evote.record.amendments import Amendment, CancelChange, Change, ReferenceKeyChange
 from evote.record.attendance import AttendanceLine, unit_trees
 from evote.record.ballot import Slot
 from evote.record.ballot_reference import short_code, sign_reference
@@ -37,6 +42,8 @@ from evote.record.signed_acts import (
     merge_hours,
     turnout_span,
 )
+from evote.storage.signing_key_files import save_key
+from evote.tally import MemoryUsageLog
 from support.second_verifier import SECOND
 from support.signed_roll import Line, key_of, keys_csv, list_csv, marks_of, note, notes_csv, roll_of
 from vectors.cases.elections import CLOSES, OPENS, ORIGIN, PLAN, TOY
@@ -47,6 +54,8 @@ SIGNERS: Final = ("lefevre", "garnier")
 """They sign every act. A test has a third trustee, `moreau`."""
 OTHER_ISSUER: Final = NoteSigner(f"{ORIGIN}/issuer", key_of("other issuer"))
 ISSUER: Final = NoteSigner(f"{ORIGIN}/issuer", key_of("issuer"))
+NEW_SIGNER: Final = NoteSigner(f"{ORIGIN}/reference", key_of("after the restore"))
+NEW_KEY: Final = ReferenceKeyChange.make(key=NEW_SIGNER.note_key.to_text(), cause="lost")
 PAPER_ENDS: Final = CLOSES + 36_000
 _CONTEST: Final = "committee"
 _MEMBERS: Final = (
@@ -99,9 +108,14 @@ def _key(mode: str) -> _Key:
 class Copies:
     """One election, in which the first `ballots` voters vote. With `endings` it may close early, and has 15 minutes to check.
 
+    Copies of one name are the same election, so their logs are forks. With `lost`, the reference key is replaced as in a
+    restore, before the ballots.
+
     Attributes:
         stages: The files by path, for `seal`, `open` and `close` (that act is proposed) and for `closed`. With `paper`,
             also for `paper-1` (proposed with the closing), `closed/proposed`, `closed/counted` and `paper-2`.
+            `voting` has no ballot yet. `cancelled` adds `closed/cancelled`; with `remarks`, `minutes` proposes them
+            and `ended` has adopted them.
         fingerprint: Of the box, computed as RMT-11 specifies.
         root: Of the closing checkpoint.
     """
@@ -117,6 +131,10 @@ class Copies:
         stolen: bool = False,
         endings: bool = False,
         paper: bool = False,
+        lost: bool = False,
+        cancelled: bool = False,
+        supersedes: bytes = b"",
+        remarks: str | None = None,
     ) -> None:
         self._has_endings, self._has_paper = endings, paper
         self._key, self._has_codes, self._voted = _key(mode), codes, VOTERS[:ballots]
@@ -129,8 +147,8 @@ class Copies:
             manifest=manifest.digest(),
             keys=self._key.record.digest(),
             drill=self._key.drill.digest(),
-            supersedes=(),
-            reason="",
+            supersedes=(supersedes,) if supersedes else (),
+            reason="A new title." if supersedes else "",
             signatures=(),
             **{key: signer.note_key.to_text() for key, signer in self._signers.items()},
         )
@@ -144,38 +162,51 @@ class Copies:
         with tempfile.TemporaryDirectory() as folder:
             self._record, private = Path(folder, "record"), Path(folder, "private")
             self._record.mkdir()
-            private.mkdir()
+            private.mkdir(mode=0o700)
             with LogWriter.create(self._record, private, self._signers["log_key"]) as self._log:
                 for path, document in set_up.items():
                     self._write(path, document.to_bytes())
                 self._write(paths.README, paths.README_TEXT)
-                self._hold(closes, stolen=stolen)
+                self._hold(closes, stolen=stolen, lost=lost)
+                if cancelled:
+                    self._enact(Kind.AMEND, "amendments/1.json", self.amendment(CancelChange.make()))
+                    self.stages["closed/cancelled"] = self._files()
+            if remarks is not None:
+                save_key(private / "log.key", self._signers["log_key"])
+                with patch.dict(
+                    os.environ, EVOTE_STATE_HOME=f"{folder}/state"
+                ):  # its cache would refuse a fork
+                    self._count(Path(folder), remarks)
 
-    def receipt(self, ballot: int) -> str:
-        """Return the reference of a ballot in the box, under the sealed key."""
-        return self._reference(_leaf_of(self._ballots[ballot]))
+    def receipt(self, ballot: int, signer: NoteSigner | None = None) -> str:
+        """Return the reference of a ballot in the box, by default under the sealed key."""
+        return self._reference(_leaf_of(self._ballots[ballot]), signer)
 
     def tracking_codes(self) -> list[str]:
         """Return the sorted codes of the ballots in the box."""
         return sorted(short_code(self.election.id, _leaf_of(ballot)) for ballot in self._ballots)
 
-    def propose(self, name: str, stage: str, change: Change) -> None:
-        """Add the stage `name`: the record of another, with a first amendment of version 4 proposed."""
-        fields = {
-            "election": self.election.id,
-            "number": 1,
-            "time": OPENS,
-            "reason": "Why.",
-            "signatures": (),
-        }
-        record = {path: data for path, data in self.stages[stage].items() if path.startswith("record/")}
-        self.stages[name] = record | {
-            "acts/amend-1.json": Amendment.make(**fields, version=4, change=change).to_bytes()
-        }
+    def amendment(self, change: Change) -> Amendment:
+        """Return a first amendment."""
+        version = 1 if change.what == "reference-key" else 4
+        return Amendment.make(
+            version=version,
+            election=self.election.id,
+            number=1,
+            time=OPENS,
+            reason="Why.",
+            change=change,
+            signatures=(),
+        )
 
-    def dropped(self, label: str) -> str:
-        """Return a reference under the sealed key for a ballot that is not in the box."""
-        return self._reference(_leaf_of(label.encode()))
+    def propose(self, name: str, stage: str, change: Change) -> None:
+        """Add the stage `name`: the record of another, with a first amendment proposed."""
+        record = {path: data for path, data in self.stages[stage].items() if path.startswith("record/")}
+        self.stages[name] = record | {"acts/amend-1.json": self.amendment(change).to_bytes()}
+
+    def dropped(self, label: str, signer: NoteSigner | None = None) -> str:
+        """Return a reference for a ballot that is not in the box, by default under the sealed key."""
+        return self._reference(_leaf_of(label.encode()), signer)
 
     def issuer_files(self, *, closed: bool, issuer: NoteSigner = ISSUER) -> dict[str, str]:
         """Return the issuer's files and the server's list. Bea has voted with a second letter."""
@@ -185,11 +216,14 @@ class Copies:
             "attendance": list_csv(self._marked_roll() if closed else self._roll),
         }
 
-    def _hold(self, closes: int, *, stolen: bool) -> None:
+    def _hold(self, closes: int, *, stolen: bool, lost: bool) -> None:
         self._enact(Kind.SEAL, paths.SEAL, self.election.seal.replace(signatures=()))
         opening = self._of_register(Opening, time=OPENS, early=False, ballots=0, marks=0)
         self.stages["open"] = self._files() | {"acts/open.json": opening.to_bytes()}
         self._enact(Kind.OPEN, paths.OPEN, opening)
+        self.stages["voting"] = self._files()
+        if lost:
+            self._enact(Kind.AMEND, "amendments/1.json", self.amendment(NEW_KEY))
         if stolen:
             key = NoteSigner.generate(f"{ORIGIN}/reference").note_key.to_text()
             change = ReferenceKeyChange.make(key=key, cause="stolen")
@@ -215,6 +249,18 @@ class Copies:
         self.stages["closed"] = self._files()
         if self._has_paper:
             self._count_paper(closing)
+
+    def _count(self, folder: Path, remarks: str) -> None:
+        office = Office.open(folder, clock=lambda: CLOSES + 60, signed=True)
+        closing = office.start_count()
+        for name in SIGNERS:
+            post_decryption_shares(folder, closing, self._key.shares[name], MemoryUsageLog(), CLOSES + 60)
+        office.count(remarks=remarks)
+        self.minutes = ActsFolder(folder).read("minutes", MinutesAct)
+        self.stages["minutes"] = self._files() | {"acts/minutes.json": self.minutes.to_bytes()}
+        ActsFolder(folder).propose("minutes", self._signed(self.minutes))
+        office.count()
+        self.stages["ended"] = self._files()
 
     def _count_paper(self, closing: Closing) -> None:
         def act(number: int, reason: str, blank: int) -> PaperAct:
@@ -278,10 +324,9 @@ class Copies:
         trees = self._trees()
         return UnitMarks.of(_CONTEST, trees.marked, trees.attendance_root(self.election.id), sealed=True)
 
-    def _reference(self, leaf: bytes) -> str:
-        return str(
-            sign_reference(self.election, self._signers["reference_key"], _CONTEST, leaf, OPENS + 15_000)
-        )
+    def _reference(self, leaf: bytes, signer: NoteSigner | None) -> str:
+        signer = signer or self._signers["reference_key"]
+        return str(sign_reference(self.election, signer, _CONTEST, leaf, OPENS + 15_000))
 
     def _of_register(self, kind: Any, **fields: Any) -> Any:
         act = kind.make(election=self.election.id, signatures=(), register_signature=b"", **fields)

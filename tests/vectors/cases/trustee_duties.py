@@ -28,7 +28,7 @@ class Cases:
         self.file = VectorFile(
             name,
             "A trustee's copy from a server, a duty, the clock, the tool's memory and the trustee's inputs give the "
-            "open needs, the verdicts on receipts, the warning, and the memory afterwards. README.md has the fields.",
+            "open needs, the verdicts on receipts, the warnings, and the memory afterwards. README.md has the fields.",
             rules,
             shared={"records": {}, "files": {}},
         )
@@ -56,6 +56,10 @@ class Cases:
         after: dict[str, Any] | None = None,
         verdicts: Sequence[Sequence[str]] = (),
         warning: bool = False,
+        earlier: Sequence[dict[str, Any]] = (),
+        lacking: Sequence[str] = (),
+        statements: Sequence[str] = (),
+        explained: Sequence[str] = (),
     ) -> None:
         """Add an accepted case. `after` is what changes in the memory, apart from the fingerprint that is shown."""
         act = stage.partition("/")[0]
@@ -66,8 +70,9 @@ class Cases:
             "duty": "decrypt" if act == "closed" else "sign",
             "act": "" if act == "closed" else act,
             "trustee": trustee,
-            "now": now or (CLOSES + 60 if stage in BOTH else OPENS - 3600),
+            "now": now or (CLOSES + 60 if stage in BOTH else OPENS if act == "amend-1" else OPENS - 3600),
             "remembered": remembered,
+            "earlier": earlier,
             "inputs": inputs,
         }
         rules = {
@@ -78,6 +83,8 @@ class Cases:
             "no-complaints": "CKP-5",
             "paper-sheets": "PAP-3",
             "paper-act": "PAP-3",
+            "dispute": "CAN-2",
+            "signed-acts": "RMT-24",
             "fingerprints": "RMT-11",
             "voting-codes": "ELG-5" if stage == "open" else "ELG-11",
         }
@@ -86,9 +93,22 @@ class Cases:
             "stops": rules[needs[0]] if needs else "",
             "verdicts": verdicts,
             "small_count_warning": warning,
+            "lacking": lacking,
+            "statements": statements,
+            "explained": explained,
             "remembered": {key: remembered[key] for key in NOTHING} | shown | (after or {}),
         }
         self.file.accepted.append({"name": name, "given": given, "gives": gives})
+
+    def step(self, election: str, stage: str, *, signs: bool = False, now: int = OPENS) -> dict[str, Any]:
+        """Return an earlier duty, which the tool has verified or signed."""
+        act = stage.partition("/")[0]
+        return {
+            "record": self.record(election, stage),
+            "act": "" if act == "closed" else act,
+            "now": now,
+            "signs": signs,
+        }
 
 
 def files() -> Iterator[VectorFile]:

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from typing import Final
 
 from evote.record import CancelChange, HoursChange
@@ -22,6 +22,7 @@ def files() -> Iterator[VectorFile]:
     elections = {
         "period": Copies("period", endings=True),
         "real-period": Copies("real-period", mode="REAL", ballots=2, endings=True),
+        "late": Copies("real-period", mode="REAL", ballots=2, endings=True, closes=CLOSES + 86_400),
     }
     cases = Cases("trustee-endings", ("AMD-1", "CAN-3", "CKP-4", "CKP-5", "RMT-22"), elections)
     _early_closing(cases)
@@ -64,20 +65,38 @@ def _cancellation(cases: Cases) -> None:
     cases.file.reject("CAN-3", "3: the share has signed a cancellation", ["remembered", "decrypted"], signed)
 
 
-def list_text(copies: Copies, codes: Sequence[str] | None = None, deadline: int = DEADLINE) -> str:
-    lines = [
+def list_text(
+    copies: Copies,
+    codes: Sequence[str] | None = None,
+    deadline: int = DEADLINE,
+    *,
+    local: str = "",
+    french: bool = False,
+) -> str:
+    time = datetime.fromtimestamp(deadline, UTC)
+    times = f"{local or f'{time + timedelta(hours=2):%Y-%m-%d %H:%M} +02:00'} ({time:%Y-%m-%dT%H:%M:%SZ})"
+    english = [
+        "Tracking codes of the ballots in the closed box",
         "If your code is not here, tell two trustees before the deadline.",
+        "",
         f"Election: {copies.election.id.hex()}",
-        f"Deadline: {datetime.fromtimestamp(deadline, UTC):%Y-%m-%dT%H:%M:%SZ}",
-        *(copies.tracking_codes() if codes is None else codes),
+        f"Deadline: {times}",
     ]
-    return "\n".join(lines)
+    translated = [
+        "Codes de vérification des bulletins de l’urne close",
+        "Si votre code n’y figure pas, prévenez deux détenteurs de la clé avant la date limite.",
+        "",
+        f"Élection\u00a0: {copies.election.id.hex()}",
+        f"Date limite\u00a0: {times}",
+    ]
+    listed = copies.tracking_codes() if codes is None else codes
+    return "\n".join([*(translated if french else english), "", *listed])
 
 
 def _list(cases: Cases) -> None:
     copies = cases.elections["period"]
     text, codes = list_text(copies), copies.tracking_codes()
-    opened, quoted = {"checking_list": text}, {"checking_list": "\ufeff> " + text.replace("\n", "\r\n> ")}
+    opened = {"checking_list": text}
     cases.add("10: sign the closing without the list", "period", "close", COMPARED, needs=[])
     cases.add(
         "10: the list without the statement", "period", "closed", COMPARED, opened, needs=["no-complaints"]
@@ -90,7 +109,24 @@ def _list(cases: Cases) -> None:
         NO_COMPLAINTS,
         needs=["checking-list"],
     )
-    cases.add("10: a quoted list", "period", "closed", COMPARED, quoted, NO_COMPLAINTS, needs=[])
+    for name, same in {
+        "a byte order mark, and other white space": "\ufeff \n" + text.replace("\n", " \t\r\n"),
+        "a list in French": list_text(copies, french=True),
+        "a zone west of Greenwich": list_text(copies, local="2024-06-11 12:45 -02:30"),
+        "words by Python": list_text(copies, local="11 June 2024 17:15 CEST"),
+        "French words by Python": list_text(
+            copies, local="12 juin 2024 à 02\u00a0h\u00a015 +11", french=True
+        ),
+        "words by the page": list_text(copies, local="Tuesday, 11 June 2024 at 17:15 (Paris time)"),
+        "French words by the page": list_text(
+            copies,
+            local="mercredi 12 juin 2024 à 2\u00a0h\u00a015 (heure normale de la Nouvelle-Calédonie)",
+            french=True,
+        ),
+    }.items():
+        cases.add(
+            f"10: {name}", "period", "closed", COMPARED, {"checking_list": same}, NO_COMPLAINTS, needs=[]
+        )
     cases.add("10: a test does not wait", "period", "closed", COMPARED, opened, NO_COMPLAINTS, needs=[])
     for change, wrong in {
         "a code is left out": list_text(copies, codes[1:]),
@@ -98,6 +134,20 @@ def _list(cases: Cases) -> None:
         "a code is repeated": list_text(copies, [*codes, codes[-1]]),
         "the codes are not sorted": list_text(copies, codes[::-1]),
         "a code stands among the words": f"See also djjk-xmzx-xeqe.\n{text}",
+        "a further code holds a zero-width space": f"{text}\nZZZZ-ZZ\u200bZZ-ZZZZ",
+        "a further code holds a soft hyphen": f"{text}\nZZZZ-ZZ\u00adZZ-ZZZZ",
+        "a further code has other hyphens": f"{text}\nZZZZ\u2010ZZZZ\u2010ZZZZ",
+        "a further code stands in the heading": text.replace("box", "box ZZZZ\u2010ZZZZ\u2010ZZZZ"),
+        "a further code stands for the local time": list_text(copies, local="ZZZZ\u2010ZZZZ\u2010ZZZZ"),
+        "a further code names the zone": list_text(
+            copies, local="Tuesday, 11 June 2024 at 17:15 (Zzzz-Zzzz-Zzzé time)"
+        ),
+        "the local time is a day later": list_text(copies, local="2024-06-12 17:15 +02:00"),
+        "its words are a day later": list_text(copies, local="12 June 2024 17:15 CEST"),
+        "the lines are quoted": "> " + text.replace("\n", "\n> "),
+        "a no-break space ends the list": f"{text}\u00a0",
+        "a second byte order mark": f"\ufeff\ufeff{text}",
+        "a day that does not exist": text.replace("06-11", "06-31"),
         "a code is joined to another": f"{text}-ZZZZ-ZZZZ",
         "another election": text.replace(copies.election.id.hex(), OTHER),
         "two deadlines": f"{text}\n2031-01-01T00:00:00Z",
@@ -115,3 +165,15 @@ def _deadline(cases: Cases) -> None:
     cases.file.reject(
         "CKP-5", "10: a deadline that leaves less than the period", ["inputs", 1, "checking_list"], short
     )
+
+    late = DEADLINE + 86_400
+    inputs = COMPARED, {"checking_list": list_text(copies, deadline=late)}, NO_COMPLAINTS
+    cases.add("10: a box that was closed a day late", "late", "closed", *inputs, now=late, needs=[])
+    at, short = ["inputs", 1, "checking_list"], list_text(copies, deadline=late - 1)
+    cases.file.reject("CKP-5", "10: less than the period after the closing", at, short)
+    # A closing may be dated five minutes ahead of the clock from which an earlier release counted.
+    in_words = list_text(copies, deadline=late - 300, local="12 June 2024 15:10 UTC")
+    inputs = COMPARED, {"checking_list": in_words}, NO_COMPLAINTS
+    cases.add("10: a list in words, from a slow clock", "late", "closed", *inputs, now=late, needs=[])
+    short = list_text(copies, deadline=late - 301, local="12 June 2024 15:09 UTC")
+    cases.file.reject("CKP-5", "10: slower still", at, short)

@@ -6,12 +6,16 @@ import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 
 import { hex, utf8 } from "../../src/bytes.js";
+import french from "../../trustee/page/french.js";
+import { setFrench } from "../../trustee/page/words.js";
 import { CHECKS } from "../../trustee/verify/duties.js";
-import { Answers, MAX_RECEIPT_CHARACTERS, NotDue, Wrong, prepareDecryption, prepareSigning, previewCount } from "../../trustee/verify/index.js";
+import { Answers, MAX_RECEIPT_CHARACTERS, NotDue, Wrong, announceEnd, prepareDecryption, prepareSigning, previewCount } from "../../trustee/verify/index.js";
 import { WorkerPool } from "../../trustee/workers.js";
 import { Storage, contextOf, sha256, shareOf, vectors } from "./support.js";
 
-const PARTS = ["trustee-duties", "trustee-endings", "trustee-paper"].map(vectors);
+setFrench(french);
+
+const PARTS = ["trustee-duties", "trustee-endings", "trustee-paper", "trustee-memory"].map(vectors);
 const FILE = {
   accepted: PARTS.flatMap((part) => part.accepted),
   rejected: PARTS.flatMap((part) => part.rejected),
@@ -45,10 +49,23 @@ const pool = new QuickPool();
 /** Verified keys and ballots, which all cases share. */
 const savedWork = new Map();
 
+const filesOf = (record) => new Map(Object.entries(FILE.records[record]).map(([path, key]) => [path, new Uint8Array(Buffer.from(FILE.files[key], "base64url"))]));
+
+/** Return the storage of a browser that has verified, and perhaps signed, these acts. */
+async function afterEarlierDuties(earlier, trustee) {
+  const memory = new Storage(savedWork);
+  for (const { record, act, now, signs } of earlier) {
+    const context = contextOf(filesOf(record), { memory, pool, now: () => now });
+    const duty = await prepare({ duty: act ? "sign" : "decrypt", act }, { share: shareOf(trustee), context });
+    if (signs) await duty.stateSheetsMatch().then(() => duty.sign());
+  }
+  return memory;
+}
+
 /** Fill a browser's storage. The names and forms are those that released pages wrote. */
-async function browserOf({ record, duty, trustee, now, remembered }) {
-  const files = new Map(Object.entries(FILE.records[record]).map(([path, key]) => [path, new Uint8Array(Buffer.from(FILE.files[key], "base64url"))]));
-  const context = contextOf(files, { memory: new Storage(savedWork), pool, now: () => now });
+async function browserOf({ record, duty, trustee, now, remembered, earlier }) {
+  const files = filesOf(record);
+  const context = contextOf(files, { memory: await afterEarlierDuties(earlier, trustee), pool, now: () => now });
   const [keys, id] = [hex(context.keys), hex(sha256(files.get("record/seal.json") ?? ""))];
   const names = { box: `fingerprint/${keys}`, missing: `missing/${keys}`, refusal: `credentials/${id}/${duty === "decrypt" ? "signatures" : "keys"}` };
   const { memory } = context;
@@ -70,7 +87,8 @@ const use = (duty) => (duty.kind === "decrypt" ? duty.decrypt({}) : duty.sign())
 /** Give a duty one input, and return the verdicts on any receipts. */
 async function supply(duty, { receipts, fingerprints, pasted_by_mistake: isMistake, issuer_files: files, need, ...other }) {
   if (receipts) return (await duty.checkReceipts(receipts)).map((some) => some.map(({ verdict }) => verdict));
-  if (fingerprints) await duty.compareFingerprints(fingerprints.map((text) => ({ name: "Anne", text })), true);
+  const own = duty.asksOwnFingerprint && other.own_fingerprint ? [other.own_fingerprint] : [];
+  if (fingerprints) await duty.compareFingerprints([...fingerprints, ...own].map((text) => ({ name: "Anne", text })), true);
   else if (isMistake) await duty.retractDifference();
   else if (files) await (await duty.checkCodes({ issuerFiles: [files.keys, files.notes].map(utf8), readList: async () => utf8(files.attendance) }).catch(({ code }) => assert.equal(code, "other-issuer")))?.accept();
   else if ("checking_list" in other) await duty.checkList(other.checking_list);
@@ -82,16 +100,27 @@ async function supply(duty, { receipts, fingerprints, pasted_by_mistake: isMista
 }
 
 function ruleOf(error) {
+  if (error.code === "log-behind") return "BRD-15";
   if (!(error instanceof Wrong || error instanceof NotDue)) throw error;
   return error.check;
 }
 
+async function announce({ record, trustee, now, earlier }) {
+  const context = contextOf(filesOf(record), { memory: await afterEarlierDuties(earlier, trustee), pool, now: () => now });
+  const made = ({ hasMemory, ...others }) => ({ ...others, has_memory: hasMemory });
+  return announceEnd(shareOf(trustee), context).then(made, (error) => ({ refused: ruleOf(error) }));
+}
+
 async function run(given) {
+  if (given.duty === "announce") return announce(given);
   const browser = await browserOf(given);
   try {
     const [duty, verdicts] = [await prepare(given, browser), []];
     for (const input of given.inputs) verdicts.push(...(await supply(duty, input)));
-    const gives = { needs: duty.needs, verdicts, small_count_warning: duty.smallCounts.length > 0, remembered: await browser.recall() };
+    const { needs, statements, losses } = duty;
+    const explained = [...(losses.reasons.length ? ["may"] : []), ...(losses.isUnexplained ? ["cannot"] : [])];
+    const lacking = duty.lacking.map(({ statement }) => statement);
+    const gives = { needs, verdicts, small_count_warning: duty.smallCounts.length > 0, lacking, statements, explained, remembered: await browser.recall() };
     const stops = await use(duty).then(() => "", ruleOf);
     assert.equal(browser.share.uses, stops ? 0 : 1);
     return { ...gives, stops };
@@ -110,7 +139,7 @@ for (const [index, check] of CHECKS.entries()) {
       const { before } = check;
       check.before = before.filter((other) => other !== kind);
       context.after(() => (check.before = before));
-      for (const { given, gives } of CASES.filter(({ name, given }) => name.startsWith(`${index + 1}:`) && (given.act || "decrypt") === ({ cancel: "amend-1", paper: "paper-1" }[kind] ?? kind)))
+      for (const { given, gives } of CASES.filter(({ name, given }) => name.startsWith(`${index + 1}:`) && (given.act || "decrypt").startsWith(kind === "cancel" ? "amend" : kind)))
         if (!isDeepStrictEqual(await run(given), gives)) return;
       assert.fail("Every vector passes.");
     });

@@ -18,8 +18,7 @@ async function perform(duty) {
   if (duty.needs.includes("voting-codes")) await duty.decide("voting-codes", async () => {});
   if (duty.needs.includes("paper-sheets")) await duty.stateSheetsMatch();
   if (duty.needs.includes("checking-list")) {
-    const { id, timestamp, codes } = await duty.newList();
-    await duty.checkList([id, timestamp, ...codes].join("\n"));
+    await duty.checkList((await duty.newList()).text);
     await duty.stateNoComplaints();
   }
   await (duty.kind === "decrypt" ? duty.decrypt({}) : duty.sign());

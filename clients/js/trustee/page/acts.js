@@ -14,10 +14,11 @@ import { explain, sending } from "./problems.js";
 import { ask, busy, conclude, field, requireTicked, show, submit, tick } from "./screen.js";
 import { cache } from "./storage.js";
 import { unlock } from "./unlock.js";
-import { listed, moment, t } from "./words.js";
+import { listed, moment, sentences, t } from "./words.js";
 
 /** @typedef {import("../verify/index.js").Proposal} Proposal */
 /** @typedef {import("./visit.js").Visit} Visit */
+/** @typedef {import("./dom.js").Content} Content */
 
 export const LIST_LIMIT = 256 << 20;
 
@@ -31,16 +32,27 @@ export async function sign(visit, duty) {
 /** @param {Proposal} proposal */
 const signatureEntry = ({ name, election }) => `signed/${hex(election.keysDigest)}/${name}`;
 
-/** Say so if this browser has signed an earlier version of the act. It belongs beside the button. @param {Proposal} proposal */
-export async function lapsedNotice(proposal) {
+/** Name what the trustee has signed and the record lacks (RMT-24). @param {import("../verify/index.js").Duty<any>} duty */
+export const lackingNotices = ({ lacking }) =>
+  lacking.map(({ sentence, isProposed }) =>
+    isProposed
+      ? notice("plain", sentences(sentence, t("It still awaits signatures.")))
+      : notice("wait", strong(t("An act that you signed is not in this record")), sentence, t("Unless you know that it was withdrawn or has lapsed, stop and ask the other trustees. The minutes will mention it.")),
+  );
+
+/** Say so if this browser has signed another version of the act. @param {Proposal} proposal */
+export async function otherVersionNotice(proposal) {
   const signed = await cache.get(signatureEntry(proposal));
   if (!signed || signed === hex(proposal.digest)) return undefined;
   const why =
     proposal.kind === "minutes" && proposal.election.paperActs.length < 2
       ? t("The minutes have changed since you signed. Read the remarks above, and sign again.")
-      : t("This replaces what you signed. Read it before you sign again.");
-  return notice("wait", strong(t("Your earlier signature no longer counts")), why);
+      : t("The server still has that signature. Read this version before you sign it too.");
+  return notice("wait", strong(t("You have signed another version")), why);
 }
+
+/** Both of these, for the place beside the button. @param {import("../verify/index.js").Duty<any>} duty */
+export const earlierSignatures = async (duty) => [...lackingNotices(duty), await otherVersionNotice(duty.subject)];
 
 /** @param {import("../verify/index.js").ElectionFacts} election */
 export const testNotice = ({ manifest }) =>
@@ -68,13 +80,13 @@ export async function signAct(visit, signal, name) {
   const duty = await prepareSigning(name, share, visit.context(share, signal), visit.answers);
   const proposal = duty.subject;
   while (duty.needs.includes("voting-codes")) await checkCredentials(visit, signal, share, duty);
-  const lapsed = await lapsedNotice(proposal);
+  const earlier = await earlierSignatures(duty);
   signal.throwIfAborted();
   const send = () => sending(() => sign(visit, duty));
-  if (proposal.kind === "seal") await signSeal(visit, signal, proposal, send, lapsed);
-  else if (proposal.kind === "open") await signOpening(visit, signal, proposal, send, lapsed);
-  else if (duty.kind === "cancel") await signCancellation(visit, signal, duty, send, lapsed);
-  else if (proposal.kind === "amend") await signAmendment(signal, proposal, send, lapsed);
+  if (proposal.kind === "seal") await signSeal(visit, signal, proposal, send, earlier);
+  else if (proposal.kind === "open") await signOpening(visit, signal, proposal, send, earlier);
+  else if (duty.kind === "cancel") await signCancellation(visit, signal, duty, send, earlier);
+  else if (proposal.kind === "amend") await signAmendment(signal, proposal, send, earlier);
 }
 
 /** @param {import("../../src/kinds.js").Seal} seal */
@@ -88,8 +100,8 @@ const replacement = ({ supersedes, reason }) =>
     digest(digits(supersedes[0])),
   );
 
-/** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "seal" }} proposal @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
-async function signSeal(visit, signal, { act, election, former }, send, lapsed) {
+/** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "seal" }} proposal @param {() => Promise<void>} send @param {Content} earlier */
+async function signSeal(visit, signal, { act, election, former }, send, earlier) {
   const makers = await describeKeyMakers(visit.api.until(signal), election);
   signal.throwIfAborted();
   show(
@@ -102,7 +114,7 @@ async function signSeal(visit, signal, { act, election, former }, send, lapsed) 
     describeElection(election.manifest),
     paper(h2(t("Who made the key")), makers),
     small(t("This page does not check the tie rules. Anybody can, from the published record.")),
-    lapsed,
+    earlier,
   );
   await ask(signal, undefined, [submit(t("Sign the seal"), "sign-seal"), small(t("If anything is wrong, do not sign, and tell the organiser."))], send);
   visit.sealRead = act.manifest;
@@ -155,8 +167,8 @@ function rollCheck(manifest) {
   );
 }
 
-/** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "open" }} proposal @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
-async function signOpening(visit, signal, { act, election }, send, lapsed) {
+/** @param {Visit} visit @param {AbortSignal} signal @param {Proposal & { kind: "open" }} proposal @param {() => Promise<void>} send @param {Content} earlier */
+async function signOpening(visit, signal, { act, election }, send, earlier) {
   const { manifest, seal } = election;
   // Whoever did not sign this seal approves the election here, and so must see all of it.
   const read = visit.sealRead === seal.manifest;
@@ -173,7 +185,7 @@ async function signOpening(visit, signal, { act, election }, send, lapsed) {
     read ? [h2(electionName(manifest)), details(t("Read the election again"), describeElection(manifest))] : describeElection(manifest),
     !manifest.issuer && rollCheck(manifest), // here and not with the seal, since the list can be exported only once it is sealed (ATT-7)
     electionId(election.id),
-    lapsed,
+    earlier,
   );
   const same = tick(t("The other trustees see the same id"), "same-id");
   await ask(signal, same.node, [submit(t("Sign the opening"), "sign-open")], () => {
@@ -187,8 +199,8 @@ async function signOpening(visit, signal, { act, election }, send, lapsed) {
   conclude(notice("good", strong(t("You have signed the opening")), next));
 }
 
-/** @param {AbortSignal} signal @param {Proposal & { kind: "amend" }} proposal @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
-async function signAmendment(signal, { act, election }, send, lapsed) {
+/** @param {AbortSignal} signal @param {Proposal & { kind: "amend" }} proposal @param {() => Promise<void>} send @param {Content} earlier */
+async function signAmendment(signal, { act, election }, send, earlier) {
   if (act.change.what === "cancel") throw new TypeError("A cancellation has its own screen.");
   const { title, effect, rows } = describeChange(act.change, election);
   show(
@@ -198,14 +210,14 @@ async function signAmendment(signal, { act, election }, send, lapsed) {
     testNotice(election),
     paper(facts([t("Election"), electionName(election.manifest)], ...rows, [t("Reason given"), quoted(act.reason)])),
     p(t("This is amendment {number}. It changes no ballot, and appears in the minutes.", { number: act.number })),
-    lapsed,
+    earlier,
   );
   await ask(signal, undefined, [submit(t("Sign the amendment"), "sign-amend")], send);
   conclude(notice("good", t("You have signed the amendment. It takes effect once enough trustees have signed.")));
 }
 
-/** CAN-3. @param {Visit} visit @param {AbortSignal} signal @param {import("../verify/index.js").Duty<any>} duty @param {() => Promise<void>} send @param {HTMLElement} [lapsed] */
-async function signCancellation(visit, signal, duty, send, lapsed) {
+/** CAN-3. @param {Visit} visit @param {AbortSignal} signal @param {import("../verify/index.js").Duty<any>} duty @param {() => Promise<void>} send @param {Content} earlier */
+async function signCancellation(visit, signal, duty, send, earlier) {
   const { name, act, election } = duty.subject;
   show(
     "cancel",
@@ -218,8 +230,9 @@ async function signCancellation(visit, signal, duty, send, lapsed) {
       strong(t("Signing is final")),
       t("This browser will never decrypt this vote, even if the cancellation is withdrawn. Do not decrypt it anywhere else: somebody could then see the result, and choose whether to cancel."),
       t("Sign only if the committee has decided so, and you have not decrypted."),
+      t("Then tell every trustee that you have signed, so that none of them decrypts."),
     ),
-    lapsed,
+    earlier,
   );
   const nobody = tick(t("Every trustee who sent me a fingerprint tells me that they have not decrypted"), "nobody-decrypted");
   const isAsked = () => duty.needs.includes("nobody-decrypted");

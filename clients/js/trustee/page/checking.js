@@ -2,33 +2,19 @@
 // The screen of a checking period: a trustee sends voters the list of tracking codes, and opens it again to decrypt (CKP-4, CKP-5).
 
 import { utf8 } from "../../src/bytes.js";
-import { MAX_LIST_BYTES, decodeList } from "../verify/index.js";
-import { testNotice } from "./acts.js";
+import { MAX_LIST_BYTES, deadlineOfList, decodeList } from "../verify/index.js";
+import { lackingNotices, testNotice } from "./acts.js";
 import { describeTurnout, electionName } from "./describe_election.js";
-import { download, element, h2, lead, notice, p, paper, small } from "./dom.js";
+import { download, element, fill, h2, lead, notice, p, paper, small } from "./dom.js";
 import { NOT_DUE, actionButton, sending } from "./problems.js";
 import { Mistake, add, ask, field, pause, requireTicked, show, submit, tick } from "./screen.js";
-import { moment, period, say, t } from "./words.js";
+import { moment, period, t } from "./words.js";
 
 /** @typedef {import("../verify/index.js").Duty<any>} Duty */
 
-/** Word the list, in the election's first language. It holds no text of the organiser's, which could pass for a code. @param {Duty} duty */
-async function writeList(duty) {
-  const { id, deadline, timestamp, codes } = await duty.newList();
-  const heading = [
-    t("Tracking codes of the ballots in the closed box"),
-    t("If your code is not here, tell two trustees before the deadline."),
-    "",
-    t("Election: {id}", { id }),
-    t("Deadline: {time} ({timestamp})", { time: moment(deadline), timestamp }),
-    "",
-  ].map((line) => say(line, duty.subject.election.manifest.languages[0]));
-  return { name: `tracking-codes-${id.slice(0, 8)}.txt`, text: [...heading, ...codes, ""].join("\n"), deadline };
-}
-
 /** @param {Duty} duty */
 async function saveList(duty) {
-  const { name, text, deadline } = await writeList(duty);
+  const { name, text, deadline } = await duty.newList();
   download(name, utf8(text));
   return notice("plain", t("Look for {name} in your downloads, and send it now. Its deadline is {time}. You can close this page until then.", { name, time: moment(deadline) }));
 }
@@ -61,6 +47,7 @@ export async function holdCheckingPeriod(signal, receipts, sheets) {
     t("Let voters check, then decrypt"),
     lead(t("The box is closed. Before it is decrypted, voters have {period} to check that their ballots are in it.", length)),
     testNotice(election),
+    lackingNotices(duty),
     sheets,
     paper(h2(electionName(election.manifest)), describeTurnout(election.manifest, box, duty.smallCounts)),
     paper(
@@ -76,11 +63,20 @@ export async function holdCheckingPeriod(signal, receipts, sheets) {
     return pause(signal);
   }
   const list = field(t("The list, as voters received it"), t("Take it from that channel. It is read on this computer, and sent nowhere."), { type: "file", name: "checking-list" });
+  // The server dates the closing, so only the trustee can tell whether this deadline left the voters their time.
+  const deadline = element("div", { id: "list-deadline", role: "status" });
+  list.input.addEventListener("change", async () => {
+    const chosen = list.input.files?.[0];
+    fill(deadline);
+    const time = await chosenList(list.input).then((text) => deadlineOfList(text)).catch(() => undefined); // the press says what is wrong
+    if (time && chosen === list.input.files?.[0]) fill(deadline, p(t("This list's deadline: {time}.", { time: moment(time) })));
+  });
   const waited = tick(t("Voters have had this list for {period}, and no trustee has a complaint left open", length), "no-complaints");
   const content = [
     h2(t("3. After its deadline, each of you decrypts")),
     election.manifest.mode === "TEST" && p(t("In a test, you need not wait.")),
     list.node,
+    deadline,
     waited.node,
   ];
   const action = duty.needs.includes("voting-codes") ? t("Go on to the voters' signatures") : t("Decrypt");

@@ -5,9 +5,11 @@
 import { hex } from "../../src/bytes.js";
 import { signedDigest } from "../verify/acts.js";
 import { NotDue, Wrong, finalUseOf, prepareDecryption, prepareSigning, previewCount } from "../verify/index.js";
-import { lapsedNotice, testNotice, sign } from "./acts.js";
+import { nameOf } from "../verify/unrecorded-acts.js";
+import { lackingNotices, otherVersionNotice, testNotice, sign } from "./acts.js";
 import { holdCheckingPeriod } from "./checking.js";
 import { checkCredentials } from "./credentials.js";
+import { addRemarks } from "./decisions.js";
 import { describeTurnout, electionName } from "./describe_election.js";
 import { describeCorrections, describePaperAct } from "./describe_paper.js";
 import { copyButton, details, digest, element, facts, fill, h2, lead, notice, p, paper, strong } from "./dom.js";
@@ -90,7 +92,7 @@ export async function count(visit, signal) {
   }
 
   const duty = await turnTo(await prepareDecryption(share, context, visit.answers));
-  if (duty.subject.election.inForce.cancelled) throw new NotDue("CAN-2", "cancelled");
+  if (duty.needs.includes("dispute")) throw new NotDue("CAN-2", "cancelled");
   if (duty.needs.includes("paper-act")) {
     if (awaitsFigures && election.manifest.checking_minutes) return holdCheckingPeriod(signal, receipts, sheets);
     throw new NotDue("PAP-3", "no-paper-count");
@@ -116,7 +118,7 @@ export async function count(visit, signal) {
   receipts.close();
   const decrypting = t("Decrypting your part of the totals…");
   busy(decrypting);
-  const files = await duty.decrypt({ pool: visit.pool, signal, onProgress: (done, total) => busy(decrypting, done / total) });
+  const files = await duty.decrypt({ pool: visit.pool, signal, onProgress: (done, total) => busy(decrypting, done / total) }, (lines) => addRemarks(visit, lines));
   for (const { name, bytes } of files) await visit.api.putInbox(name, bytes);
   conclude(notice("good", t("Your part of the decryption is sent. The results come next.")));
 }
@@ -180,13 +182,15 @@ async function compareFingerprints(signal, receipts, others, sheets) {
     pasted: field(t("From {name}", { name }), undefined, { ...VERBATIM, name: "fingerprint" }),
     none: tick(t("Nothing has come from {name}", { name }), "none"),
   }));
+  const own = field(t("From you, earlier (optional)"), t("This browser remembers no earlier comparison. If you had already sent a fingerprint, from anywhere, paste the first that you sent. Otherwise leave this empty."), { ...VERBATIM, name: "own-fingerprint" });
   const content = [
     h2(t("2. Paste the first fingerprint that each of them sent you")),
     ...rows.map(({ pasted, none }) => element("div", {}, pasted.node, none.node)),
+    duty.asksOwnFingerprint && own.node,
     sent.node,
   ];
   return ask(signal, content, [submit(t("Compare the fingerprints"), "compare")], async () => {
-    const received = rows.map(({ name, pasted: { input } }) => ({ name, input, text: input.value })).filter(({ text }) => text.trim());
+    const received = [...rows, { name: nameOf(duty.subject.election, duty.trustee), pasted: own }].map(({ name, pasted: { input } }) => ({ name, input, text: input.value })).filter(({ text }) => text.trim());
     const unanswered = rows.find(({ pasted, none }) => !pasted.input.value.trim() && !none.input.checked);
     const broken = received[await sending(() => duty.compareFingerprints(received, !unanswered && sent.input.checked))];
     if (duty.needs.includes("difference")) return;
@@ -234,7 +238,7 @@ function wordsToGoOn({ signs, onlySigns, figures }, { lacksBallots, subject }) {
 async function askToDecrypt(signal, receipts, press, sheets) {
   const [{ duty }, { signs, figures }] = [receipts, press];
   const { election, box, closing } = duty.subject;
-  const lapsed = (signs && (await lapsedNotice(duty.subject))) || (figures?.duty && (await lapsedNotice(figures.duty.subject)));
+  const otherVersion = (signs && (await otherVersionNotice(duty.subject))) || (figures?.duty && (await otherVersionNotice(figures.duty.subject)));
   signal.throwIfAborted();
   const [title, action] = wordsToGoOn(press, duty);
   const goOn = submit(action, "decrypt");
@@ -263,7 +267,8 @@ async function askToDecrypt(signal, receipts, press, sheets) {
     sheets,
     receipts.place(reword),
     !signs && p(t("The closing needs no further signature from you.")),
-    lapsed,
+    lackingNotices(figures?.duty ?? duty),
+    otherVersion,
   );
   const statement = figures?.duty && sheetsStatement(figures.duty);
   await ask(signal, statement?.content, [goOn], async () => {

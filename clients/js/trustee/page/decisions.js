@@ -5,7 +5,7 @@
 import { hex } from "../../src/bytes.js";
 import { read, write } from "../verify/memory.js";
 import { memory } from "./storage.js";
-import { plural, say, t } from "./words.js";
+import { plural, say, sentences, t } from "./words.js";
 
 /** @typedef {import("./visit.js").Visit} Visit */
 /** @typedef {import("../keys/index.js").KeyShare} KeyShare */
@@ -30,15 +30,17 @@ export function statementOnCodes({ id, manifest }, isClosed, rule) {
   return say(statement, /** @type {any} */ (manifest).languages[0]);
 }
 
-/** Likewise. @param {import("../verify/index.js").ElectionFacts} election @param {number} count Of missing ballots. */
-export function statementOnMissing({ id, manifest }, count) {
-  const values = { id: id.slice(0, 16), count };
+/** Likewise. A receipt under an unknown key proves nothing, so it is counted apart. @param {import("../verify/index.js").Duty<any>} duty */
+export function statementOnMissing({ subject: { election: { id, manifest } }, missing, unknownKey }) {
+  const count = missing.length - unknownKey.length;
+  const values = { id: id.slice(0, 16), count, unknown: unknownKey.length };
+  const onUnknown = t("The committee decided to count the ballots despite receipts without a ballot, under a key that is not in this record: {unknown} (rule CKP-3, election {id}).", values);
   const statement = plural(
     count,
     t("The committee decided to count the ballots although {count} ballot that the server accepted is missing (rule CKP-3, election {id}).", values),
     t("The committee decided to count the ballots although {count} ballots that the server accepted are missing (rule CKP-3, election {id}).", values),
   );
-  return say(statement, /** @type {any} */ (manifest).languages[0]);
+  return say(sentences(count > 0 && statement, unknownKey.length > 0 && onUnknown), manifest.languages[0]);
 }
 
 /** @param {Visit} visit */
@@ -53,11 +55,16 @@ const entryOf = ({ keys, trustee }) => `statements/${hex(keys.digest)}/${trustee
 /** @param {KeyShare} share @returns {Promise<string[]>} */
 const statementsMade = async (share) => (await read(memory, entryOf(share))) ?? [];
 
+/** Add lines to the trustee's remarks. @param {Visit} visit @param {string[]} lines */
+export async function addRemarks(visit, lines) {
+  await visit.refresh();
+  await visit.api.postRemarks(withStatements(ownRemarks(visit), lines));
+}
+
 /** Add a statement to the trustee's remarks, and remember it, since the server could drop it. @param {Visit} visit @param {KeyShare} share @param {string} statement */
 export async function postStatement(visit, share, statement) {
   const statements = [...new Set([...(await statementsMade(share)), statement])];
-  await visit.refresh();
-  await visit.api.postRemarks(withStatements(ownRemarks(visit), statements));
+  await addRemarks(visit, statements);
   await write(memory, entryOf(share), statements);
 }
 

@@ -3,11 +3,12 @@
 
 import { readHex } from "../../src/bytes.js";
 import { verifyEnding } from "../verify/index.js";
+import { isAnnouncementDue, showAnnouncement } from "./announcement.js";
 import { describeResults, electionName } from "./describe_election.js";
 import { details, lead, notice, p, quoted, strong } from "./dom.js";
 import { offerFinalMinutes } from "./minutes.js";
 import { sending } from "./problems.js";
-import { ask, conclude, requireTicked, show, submit, tick } from "./screen.js";
+import { ask, conclude, report, requireTicked, show, submit, tick } from "./screen.js";
 import { showStatus } from "./status.js";
 import { memory, shareEntry } from "./storage.js";
 import { unlock } from "./unlock.js";
@@ -49,17 +50,25 @@ export async function offerToDestroy(visit, signal) {
     );
     for (;;) await visit.changed(signal);
   }
-  if (!call) {
+  while (!call) {
+    showStatus(visit.state);
+    await showAnnouncement(visit, signal);
     showStatus(visit.state);
     offerFinalMinutes(visit);
     const later = p(t("Keep your link and your activation code while the election can be challenged. When the organiser closes the file, you will be asked to destroy your key share."));
-    await ask(signal, later, [submit(t("Go on to destroy my share"), "to-destroy", true)], () => {});
+    const announce = isAnnouncementDue(visit) ? [submit(t("Prepare my announcement to the voters"), "announce")] : [];
+    if ((await ask(signal, later, [...announce, submit(t("Go on to destroy my share"), "to-destroy", true)], (pressed) => pressed)) !== "announce") break;
+    await unlock(visit, signal, t("With your code, this page checks that the published minutes are those that you signed."));
   }
   const share = await unlock(visit, signal, sentences(call, t("Your code is needed one last time, to sign that your share is destroyed.")));
   const ended = await verifyEnding(visit.context(share, signal));
   const { election } = ended;
   signal.throwIfAborted();
   show("destroy", t("Destroy your key share"), describeEnding(ended), call && p(call));
+  if (call && isAnnouncementDue(visit)) {
+    await showAnnouncement(visit, signal); // without a call, the screen before has offered it
+    report();
+  }
   offerFinalMinutes(visit);
   const done = [
     tick(t("I have destroyed every note of my activation code"), "destroyed"),

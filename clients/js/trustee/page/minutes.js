@@ -2,7 +2,7 @@
 // The screens after the count: results and minutes, and the end of the log.
 
 import { findingsAgainstCount, prepareSigning } from "../verify/index.js";
-import { lapsedNotice, testNotice, sign } from "./acts.js";
+import { earlierSignatures, testNotice, sign } from "./acts.js";
 import { missingStatements, ownRemarks, withStatements } from "./decisions.js";
 import { describeResults, electionName } from "./describe_election.js";
 import { describeCorrections, describePaperTrust } from "./describe_paper.js";
@@ -64,9 +64,9 @@ export async function signMinutes(visit, signal) {
   const duty = await prepareSigning("minutes", share, visit.context(share, signal), visit.answers);
   const proposal = duty.subject;
   if (proposal.kind !== "minutes") throw new TypeError("Another act was verified.");
-  const lapsed = await lapsedNotice(proposal);
+  const earlier = await earlierSignatures(duty);
   const { election, act } = proposal;
-  const missing = await missingStatements(share, act.remarks);
+  const missing = [...(await missingStatements(share, act.remarks)), ...duty.statements];
   const reminder = describeFindings(await findingsAgainstCount(memory, election));
   signal.throwIfAborted();
   show(
@@ -93,7 +93,7 @@ export async function signMinutes(visit, signal) {
   const unsent = () => !visit.state.remarks_closed && input.value.trim() !== own.trim();
   const remarks = details(t("Add remarks of my own"), node, submit(t("Add to the minutes"), "remarks", true));
   remarks.open = unsent();
-  const signed = await ask(signal, [!visit.state.remarks_closed && remarks, p(t("You can sign even if you disagree: your remarks say so.")), lapsed], [submit(t("Sign the minutes"), "sign-minutes")], async (pressed) => {
+  const signed = await ask(signal, [!visit.state.remarks_closed && remarks, p(t("You can sign even if you disagree: your remarks say so.")), earlier], [submit(t("Sign the minutes"), "sign-minutes")], async (pressed) => {
     if (pressed === "remarks") {
       if (input.value.trim() === own.trim()) throw new Mistake(t("Write or change your remarks first."), input);
       await sending(() => visit.api.postRemarks(input.value.trim()));

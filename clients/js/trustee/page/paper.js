@@ -2,7 +2,7 @@
 // What a paper vote asks of a trustee: to print its sheets, to compare its figures with them, and to sign a correction (PAP-2, PAP-3).
 
 import { NotDue, Unchecked, prepareSigning, verifyAttendance, verifyElection } from "../verify/index.js";
-import { LIST_LIMIT, decline, lapsedNotice, sign, testNotice } from "./acts.js";
+import { LIST_LIMIT, decline, earlierSignatures, sign, testNotice } from "./acts.js";
 import { digits } from "./describe_election.js";
 import { CLOSING_DIGEST, describeCorrection, describePaperAct } from "./describe_paper.js";
 import { details, digest, element, facts, lead, notice, paper, small, strong } from "./dom.js";
@@ -139,7 +139,7 @@ export async function signCorrection(visit, signal, name) {
   const duty = await prepareSigning(name, share, visit.context(share, signal), visit.answers);
   if (duty.subject.kind !== "paper") throw new TypeError("Another act was verified.");
   const { act, election, warnings } = duty.subject;
-  const lapsed = await lapsedNotice(duty.subject);
+  const earlier = await earlierSignatures(duty);
   signal.throwIfAborted();
   show(
     "correction",
@@ -148,7 +148,7 @@ export async function signCorrection(visit, signal, name) {
     testNotice(election),
     describeCorrection(election, act),
     describePaperAct(election.manifest, act, warnings),
-    lapsed,
+    earlier,
   );
   const statement = sheetsStatement(duty);
   const actions = [submit(t("Sign the correction"), "sign-correction"), submit(t("Do not sign"), "decline", true)];

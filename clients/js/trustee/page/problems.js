@@ -72,9 +72,9 @@ export const NOT_DUE = {
   "paper-ended": t("The paper vote has ended, so its result may be known. This page no longer signs a cancellation."),
   "no-paper-count": t("This page does not decrypt until enough trustees have signed the paper count."),
   correction: t("A correction of the paper count awaits signatures."),
-  "not-a-list": t("This file is not a list of tracking codes. Choose the text file that voters received."),
+  "not-a-list": t("This file is not a list of tracking codes as a trustee saved it. Choose the very file that voters received, with nothing added or changed."),
   "list-of-another": t("This list belongs to another election. If it is the one that voters received, save a new list and send it."),
-  "other-codes": t("The tracking codes in this list are not those of the box. Tell every trustee. Voters need a new list, and the whole period to check it."),
+  "other-codes": t("This list does not end with exactly the tracking codes of the box. Tell every trustee. Voters need a new list, and the whole period to check it."),
   "short-period": t("This list's deadline left voters too little time. Save a new list, and send it."),
 };
 

@@ -95,7 +95,7 @@ export class ReceiptCheck {
       fill(this.#outcome, describeVerdicts(receipts));
       this.#showMissing();
       this.onChange();
-      if (receipts.some(({ verdict }) => verdict === "missing")) this.#warning.focus();
+      if (receipts.some(({ verdict }) => verdict === "missing" || verdict === "unknown-key")) this.#warning.focus();
       return receipts.some(({ verdict }) => verdict !== "found");
     } catch (error) {
       const { tone, text } = explain(error);
@@ -105,19 +105,25 @@ export class ReceiptCheck {
   }
 
   #showMissing() {
-    const { missing } = this.duty;
-    /** @type {import("../verify/index.js").ElectionFacts} */
-    const { inForce } = this.duty.subject.election;
-    const lost = inForce.referenceKeys.filter(({ withdrawn }) => withdrawn === "lost"); // BAK-23
+    const { missing, unknownKey, losses } = this.duty;
+    const signed = missing.length - unknownKey.length;
+    const rule = () => small(t("For an expert: rule {rule}", { rule: "CKP-3" }));
     this.#warning.hidden = !missing.length;
     fill(this.#warning, missing.length > 0 && [
-      notice(
+      signed > 0 && notice(
         "bad",
         strong(t("A ballot that the server accepted is missing. Others may be. Tell every trustee.")),
-        t("Receipts without a ballot: {count}. Send them to the other trustees, who can check them too.", { count: missing.length }),
-        small(t("For an expert: rule {rule}", { rule: "CKP-3" })),
+        t("Receipts without a ballot: {count}. Send them to the other trustees, who can check them too.", { count: signed }),
+        rule(),
       ),
-      ...lost.map(({ reason = "" }) => quoted(t("A signed amendment may explain a missing ballot: {reason}", { reason }))),
+      ...losses.reasons.map((reason) => quoted(t("A signed amendment may explain a missing ballot: {reason}", { reason }))),
+      losses.isUnexplained && p(t("No restore or lost key explains this: at least one receipt is under a key that was not lost.")),
+      unknownKey.length > 0 && notice(
+        "bad",
+        strong(t("This receipt is forged, or a change of key is hidden. Ask every trustee.")),
+        t("Receipts under an unknown key: {count}. If any trustee has signed a new key for receipts that this record lacks, ballots were removed.", { count: unknownKey.length }),
+        rule(),
+      ),
       copyButton(missing.join("\n"), t("Copy these receipts")),
     ]); // prettier-ignore
   }
@@ -125,10 +131,11 @@ export class ReceiptCheck {
 
 /** @param {Receipt[]} receipts */
 function describeVerdicts(receipts) {
-  const [found, missing] = ["found", "missing"].map((wanted) => new Set(receipts.filter(({ verdict }) => verdict === wanted).map(({ reference }) => reference)).size);
+  const [found, missing, unknown] = ["found", "missing", "unknown-key"].map((wanted) => new Set(receipts.filter(({ verdict }) => verdict === wanted).map(({ reference }) => reference)).size);
   const invalid = receipts.filter(({ verdict }) => verdict === "invalid").length;
   return [
     missing > 0 && notice("bad", t("Missing from this box: {missing}.", { missing })),
+    unknown > 0 && notice("bad", t("Not in this box, and under a key that this record does not name: {unknown}.", { unknown })),
     found > 0 && notice("good", t("Found in this box: {found}.", { found })),
     invalid > 0 && notice("wait", t("Invalid: {invalid}. Such a text is cut off, mistyped or not signed by this election. It proves nothing, and does not stop the count.", { invalid })),
   ];
@@ -145,7 +152,7 @@ function describeVerdicts(receipts) {
 export function stopForMissingBallots(visit, signal, share, receipts) {
   signal.throwIfAborted();
   const { duty } = receipts;
-  const statement = () => statementOnMissing(duty.subject.election, duty.missing.length);
+  const statement = () => statementOnMissing(duty);
   const wording = quoted(statement());
   const decided = tick(t("The committee has decided so"), "risk-accepted");
   const reword = () => {
@@ -154,7 +161,7 @@ export function stopForMissingBallots(visit, signal, share, receipts) {
   };
   show(
     "missing-ballots",
-    t("Stop: a ballot is missing"),
+    duty.missing.length > duty.unknownKey.length ? t("Stop: a ballot is missing") : t("Stop: a ballot may be missing"),
     p(t("This page does not decrypt. A server that removes ballots changes the result, and can learn the votes of those that remain. A restored backup also loses ballots. Ask the organiser to explain, and decide together: have the organiser propose to cancel the vote, or accept the risk.")),
     receipts.place(reword),
   );

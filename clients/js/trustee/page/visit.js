@@ -45,6 +45,8 @@ export class Visit extends EventTarget {
   deleted = false;
   /** Whether a key exists that this browser has neither made nor opened a share of (RMT-19). */
   #unknownKey = false;
+  /** Whether that was so when the share was opened. A code restores no memory, so the trustee is still told. */
+  #startedEmpty = false;
   #polled = Promise.resolve();
 
   /** @param {import("../api.js").Api} api @param {import("../workers.js").WorkerPool} pool */
@@ -78,7 +80,7 @@ export class Visit extends EventTarget {
           if (act) this.proposals[act[1]] = tag;
         }
       }
-      if (this.share) this.#unknownKey = false;
+      if (this.share) [this.#startedEmpty, this.#unknownKey] = [this.#startedEmpty || this.#unknownKey, false];
       else if (state.stage !== this.state?.stage) this.#unknownKey = await this.#isKeyUnknown(state);
       state.sealed = state.stage === this.state?.stage ? this.state.sealed : await this.#sealedOptions(state);
       this.state = state;
@@ -87,7 +89,7 @@ export class Visit extends EventTarget {
       this.deleted = error instanceof ServiceError && error.status === 404 && !error.passing;
       this.revoked = this.deleted || (error instanceof ServiceError && error.status === 401);
     }
-    showFrame(this, reached || this.revoked, this.#unknownKey);
+    showFrame(this, reached || this.revoked, this.#unknownKey, this.#startedEmpty);
     if (this.revoked || this.state?.revision !== before) this.dispatchEvent(new Event("change"));
   }
 
@@ -156,12 +158,19 @@ function checking(step, total) {
   return t("Checking the public log…");
 }
 
-/** Show what surrounds every screen: whose page this is, and what needs attention. @param {Visit} visit @param {boolean} reached @param {boolean} unknownKey */
-function showFrame({ state, share, invitedMode }, reached, unknownKey) {
+/** Show what surrounds every screen: whose page this is, and what needs attention. @param {Visit} visit @param {boolean} reached @param {boolean} unknownKey @param {boolean} startedEmpty */
+function showFrame({ state, share, invitedMode }, reached, unknownKey, startedEmpty) {
   const drift = state && reached ? Math.abs(state.time - Date.now() / 1000) : 0;
   update(
     byId("notices"),
     !reached && notice("wait", t("The server does not answer. Check your connection, and keep this page open: it tries again by itself.")),
+    startedEmpty &&
+      !["drill", "ready", "seal"].includes(state.stage) && // until then there is nothing to remember
+      notice(
+        "wait",
+        strong(t("This browser has no memory of this election")),
+        t("It cannot know what you have seen, signed or sent from elsewhere, so it cannot warn you if the server contradicts that. If you can, use the browser that you used before."),
+      ),
     unknownKey &&
       notice(
         "wait",

@@ -3,19 +3,20 @@
 // the trustee answers; only `Duty.sign` and `Duty.decrypt` use the share for an act or a count.
 
 import { hex } from "../../src/bytes.js";
-import { contentOfList, verifyList } from "./checking-list.js";
+import { verifyList, writeList } from "./checking-list.js";
 import { verifyCredentials } from "./credentials.js";
 import { entries, finalUseOf, isCancellation, read, recordDecryption, recordSigning, verifyKeyUnused, verifyOnlyBox, write } from "./memory.js";
 import { NotDue, Unchecked, Wrong, ensure } from "./outcomes.js";
 import { clockOf, previewBox, verifyClosing, verifyNotLapsed, verifyProposal } from "./procedures.js";
-import { MAX_RECEIPT_CHARACTERS } from "./receipts.js";
+import { MAX_RECEIPT_CHARACTERS, explainLosses } from "./receipts.js";
+import { findUnrecorded, isStillProposed } from "./unrecorded-acts.js";
 
 /** @typedef {import("./index.js").Context} Context */
 /** @typedef {import("./index.js").Proposal} Proposal */
 /** @typedef {import("./index.js").Closed} Closed */
 /** @typedef {import("./index.js").Preview} Preview */
 /** @typedef {Pick<import("../keys/index.js").KeyShare, "trustee" | "signAct" | "decrypt">} Share */
-/** @typedef {"missing-ballots" | "difference" | "fingerprints" | "voting-codes" | "nobody-decrypted" | "checking-list" | "no-complaints" | "paper-sheets" | "paper-act"} Need */
+/** @typedef {"missing-ballots" | "difference" | "fingerprints" | "voting-codes" | "nobody-decrypted" | "dispute" | "checking-list" | "no-complaints" | "paper-sheets" | "paper-act" | "signed-acts"} Need */
 /** @typedef {Pick<Wrong, "check" | "code" | "subject" | "voters">} Refusal */
 
 /** Below this, a count is worth a warning even if the sealed minimum allows it. */
@@ -24,7 +25,8 @@ const FEW_BALLOTS = 5;
 /** The rule that stops the share while a need is open. @type {Record<Need, string>} */
 const RULES = {
   "missing-ballots": "CKP-3", difference: "RMT-11", fingerprints: "RMT-11", "voting-codes": "ELG-11",
-  "nobody-decrypted": "CAN-3", "checking-list": "CKP-5", "no-complaints": "CKP-5", "paper-sheets": "PAP-3", "paper-act": "PAP-3",
+  "nobody-decrypted": "CAN-3", dispute: "CAN-2", "checking-list": "CKP-5", "no-complaints": "CKP-5", "paper-sheets": "PAP-3",
+  "paper-act": "PAP-3", "signed-acts": "RMT-24",
 }; // prettier-ignore
 
 /** What a trustee has seen and answered during one visit. It outlasts a duty, and is never stored. */
@@ -59,9 +61,10 @@ export const CHECKS = [
   { before: ["close", "decrypt"], run: checkFingerprints },
   { before: ["open", "decrypt"], run: checkVotingCodes },
   { before: ["close", "decrypt"], run: findSmallCounts },
-  { before: ["cancel"], run: checkNobodyDecrypted },
+  { before: ["cancel", "decrypt"], run: checkOneEnding },
   { before: ["decrypt"], run: checkPeriodHeld },
   { before: ["paper", "decrypt"], run: checkPaperCounted },
+  { before: ["amend", "cancel", "close", "paper", "decrypt", "minutes"], run: checkSignedActsTold },
 ];
 
 /** 1. @param {Duty<Proposal>} duty */
@@ -92,8 +95,7 @@ async function checkOnlyBoxShown({ subject: { election, closing: { fingerprint }
 /** 5. It must follow check 4, or showing another box would erase the memory of a missing ballot. @param {Duty<Closed | Preview>} duty @returns {Promise<Need | void>} */
 async function checkNoBallotMissing(duty) {
   const { subject, context, missing } = duty;
-  const receipts = await Promise.all(missing.map(subject.closing.checkReceipts));
-  duty.missing = missing.filter((_, i) => receipts[i][0].verdict !== "found");
+  duty.missing = missing.filter((reference) => !duty.inBox.includes(reference));
   if (duty.missing.length < missing.length) await write(context.memory, entries.missing(subject.election), duty.missing);
   if (duty.lacksBallots) return "missing-ballots";
 }
@@ -101,7 +103,9 @@ async function checkNoBallotMissing(duty) {
 /** 6. @param {Duty<Closed | Preview>} duty @returns {Promise<Need | void>} */
 async function checkFingerprints(duty) {
   const { subject, context, answers } = duty;
-  duty.differing = (await read(context.memory, entries.fingerprint(subject.election)))?.differing ?? [];
+  const stored = await read(context.memory, entries.fingerprint(subject.election));
+  duty.differing = stored?.differing ?? [];
+  duty.asksOwnFingerprint = !stored?.compared;
   if (duty.differing.length) return "difference";
   if (answers.compared !== subject.closing.fingerprint) return "fingerprints";
 }
@@ -125,7 +129,13 @@ async function findSmallCounts(duty) {
   duty.smallCounts = subject.box.contests.filter(({ fewest }) => fewest > 0 && fewest < enough);
 }
 
-/** 9. The server could hide the closing, so this browser's clock and memory count too. @param {Duty<Proposal & { kind: "amend" }>} duty @returns {Promise<Need | void>} */
+/** 9. No answer meets `dispute`: the page works for a record, and a cancelled one takes no result. @param {Duty<any>} duty @returns {Promise<Need | void>} */
+async function checkOneEnding(duty) {
+  if (duty.kind === "cancel") return checkNobodyDecrypted(duty);
+  if (duty.subject.election.inForce.cancelled) return "dispute";
+}
+
+/** The server could hide the closing, so this browser's clock and memory count too. @param {Duty<Proposal & { kind: "amend" }>} duty @returns {Promise<Need | void>} */
 async function checkNobodyDecrypted({ subject: { election, digest, isClosed }, context, answers }) {
   ensure((await finalUseOf(context.memory, election)) !== "decrypted", "CAN-3", "", "decrypted");
   if (clockOf(context) >= (election.inForce.paper?.ends ?? Infinity)) throw new NotDue("CAN-3", "paper-ended");
@@ -150,6 +160,19 @@ async function checkPaperCounted({ subject, context, answers }) {
   if (answers.sheets !== hex(subject.digest)) return "paper-sheets";
 }
 
+/** 12. The server may have shown the voters an act that it hides here. @param {Duty<any>} duty @returns {Promise<Need | void>} */
+async function checkSignedActsTold(duty) {
+  const { kind, subject, context, trustee } = duty;
+  const unrecorded = await findUnrecorded(context.memory, subject.election, trustee);
+  const lacking = [];
+  for (const signed of unrecorded.filter(({ digest }) => !subject.digest || digest !== hex(subject.digest))) {
+    const known = duty.lacking.find(({ digest }) => digest === signed.digest);
+    lacking.push(known ?? { ...signed, isProposed: await isStillProposed(signed, context.source) });
+  }
+  duty.lacking = lacking;
+  if (kind === "minutes" && duty.statements.length) return "signed-acts";
+}
+
 /**
  * Signing one act, or decrypting one box. Every method that changes something makes the checks again.
  *
@@ -160,6 +183,14 @@ export class Duty {
   needs = [];
   /** The references whose ballots are not in the box (CKP-3). @type {string[]} */
   missing = [];
+  /** Those of them under a key that the record lacks. @type {string[]} */
+  unknownKey = [];
+  /** Remembered references whose ballots have turned out to be in the box. @type {string[]} */
+  inBox = [];
+  /** What the trustee has signed, and the record lacks (RMT-24). @type {(import("./unrecorded-acts.js").UnrecordedAct & { isProposed: boolean })[]} */
+  lacking = [];
+  /** Whether to offer a field for the first fingerprint that the trustee sent, which this browser cannot know. */
+  asksOwnFingerprint = false;
   /** The names of those whose fingerprint differed. @type {string[]} */
   differing = [];
   /** Why the check of the voting codes last failed. @type {Refusal | undefined} */
@@ -183,6 +214,19 @@ export class Duty {
     return this.missing.some((reference) => !this.answers.accepted.has(reference));
   }
 
+  /** Whether a lost reference key may explain the missing ballots. */
+  get losses() {
+    return explainLosses(this.subject.election, this.missing.filter((reference) => !this.unknownKey.includes(reference)));
+  }
+
+  /** The lines of RMT-24 that this duty must add to the remarks. An act that is still proposed may enter the record until there are minutes. */
+  get statements() {
+    const { kind, subject, lacking } = /** @type {Duty<any>} */ (this);
+    if (kind === "decrypt") return lacking.filter(({ isProposed }) => !isProposed).map(({ statement }) => statement);
+    if (kind === "minutes") return lacking.map(({ statement }) => statement).filter((line) => !subject.act.remarks.includes(line));
+    return [];
+  }
+
   /** Whether the bureau may go on without a passed check of the voting codes. Keys that were refused must be sealed again. */
   get mayWaiveCodes() {
     return this.kind === "decrypt" || !this.refusal;
@@ -198,7 +242,11 @@ export class Duty {
   }
 
   async #check() {
-    if ("closing" in this.subject) this.missing = await this.#allMissing();
+    if ("closing" in this.subject) {
+      this.missing = await this.#allMissing();
+      const receipts = await Promise.all(this.missing.map(this.subject.closing.checkReceipts));
+      [this.inBox, this.unknownKey] = ["found", "unknown-key"].map((verdict) => this.missing.filter((_, i) => receipts[i][0].verdict === verdict));
+    }
     /** @type {Need[]} */
     const needs = [];
     for (const { before, run } of CHECKS) {
@@ -219,11 +267,11 @@ export class Duty {
     return this.subject.closing;
   }
 
-  /** Judge the receipts in each untrusted text, and remember only the missing ones (CKP-2). @param {string[]} texts */
+  /** Judge the receipts in each untrusted text, and remember only those without a ballot (CKP-2). @param {string[]} texts */
   async checkReceipts(texts) {
     if (texts.reduce((length, text) => length + text.length, 0) > MAX_RECEIPT_CHARACTERS) throw new Unchecked("receipts-size");
     const receipts = await Promise.all(texts.map(this.#closing.checkReceipts));
-    const missing = receipts.flat().filter(({ verdict }) => verdict === "missing");
+    const missing = receipts.flat().filter(({ verdict }) => verdict === "missing" || verdict === "unknown-key");
     for (const { reference } of missing) this.answers.missing.add(reference);
     if (missing.length) await this.review(async () => write(this.context.memory, entries.missing(this.subject.election), await this.#allMissing()));
     return receipts;
@@ -233,7 +281,7 @@ export class Duty {
    * Compare the fingerprints that have come (RMT-11). A difference counts even if another text is not whole, so that it cannot be
    * corrected away.
    *
-   * @param {{ name: string, text: string }[]} received
+   * @param {{ name: string, text: string }[]} received With the trustee's own first one, if it is asked for and there is one.
    * @param {boolean} isComplete Whether the trustee has sent their own, and states that no other has come.
    * @returns {Promise<number>} The index of the first text that is no whole fingerprint, or -1.
    */
@@ -243,7 +291,12 @@ export class Duty {
     const areWhole = texts.map((text) => /^[0-9a-f]{64}$/.test(text));
     const differing = received.filter((_, i) => areWhole[i] && texts[i] !== fingerprint).map(({ name }) => name);
     this.answers.compared = isComplete && texts.every((text) => text === fingerprint) ? fingerprint : "";
-    await this.review(async () => differing.length && this.#rememberDiffering(differing));
+    await this.review(async () => {
+      if (differing.length) return this.#rememberDiffering(differing);
+      const entry = entries.fingerprint(this.subject.election);
+      const stored = await read(this.context.memory, entry);
+      if (this.answers.compared && stored && !stored.compared && !stored.differing?.length) await write(this.context.memory, entry, { ...stored, compared: true });
+    });
     return areWhole.indexOf(false);
   }
 
@@ -301,10 +354,10 @@ export class Duty {
     await this.review();
   }
 
-  /** Return the content of a new list for the voters (CKP-4). */
+  /** Return a new list for the voters (CKP-4). */
   newList() {
     if (!("sums" in this.subject)) throw new TypeError("Only a verified, closed box is listed.");
-    return contentOfList(this.subject, clockOf(this.context));
+    return writeList(this.subject, clockOf(this.context));
   }
 
   /** Check the list that voters received (CKP-5). What was stated about another list no longer counts. @param {string} text Untrusted. */
@@ -348,15 +401,23 @@ export class Duty {
     const { subject } = this;
     if (!("digest" in subject)) throw new TypeError("Only a verified act is signed.");
     if (subject.kind === "amend") verifyNotLapsed(subject, this.context); // the screen may have been left open
-    await this.#commit(() => recordSigning(subject, this.context.memory));
+    await this.#commit(() => recordSigning(subject, this.trustee, this.context.memory));
     return this.#share.signAct(subject);
   }
 
-  /** Return the decryption shares' files. None exists before the memory is on disk (SHR-5). @param {Parameters<Share["decrypt"]>[1]} work */
-  async decrypt(work) {
+  /**
+   * Return the decryption shares' files. None exists before the memory is on disk (SHR-5).
+   *
+   * @param {Parameters<Share["decrypt"]>[1]} work
+   * @param {(lines: string[]) => Promise<unknown>} [publish] Adds `statements` to the trustee's remarks, first.
+   */
+  async decrypt(work, publish) {
     const { subject } = this;
     if (!("sums" in subject)) throw new TypeError("Only a verified box is decrypted.");
-    await this.#commit(() => recordDecryption(subject, this.context.memory));
+    await this.#commit(async () => {
+      if (this.statements.length) await publish?.(this.statements);
+      await recordDecryption(subject, this.context.memory);
+    });
     return this.#share.decrypt(subject, work);
   }
 }

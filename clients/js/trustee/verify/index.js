@@ -4,8 +4,9 @@
 // A function resolves if everything is right. Otherwise it rejects with `Wrong`, `Unchecked` or `NotDue`, or with the
 // reason of `context.signal`.
 
+export { announceEnd } from "./announcement.js";
 export { verifyAttendance } from "./attendance.js";
-export { MAX_LIST_BYTES, decodeList } from "./checking-list.js";
+export { MAX_LIST_BYTES, deadlineOfList, decodeList } from "./checking-list.js";
 export { Answers, Duty, findingsAgainstCount, prepareDecryption, prepareSigning, previewCount } from "./duties.js";
 export { MAX_ISSUER_FILE_BYTES } from "./issuer-files.js";
 export { finalUseOf } from "./memory.js";
@@ -62,6 +63,7 @@ export { verifyRollList } from "./roll.js";
  * @property {Uint8Array} keysDigest
  * @property {import("../../src/election.js").InForce} inForce Before the proposed act.
  * @property {import("./kinds.js").PaperAct[]} paperActs Those in force. The last one counts.
+ * @property {Set<string>} recorded What trustees signed for each act in the log, in hexadecimal.
  * @property {boolean} remembered Whether this browser had verified this election's log before (RMT-8).
  */
 
@@ -71,6 +73,7 @@ export { verifyRollList } from "./roll.js";
  * @typedef {object} ClosingFacts
  * @property {string} fingerprint RMT-11, 64 lower-case hexadecimal digits.
  * @property {string} digest What trustees sign, in hexadecimal. It is printed on the sheets of a paper vote.
+ * @property {number} time As the server has dated it.
  * @property {boolean} early
  * @property {string[]} signers Trustees' ids; verified only if the closing is in force.
  * @property {(text: string) => Promise<import("./receipts.js").Receipt[]>} checkReceipts

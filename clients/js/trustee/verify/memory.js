@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What this browser remembers, and must never contradict (BRD-15, SHR-5, RMT-9, RMT-11, RMT-15, RMT-22, CKP-3, CAN-3).
+// What this browser remembers, and must never contradict (BRD-15, SHR-5, RMT-9, RMT-11, RMT-15, RMT-22, RMT-24, CKP-3, CAN-3).
 
 import { hex } from "../../src/bytes.js";
 import { isSame } from "./kinds.js";
@@ -96,17 +96,31 @@ export async function verifyKeyUnused(memory, keys) {
   ensure(!isUsed, "RMT-22", "acts/proposed/keys.json", "key-reused");
 }
 
+/** @typedef {{ kind: "amend" | "paper" | "minutes", name: string, digest: string, act: any }} SignedAct `name` is its proposal's. */
+
+/** @param {Election} election @param {string} trustee */
+const signedEntry = ({ id }, trustee) => `signed-acts/${id}/${trustee}`;
+
+/** Return what a trustee has signed in this browser, the latest last. @param {Memory} memory @param {Election} election @param {string} trustee @returns {Promise<SignedAct[]>} */
+export const signedActs = async (memory, election, trustee) => (await recall(memory, signedEntry(election, trustee))) ?? [];
+
 /**
  * Record that a proposal is about to be signed. Call it under the Web Lock, and sign only if it resolves.
  *
- * Spec: RMT-9
+ * Spec: RMT-9, RMT-24
  *
  * @param {import("./index.js").Proposal} proposal
+ * @param {string} trustee Their id.
  * @param {Memory} memory
  */
-export async function recordSigning(proposal, memory) {
-  const { kind, digest, election } = proposal;
+export async function recordSigning(proposal, trustee, memory) {
+  const { kind, name, act, digest, election } = proposal;
   const keys = hex(election.keysDigest);
+  // No valid record can lack any other act.
+  if (kind === "amend" || kind === "paper" || kind === "minutes") {
+    const others = (await signedActs(memory, election, trustee)).filter((signed) => signed.digest !== hex(digest));
+    await remember(memory, signedEntry(election, trustee), [...others, { kind, name, digest: hex(digest), act: { ...act, signatures: [] } }]);
+  }
   if (kind === "seal") {
     await remember(memory, `signed-seal/${keys}`, hex(digest));
   } else if (kind === "open") {

@@ -66,7 +66,7 @@ async function proposedSeal(files, context) {
   ensure(manifest.version > 1 && (keys.ceremony === "dealer" || act.circle), "ACT-1", "acts/seal.json");
   await verifyKey(files, context, setup);
   const rollDigest = hex(await framedDigest("evote/v1/roll", manifest.roll.map(canonicalBytes)));
-  const election = { id: "", seal: act, sealDigest: hex(digest), manifest, keys, keysDigest, inForce, paperActs: [], remembered: false };
+  const election = { id: "", seal: act, sealDigest: hex(digest), manifest, keys, keysDigest, inForce, paperActs: [], recorded: new Set(), remembered: false };
   return { kind: "seal", name: "seal", digest, act, election, rollDigest, former };
 }
 
@@ -202,6 +202,7 @@ export function previewBox(context) {
 const closingFacts = async (record, act) => ({
   fingerprint: await boxFingerprint(record.election.id, act.ballots),
   digest: hex(await signedDigest(act)),
+  time: act.time,
   early: act.early,
   signers: act.signatures.map(({ trustee }) => trustee),
   checkReceipts: receiptChecker(record),
@@ -239,7 +240,7 @@ export function verifyAdoption(context) {
     const { document: act } = await files.read(name, MINUTES_ACT);
     await checking(name, () => verifyBureau(record.election.keys, act));
     ensure(!record.withdrawn.has(await withdrawalOf("minutes", act)), "ACT-11", name);
-    return { election: record.facts, act, ...(await verifyOutcome(record, act, name, context)) };
+    return { election: record.facts, act, isEnded: record.log.has("end"), ...(await verifyOutcome(record, act, name, context)) };
   });
 }
 

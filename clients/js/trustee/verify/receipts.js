@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finding every reference in a text, and its ballot in the verified log (CKP-2).
 
-import { base64url, hex } from "../../src/bytes.js";
+import { base64url, equal, hex, readBase64url } from "../../src/bytes.js";
 import { Refused } from "../../src/errors.js";
 import { readReference } from "../../src/reference.js";
 
-/** @typedef {{ verdict: "found" | "missing" | "invalid", reference: string }} Receipt `reference` is "" if it is invalid. */
+/** @typedef {{ verdict: "found" | "missing" | "unknown-key" | "invalid", reference: string }} Receipt `reference` is "" if it is invalid. */
 
 /** The most that is checked at once: several thousand receipts. */
 export const MAX_RECEIPT_CHARACTERS = 1 << 20;
@@ -23,6 +23,7 @@ const FORM = "A[Q-Za-f][\\w-]{61}AAA[\\w-]{93}";
 export function receiptChecker({ election, log }) {
   /** @type {Promise<Set<string>> | undefined} */
   let leaves;
+  const isInBox = async (/** @type {Uint8Array} */ leaf) => (await (leaves ??= log.ballotLeaves())).has(hex(leaf));
   // Characters 8 to 15 of this election's references, by which one that is cut short is recognised.
   const marker = base64url(election.id.subarray(1, 7));
   const starts = new RegExp(`(?=${FORM}|.{8}${marker})`, "g");
@@ -36,12 +37,48 @@ export function receiptChecker({ election, log }) {
       const [end, isOurs] = [index + LENGTH, symbols.startsWith(marker, index + 8)];
       if (isOurs && overlaps && !last.isOurs) receipts.pop(); // it was only a label, and the beginning of this one
       const signed = await readReference(election, symbols.slice(index, end)).catch(unlessRefused);
+      const unknownLeaf = !signed && isOurs && leafUnderUnknownKey(election, symbols.slice(index, end));
       if (signed) {
-        const isFound = (await (leaves ??= log.ballotLeaves())).has(hex(signed.leafHash));
-        receipts.push({ verdict: isFound ? "found" : "missing", reference: signed.text, end, isOurs });
+        receipts.push({ verdict: (await isInBox(signed.leafHash)) ? "found" : "missing", reference: signed.text, end, isOurs });
+      } else if (unknownLeaf && !(await isInBox(unknownLeaf))) {
+        receipts.push({ verdict: "unknown-key", reference: symbols.slice(index, end), end, isOurs });
       } else if (isOurs || !overlaps) receipts.push({ verdict: "invalid", reference: "", end, isOurs });
     }
     return receipts.length ? receipts.map(({ verdict, reference }) => ({ verdict, reference })) : [{ verdict: "invalid", reference: "" }];
+  };
+}
+
+/**
+ * Return the leaf hash of a whole reference that names this election and a key that its record lacks. Anybody can forge one. But so
+ * look true receipts, if the server hides the amendment that names their key.
+ *
+ * @param {import("../../src/election.js").Election} election
+ * @param {string} text
+ */
+function leafUnderUnknownKey({ id, inForce }, text) {
+  // The last character of a reference has two bits that are zero.
+  if (!new RegExp(`^${FORM}$`).test(text) || !"AEIMQUYcgkosw048".includes(text[LENGTH - 1])) return undefined;
+  const data = readBase64url(text);
+  const isKeyKnown = inForce.referenceKeys.some(({ key }) => equal(key.id, data.subarray(1, 5)));
+  return data[0] === 1 && equal(data.subarray(5, 13), id.subarray(0, 8)) && !isKeyKnown ? data.slice(15, 47) : undefined;
+}
+
+/**
+ * Say whether a signed loss of the reference key, as in a restore, may explain missing references that this record's keys signed. A
+ * ballot that was accepted under a later key was not lost then.
+ *
+ * Spec: BAK-23
+ *
+ * @param {Pick<import("./index.js").ElectionFacts, "inForce">} election
+ * @param {string[]} references
+ * @returns {{ reasons: string[], isUnexplained: boolean }} `isUnexplained` is false too if no key was ever lost.
+ */
+export function explainLosses({ inForce }, references) {
+  const signedBy = new Set(references.map((text) => hex(readBase64url(text).subarray(1, 5))));
+  const lost = new Map(inForce.referenceKeys.filter(({ withdrawn }) => withdrawn === "lost").map(({ key, reason = "" }) => [hex(key.id), reason]));
+  return {
+    reasons: [...lost].filter(([key]) => signedBy.has(key)).map(([, reason]) => reason),
+    isUnexplained: lost.size > 0 && [...signedBy].some((key) => !lost.has(key)),
   };
 }
 

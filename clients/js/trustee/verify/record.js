@@ -36,6 +36,7 @@ import { sumNames } from "./sums.js";
  * @property {import("./kinds.js").PaperAct[]} paperActs
  * @property {Incident[]} incidents
  * @property {Map<string, number>} indices The index of each act's entry, by the detail that would withdraw it.
+ * @property {Set<string>} recorded The digests that trustees signed for them, in hexadecimal.
  * @property {number[]} closesAtEvent The closing time in force at each event.
  */
 
@@ -85,7 +86,7 @@ export async function readRecord(files, context) {
   await verifyFiles(files, setup, log, context);
   const closed = acts.closing && (await readClosingCheckpoint(files, setup, log));
   const { manifest, keys, inForce } = election;
-  return { ...setup, ...acts, files, log, withdrawn, abandoned, closed, facts: { id, seal, sealDigest, manifest, keys, keysDigest, inForce, paperActs: acts.paperActs, remembered } };
+  return { ...setup, ...acts, files, log, withdrawn, abandoned, closed, facts: { id, seal, sealDigest, manifest, keys, keysDigest, inForce, paperActs: acts.paperActs, recorded: acts.recorded, remembered } };
 }
 
 /**
@@ -102,7 +103,7 @@ async function verifyActs(files, setup, log) {
   const everyContest = manifest.contests.map((contest) => contest.id);
   const resealing = { incident: { what: "resealed", number: 0, time: 0, reason: seal.reason }, contests: everyContest };
   /** @type {ActsInForce} */
-  const acts = { paperActs: [], incidents: seal.supersedes.length ? [resealing] : [], indices: new Map(), closesAtEvent: [] };
+  const acts = { paperActs: [], incidents: seal.supersedes.length ? [resealing] : [], indices: new Map(), recorded: new Set(), closesAtEvent: [] };
   /**
    * @template {{ signatures: import("../../src/kinds.js").ActSignature[] }} T
    * @param {number} index @param {string} proposal @param {string} name @param {import("../../src/documents.js").Kind<T>} kind
@@ -113,6 +114,7 @@ async function verifyActs(files, setup, log) {
     ensure(digest === log.entries[index].digest, isAmendment ? "ACT-7" : isPaper ? "PAP-3" : "REC-3", name);
     await checking(name, () => verifyBureau(election.keys, act));
     acts.indices.set(await withdrawalOf(proposal, act), index);
+    acts.recorded.add(hex(await signedDigest(act)));
     return act;
   };
   const kindsSoFar = new Set();

@@ -163,6 +163,11 @@ def _say_what_is_due(election: RemoteElection, state: RemoteState, files: Truste
             else "To print the final minutes: {command}",
             command=_command_line("minutes", files.copy, "--out", "minutes"),
         )
+    if state.stage == "ended":
+        say(
+            "To announce the end to the electors: {command}",
+            command=_command_line("tally", "announce", files.copy),
+        )
     if commands := list(_due_commands(election, state, files)):
         say("Due now:")
         for command in commands:

@@ -10,6 +10,7 @@ from evote.cli.terminal.i18n import escape_controls, translated
 from evote.cli.terminal.prompts import tell
 from evote.phrases import Phrase
 from evote.verify import Finding, Report, Stage
+from evote.verify.report import MINUTES_DIGEST
 
 _STATES: dict[Stage, Phrase] = {
     "nothing": Phrase("Election {election}, state: nothing."),
@@ -53,6 +54,8 @@ def print_steps(report: Report) -> None:
     for remark in report.remarks:
         tell("Note: {note}", note=remark)
     tell(_STATES[report.stage].filled(election=report.election or Phrase("unknown")))
+    if report.minutes:
+        tell(MINUTES_DIGEST.filled(digest=report.minutes))
 
 
 def print_finding(finding: Finding) -> None:
@@ -69,6 +72,7 @@ def report_data(report: Report) -> dict[str, object]:
         "stage": report.stage,
         "until": report.until,
         "election": report.election,
+        "minutes": report.minutes,
         "cancelled": report.cancelled,
         "abandoned": report.abandoned,
         "paper_ballots": report.paper_ballots if report.verified else None,

@@ -53,6 +53,8 @@ def post_decryption_shares(
     *,
     common: bool = False,
     out: Location | None = None,
+    dispute: bool = False,
+    deadline: int | None = None,
 ) -> tuple[DecryptionShare, ...]:
     """Compute a trustee's decryption share of each encrypted sum, write them to the inbox, and return them.
 
@@ -63,11 +65,12 @@ def post_decryption_shares(
         closing: Fresh from `verify_closing` on this machine.
         share: Secret.
         out: Where to post if the folder is read-only.
+        dispute: As in `decrypt_sums`, like `deadline`.
 
     Spec: SHR-1, SHR-5, SHR-7
     """
     machine = machine_in_use(directory, closing.election.manifest.mode, common=common)
-    made = decrypt_sums(closing, share, usage_log, now, machine)
+    made = decrypt_sums(closing, share, usage_log, now, machine, dispute=dispute, deadline=deadline)
     for decryption in made:
         post(out or directory, share.trustee.id, share_name(decryption.unit), decryption)
     return made

@@ -25,6 +25,7 @@ from evote.office.count.remarks_for_minutes import Remarks
 from evote.office.endings import is_cancellation_signed
 from evote.office.lots.in_progress_drawing_files import forget_called_ties
 from evote.office.remote.stored_state import read_state
+from evote.office.trustee.unrecorded_acts import note_signers
 from evote.phrases import Phrase
 from evote.protocol.paper_count import NO_PAPER, verify_paper_act
 from evote.protocol.sum_verification import VerifiedClosing, mark_verified
@@ -178,6 +179,7 @@ def propose_paper(
 
 def _withdraw(folder: ActsFolder, name: str, actor: str, now: float) -> None:
     if (office := ElectionFolder(folder.directory)).is_office:
+        note_signers(folder, name)
         detail = withdrawal(name, folder.read_any(name))
         Journal(office.private).record("act-withdrawn", actor=actor, now=now, detail=detail, once=True)
     folder.clear(name)

@@ -11,12 +11,15 @@ from contextlib import contextmanager
 from typing import Final
 
 from evote.board.acts_awaiting_signatures import MINUTES, ActsFolder
+from evote.board.operations_journal import Journal
 from evote.board.record_folder import ElectionFolder
+from evote.box import locks
 from evote.encoding.allowed_characters import is_visible
 from evote.encoding.text_decoding import decode_text_file, strip_invisible_marks
 from evote.errors import EncodingError, StateError
 from evote.phrases import printable
 from evote.record import MinutesAct, paths
+from evote.record.operations_audit_log import withdrawal
 from evote.storage.file_location_type import Location
 from evote.storage.files import (
     holds,
@@ -160,6 +163,25 @@ class Remarks:
         """Remove the draft of the remarks, once the minutes contain it."""
         remove_file(self.file)
         remove_file(self._known)
+
+
+def propose_with_remarks(directory: Location, remarks: str, *, actor: str, now: float) -> None:
+    """Propose the pending minutes again with other remarks. The log records a withdrawal if anybody had signed.
+
+    Unlike `Office.withdraw`, this replaces minutes that have their quorum.
+    """
+    acts, office = ActsFolder(directory), ElectionFolder(directory)
+    with locks.all_locks(office.private):
+        former, keys = acts.read(MINUTES, MinutesAct), office.election().keys
+        if acts.is_signed(MINUTES, keys):
+            detail = withdrawal(MINUTES, former)
+            Journal(office.private).record("act-withdrawn", actor=actor, now=now, detail=detail, once=True)
+        for trustee in keys.trustees:
+            remove_file(acts.signature_path(MINUTES, trustee.id))
+        act, time = former.replace(remarks=remarks, signatures=()), max(int(now), former.time)
+        acts.propose(
+            MINUTES, acts.first_not_withdrawn(MINUTES, lambda moment: act.replace(time=moment), time)
+        )
 
 
 def _read(path: Location) -> str:

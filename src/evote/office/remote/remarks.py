@@ -10,22 +10,19 @@ from collections.abc import Sequence
 from typing import Final
 
 from evote.board.acts_awaiting_signatures import MINUTES
-from evote.board.operations_journal import Journal
-from evote.board.record_folder import ElectionFolder
-from evote.box import locks
 from evote.errors import StateError
 from evote.languages import translate
-from evote.office.count.remarks_for_minutes import Remarks, publishable_remarks
+from evote.office.count.remarks_for_minutes import Remarks, propose_with_remarks, publishable_remarks
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote.refusal import ExchangeRefusal, judging
 from evote.office.remote.snapshot import STATION, Snapshot
 from evote.office.remote.stored_state import TrusteeRemarks, organiser_remarks_path
+from evote.office.trustee.unrecorded_acts import missing_statements
 from evote.phrases import Phrase
 from evote.record import MinutesAct, paths
-from evote.record.operations_audit_log import withdrawal
 from evote.storage.file_location_type import Location
-from evote.storage.files import is_file, read_bounded, remove_file
+from evote.storage.files import is_file, read_bounded
 
 MAX_CHARACTERS: Final = 10_000  # for one participant, as published, so that nobody can fill the minutes alone
 MAX_CHANGES: Final = 10  # to proposed minutes: each voids the signatures, so no limit would mean a veto
@@ -49,7 +46,7 @@ def wanted_remarks(snapshot: Snapshot) -> str | None:
     if not (entries or noted):
         return None
     others = combined_remarks(snapshot, entries) if entries else _entered_by_command(snapshot)
-    return "\n".join([*noted, *others.splitlines()])
+    return "\n".join([*noted, *others.splitlines(), *missing_statements(snapshot.directory, others)])
 
 
 def _organiser_lines(snapshot: Snapshot) -> list[str]:
@@ -161,23 +158,5 @@ def are_minutes_outdated(snapshot: Snapshot) -> bool:
 
 
 def propose_minutes_again(office: Office[Location], snapshot: Snapshot) -> None:
-    """Propose the same minutes with the present remarks. Signatures are void, and the log says so if there were any.
-
-    Unlike `Office.withdraw`, this replaces minutes that have their quorum: two signatures of three must not shut out
-    the third trustee's objection.
-    """
-    acts, private = snapshot.acts, ElectionFolder(office.folder).private
-    with locks.all_locks(private):
-        former = acts.read(MINUTES, MinutesAct)
-        if acts.is_signed(MINUTES, snapshot.election.keys):
-            detail = withdrawal(MINUTES, former)
-            Journal(private).record(
-                "act-withdrawn", actor=office.actor, now=snapshot.now, detail=detail, once=True
-            )
-        for trustee in snapshot.trustees:
-            remove_file(acts.signature_path(MINUTES, trustee))
-        act = former.replace(remarks=wanted_remarks(snapshot) or "", signatures=())
-        time = max(int(snapshot.now), former.time)
-        acts.propose(
-            MINUTES, acts.first_not_withdrawn(MINUTES, lambda moment: act.replace(time=moment), time)
-        )
+    """Propose the same minutes with the present remarks: two signatures of three must not shut out an objection."""
+    propose_with_remarks(office.folder, wanted_remarks(snapshot) or "", actor=office.actor, now=snapshot.now)

@@ -9,13 +9,14 @@ from pathlib import Path
 from typing import Generic, cast, overload
 
 from evote._internal.clock import Clock, system_clock
-from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
+from evote.board.acts_awaiting_signatures import MINUTES, SEAL, ActsFolder
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import CHECKED, DESTROYED, inbox_folder, post, share_name
 from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
 from evote.errors import ParameterError, StateError, verify_type
 from evote.keys.share_encryption import open_key_share
+from evote.notices import notice
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
 from evote.office.ceremony.quorum_decryption_drill import read_drill_progress, take_part_in_drill
 from evote.office.ceremony.share_check_and_destruction import (
@@ -41,7 +42,7 @@ from evote.office.trustee.proposal import (
     verify_not_lapsed,
 )
 from evote.office.trustee.share_usage import NO_BOX, FileShareUsageLog
-from evote.office.trustee.task import Task, facts_of, with_supplied
+from evote.office.trustee.task import NOT_REMEMBERED, Task, facts_of, post_statements, with_supplied
 from evote.protocol.ballot_box_fingerprint import verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing, is_marked
 from evote.record import Amendment, paths
@@ -166,17 +167,17 @@ class Trustee(Generic[LocationT_co]):
 
         Raises:
             StateError: The task still has `needs`, a check refuses, or the act has changed since it was read (ACT-8).
+                If minutes lack a line of `Task.lacking`, it has been added to the remarks: pass the files on, and
+                sign the new minutes (RMT-24).
         """
         verify_type("task", task, Task)
         if task.proposal:
             proposal = self._verified_act(task.proposal)
-            self._verify_ready(task, proposal)
-            return [self._sign(proposal)]
+            return [self._sign(proposal, self._verify_ready(task, proposal))]
         if task.closing is None:
             raise ParameterError("This task has nothing to sign or to decrypt.", check="ACT-8")
         closing = self._verified_closing(task.closing)
-        self._verify_ready(task, closing)
-        return self._decrypt(closing, common=common_machine)
+        return self._decrypt(closing, self._verify_ready(task, closing), common=common_machine)
 
     def sign(self, proposal: Proposal) -> LocationT_co:
         """Sign a proposed act of the bureau, such as the closing, and return the path of the signature file.
@@ -187,22 +188,32 @@ class Trustee(Generic[LocationT_co]):
         """
         verify_type("proposal", proposal, Proposal)
         proposal = self._verified_act(proposal)
-        verify_ready(self._facts(proposal), released_method="Trustee.sign")
-        return self._sign(proposal)
+        facts = self._facts(proposal)
+        if not proposal.election.manifest.allows_skipped_checks:
+            self._ask_for_new_minutes(facts)
+        verify_ready(facts, released_method="Trustee.sign")
+        return self._sign(proposal, facts)
 
     def _facts(self, subject: Proposal | VerifiedClosing) -> DutyFacts:
         return gather_facts(self.folder, subject, self.file, self.person.id, self.clock)
 
-    def _verify_ready(self, task: Task, subject: Proposal | VerifiedClosing) -> None:
+    def _verify_ready(self, task: Task, subject: Proposal | VerifiedClosing) -> DutyFacts:
         """Make the checks with what the task's tool remembers, and with this share's memory; keep its decisions."""
         prepared, facts = facts_of(task), with_supplied(self._facts(subject), task)
         if prepared.place == "office" and ElectionFolder(self.folder).is_office and facts.place != "server":
             facts = replace(facts, place="office")
+        self._ask_for_new_minutes(facts)
         verify_ready(replace(facts, memory=prepared.memory))
         verify_ready(facts)
         remember_box(facts)
         if facts.decisions:  # first, so that no share is used without them
             add_decisions(self.out or self.folder, facts.election, facts.decisions)
+        return facts
+
+    def _ask_for_new_minutes(self, facts: DutyFacts) -> None:
+        """Pass on the lines that minutes lack (RMT-24); the checks then refuse to sign those."""
+        if facts.name == MINUTES:
+            post_statements(facts, self.out or self.folder)
 
     def _verified_act(self, proposal: Proposal) -> Proposal:
         """Check that an act is still pending, and verify it if the caller has built or changed the proposal."""
@@ -231,19 +242,36 @@ class Trustee(Generic[LocationT_co]):
             )
         return closing
 
-    def _sign(self, proposal: Proposal) -> LocationT_co:
+    def _sign(self, proposal: Proposal, facts: DutyFacts) -> LocationT_co:
         signature = sign_act(proposal.election.keys, proposal.act, self._share)
-        if is_cancellation(proposal):  # before the signature leaves this process
+        # Both memories are written before the signature leaves this process.
+        if not proposal.election.manifest.policy.is_server_held:
+            self._remember_signed(proposal, facts)
+        if is_cancellation(proposal):
             keys = proposal.election.keys.digest()
             FileShareUsageLog.of_share_file(self.file, self.person.id, keys).bind(
                 keys, proposal.election.id, NO_BOX
             )
         return ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
 
-    def _decrypt(self, closing: VerifiedClosing, *, common: bool) -> list[LocationT_co]:
+    def _remember_signed(self, proposal: Proposal, facts: DutyFacts) -> None:
+        facts.memory.add_signed(self.person.id, proposal.act)
+        if not facts.memory.is_saved:
+            notice("{reason}", reason=NOT_REMEMBERED)
+
+    def _decrypt(self, closing: VerifiedClosing, facts: DutyFacts, *, common: bool) -> list[LocationT_co]:
+        post_statements(facts, self.out or self.folder)  # first, so that no share is used without them
         usage_log = FileShareUsageLog.of_share_file(self.file, self.person.id, closing.election.keys.digest())
         posted = post_decryption_shares(
-            self.folder, closing, self._share, usage_log, self.clock(), common=common, out=self.out
+            self.folder,
+            closing,
+            self._share,
+            usage_log,
+            self.clock(),
+            common=common,
+            out=self.out,
+            dispute="dispute" in facts.met,
+            deadline=facts.deadline,
         )
         inbox = inbox_folder(self.out or self.folder, self.person.id)
         return [cast("LocationT_co", inbox / share_name(share.unit)) for share in posted]
@@ -293,7 +321,7 @@ class Trustee(Generic[LocationT_co]):
         if received or (is_announced and facts.place == "exported"):  # a server's word is no comparison
             facts = replace(facts, met=facts.met | {"fingerprints"})
         verify_ready(facts, released_method="Trustee.decrypt")
-        return len(self._decrypt(closing, common=common_machine))
+        return len(self._decrypt(closing, facts, common=common_machine))
 
     def destroy(
         self,

@@ -4,31 +4,34 @@
 Every front end reaches them through `prepare_duty`, and `Trustee` makes them again before it uses the share. They come
 after the verification of the record and of the act (`proposal.py`), and are cheap.
 
-Spec: RMT-10, RMT-11, RMT-22, SHR-5, CKP-3, CKP-5, CAN-3, ELG-5, ELG-11, BAK-23, PAP-3
+Spec: RMT-10, RMT-11, RMT-22, RMT-24, SHR-5, CKP-3, CKP-5, CAN-3, ELG-5, ELG-11, PAP-3
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Final, Literal
 
 from evote._internal.clock import Clock
 from evote.board.acts_awaiting_signatures import CLOSE, MINUTES, OPEN, SEAL, paper_number
 from evote.documents.signed_act_text import describe_small_counts
-from evote.errors import CouldNotCheck, StateError
+from evote.errors import BoardInconsistency, CouldNotCheck, StateError
 from evote.languages import hour_in_words
 from evote.manifest.voting_options import describe_period
 from evote.notices import notice
 from evote.office.remote.used_keys import KEY_ALREADY_USED
+from evote.office.trustee.history import ShownRecord, remember_record, verify_continues
 from evote.office.trustee.memory import TrusteeMemory
-from evote.office.trustee.receipts import ClosedBox
+from evote.office.trustee.receipts import UNKNOWN_KEY, ClosedBox, describe_losses
 from evote.office.trustee.share_usage import NO_BOX, FileShareUsageLog
+from evote.office.trustee.unrecorded_acts import UnrecordedAct, find_unrecorded
 from evote.phrases import Phrase, utc
 from evote.protocol.ballot_box_fingerprint import box_fingerprint
-from evote.record import Closing
+from evote.record import Closing, MinutesAct
 from evote.record.sealed_election_data import PublicElection
-from evote.tally.decrypt import verify_closed
+from evote.record.signatures import SignedAct
+from evote.tally.decrypt import ONLY_TO_DISPUTE, verify_closed
 
 DECRYPT: Final = "decrypt"
 Need = Literal[
@@ -42,13 +45,11 @@ Need = Literal[
     "no-complaints",
     "paper-sheets",
     "paper-act",
+    "signed-acts",
 ]
 MATCHES_SHEETS: Final = Phrase("The closing's fingerprint and the figures both match the sheets.")
 NOBODY_DECRYPTED: Final = Phrase(
     "Every trustee who sent me a fingerprint tells me that they have not decrypted."
-)
-ONLY_TO_DISPUTE: Final = Phrase(
-    "The bureau has cancelled this vote. Decrypt only if you dispute that; the record takes no result."
 )
 MISSING_BALLOT: Final = Phrase(
     "A ballot that the server accepted is missing. Others may be. Tell every trustee."
@@ -75,6 +76,8 @@ class DutyFacts:
         has_closing: Then, whether this copy of the record has a closing.
         deadline: That of the electors' list, once it has been found to be this box's.
         has_paper_act: To decrypt: whether a quorum has signed a paper count.
+        record: What the memory is compared with. None for a seal, and for a server that would only check itself.
+        acts: The act to sign; to decrypt, the paper acts that have a quorum.
     """
 
     name: str
@@ -95,6 +98,8 @@ class DutyFacts:
     has_closing: bool = False
     deadline: int | None = None
     has_paper_act: bool = False
+    record: ShownRecord | None = None
+    acts: tuple[SignedAct, ...] = ()
 
     @property
     def fingerprint(self) -> str:
@@ -111,6 +116,27 @@ class DutyFacts:
             text for text in self.memory.missing if not box or box.check(text)[0].verdict != "found"
         )
 
+    def under_unknown_key(self, references: Iterable[str]) -> set[str]:
+        """Return those of the missing references that no key of this record can have signed."""
+        box = self.box
+        return {text for text in references if box and box.check(text)[0].verdict == "unknown-key"}
+
+    def unrecorded(self) -> list[UnrecordedAct]:
+        """Return the acts that this trustee has signed and the record lacks; at a shared machine, those of all."""
+        return find_unrecorded(self.record, self.memory, self.trustee, self.acts) if self.record else []
+
+    def statements(self) -> list[str]:
+        """Return the lines of RMT-24 that this duty must add to the remarks.
+
+        An act that is still proposed may yet enter the record, until there are minutes.
+        """
+        if self.name == DECRYPT:
+            return [found.statement for found in self.unrecorded() if not found.is_proposed]
+        for act in self.acts:
+            if isinstance(act, MinutesAct):
+                return [found.statement for found in self.unrecorded() if found.statement not in act.remarks]
+        return []
+
 
 @dataclass(frozen=True, slots=True)
 class OpenNeed:
@@ -125,9 +151,17 @@ Findings = Iterator[OpenNeed | Phrase]
 """What a check leaves open, and its warnings. To refuse, it raises `StateError`."""
 
 
+def _record_goes_forward(facts: DutyFacts) -> None:
+    """Before the numbered checks: on an earlier log, trustees would sign a second closing, with fewer ballots."""
+    if facts.record:
+        verify_continues(facts.record, facts.memory, to_decrypt=facts.name == DECRYPT)
+
+
 def _key_is_unused(facts: DutyFacts) -> None:
     """1. SHR-5 would refuse to count a second election, but only after the voters had voted in it."""
-    if facts.name == SEAL and facts.usage and facts.usage.has_decrypted():
+    if facts.name != SEAL:
+        return
+    if (facts.usage and facts.usage.has_decrypted()) or ((seen := facts.memory.seen) and seen.is_opened):
         raise StateError(KEY_ALREADY_USED, check="RMT-22")
 
 
@@ -166,18 +200,21 @@ def _no_other_box_was_shown(facts: DutyFacts) -> None:
         )
 
 
-def describe_losses(election: PublicElection) -> Iterator[Phrase]:
-    """Quote the signed amendments that may explain a missing ballot. They lift no check."""
-    for act in election.amendments:
-        if act.change.what == "reference-key" and act.change.cause == "lost":
-            yield Phrase("A signed amendment may explain a missing ballot: {reason}", reason=act.reason)
+def describe_missing(facts: DutyFacts, references: Iterable[str]) -> list[Phrase]:
+    """Say what may explain that these references have no ballot, and end with the gravest warning."""
+    unknown = facts.under_unknown_key(references := set(references))
+    lines = [UNKNOWN_KEY] if unknown else []
+    if signed := references - unknown:
+        lines += (*describe_losses(facts.election, signed), MISSING_BALLOT)
+    return lines
 
 
 def _no_ballot_is_missing(facts: DutyFacts) -> Findings:
     """5. A server that replaces all ballots but one learns that vote from the result."""
-    if facts.name == DECRYPT and facts.missing_receipts() - facts.accepted:
-        yield from describe_losses(facts.election)
-        yield OpenNeed("missing-ballots", "CKP-3", MISSING_BALLOT)
+    if facts.name == DECRYPT and (lacking := facts.missing_receipts() - facts.accepted):
+        *explanations, warning = describe_missing(facts, lacking)
+        yield from explanations
+        yield OpenNeed("missing-ballots", "CKP-3", warning)
     elif facts.name == MINUTES and (missing := facts.missing_receipts()):  # the others may have decrypted
         yield Phrase(
             "Receipts whose ballot was found missing on this machine: {number}. Make sure that the remarks "
@@ -297,6 +334,23 @@ def _paper_is_counted_first(facts: DutyFacts) -> Findings:
         yield OpenNeed("paper-sheets", "PAP-3", _to_confirm(MATCHES_SHEETS))
 
 
+def _signed_acts_are_told(facts: DutyFacts) -> Findings:
+    """12. The server may have shown the voters an act that it hides here, with a quorum's signatures."""
+    for found in facts.unrecorded():
+        if found.is_proposed:
+            yield Phrase("{sentence} It still awaits signatures.", sentence=found.sentence)
+        else:
+            yield Phrase(
+                "{sentence} Unless you know that it was withdrawn or has lapsed, stop and ask the other trustees.",
+                sentence=found.sentence,
+            )
+    if facts.name == MINUTES and (lines := facts.statements()):
+        sentence = Phrase(
+            "These minutes cannot be signed here until their remarks say: {lines}", lines=" ".join(lines)
+        )
+        yield OpenNeed("signed-acts", "RMT-24", sentence)
+
+
 def no_complaints_statement(election: PublicElection) -> Phrase:
     """Return what a trustee confirms at the end of the checking period."""
     return Phrase(
@@ -322,12 +376,20 @@ CHECKS: Final[tuple[Check, ...]] = (
     _nobody_has_decrypted,
     _electors_have_checked,
     _paper_is_counted_first,
+    _signed_acts_are_told,
 )
 
 
 def run_checks(facts: DutyFacts) -> list[OpenNeed | Phrase]:
     """Make every check, and return the open needs and the warnings; raise `StateError` at the first refusal."""
+    _record_goes_forward(facts)
     return [finding for check in CHECKS for finding in check(facts) or ()]
+
+
+def remember_history(facts: DutyFacts) -> None:
+    """Remember the record, even if a numbered check then refuses; raise unless it continues the one seen before."""
+    if facts.record:
+        remember_record(facts.record, facts.memory, to_decrypt=facts.name == DECRYPT)
 
 
 def remember_box(facts: DutyFacts) -> None:
@@ -349,7 +411,7 @@ def verify_ready(facts: DutyFacts, *, released_method: str = "") -> None:
             where they always have, so they issue a notice there, unless the election is newer than those programs.
     """
     is_lenient = bool(released_method) and not facts.cancels and facts.election.manifest.allows_skipped_checks
-    for check in CHECKS:
+    for check in (remember_history, *CHECKS):
         need = ""
         try:
             for finding in check(facts) or ():
@@ -358,7 +420,7 @@ def verify_ready(facts: DutyFacts, *, released_method: str = "") -> None:
                     raise StateError(finding.sentence, check=finding.check)
                 if released_method:  # its caller has no task from which to show a warning
                     notice("{reason}", reason=finding)
-        except (StateError, CouldNotCheck) as error:
+        except (StateError, CouldNotCheck, BoardInconsistency) as error:
             if not (is_lenient and _was_skipped_by_releases(facts, check, need, error)):
                 raise
             notice(
@@ -370,6 +432,8 @@ def verify_ready(facts: DutyFacts, *, released_method: str = "") -> None:
 
 
 def _was_skipped_by_releases(facts: DutyFacts, check: Check, need: str, error: Exception) -> bool:
+    if check in (remember_history, _signed_acts_are_told):
+        return True
     if isinstance(error, CouldNotCheck):  # signing read no memory
         return facts.name != DECRYPT
     if check is _closing_time_has_passed:

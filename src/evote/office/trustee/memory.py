@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a trustee's tool remembers between runs: the box that it showed, and what stopped the count.
+"""What a trustee's tool remembers between runs: the record and box that it saw, what it signed, and its findings.
 
 Without it, a server would only need to have the trustee start again to show a second box, or to hide a finding.
 
-Spec: RMT-11, CKP-3, ELG-11
+Spec: BRD-15, RMT-11, RMT-15, RMT-24, CKP-3, ELG-11
 """
 
 from __future__ import annotations
@@ -11,24 +11,71 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
+from dataclasses import astuple, dataclass, replace
 from pathlib import Path
 from typing import Final
 
-from evote.errors import CouldNotCheck, EvoteError
+from evote.encoding import decode_base64url, encode_base64url
+from evote.errors import CouldNotCheck, EncodingError, EvoteError
+from evote.record import Amendment, MinutesAct, PaperAct, Seal
 from evote.record.sealed_election_data import PublicElection
+from evote.record.signatures import SignedAct
 from evote.storage.file_location_type import Location
 from evote.storage.files import exists, hold_lock, make_folder, read_bounded, remove_file, write_durably
 from evote.verify.parallel.cache import state_folder
 
 _MAX_BYTES: Final = 64 << 20
+_DIGEST: Final = "[0-9a-f]{64}"
+_REPLACED: Final = "replaced-elections"  # one file for all keys, since a new seal may have a new key
+_KEPT_ACTS: Final[dict[str, type[SignedAct]]] = {"amend": Amendment, "paper": PaperAct, "minutes": MinutesAct}
+_HISTORY: Final = {
+    ".seen": rf"{_DIGEST} {_DIGEST} \d{{1,19}} {_DIGEST} (?:{_DIGEST})? (?:True|False) (?:True|False)",
+    ".seal": _DIGEST,
+    ".signed": rf"(?:{_DIGEST} \S+ (?:{'|'.join(_KEPT_ACTS)}) [\w-]+\n)+",
+    _REPLACED: rf"(?:(?:REAL|TEST) {_DIGEST}\n)+",
+}
 _FORMS: Final = {
-    "": "[0-9a-f]{64}",
+    **_HISTORY,
+    "": _DIGEST,
+    ".compared": "",
     ".differs": "",
     ".missing": r"[\w-]{159}(?:\n[\w-]{159})*",
     ".refused": r"[0-9a-f]{64} [A-Z]{3}-\d+",
 }
 _unsaved: Final[dict[str, str | None]] = {}
 """What could not be written, by path. It still counts for as long as this process runs."""
+
+
+@dataclass(frozen=True, slots=True)
+class SeenRecord:
+    """The newest record that a tool has verified under a key. Digests are in hexadecimal.
+
+    Attributes:
+        seal: The digest that trustees signed for the seal.
+        size: Of the log, with its `root`.
+        closing: The root of the closing checkpoint, or "".
+    """
+
+    election: str
+    seal: str
+    size: int
+    root: str
+    closing: str = ""
+    is_opened: bool = False
+    is_cancelled: bool = False
+
+    def following(self, earlier: SeenRecord) -> SeenRecord:
+        """Keep what an earlier state of the same log has shown, should this copy lack those files."""
+        return replace(
+            self, closing=self.closing or earlier.closing, is_opened=self.is_opened or earlier.is_opened
+        )
+
+
+def _parse_seen(text: str | None) -> SeenRecord | None:
+    if text is None:
+        return None
+    election, seal, size, root, closing, opened, cancelled = text.split(" ")
+    return SeenRecord(election, seal, int(size), root, closing, opened == "True", cancelled == "True")
 
 
 class TrusteeMemory:
@@ -40,6 +87,7 @@ class TrusteeMemory:
 
     def __init__(self, election: PublicElection, share_file: Location | None) -> None:
         self._election, key = election.id.hex(), election.keys.digest().hex()
+        self._mode = election.manifest.mode
         self._folder: Location
         if share_file is None or isinstance(share_file, Path):
             self._folder, self._name = state_folder() / "boxes", key
@@ -49,7 +97,54 @@ class TrusteeMemory:
     @property
     def is_saved(self) -> bool:
         """Whether all of it has been written, and so outlasts this process."""
-        return not any(str(self._folder / f"{self._name}{suffix}") in _unsaved for suffix in _FORMS)
+        return not any(str(self._path(suffix)) in _unsaved for suffix in _FORMS)
+
+    @property
+    def seen(self) -> SeenRecord | None:
+        """The newest record that was verified under the key, if any."""
+        return _parse_seen(self._read(".seen"))
+
+    def update_seen(self, newest: Callable[[SeenRecord | None], SeenRecord]) -> None:
+        """Replace it by a function of it, which may raise."""
+        self._update(".seen", lambda text: " ".join(map(str, astuple(newest(_parse_seen(text))))))
+
+    @property
+    def is_replaced(self) -> bool:
+        """Whether a seal that replaces this election was seen in force."""
+        return f"{self._mode} {self._election}\n" in (self._read(_REPLACED) or "")
+
+    def add_replaced(self, elections: Sequence[str]) -> None:
+        """Remember the ids that this election replaces. A test's seal needs no signature, so it voids only tests."""
+        for line in (f"{self._mode} {election}\n" for election in elections):
+            if line not in (self._read(_REPLACED) or ""):
+                self._append(_REPLACED, line)
+
+    @property
+    def signed_seal(self) -> str:
+        """The digest of the last seal that was signed, or ""."""
+        return self._read(".seal") or ""
+
+    @property
+    def signed_acts(self) -> list[tuple[str, SignedAct]]:
+        """The election's signed amendments, paper acts and minutes, each after its trustee's id; the latest last."""
+        lines = [line.split(" ") for line in (self._read(".signed") or "").splitlines()]
+        try:
+            return [
+                (trustee, _KEPT_ACTS[kind].from_bytes(decode_base64url(data)))
+                for election, trustee, kind, data in lines
+                if election == self._election
+            ]
+        except EncodingError:
+            raise self._unreadable(".signed") from None
+
+    def add_signed(self, trustee: str, act: SignedAct) -> None:
+        """Remember an act that is about to be signed, unless no valid record could lack it."""
+        if isinstance(act, Seal):
+            self._update(".seal", lambda _: act.signed_bytes().hex())
+        for kind, kept in _KEPT_ACTS.items():
+            if isinstance(act, kept):
+                data = encode_base64url(act.replace(signatures=()).to_bytes())
+                self._append(".signed", f"{self._election} {trustee} {kind} {data}\n")
 
     @property
     def shown(self) -> str:
@@ -60,6 +155,16 @@ class TrusteeMemory:
         """Remember a fingerprint, unless another came first."""
         if not self.shown:
             self._update("", lambda first: first or fingerprint)
+
+    @property
+    def has_compared(self) -> bool:
+        """Whether the remembered fingerprint has passed a comparison."""
+        return bool(self.shown) and self._read(".compared") is not None
+
+    def set_compared(self) -> None:
+        """Remember that it has, if there is one."""
+        if self.shown and not self.has_compared:
+            self._update(".compared", lambda _: "")
 
     @property
     def has_difference(self) -> bool:
@@ -103,8 +208,11 @@ class TrusteeMemory:
         if rule != self.refusal:
             self._update(".refused", lambda _: f"{self._election} {rule}" if rule else None)
 
+    def _path(self, suffix: str) -> Location:
+        return self._folder / (suffix if suffix == _REPLACED else f"{self._name}{suffix}")
+
     def _read(self, suffix: str) -> str | None:
-        path = self._folder / f"{self._name}{suffix}"
+        path = self._path(suffix)
         if str(path) in _unsaved:
             return _unsaved[str(path)]
         try:
@@ -120,26 +228,41 @@ class TrusteeMemory:
         with suppress(EvoteError, OSError):  # then `CouldNotCheck`
             if re.fullmatch(_FORMS[suffix].encode(), data := read_bounded(path, _MAX_BYTES)):
                 return data.decode()
+        raise self._unreadable(suffix)
+
+    def _unreadable(self, suffix: str) -> CouldNotCheck:
+        path = self._path(suffix)
+        if suffix in _HISTORY:
+            return CouldNotCheck(
+                "What this machine has seen and signed cannot be read from {place}. Tell the other trustees what you "
+                "have signed, and remove that file.",
+                place=path,
+                check="RMT-24",
+            )
         if suffix:
-            raise CouldNotCheck(
+            return CouldNotCheck(
                 "What stopped an earlier count on this machine cannot be read from {place}. Tell the other trustees, "
                 "remove that file, and make the same checks again.",
                 place=path,
                 check="RMT-11",
             )
-        raise CouldNotCheck(
+        return CouldNotCheck(
             "The fingerprint that this machine showed earlier cannot be read from {place}. Remove that file, and go "
             "on only if the fingerprint then shown is the one that you sent to the other trustees.",
             place=path,
             check="RMT-11",
         )
 
+    def _append(self, suffix: str, line: str) -> None:
+        """Make a line the last of its file."""
+        self._update(suffix, lambda text: (text or "").replace(line, "") + line)
+
     def _update(self, suffix: str, change: Callable[[str | None], str | None]) -> None:
         """Replace a file's text; None stands for no file. A failure to write must not hide what was found."""
-        path = self._folder / f"{self._name}{suffix}"
+        path, locked = self._path(suffix), suffix if suffix == _REPLACED else self._name
         try:
             make_folder(self._folder)
-            with hold_lock(self._folder / f"{self._name}.lock"):  # two runs at once must not show two boxes
+            with hold_lock(self._folder / f"{locked}.lock"):  # two runs at once must not show two boxes
                 text = change(self._read(suffix))
                 remove_file(path) if text is None else write_durably(path, text.encode(), mode=0o600)
                 _unsaved.pop(str(path), None)

@@ -10,12 +10,13 @@ from dataclasses import replace
 from typing import Literal
 
 from evote._internal.clock import Clock, system_clock
-from evote.board.acts_awaiting_signatures import OPEN
+from evote.board.acts_awaiting_signatures import OPEN, SEAL
 from evote.board.record_folder import ElectionFolder
 from evote.errors import ParameterError, verify_type
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.remote_client.local_copy import is_copy_from_server
-from evote.office.trustee.duties import DECRYPT, DutyFacts, remember_box, run_checks
+from evote.office.trustee.duties import DECRYPT, DutyFacts, remember_box, remember_history, run_checks
+from evote.office.trustee.history import ShownRecord
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.pending import Duty
 from evote.office.trustee.proposal import Proposal, is_cancellation, read_verified_closing
@@ -26,6 +27,7 @@ from evote.phrases import Phrase
 from evote.protocol.sum_verification import VerifiedClosing
 from evote.record import Closing, paths
 from evote.record.sealed_election_data import PublicElection
+from evote.record.signatures import SignedAct
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress
@@ -51,9 +53,10 @@ def prepare_duty(
 
     Raises:
         StateError: The duty is not due, or a check refuses; `check` names the rule.
-        VerificationError: The act or the record is invalid.
+        VerificationError: The act or the record is invalid, or contradicts one that this machine has seen.
+        CouldNotCheck: This machine has seen a longer log; get a newer copy (BRD-15).
 
-    Spec: RMT-9 to RMT-11, RMT-22
+    Spec: RMT-9 to RMT-11, RMT-22, RMT-24
     """
     verify_type("duty", duty, Duty, str)
     name, folder = duty if isinstance(duty, str) else duty.act or duty.step, as_location(folder)
@@ -79,6 +82,7 @@ def make_task(
 ) -> Task:
     """Make the checks for what has just been verified. An election stands for its opening, before that is proposed."""
     facts = gather_facts(folder, subject, share_file, trustee, clock)
+    remember_history(facts)
     run_checks(facts)  # a box that is refused must not be remembered
     remember_box(facts)
     proposal = subject if isinstance(subject, Proposal) else None
@@ -98,10 +102,13 @@ def gather_facts(
 ) -> DutyFacts:
     """Return what the checks read, before any person's input."""
     name, closing, root = OPEN, None, b""
+    acts: tuple[SignedAct, ...] = ()
     if isinstance(subject, VerifiedClosing):
         name, closing, root = DECRYPT, subject.closing, subject.root
+        acts = subject.paper
     elif isinstance(subject, Proposal):
         name, closing = subject.name, subject.act if isinstance(subject.act, Closing) else None
+        acts = (subject.act,)
     election = subject if isinstance(subject, PublicElection) else subject.election
     place: Literal["office", "exported", "server"] = "exported"
     if is_copy_from_server(folder):  # first, so that no folder that a server has filled passes as the office
@@ -109,12 +116,14 @@ def gather_facts(
     elif ElectionFolder(folder).is_office and (share_file is None or election.manifest.mode == "TEST"):
         # Anybody can add `private/` to a copy, so a real election also needs the caller's word.
         place = "office"
-    box = ClosedBox(folder, election, closing.ballots) if closing else None
+    box = ClosedBox(folder, election, closing) if closing else None
     usage = (
         FileShareUsageLog.of_share_file(share_file, trustee, election.keys.digest()) if share_file else None
     )
     memory = TrusteeMemory(election, share_file)
-    facts = DutyFacts(name, election, place, clock, memory, closing, box, root, trustee, usage)
+    facts = DutyFacts(name, election, place, clock, memory, closing, box, root, trustee, usage, acts=acts)
+    if name != SEAL and not election.manifest.policy.is_server_held:
+        facts = replace(facts, record=ShownRecord(folder, election))
     if isinstance(subject, Proposal) and is_cancellation(subject):
         return replace(facts, cancels=True, has_closing=ElectionFolder(folder).record.has(paths.CLOSE))
     return replace(facts, has_paper_act=isinstance(subject, VerifiedClosing) and bool(subject.paper))

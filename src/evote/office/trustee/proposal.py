@@ -7,7 +7,7 @@ Spec: ACT-7, ACT-8, ACT-12
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final, Self
 
 from evote._internal.clock import Clock, system_clock
@@ -40,7 +40,7 @@ from evote.verify.local_workers import options_with_cache, workers_for
 from evote.verify.log_audit import Progress
 from evote.verify.options_and_state import VerifyOptions
 from evote.verify.report import no_progress
-from evote.verify.signed_acts import verify_amendment_in_time
+from evote.verify.signed_acts import verify_amendment_in_time, verify_amendment_order
 
 _MAX_CLOCK_SKEW: Final = 300  # seconds
 
@@ -198,7 +198,7 @@ def verify_pending_act(
     elif isinstance(act, Amendment):
         election = record.election()
         verify_proposed_amendment(election, act)
-        verify_amendment_in_time(act, _logged_kinds(record))
+        verify_amendment_in_time(act, _verify_acts_match_log(record, election))
         _verify_clock(name, act.time, 0, now)
         verify_not_lapsed(election, act, now)
     else:
@@ -224,6 +224,23 @@ def verify_no_correction(folder: ActsFolder, name: str) -> None:
 def _awaits_correction(folder: ActsFolder, name: str) -> bool:
     paper = folder.paper_proposal() if name == MINUTES else ""
     return bool(paper) and not folder.is_in_force(paper) and not is_obsolete(folder, paper)
+
+
+def _verify_acts_match_log(record: RecordFolder, election: PublicElection) -> set[Kind]:
+    """Check that no logged opening or amendment is left out of the files; return the kinds of entry in the log.
+
+    The tool remembers only the log, which would be no protection if the files could differ from it.
+    """
+    kinds, amendments = set(), []
+    for _, entry in record.log(election).entries():
+        kinds.add(entry.kind)
+        if entry.kind == Kind.AMEND:
+            amendments.append(entry.digest)
+    if Kind.OPEN in kinds:
+        record.read(paths.OPEN, Opening)
+    # After a crash, the last file may not be logged yet.
+    verify_amendment_order(replace(election, amendments=election.amendments[: len(amendments)]), amendments)
+    return kinds
 
 
 def _logged_kinds(record: RecordFolder) -> set[Kind]:

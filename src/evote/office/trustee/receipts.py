@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Looking for the ballots of voters' receipts in the box that a trustee is about to decrypt.
 
-Spec: CKP-2
+Spec: CKP-2, BAK-23
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import islice
@@ -20,17 +20,18 @@ from evote.phrases import Phrase
 from evote.record.ballot_reference import Reference, find_references, short_code, verify_reference
 from evote.record.log_entry import Kind
 from evote.record.sealed_election_data import PublicElection
-from evote.record.signed_acts import BallotsHead
+from evote.record.signed_acts import Closing
 from evote.storage.file_location_type import Location
 
 MAX_RECEIPTS_BYTES: Final = 4 << 20
 """Room for 25,000 references in one text."""
-ReceiptVerdict = Literal["found", "missing", "invalid"]
+ReceiptVerdict = Literal["found", "missing", "unknown-key", "invalid"]
+UNKNOWN_KEY: Final = Phrase("This receipt is forged, or a change of key is hidden. Ask every trustee.")
 
 
 @dataclass(frozen=True, slots=True)
 class CheckedReceipt:
-    """The verdict on one receipt. Only a missing one keeps its reference and tracking code."""
+    """The verdict on one receipt. Only one without its ballot keeps its reference and tracking code."""
 
     verdict: ReceiptVerdict
     reference: str = ""
@@ -53,6 +54,32 @@ def describe_receipts(checked: Sequence[CheckedReceipt]) -> Iterator[Phrase]:
         )
     for code in dict.fromkeys(receipt.code for receipt in checked if receipt.verdict == "missing"):
         yield Phrase("The receipt of ballot {code} is valid, but that ballot is NOT in this box.", code=code)
+    for code in dict.fromkeys(receipt.code for receipt in checked if receipt.verdict == "unknown-key"):
+        yield Phrase(
+            "The receipt of ballot {code} names a key that is not in this record, and that ballot is NOT in this box.",
+            code=code,
+        )
+
+
+def describe_losses(election: PublicElection, missing: Iterable[str]) -> Iterator[Phrase]:
+    """Say whether a signed loss of the reference key, as in a restore, may explain these missing references.
+
+    A ballot that was accepted under a later key was not lost then. No explanation lifts a check.
+    """
+    signed_by = {Reference.parse(text).key_id for text in missing}
+    changes = [act for act in election.amendments if act.change.what == "reference-key"]
+    lost = {
+        former.key.id: act.reason
+        for former, act in zip(election.reference_keys, changes, strict=False)  # the last key is in use
+        if former.withdrawn == "lost"
+    }
+    for key, reason in lost.items():
+        if key in signed_by:
+            yield Phrase("A signed amendment may explain a missing ballot: {reason}", reason=reason)
+    if lost and signed_by - lost.keys():
+        yield Phrase(
+            "No restore or lost key explains this: at least one receipt is under a key that was not lost."
+        )
 
 
 @dataclass(frozen=True)
@@ -61,15 +88,15 @@ class ClosedBox:
 
     folder: Location
     election: PublicElection
-    head: BallotsHead
+    closing: Closing
 
     @cached_property
     def _ballots(self) -> frozenset[bytes]:
         """Their leaf hashes. The files may have changed since they were verified, so the root is computed again."""
         log = ElectionFolder(self.folder).record.log(self.election)
-        entries = islice(log.entries(), self.head.size)
+        entries = islice(log.entries(), self.closing.ballots.size)
         leaves = [(leaf_hash(entry.to_bytes()), entry.kind) for _, entry in entries]
-        if root_of([leaf for leaf, _ in leaves]) != self.head.root:
+        if root_of([leaf for leaf, _ in leaves]) != self.closing.ballots.root:
             raise CouldNotCheck("The record has changed since it was verified; start again.", check="CKP-2")
         return frozenset(leaf for leaf, kind in leaves if kind == Kind.BALLOT)
 
@@ -84,15 +111,21 @@ class ClosedBox:
                 "Give at most {most} MiB of receipts at a time.", most=MAX_RECEIPTS_BYTES >> 20, check="CKP-2"
             )
         found = list(find_references(text, self.election.id, self._is_signed))
-        return [self._verdict(reference) for reference in found or [None]] if text.strip() else []
+        return [self._verdict(*one) for one in found or [(None, False)]] if text.strip() else []
 
-    def _verdict(self, reference: Reference | None) -> CheckedReceipt:
+    def _verdict(self, reference: Reference | None, is_signed: bool) -> CheckedReceipt:
         if reference is None:
             return CheckedReceipt("invalid")
         if reference.leaf_hash in self._ballots:
-            return CheckedReceipt("found")
-        # Also under a key that was declared stolen: the server may have invented the theft.
-        return CheckedReceipt("missing", str(reference), short_code(self.election.id, reference.leaf_hash))
+            return CheckedReceipt("found" if is_signed else "invalid")
+        code = short_code(self.election.id, reference.leaf_hash)
+        if is_signed:  # also under a key that was declared stolen: the server may have invented the theft
+            return CheckedReceipt("missing", str(reference), code)
+        # Anybody can forge this. But so look true receipts, if the server hides the amendment that names their key.
+        is_key_known = any(known.key.id == reference.key_id for known in self.election.reference_keys)
+        if reference.election_prefix == self.election.id[:8] and not is_key_known:
+            return CheckedReceipt("unknown-key", str(reference), code)
+        return CheckedReceipt("invalid")
 
     def _is_signed(self, reference: Reference) -> bool:
         try:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`Task`: a trustee's duty that has been verified, and the inputs that a person gives before the share is used.
 
-Spec: CKP-2 to CKP-5, CAN-3, RMT-11, ELG-5, ELG-11
+Spec: CKP-2 to CKP-5, CAN-3, RMT-11, RMT-24, ELG-5, ELG-11
 """
 
 from __future__ import annotations
@@ -12,27 +12,28 @@ from functools import partial
 from typing import Final, Literal
 
 from evote.board.acts_awaiting_signatures import OPEN
+from evote.board.operations_journal import SERVICE
 from evote.board.record_folder import ElectionFolder
 from evote.documents.signed_act_text import describe_election_id
 from evote.errors import CouldNotCheck, ParameterError, StateError, VerificationError, verify_type
-from evote.languages import Language, translate
+from evote.languages import Language, hour_in_words, translate
 from evote.office.count.remarks_for_minutes import publishable_remarks
 from evote.office.trustee.checking_list import read_list, write_list
 from evote.office.trustee.credentials import check_issuer_files, export_list
 from evote.office.trustee.decisions import add_decisions
 from evote.office.trustee.duties import (
     DECRYPT,
-    MISSING_BALLOT,
     DutyFacts,
     Need,
     OpenNeed,
-    describe_losses,
+    describe_missing,
     run_checks,
     verify_ready,
 )
 from evote.office.trustee.proposal import Proposal, lines_as_text
 from evote.office.trustee.receipts import ClosedBox, ReceiptVerdict, describe_receipts
-from evote.phrases import Phrase
+from evote.office.trustee.unrecorded_acts import complete_proposed_minutes
+from evote.phrases import Joined, Phrase
 from evote.protocol.ballot_box_fingerprint import parse_fingerprint, verify_same_box
 from evote.protocol.sum_verification import VerifiedClosing
 from evote.record.ballot_reference import Receipt, Reference
@@ -42,9 +43,9 @@ from evote.verify import CredentialReport
 from evote.verify.log_audit import Progress
 from evote.verify.report import no_progress
 
-_NOT_REMEMBERED: Final = Phrase(
-    "Your state folder cannot be written, so the box's fingerprint and the outcome of these checks will not be "
-    "remembered. Keep them yourself."
+NOT_REMEMBERED: Final = Phrase(
+    "Your state folder cannot be written, so this record, what you sign and the outcome of these checks will not be "
+    "remembered. Keep them yourself, with any fingerprint of the box."
 )
 _DECIDABLE: Final[tuple[Need, ...]] = ("missing-ballots", "voting-codes")
 
@@ -60,7 +61,7 @@ class Task:
         lines: Sentences and digests for the trustee, warnings included.
         proposal: The act to sign, if any.
         closing: The box to decrypt, if any.
-        receipts: The verdict on each receipt given so far: `found`, `missing` or `invalid`.
+        receipts: The verdict on each receipt given so far: `found`, `missing`, `unknown-key` or `invalid`.
         credentials: What the check of the voting codes found, once it has passed.
     """
 
@@ -80,6 +81,7 @@ class Task:
         `with_fingerprints`; `voting-codes` by `with_issuer_files` or `with_decision`; `nobody-decrypted`,
         `dispute`, `checking-list`, `no-complaints` and `paper-sheets` by the `with_` method of that name.
         Nothing meets `paper-act`: prepare the duty again once a quorum has signed the paper count.
+        Nor `signed-acts`: `Trustee.perform` refuses, and adds the lines of `lacking` to the remarks for new minutes.
         """
         return tuple(found.need for found in _open_needs(self._facts))
 
@@ -92,6 +94,19 @@ class Task:
     def fingerprint(self) -> str:
         """To sign the closing or to decrypt: the box's fingerprint, to send to all the other trustees. Otherwise ""."""
         return self._facts.fingerprint
+
+    @property
+    def asks_own_fingerprint(self) -> bool:
+        """Whether to offer a field for the first fingerprint that this trustee sent, which this machine cannot know.
+
+        Pass it to `with_fingerprints` with the others, unless the field is left empty.
+        """
+        return self._facts.closing is not None and not self._facts.memory.has_compared
+
+    @property
+    def lacking(self) -> tuple[str, ...]:
+        """For the minutes: a line on each amendment or paper act that was signed here, and is not in the record."""
+        return tuple(found.statement for found in self._facts.unrecorded())
 
     def summary(self, language: Language = "en") -> str:
         """Return the election, `lines` and what is still needed as a text, in English or French."""
@@ -113,7 +128,8 @@ class Task:
     ) -> Task:
         """Look for the ballots of voters' receipts in this box. Each untrusted text may hold several.
 
-        A receipt that is found is neither sent nor stored. A missing one is remembered, and stops decryption (CKP-3).
+        A receipt that is found is neither sent nor stored. One whose ballot is missing, or whose key is unknown
+        too, is remembered and stops decryption (CKP-3).
         """
         if (box := self._facts.box) is None:
             raise ParameterError("This task concerns no ballot box.", check="CKP-2")
@@ -125,15 +141,15 @@ class Task:
         texts = map(_receipt_text, given)
         if not (checked := [receipt for text in texts for receipt in box.check(text)]):
             return self
-        missing = [receipt.reference for receipt in checked if receipt.verdict == "missing"]
+        missing = [receipt.reference for receipt in checked if receipt.reference]
         self._facts.memory.add_missing(missing)
         task = replace(self, receipts=(*self.receipts, *(receipt.verdict for receipt in checked)))
-        warnings = [*describe_losses(self.election), MISSING_BALLOT] if missing else []
-        return updated(task, [*describe_receipts(checked), *warnings])
+        return updated(task, [*describe_receipts(checked), *describe_missing(self._facts, missing)])
 
     def with_fingerprints(self, received: str | bytes | Iterable[str | bytes]) -> Task:
         """Compare the box with the first fingerprint that each other trustee has sent; [] states that none has come.
 
+        If `asks_own_fingerprint`, add the first that this trustee has sent, if any.
         To decrypt an exported copy, the closing root that the bureau has read aloud will also do.
 
         Raises:
@@ -157,7 +173,10 @@ class Task:
                 raise
         if mistakes:
             raise mistakes[0]
-        return self if facts.memory.has_difference else meet_need(self, "fingerprints")
+        if facts.memory.has_difference:
+            return self
+        facts.memory.set_compared()
+        return meet_need(self, "fingerprints")
 
     def checking_list(self, language: Language | None = None) -> str:
         """Return the text file to send to electors: the box's tracking codes, and a deadline one period from now.
@@ -178,7 +197,11 @@ class Task:
         deadline = read_list(self._box_to_check(), received)
         facts = replace(self._facts, deadline=deadline, met=self._facts.met - {"no-complaints"})
         run_checks(facts)
-        return updated(self, [Phrase("The list has exactly the tracking codes of this box.")], facts)
+        lines = [
+            Phrase("The list has exactly the tracking codes of this box."),
+            Phrase("Its deadline: {deadline}.", deadline=hour_in_words(deadline)),
+        ]
+        return updated(self, lines, facts)
 
     def _box_to_check(self) -> ClosedBox:
         facts = self._facts
@@ -290,10 +313,7 @@ class Task:
             )
         if about == ["missing-ballots"]:
             missing = facts.missing_receipts()
-            found = Phrase(
-                "Ballots that the server accepted are missing from the box: {number}.", number=len(missing)
-            )
-            facts = replace(facts, accepted=missing)
+            found, facts = _missing_ballots(facts, missing), replace(facts, accepted=missing)
         else:
             found, facts = _unverified_codes(self), facts_of(meet_need(self, "voting-codes"))
         remark = Phrase("{found} The bureau's decision: {text}", found=found, text=" ".join(text.split()))
@@ -307,6 +327,11 @@ class Task:
 def facts_of(task: Task) -> DutyFacts:
     """Return what a task's checks read."""
     return task._facts  # noqa: SLF001 - not for integrators
+
+
+def folder_of(task: Task) -> Location:
+    """Return the folder in which a task was verified."""
+    return task._folder  # noqa: SLF001 - not for integrators
 
 
 def verify_settled(task: Task) -> None:
@@ -352,6 +377,30 @@ def may_decide_on_codes(task: Task) -> bool:
     return facts.name == DECRYPT or not facts.memory.refusal
 
 
+def post_statements(facts: DutyFacts, out: Location) -> bool:
+    """Keep the lines of RMT-24 in a folder, from which they travel to the minutes; return whether there are any."""
+    if lines := facts.statements():
+        add_decisions(out, facts.election, lines)
+        complete_proposed_minutes(out, actor=SERVICE, now=facts.clock())
+    return bool(lines)
+
+
+def _missing_ballots(facts: DutyFacts, missing: frozenset[str]) -> Phrase:
+    """Say for the minutes how many receipts lack their ballot. One under an unknown key proves nothing."""
+    unknown, sentences = len(facts.under_unknown_key(missing)), []
+    if signed := len(missing) - unknown:
+        sentences.append(
+            Phrase("Ballots that the server accepted are missing from the box: {number}.", number=signed)
+        )
+    if unknown:
+        sentences.append(
+            Phrase(
+                "Receipts without a ballot, under a key that is not in this record: {number}.", number=unknown
+            )
+        )
+    return Phrase("{text}", text=Joined(" ", sentences))
+
+
 def _unverified_codes(task: Task) -> Phrase:
     """Say for the minutes what became of the check. A refusal may name a voter, so only its rule is given."""
     facts = facts_of(task)
@@ -371,8 +420,8 @@ def _unverified_codes(task: Task) -> Phrase:
 def updated(task: Task, added: Iterable[Phrase | bytes], facts: DutyFacts | None = None) -> Task:
     """Return a task with more lines, and a warning if the memory could not be written."""
     facts, lines = facts or facts_of(task), (*task.lines, *added)
-    if not facts.memory.is_saved and not any(line is _NOT_REMEMBERED for line in lines):
-        lines = (*lines, _NOT_REMEMBERED)
+    if not facts.memory.is_saved and not any(line is NOT_REMEMBERED for line in lines):
+        lines = (*lines, NOT_REMEMBERED)
     return replace(task, _facts=facts, lines=lines)
 
 

@@ -4,7 +4,9 @@
 from __future__ import annotations
 
 import json
+from collections import ChainMap
 from contextlib import suppress
+from dataclasses import asdict
 from functools import cache, reduce
 from operator import getitem
 from pathlib import Path
@@ -13,24 +15,26 @@ import pytest
 
 from evote import CouldNotCheck, StateError, VerificationError
 from evote.encoding import decode_base64url
-from evote.office import Proposal
+from evote.office import Proposal, announce_end
 from evote.office.remote_client import local_copy
 from evote.office.trustee import duties
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.preparation import make_task
 from evote.office.trustee.proposal import read_verified_closing
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.office.trustee.task import verify_settled
+from evote.office.trustee.task import facts_of, verify_settled
 from evote.storage import MemoryStorage, StoragePath
 from evote.verify.report import no_progress
 
-DUTIES, ENDINGS, PAPER = (
+FILES = [
     json.loads((Path(__file__).parents[3] / "vectors" / f"trustee-{name}.json").read_bytes())
-    for name in ("duties", "endings", "paper")
-)
-VECTORS = {key: DUTIES[key] + ENDINGS[key] + PAPER[key] for key in ("accepted", "rejected")} | {
-    key: DUTIES[key] | ENDINGS[key] | PAPER[key] for key in ("records", "files")
+    for name in ("duties", "endings", "paper", "memory")
+]
+VECTORS = {key: [case for file in FILES for case in file[key]] for key in ("accepted", "rejected")} | {
+    key: dict(ChainMap(*(file[key] for file in FILES))) for key in ("records", "files")
 }
+EXPLANATIONS = {"may": "may explain a missing ballot", "cannot": "No restore or lost key explains"}
+REFUSED = (StateError, VerificationError, CouldNotCheck)
 ACCEPTED = {case["name"]: case for case in VECTORS["accepted"]}
 
 
@@ -46,12 +50,17 @@ CASES = {name: (case["given"], case["gives"]) for name, case in ACCEPTED.items()
 
 
 @cache
-def verified(record: str, act: str, now: int):
-    """Return a copy from a server, and the act or closing that was verified in it."""
+def copy_of(record: str) -> StoragePath:
     files = {
         path: decode_base64url(VECTORS["files"][key]) for path, key in VECTORS["records"][record].items()
     }
-    folder = StoragePath(MemoryStorage({**files, f"{local_copy._SYNC}/{local_copy._INDEX}": b""}))
+    return StoragePath(MemoryStorage({**files, f"{local_copy._SYNC}/{local_copy._INDEX}": b""}))
+
+
+@cache
+def verified(record: str, act: str, now: int):
+    """Return a copy from a server, and the act or closing that was verified in it."""
+    folder = copy_of(record)
     if act:
         return folder, Proposal.read(folder, act, clock=lambda: now)
     return folder, read_verified_closing(folder, 1, no_progress)
@@ -72,7 +81,10 @@ def supply(task, given: dict):
         return state()
     if "fingerprints" in given:
         with suppress(StateError):
-            return task.with_fingerprints(given["fingerprints"])
+            own = (
+                [given["own_fingerprint"]] if task.asks_own_fingerprint and "own_fingerprint" in given else []
+            )
+            return task.with_fingerprints([*given["fingerprints"], *own])
         return task
     files = {f"{name}.csv": text.encode() for name, text in given["issuer_files"].items()}
     with suppress(VerificationError, CouldNotCheck):
@@ -80,13 +92,35 @@ def supply(task, given: dict):
     return task
 
 
+def after_earlier_duties(given: dict) -> StoragePath:
+    """Return the place of a share, beside which the tool remembers what it has verified and signed."""
+    share = StoragePath(MemoryStorage()) / "share"
+    for step in given["earlier"]:
+        folder, subject = verified(step["record"], step["act"], step["now"])
+        task = make_task(folder, subject, share, given["trustee"], clock=lambda step=step: step["now"])
+        if step["signs"]:
+            facts_of(task).memory.add_signed(given["trustee"], subject.act)
+    return share
+
+
+def announcement(given: dict) -> dict | str:
+    share = after_earlier_duties(given)
+    try:
+        made = announce_end(copy_of(given["record"]), share)
+    except REFUSED as error:
+        return error.check
+    return asdict(made) | {"lacking": list(made.lacking)}
+
+
 def outcome(given: dict) -> dict | str:
+    if given["duty"] == "announce":
+        return announcement(given)
     try:
         folder, subject = verified(given["record"], given.get("act") or "", given["now"])
     except StateError as error:
         return error.check
-    home, election, remembered = StoragePath(MemoryStorage()), subject.election, given["remembered"]
-    memory = TrusteeMemory(election, share := home / "share")
+    share, election, remembered = after_earlier_duties(given), subject.election, given["remembered"]
+    memory = TrusteeMemory(election, share)
     if used := remembered["decrypted"]:
         usage = FileShareUsageLog.of_share_file(share, given["trustee"], election.keys.digest())
         usage.bind(election.keys.digest(), bytes.fromhex(used["election"]), bytes.fromhex(used["root"]))
@@ -103,7 +137,7 @@ def outcome(given: dict) -> dict | str:
                 known, task = len(task.receipts), task.with_receipts(text)
                 verdicts.append(list(task.receipts[known:]))
             task = task if "receipts" in step else supply(task, step)
-    except StateError as error:
+    except REFUSED as error:
         return error.check
     stops = ""
     try:
@@ -115,6 +149,9 @@ def outcome(given: dict) -> dict | str:
         "stops": stops,
         "verdicts": verdicts,
         "small_count_warning": "show how th" in task.summary(),
+        "lacking": list(task.lacking),
+        "statements": facts_of(task).statements(),
+        "explained": [name for name, words in EXPLANATIONS.items() if words in task.summary()],
         "remembered": {
             "shown": memory.shown or None,
             "difference": memory.has_difference,
@@ -133,7 +170,11 @@ def test_duty_gives_what_the_vector_says(name: str) -> None:
 def test_real_election_takes_a_folder_for_the_offices_only_on_the_callers_word() -> None:
     now = next(case["given"]["now"] for case in ACCEPTED.values() if case["given"]["record"] == "real/close")
     _, proposal = verified("real/close", "close", now)
-    folder = StoragePath(MemoryStorage({"private/anything": b""}))
+    files = {
+        path: decode_base64url(VECTORS["files"][key])
+        for path, key in VECTORS["records"]["real/close"].items()
+    }
+    folder = StoragePath(MemoryStorage({**files, "private/anything": b""}))
     assert make_task(folder, proposal, clock=lambda: now).needs == ()
     assert make_task(folder, proposal, folder / "share", "garnier", clock=lambda: now).needs == (
         "fingerprints",

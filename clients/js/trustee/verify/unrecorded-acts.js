@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// Amendments and paper acts that a trustee has signed and a record lacks, and the line that says so in the minutes (RMT-24).
+//
+// A withdrawal is only the server's word: it may have kept a quorum's signatures, and shown the act to the voters. Refusing such a
+// record would block honest votes, so the act is made public instead.
+
+import { hex } from "../../src/bytes.js";
+import { readDocument } from "../../src/documents.js";
+import { AMENDMENT } from "../../src/kinds.js";
+import { say, t } from "../page/words.js";
+import { signedDigest } from "./acts.js";
+import { PAPER_ACT } from "./kinds.js";
+import { signedActs } from "./memory.js";
+
+/** @typedef {import("./index.js").ElectionFacts} ElectionFacts */
+/** @typedef {import("./memory.js").SignedAct} SignedAct */
+/**
+ * @typedef {SignedAct & { sentence: import("../page/words.js").Phrase, statement: string }} UnrecordedAct `statement` is the
+ *   sentence in the election's first language, as a line of the minutes. Python writes the same.
+ */
+
+/** @type {Record<string, import("../page/words.js").Phrase>} */
+const CHANGES = {
+  "reference-key": t("a new key for receipts"),
+  hours: t("new hours"),
+  software: t("other software"),
+  suspend: t("a suspension"),
+  resume: t("a resumption"),
+  cancel: t("a cancellation"),
+};
+
+/** @param {import("../page/words.js").Phrase} phrase @param {ElectionFacts} election */
+export const inFirstLanguage = (phrase, { manifest }) => say(phrase, /** @type {any} */ (manifest).languages[0]);
+
+/** @param {ElectionFacts} election @param {string} trustee Their id. */
+export const nameOf = ({ keys }, trustee) => keys.groups.flatMap((group) => group.trustees).find(({ id }) => id === trustee)?.name ?? trustee;
+
+/** @param {import("./index.js").Memory} memory @param {ElectionFacts} election @param {string} trustee @returns {Promise<UnrecordedAct[]>} */
+export async function findUnrecorded(memory, election, trustee) {
+  const lacking = (await signedActs(memory, election, trustee)).filter(({ kind, digest }) => kind !== "minutes" && !election.recorded.has(digest));
+  return lacking.map((signed) => {
+    const { number, change } = signed.act;
+    const act = signed.kind === "amend" ? t("amendment {number} ({change})", { number, change: CHANGES[change.what] }) : t("paper count {number}", { number });
+    const values = { name: nameOf(election, trustee), act, digest: signed.digest.slice(0, 16) };
+    const sentence = t("{name} signed {act}, which is not in this record (rule RMT-24, act {digest}).", values);
+    return { ...signed, sentence, statement: inFirstLanguage(sentence, election) };
+  });
+}
+
+/** Return whether the server still presents an act as awaiting signatures. @param {SignedAct} signed @param {import("./index.js").Source} source */
+export async function isStillProposed({ kind, name, digest }, source) {
+  /** @type {import("../../src/documents.js").Kind<any>} */
+  const form = kind === "amend" ? AMENDMENT : PAPER_ACT;
+  try {
+    const bytes = await source.read(`acts/${name}.json`, form.limit);
+    return bytes !== undefined && hex(await signedDigest(readDocument(bytes, form))) === digest;
+  } catch {
+    return false; // the trustee is then told more, not less
+  }
+}

@@ -1,0 +1,138 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Amendments and paper acts that a trustee has signed and a record lacks, and the line that says so in the minutes.
+
+A withdrawal is only the server's word: it may have kept a quorum's signatures, and shown the act to the voters.
+Refusing such a record would block honest votes, so the act is made public instead.
+
+Spec: RMT-24
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Final
+
+from evote.board.acts_awaiting_signatures import (
+    MINUTES,
+    ActsFolder,
+    amendment_name,
+    paper_name,
+)
+from evote.board.record_folder import ElectionFolder
+from evote.languages import translate
+from evote.office.ceremony.share_check_and_destruction import read_destructions
+from evote.office.count.remarks_for_minutes import Remarks, propose_with_remarks
+from evote.office.trustee.decisions import add_decisions, has_decisions, read_decisions
+from evote.office.trustee.history import ShownRecord
+from evote.office.trustee.memory import TrusteeMemory
+from evote.phrases import Phrase
+from evote.record import Amendment, PaperAct
+from evote.record.sealed_election_data import PublicElection
+from evote.record.signatures import SignedAct
+from evote.storage.file_location_type import Location
+
+_RULE: Final = "RMT-24"
+_CHANGES: Final = {
+    "reference-key": Phrase("a new key for receipts"),
+    "hours": Phrase("new hours"),
+    "software": Phrase("other software"),
+    "suspend": Phrase("a suspension"),
+    "resume": Phrase("a resumption"),
+    "cancel": Phrase("a cancellation"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class UnrecordedAct:
+    """An act that a trustee has signed, and that a record lacks.
+
+    Attributes:
+        sentence: Says so. It has no text that the server has chosen since the seal.
+        statement: The same in the election's first language, as a line of the minutes.
+        is_proposed: Whether the act is said to await signatures still.
+    """
+
+    act: Amendment | PaperAct
+    sentence: Phrase
+    statement: str
+    is_proposed: bool = False
+
+    @classmethod
+    def of(
+        cls, election: PublicElection, trustee: str, act: Amendment | PaperAct, *, is_proposed: bool = False
+    ) -> UnrecordedAct:
+        """Word the signature of the trustee with this id."""
+        if isinstance(act, Amendment):
+            what = Phrase(
+                "amendment {number} ({change})", number=act.number, change=_CHANGES[act.change.what]
+            )
+        else:
+            what = Phrase("paper count {number}", number=act.number)
+        sentence = Phrase(
+            "{name} signed {act}, which is not in this record (rule RMT-24, act {digest}).",
+            name=election.keys.trustee(trustee)[1].name,
+            act=what,
+            digest=act.signed_bytes().hex()[:16],
+        )
+        return cls(act, sentence, translate(election.manifest.languages[0], sentence), is_proposed)
+
+
+def find_unrecorded(
+    shown: ShownRecord, memory: TrusteeMemory, trustee: str = "", known: Iterable[SignedAct] = ()
+) -> list[UnrecordedAct]:
+    """Return what a trustee has signed on this machine and a record lacks; without an id, what any trustee has.
+
+    Args:
+        known: Further acts that do not count as lacking, such as the one that is being signed.
+    """
+    election, found = shown.election, []
+    present = {act.signed_bytes() for act in (*election.amendments, *known)}
+    for signer, act in memory.signed_acts:
+        if not isinstance(act, Amendment | PaperAct) or trustee not in ("", signer):
+            continue
+        if isinstance(act, PaperAct):
+            present.update(logged.signed_bytes() for logged in shown.paper_acts)
+        if act.signed_bytes() not in present:
+            name = paper_name(act.number) if isinstance(act, PaperAct) else amendment_name(act.number)
+            found.append(UnrecordedAct.of(election, signer, act, is_proposed=shown.is_proposed(name, act)))
+    return found
+
+
+def note_signers(folder: ActsFolder, name: str) -> None:
+    """At the office, keep the line of each trustee who has signed an act that is being withdrawn.
+
+    Their tools would ask for these lines later, at the cost of another round of signatures.
+    """
+    act = folder.read_any(name)
+    if not isinstance(act, Amendment | PaperAct):
+        return
+    election = folder.record.election()
+    if act.election == election.id and _may_change_minutes(folder.directory, election):
+        signers = folder.signatures_received(name, election.keys).act.signers
+        lines = [UnrecordedAct.of(election, signer, act).statement for signer in signers]
+        add_decisions(folder.directory, election, lines)
+
+
+def missing_statements(directory: Location, remarks: str) -> list[str]:
+    """Return the lines of RMT-24 that a folder keeps for the minutes, and that these remarks lack."""
+    if not has_decisions(directory):
+        return []
+    lines = read_decisions(directory, ElectionFolder(directory).election(), missing_from=remarks)
+    return [line for line in lines if _RULE in line]
+
+
+def complete_proposed_minutes(directory: Location, *, actor: str, now: float) -> None:
+    """At the office, propose the minutes again if they lack such a line, since its trustee could not sign them."""
+    office = ElectionFolder(directory)
+    if not (office.is_office and ActsFolder(directory).has(MINUTES)):
+        return
+    remarks = Remarks(directory).proposed()
+    missing = missing_statements(directory, remarks)
+    if missing and _may_change_minutes(directory, office.election()):
+        propose_with_remarks(directory, "\n".join([*remarks.splitlines(), *missing]), actor=actor, now=now)
+
+
+def _may_change_minutes(directory: Location, election: PublicElection) -> bool:
+    """Whoever has destroyed their share could not sign again."""
+    return not Remarks(directory).are_final() and not any(read_destructions(directory, election))
