@@ -61,6 +61,7 @@ urlpatterns = [
     *(path(f"{page}/", custom_pages.text_page, {"page": page}, name=page) for page in custom_pages.TITLES),
     path("emblem", custom_pages.emblem, name="emblem"),
     path("results/", results.results, name="results"),
+    path("results/trustee.html", results.record_checker, name="record-checker"),
     path("office/", officer_home.office, name="office"),
     path("office/sign-in/", officer_sign_in.sign_in, name="officer-sign-in"),
     path("office/set-up/<slug:token>/", site_settings_views.set_up, name="first-run"),

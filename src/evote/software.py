@@ -56,6 +56,11 @@ def client_folder() -> Path:
     return installed if is_folder(installed) else _PACKAGE.parents[1] / "clients" / "js" / "src"
 
 
+def read_trustee_page() -> bytes:
+    """Return `trustee.html` as released: the page of trustees, in which anybody can also verify a record offline."""
+    return read_bounded(_PACKAGE / "web" / "trustee.html", _MAX_SOURCE_BYTES)
+
+
 def _files(folder: Path, prefix: str = "") -> dict[str, Path]:
     """Map the relative path of each file below a folder, with `prefix` prepended, to its full path."""
     return {prefix + name_below(folder, found.path): found.path for found in walk_files(folder)}

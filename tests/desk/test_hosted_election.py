@@ -20,6 +20,7 @@ from django.core.management import call_command
 
 from desk import works_council
 from evote import BallotBox
+from evote.frontend.files import read_trustee_page
 from evote.keys.dealer import deal_keys
 from evote.office import Exchange
 from evote.storage import try_lock
@@ -133,6 +134,8 @@ def test_general_meeting_with_server_key_takes_ten_screens_to_published_minutes(
     assert all(words in desk.text for words in ("are published", WARNING, "Ada Roy"))
     assert WARNING in text_of_pdf(desk.download("Download the minutes"))
     assert "record.tar" in desk.follow("The results, as voters see them").response.text
+    assert "from this site proves nothing against this site" in desk.text
+    assert desk.download("trustee.html") == read_trustee_page()
     assert [message.to for message in mail.outbox[7:]] == [["organiser@ateliers.example"]]
     assert desk.go("elections/club/").follow("Announce the results to voters").path.endswith("/results/")
     assert site.scheduler.tick() == []
@@ -150,14 +153,14 @@ def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
     assert "3 electors" in desk.text
     desk.press("Continue")  # after checking the colleges
     assert not desk.page.select("[name=key_holder]:is([value=server], [checked])")
-    desk.save(BUREAU).press(SUBMIT)
+    desk.save(BUREAU | {"own_copy": True}).press(SUBMIT)
     assert "Link sent to paul@home.example." in desk.step().text
     assert "any earlier link for this election" in mails_to("paul@home.example")[0]
     assert "Awaited: Anne, Paul, Claire" in next_step(desk)
 
     bureau = Bureau(desk.office.folder, tmp_path, desk)
     assert bureau.client("paul").get("state").json()["you"]["name"] == "Paul"
-    assert desk.http.get(link_in(mails_to("paul@home.example")[0])).text.startswith("<!")
+    assert "each opens their saved copy" in next_step(desk)
     bureau.join()
     bureau.sign_all("anne", "paul", "claire")
     assert "The vote opens by itself" in next_step(site.look())
@@ -173,7 +176,9 @@ def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
         site.cast({"1": f"{contest.questions[0].id}=avenir"}, number)
     assert "sign the closing" in next_step(site.return_at(CLOSES))
     assert [len(mails_to(f"{trustee}@home.example")) for trustee in TRUSTEES] == [3, 3, 3]
-    assert "Voting is over" in mails_to("anne@home.example")[-1]
+    assert all(
+        words in mails_to("anne@home.example")[-1] for words in ("Voting is over", "Open your saved file")
+    )
 
     bureau.sign_all("anne", "paul")
     assert "Has signed" in site.look().text
@@ -189,6 +194,7 @@ def test_works_council_with_emailed_links_reaches_minutes_and_second_round(
     desk.press("Make its key now")
     assert "The key meeting is open." in next_step(desk)
     assert f"/trustee/{desk.name}/#" in mails_to("claire@home.example")[-1]
+    assert "Use your own copy" in desk.http.get(f"/trustee/{desk.name}/").text  # RMT-27
     assert Bureau(desk.office.folder, tmp_path, desk).client("claire").get("state").json()["stage"] == "key"
     assert desk.follow("Continue preparing").path.endswith("/ballots/")
     assert "Go to the second round" in desk.visit(first).text

@@ -21,6 +21,7 @@ from playwright.sync_api import Browser, Page, expect
 from evote.ballot import Choice, encrypt_ballot
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
+from evote.frontend.files import read_trustee_page
 from evote.record.attendance import AttendanceNote
 from evote.verify import audit_record
 from support.folders import DATA_ONLY
@@ -86,6 +87,8 @@ def test_minutes_and_record_can_be_downloaded_and_record_verifies(
     with tarfile.open(tmp_path / "record.tar") as archive:
         archive.extractall(tmp_path, **DATA_ONLY)
     assert audit_record(tmp_path / "record").verified
+    (checker,) = re.findall(r'href="([^"]+trustee\.html)"', http.get("/results/").text)
+    assert http.get(checker).content == read_trustee_page()
 
 
 def test_offline_check_page_embeds_log_only_after_closing(

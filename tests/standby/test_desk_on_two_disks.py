@@ -7,6 +7,7 @@ import pytest
 from benchmarks.first_hour.voter import _token
 
 from evote import Office
+from evote.office import Exchange
 from evote.standby import SharedFolder
 from support.hosted_desk import TRUSTEES
 from support.postgres import Cluster
@@ -49,6 +50,7 @@ def test_disks_are_equal_after_each_step_of_whole_elections(sandbox: Sandbox, po
     vote = Vote(site, 3, trustees=True, minutes=4, first_number=FIRST)
     vote.store_shares()
     assert on_standby(site, "exchange/shares/*/*") == len(TRUSTEES)
+    assert Exchange(site.folder("b") / "elections" / vote.name).uses_own_copy()  # RMT-27
     for voter in vote.voters:
         voter.cast()
     count(vote)

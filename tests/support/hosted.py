@@ -184,9 +184,9 @@ class HostedElection:
         write_durably(self.share_file(trustee), data)
         return data
 
-    def deal_on_laptop(self, *, store_shares: bool = True) -> KeyRecord:
+    def deal_on_laptop(self, *, store_shares: bool = True, own_copy: bool = False) -> KeyRecord:
         """Deal a key and bring it as the station. Each trustee has `share_file`, and by default stores it on the server."""
-        self.exchange.open_key_meeting(on_laptop=True, store_shares=store_shares)
+        self.exchange.open_key_meeting(on_laptop=True, store_shares=store_shares, own_copy=own_copy)
         dealt = deal_keys(self.office.draft)
         files = {
             trustee: self._keep_share(dealt.record, trustee, secret)

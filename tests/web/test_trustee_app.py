@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The trustees' web API and page: who may do what, hostile requests, headers, and what the server never learns.
 
-Spec: RMT-13, RMT-14, RMT-17, RMT-19
+Spec: RMT-13, RMT-14, RMT-17, RMT-19, RMT-27
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from pathlib import Path
 import anyio
 import httpx
 import pytest
+from bs4 import BeautifulSoup
 from fastapi import FastAPI
 from starlette.requests import Request
 
@@ -72,6 +73,35 @@ def test_page_is_served_unchanged_unframed_and_is_in_software_digest() -> None:
         "no-referrer",
     )
     assert sha256(response.content).digest() in read_sources()
+
+
+@pytest.mark.parametrize(("asked", "languages"), [("de", ["en", "fr"]), ("fr-FR", ["fr", "en"])])
+def test_link_shows_only_instructions_and_the_file_when_trustees_use_their_own_copy(
+    asked: str, languages: list[str]
+) -> None:
+    outer, hosted = FastAPI(), HostedElection.create()
+    outer.mount("/trustee/club", hosted.app)
+    client = client_of(outer, "trustee/club/")
+    hosted.exchange.open_key_meeting(own_copy=True)
+    response = client.get("", headers={"Accept-Language": asked})
+    page = BeautifulSoup(response.text, "html.parser")
+    assert [part["lang"] for part in page.select("[lang]")] == languages
+    assert all(
+        words in page.text for words in ("Get-FileHash", "shasum -a 256", "sha256sum", "ne prouve rien")
+    )
+    assert not page.select("script, form, input, textarea")
+    assert response.headers["content-security-policy"].startswith("default-src 'none'; style-src 'sha256-")
+    assert (
+        sha256(PAGE.read_bytes()).hexdigest() not in response.text
+    )  # it would only invite a useless comparison
+
+    # Any other link would take the token out of the address bar, from which the trustee copies it.
+    assert {(link["href"], link.has_attr("download")) for link in page.select("a")} == {
+        ("trustee.html", True)
+    }
+    file = client.get("trustee.html")
+    assert file.content == PAGE.read_bytes()
+    assert file.headers["content-disposition"] == 'attachment; filename="trustee.html"'
 
 
 def test_any_origin_may_call_without_cookies_and_read_errors() -> None:

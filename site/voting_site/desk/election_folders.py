@@ -55,6 +55,7 @@ CARRIED_NOTES: Final = (
     "key_holder",
     "trustee_emails",
     "stores_shares",
+    "own_copy",
     "language",
 )
 """The fields of `DeskNotes` that a second round or a copy keeps."""
@@ -79,6 +80,7 @@ class DeskNotes:
             on the bureau's laptop). Empty until the organiser has chosen.
         trustee_emails: Trustee id -> their private address, for those who have one.
         stores_shares: Whether the server keeps the trustees' encrypted share files (RMT-7).
+        own_copy: Whether the next key meeting is opened for trustees who use their own copy of the page (RMT-27).
         invites_voters: Whether the invitations start when the election first goes online.
         invitation_subject: The organiser's own, as is `invitation_text`, until then.
         support_email: Where voters write for help; empty for the site's address.
@@ -104,6 +106,7 @@ class DeskNotes:
     key_holder: str = ""
     trustee_emails: dict[str, str] = field(default_factory=dict)
     stores_shares: bool = True
+    own_copy: bool = False
     invites_voters: bool = False
     language: str = ""
     seal_notice: str = ""

@@ -118,6 +118,11 @@ class ElectionStatus(ABC):
         return self.has_key
 
     @property
+    def uses_own_copy(self) -> bool:
+        """Whether the trustees use their own copy of the page (RMT-27), which only a server's desk offers."""
+        return False
+
+    @property
     def to_do(self) -> list[str]:
         """The unfinished setup steps."""
         return [step for step in STEPS if step in self.notes.to_do]

@@ -8,7 +8,9 @@ from django.shortcuts import render
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_GET
 
+from evote.frontend.files import read_trustee_page
 from evote.record import MinutesAct, paths
+from voting_site.downloads import download
 from voting_site.elections.registry import ServedElection, served_elections
 from voting_site.page_context import overall_phase
 from voting_site.pages.result_view_models import audience_context, contest_context
@@ -53,8 +55,15 @@ def results(request: HttpRequest) -> HttpResponse:
     ended = from_timestamp(max(act.time for act in acts)) if acts else None
     has_other_files = any(election["other_files"] for election in elections)
     context = {"elections": elections, "endings": endings, "ended": ended, "has_other_files": has_other_files}
+    context["has_record"] = any((served.published / "record.tar").is_file() for served in counted)
     context["has_paper"] = any(served.public.manifest.paper for served in counted)
     return render(request, "results.html", context)
+
+
+@require_GET
+def record_checker(request: HttpRequest) -> HttpResponse:
+    """Download `trustee.html`, in which anybody can verify the record offline, whoever holds the key."""
+    return download(read_trustee_page(), "trustee.html")
 
 
 def _downloads(served: ServedElection) -> dict[str, dict[str, str]]:

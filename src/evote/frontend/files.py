@@ -37,7 +37,7 @@ if TYPE_CHECKING:
         snapshot_files,
     )
     from evote.office.remote.file_closure import FileClosure
-    from evote.software import client_folder
+    from evote.software import client_folder, read_trustee_page
     from evote.storage import (
         exists, file_names, hold_lock, is_file, is_folder, make_folder, move, open_plain, paths_in, read_bounded,
         remove_file, remove_tree, require_posix, try_lock, write_durably,
@@ -82,6 +82,7 @@ __all__ = [
     "provisional_result_time",
     "read_bounded",
     "read_restored",
+    "read_trustee_page",
     "record_provisional_result",
     "remove_file",
     "remove_tree",

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The trustees' web API and page: an ASGI application over an `Exchange`.
 
-Spec: RMT-13, RMT-14, RMT-17
+Spec: RMT-13, RMT-14, RMT-17, RMT-27
 """
 
 from __future__ import annotations
@@ -17,7 +17,6 @@ from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
 from importlib.metadata import version
-from pathlib import Path
 from typing import Annotated, Any, Final, TypeVar
 
 import anyio
@@ -28,7 +27,7 @@ from starlette.background import BackgroundTask
 from starlette.datastructures import MutableHeaders
 from starlette.exceptions import HTTPException
 from starlette.requests import ClientDisconnect, Request
-from starlette.responses import JSONResponse, Response
+from starlette.responses import HTMLResponse, JSONResponse, Response
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from evote.encoding import decode_base64url
@@ -38,16 +37,15 @@ from evote.office.remote.exchange import Exchange
 from evote.office.remote.refusal import ExchangeRefusal
 from evote.office.remote.seat import Seat
 from evote.record import DecryptionShare, KeyShareFile
-from evote.storage.files import read_bounded
+from evote.software import read_trustee_page
 from evote.web.app import SILENT, ResponseGuard
 from evote.web.errors import BodyTooLarge, BodyTooSlow, NotFound, Unavailable, handle_error
 from evote.web.file_response import OpenFileResponse
+from evote.web.own_copy_instructions import INSTRUCTIONS_POLICY, render_instructions
 from evote.web.route_dependencies import Hook
 
 log = logging.getLogger("evote.web")
 _Result = TypeVar("_Result")
-_PAGE: Final = Path(__file__).with_name("trustee.html")
-_MAX_PAGE_BYTES: Final = 16 << 20
 _MAX_KEY_BYTES: Final = 32 << 20
 _MAX_MESSAGE_BYTES: Final = 8 << 20
 _MAX_REMARKS_BYTES: Final = 128 << 10
@@ -84,7 +82,8 @@ def create_trustee_app(
 ) -> FastAPI:
     """Create the trustees' page (at `/`) and web API (below `/v1`), to serve or mount.
 
-    A participant's link is the page's address, `#` and their token.
+    A participant's link is the page's address, `#` and their token. If the key meeting was opened with `own_copy`, that
+    address shows only how to save and check the page, which is always offered at `/trustee.html`.
     It advances the election after each post. For what is due by the clock, use `advancing`.
 
     Args:
@@ -247,10 +246,20 @@ def _index(sender: str) -> int:
 
 
 @trustee_router.get("/")
-async def trustee_page(service: Service) -> Response:
-    """The trustees' page, byte for byte as released."""
-    page = await service.call(read_bounded, _PAGE, _MAX_PAGE_BYTES)
-    return Response(page, media_type="text/html; charset=utf-8", headers=_PAGE_HEADERS)
+async def trustee_page(request: Request, service: Service) -> Response:
+    """The trustees' page, byte for byte as released; if they use their own copy, only the instructions."""
+    if await service.call(service.exchange.uses_own_copy):
+        headers = _PAGE_HEADERS | {"Content-Security-Policy": INSTRUCTIONS_POLICY}
+        return HTMLResponse(render_instructions(_language(request)), headers=headers)
+    return HTMLResponse(await service.call(read_trustee_page), headers=_PAGE_HEADERS)
+
+
+@trustee_router.get("/trustee.html")
+async def download_page(service: Service) -> Response:
+    """The trustees' page as a file to save. It is not typed as HTML, so no browser runs it and no proxy edits it."""
+    response = _bytes(await service.call(read_trustee_page))
+    response.headers["Content-Disposition"] = 'attachment; filename="trustee.html"'
+    return response
 
 
 @trustee_router.get("/v1/state")

@@ -171,7 +171,8 @@ class _Trustees(HostedElection):
     def bring_key(self) -> None:
         desk = self._vote.site.desk
         mailboxes = {f"email-{row}": self._vote.mailbox(trustee) for row, trustee in enumerate(TRUSTEES)}
-        desk.save(BUREAU | mailboxes | {"key_holder": "laptop"}).press("Open the key meeting now")
+        desk.save(BUREAU | mailboxes | {"key_holder": "laptop", "own_copy": True})
+        desk.press("Open the key meeting now")
         self._station = desk.press("Show the laptop’s link").page.find(id="link").text
         dealt = deal_keys(self.office.draft)
         for trustee, secret in dealt.secrets.items():

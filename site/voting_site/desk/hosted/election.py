@@ -103,7 +103,9 @@ class HostedElection:
                     trustee_mail.forget_link(desk_election, participant)
             if is_new:
                 exchange.open_key_meeting(
-                    on_laptop=notes.key_holder == LAPTOP, store_shares=notes.stores_shares
+                    on_laptop=notes.key_holder == LAPTOP,
+                    store_shares=notes.stores_shares,
+                    own_copy=notes.own_copy,
                 )
         with self._in_its_language() as status:
             trustee_mail.send_due_links(status)

@@ -12,6 +12,7 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
+from evote.frontend.drafts import is_own_copy_advised
 from evote.manifest import KeyPolicy
 from voting_site.accounts.contact_validation import mail_address
 from voting_site.desk.election_folders import LAPTOP, SERVER, TRUSTEES
@@ -39,6 +40,7 @@ class KeyHolderForm:
     bureau: BureauForm
     emails: list[str]
     stores_shares: bool
+    own_copy: bool
 
 
 def may_server_hold_key(status: ElectionStatus) -> bool:
@@ -61,14 +63,18 @@ def saved_form(status: ElectionStatus) -> KeyHolderForm:
         bureau = key_policy_form.from_policy(policy)
     by_name = {member.name: notes.trustee_emails.get(member.id, "") for _group, member in policy.members}
     emails = [by_name.get(name, "") for name, _role in bureau.people]
-    return KeyHolderForm(notes.key_holder, bureau, emails, notes.stores_shares)
+    is_undecided = not (notes.key_holder or status.has_begun_key)
+    own_copy = status.uses_own_copy or (is_undecided and is_own_copy_advised(status.election))
+    return KeyHolderForm(notes.key_holder, bureau, emails, notes.stores_shares, own_copy)
 
 
 def from_form(form: Mapping[str, Any]) -> KeyHolderForm:
     """Return the submitted values."""
     bureau = key_policy_form.from_form(form)
     emails = [form.get(f"email-{row}", "") for row in range(len(bureau.people))]
-    return KeyHolderForm(form.get("key_holder", ""), bureau, emails, "stores_shares" in form)
+    key_holder = form.get("key_holder", "")
+    own_copy = "own_copy" in form and key_holder != SERVER
+    return KeyHolderForm(key_holder, bureau, emails, "stores_shares" in form, own_copy)
 
 
 def parse(typed: KeyHolderForm, status: ElectionStatus) -> tuple[KeyPolicy, dict[str, str]]:

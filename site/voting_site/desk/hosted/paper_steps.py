@@ -38,7 +38,7 @@ def _before_the_figures(status: ElectionStatus) -> list[str]:
     elif progress.sheets_fetched:
         printing = _("A trustee has fetched the attendance list.")
     else:
-        printing = _("One trustee must open their link, and print the attendance list and count sheets.")
+        printing = _("One trustee must open their page, and print the attendance list and count sheets.")
     return [
         _("Online voting is over."),
         printing,

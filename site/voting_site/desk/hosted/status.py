@@ -41,6 +41,11 @@ class HostedStatus(ElectionStatus):
         return self.has_key or bool(self.progress.meeting)
 
     @property
+    def uses_own_copy(self) -> bool:
+        """Whether the trustees use their own copy of the page. From the key meeting on, the library knows."""
+        return self.desk_election.exchange.uses_own_copy() if self.has_begun_key else self.notes.own_copy
+
+    @property
     def to_do(self) -> list[str]:
         """The unfinished setup steps. A draft from elsewhere must still say who holds its key."""
         must_choose = not (self.notes.key_holder or self.desk_election.is_sealed)
@@ -216,6 +221,11 @@ def _waiting_for_trustees(status: ElectionStatus) -> str:
     match status.progress.stage:
         case "preparation" | "key" if status.notes.key_holder == LAPTOP:
             return _("The committee meets to create the key, on its laptop. Give the laptop its link.")
+        case "preparation" | "key" if status.uses_own_copy:
+            return _(
+                "The trustees make the key together. Agree on a time with them: each opens their saved copy of the "
+                "page on a computer, while all are on a call. Allow half an hour."
+            )
         case "preparation" | "key":
             return _(
                 "The trustees make the key together. Agree on a time with them: each opens their link on a computer, "

@@ -10,6 +10,7 @@ from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
 from evote.errors import StateError
+from evote.frontend.drafts import is_own_copy_advised
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import LAPTOP, SERVER
 from voting_site.desk.hosted import (
@@ -60,7 +61,8 @@ def _save_key_holder(
     desk_election, notes, old = status.desk_election, status.notes, status.election.policy
     policy, emails = key_holder_form.parse(typed, status)
     is_same_holder = (typed.key_holder, typed.stores_shares) == (notes.key_holder, notes.stores_shares)
-    is_same_meeting = is_same_holder and policy == old
+    is_same_page = typed.own_copy == status.uses_own_copy
+    is_same_meeting = is_same_holder and is_same_page and policy == old
     if is_same_meeting and emails == notes.trustee_emails:
         return
     verify_current(request, desk_election, "bureau")
@@ -68,9 +70,10 @@ def _save_key_holder(
         desk_election.exchange.cancel_key_meeting()
     after = {member.id: (member.name, emails.get(member.id)) for _group, member in policy.members}
     contacted = trustee_mail.contacts(desk_election)
-    for _group, member in old.members:  # a link must not outlive the name or the address that it was made for
+    # A link must not outlive the name or the address that it was made for, nor the instructions that came with it.
+    for _group, member in old.members:
         before = (member.name, notes.trustee_emails.get(member.id))
-        if member.id in contacted and after.get(member.id) != before:
+        if member.id in contacted and (after.get(member.id) != before or not is_same_page):
             trustee_mail.forget_link(desk_election, member.id)
     if notes.key_holder == LAPTOP and typed.key_holder != LAPTOP:
         trustee_mail.forget_link(desk_election, desk_election.exchange.STATION)
@@ -86,10 +89,12 @@ def _save_key_holder(
         key_holder=typed.key_holder,
         trustee_emails=emails,
         stores_shares=typed.stores_shares,
+        own_copy=typed.own_copy,
         language=language(),
         may_keep_key=notes.may_keep_key and is_same_meeting,
     )
-    if notes.key_holder and not is_same_meeting and desk_election.exchange.status().has_key:
+    is_changed = (notes.key_holder and not is_same_meeting) or not is_same_page
+    if is_changed and desk_election.exchange.status().has_key:
         # That key was made, or is kept, another way.
         HostedElection(desk_election).open_key_meeting(again=True)
 
@@ -128,6 +133,7 @@ def _review_context(status: ElectionStatus, form: Mapping[str, Any]) -> dict[str
         "typed": form,
         "opening_warning": opening_warning(status),
         "server_held": notes.key_holder == SERVER,
+        "is_own_copy_advised": is_own_copy_advised(status.election),
         "draws": [] if "ballots" in status.to_do else lots_form.order_to_draw(desk_election),
         "first": list(table.rows.values())[:_MAX_VOTERS_SHOWN] if table else [],
         "invites": "invite" in form if form else voter_invitations.is_inviting(status),

@@ -178,7 +178,9 @@ def notify(status: ElectionStatus, trustees: Iterable[str], kind: str, topic: st
 def _send_link(status: ElectionStatus, trustee: str, address: str, link: str) -> str:
     values = {"event": status.election.event, "name": status.election.policy.find(trustee)[1].name}
     if (status.has_key and not status.progress.meeting) or status.notes.key_holder == LAPTOP:
-        purpose = _("On that page you sign the committee’s decisions and count the votes. Use a computer.")
+        purpose = _(
+            "On the trustees’ page you sign the committee’s decisions and count the votes. Use a computer."
+        )
     else:
         purpose = _(
             "The trustees first make the key together, on a call. Agree on a time with the others, and allow half an "
@@ -187,12 +189,45 @@ def _send_link(status: ElectionStatus, trustee: str, address: str, link: str) ->
     lines = [
         _("%(name)s, you are a trustee of “%(event)s”. This is your personal link:") % values,
         link,
+        *(_own_copy_instructions() if status.uses_own_copy else ()),
         purpose,
         *_people_and_dates(status),
         _("Keep this message, and do not forward it. It replaces any earlier link for this election."),
     ]
     subject = _("Your trustee’s link: %(event)s") % values
     return _send(status, subject, lines, address)
+
+
+def _own_copy_instructions() -> list[str]:
+    return [
+        _(
+            "In this election you work in your own copy of the trustees’ page: the file trustee.html, saved on a "
+            "computer. The link only explains how to download it and check its SHA-256. Do that once, before the key "
+            "meeting. From then on, open that file and paste your link into it."
+        ),
+        _own_copy_warning(),
+    ]
+
+
+def _own_copy_warning() -> str:
+    return _(
+        "Type your activation code only in your saved file: never in a page that a link has opened, nor in a newer "
+        "file. The voting site writes these emails, so none of them can vouch for a page, a file or a SHA-256."
+    )
+
+
+def _how_to_return(status: ElectionStatus) -> list[str]:
+    if not status.uses_own_copy:
+        return [
+            _(
+                "Open the personal link that you were given as a trustee. If you have lost it, ask the organiser."
+            )
+        ]
+    reopen = _(
+        "Open your saved file trustee.html, and paste your personal link into it. If you have lost the link, ask the "
+        "organiser."
+    )
+    return [reopen, _own_copy_warning()]
 
 
 def _people_and_dates(status: ElectionStatus) -> Iterator[str]:
@@ -232,6 +267,11 @@ def announce_end(status: ElectionStatus) -> None:
         subject, lines = f"{ending.label} – {event}", [event, ending.explanation]
     lines += [f"{status.vote.url}results/"] if status.vote else []
     keep = _("Keep your link and your activation code until the organiser asks you to destroy your share.")
+    if status.uses_own_copy:
+        keep = _(
+            "Keep your saved file, your link and your activation code until the organiser asks you to destroy your "
+            "share."
+        )
     for trustee, address in status.notes.trustee_emails.items():
         with _changing(desk_election, trustee) as contact:
             if contact.topic != subject:
@@ -271,7 +311,7 @@ def _send_notice(status: ElectionStatus, kind: str, address: str) -> str:
         str(_NOTICES[kind]),
         *(_people_and_dates(status) if kind == "join" else ()),
         *filter(None, [describe_pending_amendment(status), describe_additions(status.desk_election)]),
-        _("Open the personal link that you were given as a trustee. If you have lost it, ask the organiser."),
+        *_how_to_return(status),
     ]
     subject = _("Trustees are needed: %(event)s") % values
     return _send(status, subject, lines, address)

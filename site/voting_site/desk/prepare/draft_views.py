@@ -12,7 +12,7 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
-from evote.frontend.drafts import MAX_PROFESSION_BYTES, weighted_contests
+from evote.frontend.drafts import MAX_PROFESSION_BYTES, is_own_copy_advised, weighted_contests
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, read_bounded
 from evote.frontend.text import decode_text_file, using_zone
 from evote.manifest import Draft, Manifest, verify_election
@@ -221,6 +221,8 @@ def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
                 verify_current(request, desk_election, "rename")
             if (draft.mode, changed.mode) == ("TEST", "REAL"):
                 desk_election.mark_step("review", done=False)  # a trial is not asked about small counts
+                if is_own_copy_advised(changed):
+                    desk_election.update_notes(own_copy=True)
             desk_election.office.revise(changed)
             desk_election.update_notes(organiser=organiser)
             return redirect(desk_election.page("review"))

@@ -43,6 +43,7 @@ _PAGE_STATE: Final[dict[str, Callable[[DeskElection], object]]] = {
         desk_election.election.policy,
         desk_election.notes.key_holder,
         desk_election.notes.trustee_emails,
+        desk_election.notes.own_copy,
     ),
     "review": lambda desk_election: (
         desk_election.election.to_bytes(),

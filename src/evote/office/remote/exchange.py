@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`Exchange`: the server's interface to an election whose trustees are remote, or whose key the server holds.
 
-Spec: RMT-15 to RMT-19, RMT-21, RMT-22
+Spec: RMT-15 to RMT-19, RMT-21, RMT-22, RMT-27
 """
 
 from __future__ import annotations
@@ -178,7 +178,12 @@ class Exchange:
     # The organiser's decisions. Those that take the lock of `advance` wait for a step that is under way.
 
     def open_key_meeting(
-        self, *, on_laptop: bool = False, store_shares: bool = True, observers: Sequence[str] = ()
+        self,
+        *,
+        on_laptop: bool = False,
+        store_shares: bool = True,
+        own_copy: bool = False,
+        observers: Sequence[str] = (),
     ) -> None:
         """Invite the draft's trustees to make a key, replacing any earlier invitation; possible until the vote opens.
 
@@ -187,6 +192,8 @@ class Exchange:
         Args:
             on_laptop: The station brings the key; otherwise the trustees generate it together, online.
             store_shares: Keep the trustees' encrypted share files for them.
+            own_copy: Trustees use a saved copy of their page, and their link shows only how to get and check it. The
+                choice holds for the key of this meeting, and only another key can change it (RMT-27).
             observers: The names of people who join online and get no share; their ids are `observer-1` and so on.
 
         Raises:
@@ -195,16 +202,24 @@ class Exchange:
         """
         with advance_lock(self._office.folder):
             key_meeting.open_meeting(
-                self._snapshot(), on_laptop=on_laptop, store_shares=store_shares, observers=observers
+                self._snapshot(),
+                on_laptop=on_laptop,
+                store_shares=store_shares,
+                own_copy=own_copy,
+                observers=observers,
             )
+
+    def uses_own_copy(self) -> bool:
+        """Tell whether `own_copy` was chosen for the open key meeting, or else for the election's key.
+
+        Spec: RMT-27
+        """
+        return bool(read_state(self._office.folder).own_copy)
 
     def cancel_key_meeting(self) -> None:
         """Close the key meeting without a new key, if one is open."""
         with advance_lock(self._office.folder):
-            if (snapshot := self._snapshot()).meeting and key_meeting.has_new_key(snapshot):
-                key_meeting.close_meeting(snapshot)  # too late: the key was kept just before a crash
-            elif snapshot.meeting:
-                set_state(self._office.folder, meeting="", attempt="")
+            key_meeting.cancel_meeting(self._snapshot())
 
     def submit(self, reason: str = "") -> None:
         """Freeze the draft, the lists and the roll. Their seal is proposed as soon as there is a tested key.

@@ -3,7 +3,7 @@
 
 The caller of each function holds the lock of `advance`, except those of `restart_attempt` and `read_laptop_key`.
 
-Spec: RMT-1, RMT-4, RMT-18, EXC-5
+Spec: RMT-1, RMT-4, RMT-18, RMT-27, EXC-5
 """
 
 from __future__ import annotations
@@ -13,6 +13,8 @@ from collections.abc import Mapping, Sequence
 from evote.board.unsealed_key_record_reader import CIRCLE_FILES, KEYS_FILE, ceremony_folder
 from evote.errors import StateError
 from evote.keys.dkg.session_parameters import Invitation
+from evote.manifest import Election
+from evote.manifest.substitute_contest_pairing import is_works_council
 from evote.office.ceremony.dealer_key_generation import (
     dealing_lock,
     read_circle,
@@ -32,8 +34,18 @@ from evote.record.keys import KeyRecord
 from evote.storage.file_location_type import Location, as_location
 
 
+def is_own_copy_advised(election: Election) -> bool:
+    """Tell whether a front end should preselect the trustees' own copy of the page for a new election.
+
+    It should for a real works council, whose server is usually the employer's.
+
+    Spec: RMT-27
+    """
+    return election.mode == "REAL" and any(map(is_works_council, election.contests))
+
+
 def open_meeting(
-    snapshot: Snapshot, *, on_laptop: bool, store_shares: bool, observers: Sequence[str]
+    snapshot: Snapshot, *, on_laptop: bool, store_shares: bool, own_copy: bool, observers: Sequence[str]
 ) -> None:
     """Open a key meeting, or open it again with a new invitation; see `Exchange.open_key_meeting`."""
     verify_dealable(snapshot.directory, again=True)
@@ -46,12 +58,25 @@ def open_meeting(
         "replaces": _digest_of(snapshot.dealt_keys),
         "observers": observers,
         "stores_shares": store_shares,
+        "own_copy": True if own_copy else None,
         "failures": (),
     }
     update_state(
         snapshot.directory, lambda state: _with_attempt(snapshot, state, invitation).replace(**changes)
     )
     _remove_earlier_attempts(snapshot.directory)
+
+
+def cancel_meeting(snapshot: Snapshot) -> None:
+    """Close the open key meeting, if any, without a new key; see `Exchange.cancel_key_meeting`."""
+    if not snapshot.meeting:
+        return
+    if has_new_key(snapshot):
+        close_meeting(snapshot)  # too late: the key was kept just before a crash
+        return
+    # An own copy cannot protect a former key whose shares the server's page has already seen.
+    own_copy = snapshot.state.key_own_copy if snapshot.dealt_keys else snapshot.state.own_copy
+    set_state(snapshot.directory, meeting="", attempt="", own_copy=own_copy)
 
 
 def restart_attempt(snapshot: Snapshot) -> None:
@@ -151,4 +176,4 @@ def close_meeting(snapshot: Snapshot) -> None:
     is_sealed = state.submission in ("", "sealed") and snapshot.record.has(paths.SEAL)  # "": by a command
     if snapshot.is_submitted or is_sealed:
         changes = {"submission": "pending", "draft": state.draft or snapshot.draft.digest().hex()}
-    set_state(snapshot.directory, meeting="", **changes)
+    set_state(snapshot.directory, meeting="", key_own_copy=state.own_copy, **changes)

@@ -57,6 +57,9 @@ class StoredState(Document):
         meeting: The kind of key meeting that is open, if any.
         attempt: The name of the last attempt at distributed key generation.
         replaces: The hexadecimal digest of the key that existed when the meeting was opened.
+        own_copy: Whether the trustees use their own copy of the page (RMT-27). None stands for no, here and in
+            `key_own_copy`: it is not encoded, so the states of earlier releases are still canonical.
+        key_own_copy: What `own_copy` was when the last key was made.
         submission: "" until the organiser submits the draft; then `pending`, `proposed` (to the trustees) and `sealed`;
             or `withdrawn`.
         draft: The hexadecimal digest of the submitted draft.
@@ -76,6 +79,8 @@ class StoredState(Document):
     replaces: str = ""
     observers: Annotated[tuple[Text, ...], Field(max_length=8)] = ()
     stores_shares: bool = False
+    own_copy: Literal[True] | None = None
+    key_own_copy: Literal[True] | None = None
     submission: Literal["", "pending", "proposed", "sealed", "withdrawn"] = ""
     draft: str = ""
     reason: Remark = ""
