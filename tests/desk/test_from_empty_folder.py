@@ -218,13 +218,17 @@ def test_works_council_with_three_kinds_of_trustee_takes_few_screens_and_leaves_
             CommandLineTrustee(links[2], root / "trustees" / "terminal", environment=trust)
         )
 
-        # The key meeting. Anne and Claire sign the seal; Paul and Claire the opening.
-        for trustee, link, secret in ((anne, links[0], 10), (paul, links[1], 20)):
+        # The key meeting, in own copies of the page (RMT-27). Anne and Claire sign the seal; Paul and Claire the opening.
+        for trustee, link, secret, folder in (
+            (anne, links[0], 10, "chromium"),
+            (paul, links[1], 20, "firefox"),
+        ):
             trustee.link = link
-            trustee.open(link.partition("#")[0] if is_seeded else link)
-            if is_seeded:  # before the page has its link, which costs one more screen
+            trustee.save_own_copy(root / "trustees" / folder)
+            trustee.open(trustee.own_copy.as_uri())
+            if is_seeded:  # before the page has its link
                 trustee.tab.run(FIXED_IN_A_PAGE, secret)
-                trustee.paste_link()
+            trustee.paste_link()
         if is_seeded:
             claire.program = ("-c", FIXED_IN_A_TERMINAL)
         claire.start()

@@ -80,6 +80,11 @@ class ChromiumTab:
     def choose(self, selector: str, file: Path) -> None:
         self.page.set_input_files(selector, file)
 
+    def download(self, selector: str, file: Path) -> None:
+        with self.page.expect_download() as started:
+            self.click(selector, 0)
+        started.value.save_as(file.with_name(started.value.suggested_filename))
+
 
 class WebDriverTab:
     def __init__(self, tell: Tell) -> None:
@@ -108,12 +113,18 @@ class WebDriverTab:
     def choose(self, selector: str, file: Path) -> None:
         self.write(selector, 0, str(file))
 
+    def download(self, selector: str, file: Path) -> None:
+        """The file must be in Firefox's profile. It stays empty until the download is whole."""
+        self.click(selector, 0)
+        wait_until(lambda: file.exists() and file.stat().st_size, f"the download of {file.name}")
+
 
 class BrowserTrustee:
     """Opens the link at once, if one is given.
 
     Attributes:
         code: The activation code on this trustee's paper.
+        own_copy: Their saved page, if they have one.
         seen: Called with the value of each button, just before it is pressed.
     """
 
@@ -122,6 +133,7 @@ class BrowserTrustee:
     ) -> None:
         self.tab, self.link, self.code, self.now = tab, link, code, now
         self.seen: Callable[[str], object] = lambda _: None
+        self.own_copy: Path | None = None
         self._earlier_screens = 0
         if link:
             self.open()
@@ -129,11 +141,22 @@ class BrowserTrustee:
     # The browser
 
     def open(self, address: str = "") -> None:
-        """Begin a visit, by default with the link."""
+        """Begin a visit, by default with the link, which goes into their own copy if they have one."""
         self.leave()
-        self.tab.visit(address or self.link)
+        self.tab.visit(address or (self.own_copy.as_uri() if self.own_copy else self.link))
         if self.now is not None:
             self.set_clock(self.now)
+        if self.own_copy and not address:
+            self.until(lambda: self.screen)
+            if self.screen == "link":  # unless this tab still has it
+                self.paste_link()
+
+    def save_own_copy(self, folder: Path) -> None:
+        """Follow the instructions that the link shows: download the page, and copy the link from the address bar."""
+        self.open(self.link)
+        self.own_copy = folder / "trustee.html"
+        self.tab.download("section:not(details *) a[download]", self.own_copy)
+        self.link = self.tab.run("return location.href")
 
     def leave(self) -> None:
         """End the visit, as closing the tab does."""

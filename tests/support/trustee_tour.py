@@ -14,6 +14,11 @@ def make_key_and_seal(hosted: HostedElection, committee: Sequence[BrowserTrustee
     """Hold the first meeting, at which the first two trustees sign. All have opened their links."""
     hosted.exchange.open_key_meeting()
     hosted.exchange.submit()
+    hold_first_meeting(hosted, committee)
+
+
+def hold_first_meeting(hosted: HostedElection, committee: Sequence[BrowserTrustee]) -> None:
+    """The trustees' part of that meeting, once it is open and the draft is submitted."""
     make_key(*committee)
     for stage in (BrowserTrustee.sign_seal, BrowserTrustee.sign_opening):
         for trustee in committee[:2]:

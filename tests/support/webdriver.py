@@ -27,13 +27,14 @@ from support.waiting import wait_until
 
 Tell = Callable[..., Any]
 MARIONETTE = {
-    "": "NewSession",
-    "url": "Navigate",
-    "execute/sync": "ExecuteScript",
-    "click": "ElementClick",
-    "value": "ElementSendKeys",
-    "window/rect": "SetWindowRect",
-    "screenshot": "TakeScreenshot",
+    "": "WebDriver:NewSession",
+    "url": "WebDriver:Navigate",
+    "execute/sync": "WebDriver:ExecuteScript",
+    "click": "WebDriver:ElementClick",
+    "value": "WebDriver:ElementSendKeys",
+    "window/rect": "WebDriver:SetWindowRect",
+    "screenshot": "WebDriver:TakeScreenshot",
+    "context": "Marionette:SetContext",
 }
 FIND = """const [selector, text, anywhere] = arguments;
 // WebKit undoes a scroll made while the page loads, and the click then lands beside its target.
@@ -88,14 +89,26 @@ def running(*command: str) -> Iterator[None]:
 
 @contextmanager
 def firefox(profile: Path, *, any_certificate: bool = False) -> Iterator[Tell]:
-    """Start Firefox with an empty profile; yield what tells it a command."""
+    """Start Firefox with a new or former profile, in which it also saves downloads; yield what tells it a command."""
     program = installed("firefox-esr", "firefox-esr", "firefox")
+    preferences = {
+        "marionette.port": 0,
+        "toolkit.legacyUserProfileCustomizations.stylesheets": True,
+        "browser.download.folderList": 2,  # the next one
+        "browser.download.dir": str(profile),
+    }
     (profile / "user.js").write_text(
-        'user_pref("marionette.port", 0);\nuser_pref("toolkit.legacyUserProfileCustomizations.stylesheets", true);'
+        "".join(f'user_pref("{name}", {json.dumps(value)});\n' for name, value in preferences.items())
     )
-    (profile / "chrome").mkdir()  # or its window is wider than a phone
+    (profile / "MarionetteActivePort").unlink(missing_ok=True)
+    (profile / "chrome").mkdir(exist_ok=True)  # or its window is wider than a phone
     (profile / "chrome" / "userChrome.css").write_text(":root, * { min-width: 0 !important; }")
-    with running(program, "--headless", "--marionette", "--profile", str(profile)):
+    options = (
+        "--headless",
+        "--marionette",
+        "--remote-allow-system-access",
+    )  # the last, to restore a preference
+    with running(program, *options, "--profile", str(profile)):
         port = patiently(lambda: int((profile / "MarionetteActivePort").read_text()))
         with (
             create_connection(("127.0.0.1", port), PATIENCE) as connection,
@@ -107,7 +120,7 @@ def firefox(profile: Path, *, any_certificate: bool = False) -> Iterator[Tell]:
                 return json.loads(stream.read(int(size)))
 
             def tell(command: str, element: str = "", **body: Any) -> Any:
-                message = json.dumps([0, 0, f"WebDriver:{MARIONETTE[command]}", {"id": element, **body}])
+                message = json.dumps([0, 0, MARIONETTE[command], {"id": element, **body}])
                 stream.write(f"{len(message)}:{message}".encode())
                 stream.flush()
                 _, _, error, answer = hear()
@@ -117,6 +130,12 @@ def firefox(profile: Path, *, any_certificate: bool = False) -> Iterator[Tell]:
 
             hear()  # its greeting
             tell("", acceptInsecureCerts=any_certificate)
+            # Marionette gives all local files one origin, which no user's Firefox does.
+            tell("context", value="chrome")
+            tell(
+                "execute/sync", script='Services.prefs.clearUserPref("security.fileuri.strict_origin_policy")'
+            )
+            tell("context", value="content")
             yield tell
 
 
