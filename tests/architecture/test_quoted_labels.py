@@ -14,6 +14,7 @@ pytestmark = pytest.mark.e2e
 
 ROOT = Path(__file__).parents[2]
 SOURCES = ("site/voting_site", "src/evote", "clients/js/trustee/page")
+OFFLINE_CHECK = ("how-to/verify-in-browser.md", "fr/verifier-un-resultat.md")
 
 
 def one_line(text: str) -> str:
@@ -39,7 +40,7 @@ def guides(role: str) -> list[str]:
     return re.findall(r"\]\((\S+?\.md)\)", index.split(f"## {role}\n")[1].split("##")[0])
 
 
-@pytest.mark.parametrize("page", [*guides("Organiser"), *guides("Trustee")])
+@pytest.mark.parametrize("page", [*guides("Organiser"), *guides("Trustee"), *OFFLINE_CHECK])
 def test_guide_quotes_only_labels_that_the_product_has(page: str) -> None:
     quotation = r"«(.*?)»" if page.startswith("fr/") else r'"(.*?)"'
     labels = re.findall(quotation, one_line((ROOT / "docs" / page).read_text(encoding="utf-8")))

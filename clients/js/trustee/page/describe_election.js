@@ -329,9 +329,9 @@ function describeExposure({ ballots, fewest }) {
 }
 
 /**
- * The verified counts, each followed by the outcome that the minutes state.
+ * The verified counts, each followed by the outcome that the minutes state, if that is given.
  *
- * @param {Pick<import("../verify/index.js").Proposal & { kind: "minutes" }, "election" | "box" | "results" | "stated">} minutes
+ * @param {Pick<import("../verify/index.js").Proposal & { kind: "minutes" }, "election" | "box" | "results"> & { stated?: import("../verify/kinds.js").Seats[] }} minutes
  */
 export const describeResults = ({ election: { manifest, paperActs }, box, results, stated }) =>
   results.map((result, order) => {
@@ -352,7 +352,7 @@ export const describeResults = ({ election: { manifest, paperActs }, box, result
         return [
           question.title !== contest.title && h3(question.title),
           counts.table ? describeTable(question, counts.table, counts.blank) : onPaper ? describeChannels(question, counts, onPaper.questions[place]) : describeVotes(question, counts),
-          describeOutcome(contest, question, stated[order].questions?.[place] ?? stated[order]),
+          stated && describeOutcome(contest, question, stated[order].questions?.[place] ?? stated[order]),
         ];
       }),
     );

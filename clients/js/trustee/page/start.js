@@ -3,10 +3,11 @@
 
 import { Api, readLink } from "../api.js";
 import { WorkerPool } from "../workers.js";
-import { button, byId, fill, language, lead, p, setLanguage, small } from "./dom.js";
-import { Mistake, VERBATIM, ask, field, show, submit } from "./screen.js";
+import { button, byId, fill, h2, language, lead, p, setLanguage, small } from "./dom.js";
+import { Mistake, VERBATIM, ask, field, footnote, show, submit } from "./screen.js";
 import { cache } from "./storage.js";
 import { attend } from "./tasks.js";
+import { verifyRecords } from "./verify_record.js";
 import { Visit } from "./visit.js";
 import { t } from "./words.js";
 
@@ -14,32 +15,35 @@ import { t } from "./words.js";
 
 /** A fragment that makes the page ask for a link. */
 const OTHER_LINK = "#other";
+/** A fragment that opens the verification of a downloaded record (RMT-26). */
+const VERIFY = "#verify";
 const NEVER = new AbortController().signal;
 /** Milliseconds for a page that is being reloaded to release its lock. */
 const HANDOVER = 1500;
 
 /** @param {string} script The page's own script, which its workers run too. */
 export async function start(script) {
+  if (location.hash === VERIFY) return startVerifying(script);
   const address = location.origin + location.pathname;
   const given = location.hash && address + location.hash;
   // The token leaves the address bar at once: the screen may be shared on the call.
   const hideToken = () => history.replaceState(null, "", location.pathname);
   hideToken();
   // Opening a link in this tab changes only the fragment. The same link again must not end a meeting.
-  addEventListener("hashchange", () => (address + location.hash === tabLink() ? hideToken() : location.reload()));
-  offerLanguages(await cache.get("language"));
+  addEventListener("hashchange", () => (address + location.hash === ofTab("link") ? hideToken() : location.reload()));
+  offerLanguages(await cache.get("language"), (chosen) => cache.set("language", chosen));
   fill(byId("seat"), t("Trustee's page"));
   fill(byId("foot"), small(t("Your activation code and your opened key share never leave this page. Nobody else ever needs your code.")));
   if (top !== self || !navigator.locks || !crypto.subtle || !AbortSignal.any) return refuseBrowser();
 
-  const kept = given || tabLink() || (await cache.get(`link/${address}`)) || "";
+  const kept = given || ofTab("link") || (await cache.get(`link/${address}`)) || "";
   const isCut = given && !given.endsWith(OTHER_LINK);
   let link = readLink(kept) ?? (await askForLink(isCut ? t("The link that you opened is incomplete.") : undefined));
   byId("foot").append(button(t("Use another link"), () => location.replace(OTHER_LINK), "link"));
   const pool = new WorkerPool(workerMaker(script));
   for (;;) {
     const text = `${link.base}#${link.token}`;
-    tabLink(text);
+    ofTab("link", text);
     // A saved copy keeps no link: all local files share one storage, and its user pastes the link each time (RMT-14).
     if (link.base === address) await cache.set(`link/${address}`, text);
     const api = new Api(link, { language });
@@ -57,18 +61,28 @@ export async function start(script) {
   }
 }
 
-/** Read or write the link of this tab, which survives a reload. @param {string} [text] */
-function tabLink(text) {
+/** Whoever verifies a record is no trustee, so not even the language comes from a trustee's storage. @param {string} script */
+function startVerifying(script) {
+  addEventListener("hashchange", () => location.reload());
+  offerLanguages(ofTab("language"), (chosen) => ofTab("language", chosen));
+  fill(byId("seat"), t("Verification of a record"));
+  fill(byId("foot"), button(t("Go to the trustee's page"), () => location.replace(OTHER_LINK), "link"));
+  if (top !== self || !crypto.subtle || !AbortSignal.any) return refuseBrowser();
+  return verifyRecords(new WorkerPool(workerMaker(script)), NEVER);
+}
+
+/** Read or write a value of this tab, which survives a reload. @param {"link" | "language"} key @param {string} [text] */
+function ofTab(key, text) {
   try {
-    if (text) sessionStorage.setItem("link", text);
-    return sessionStorage.getItem("link");
+    if (text) sessionStorage.setItem(key, text);
+    return sessionStorage.getItem(key);
   } catch {
     return null;
   }
 }
 
-/** @param {unknown} chosen At an earlier visit. */
-function offerLanguages(chosen) {
+/** @param {unknown} chosen At an earlier visit. @param {(chosen: string) => unknown} keep */
+function offerLanguages(chosen, keep) {
   const toggle = byId("language");
   /** @param {unknown} wanted */
   const use = (wanted) => {
@@ -80,7 +94,7 @@ function offerLanguages(chosen) {
   toggle.hidden = false;
   toggle.addEventListener("click", () => {
     use(toggle.lang);
-    cache.set("language", language());
+    keep(language());
   });
 }
 
@@ -95,6 +109,12 @@ function refuseBrowser() {
 /** @param {import("./words.js").Phrase} [why] @returns {Promise<Link>} */
 function askForLink(why) {
   show("link", t("Paste your personal link"), why && lead(why), p(t("The organiser sent you a link for this election. Copy all of it from that message.")));
+  const verify = button(t("Verify an election's record"), () => {
+    ofTab("language", language());
+    location.replace(VERIFY);
+  });
+  verify.id = "to-verify";
+  footnote(h2(t("Not a trustee?")), p(t("Anybody can check an election's votes here, from its downloaded record.")), verify);
   const { input, node } = field(t("Your link"), undefined, { ...VERBATIM, name: "link", inputmode: "url" });
   return ask(NEVER, node, [submit(t("Continue"), "link")], () => {
     const link = readLink(input.value);

@@ -7,7 +7,7 @@ import { KEYS, MANIFEST } from "../../src/kinds.js";
 import { json } from "../api.js";
 import { Answers } from "../verify/index.js";
 import { byId, fill, notice, quoted, strong, update } from "./dom.js";
-import { busy } from "./screen.js";
+import { showProgress } from "./progress.js";
 import { cache, exclusively, memory, shareEntry } from "./storage.js";
 import { duration, t } from "./words.js";
 
@@ -144,18 +144,9 @@ export class Visit extends EventTarget {
    */
   context(share, signal) {
     /** @param {import("../verify/index.js").Progress} progress */
-    const onProgress = ({ step, done, total }) => signal.aborted || busy(checking(step, total), total > 1 ? done / total : undefined);
+    const onProgress = (progress) => signal.aborted || showProgress(progress);
     return { source: this.api.until(signal).source, memory, exclusively, pool: this.pool, keys: share.keys.digest, storageKey: share.storageKey, signal, onProgress };
   }
-}
-
-/** The text stays the same within a step, so that a screen reader says it once. @param {string} step @param {number} total */
-function checking(step, total) {
-  if (step === "key") return t("Checking the key…");
-  if (step === "ballots") return t("Checking every ballot ({total})…", { total });
-  if (step === "signatures") return t("Checking every signature ({total})…", { total });
-  if (step === "count") return t("Checking the count…");
-  return t("Checking the public log…");
 }
 
 /** Show what surrounds every screen: whose page this is, and what needs attention. @param {Visit} visit @param {boolean} reached @param {boolean} unknownKey @param {boolean} startedEmpty */

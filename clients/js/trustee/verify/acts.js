@@ -115,3 +115,19 @@ export function verifyMarks({ manifest }, act, totals) {
     ensure(weights.every((item) => cast.byWeight.get(item.weight) === item.voters), "WGT-3", unit);
   }
 }
+
+/**
+ * Check that every unit's ballots could be those of its roll, in a vote that was never closed.
+ *
+ * Spec: ACT-4
+ *
+ * @param {Setup} setup
+ * @param {Map<string, import("./ballots.js").UnitTotal>} totals
+ */
+export function verifyBallotsFitRoll({ manifest }, totals) {
+  for (const roll of manifest.roll) {
+    const cast = /** @type {import("./ballots.js").UnitTotal} */ (totals.get(roll.unit));
+    const weights = roll.weights && [...cast.byWeight].map(([weight, voters]) => ({ weight, voters }));
+    ensure(fitsRoll({ ...roll, voters: cast.ballots, weight: cast.weight, weights }, roll), "ACT-4", roll.unit);
+  }
+}

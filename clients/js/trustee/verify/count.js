@@ -5,7 +5,7 @@ import { base64url, equal, hex, readBase64url, readNumber, writeNumber } from ".
 import { canonicalBytes, readDocument } from "../../src/documents.js";
 import { isPreferential, isRanked, questionsOf, scaleOf } from "../../src/questions.js";
 import { DECRYPTION_SHARE, readKeyRecord, verifyDecryptionShare } from "../keys/index.js";
-import { digestOf, mapBounded } from "./files.js";
+import { AT_ONCE, digestOf, mapBounded } from "./files.js";
 import { RESULT, isDistinct, isSame, total } from "./kinds.js";
 import { checking, ensure } from "./outcomes.js";
 import { verifyOnce } from "./saved-work.js";
@@ -31,9 +31,8 @@ import { sumNames } from "./sums.js";
  */
 export async function verifyCount(record, closed, sums, context) {
   const { files, log, countings } = record;
-  const namesIn = (/** @type {string} */ folder) => sums.map((sum) => `record/${folder}/${sum.name}.json`).sort();
-  ensure(isSame(files.below("record/sums/"), namesIn("sums")), "SUM-3", "record/sums");
-  ensure(isSame(files.below("record/results/"), namesIn("results")), "RES-1", "record/results");
+  await verifyPublishedSums(record, closed, sums);
+  ensure(isSame(files.below("record/results/"), namesIn("results", sums)), "RES-1", "record/results");
   const opened = new Set(sums.filter((sum) => sum.ballots > 0).map((sum) => sum.name));
   for (const name of files.below("record/shares/")) ensure(opened.has(name.split("/")[2]), "SHR-1", name);
 
@@ -41,7 +40,6 @@ export async function verifyCount(record, closed, sums, context) {
   const verified = await mapBounded(sums, context.pool.size, async (sum) => {
     const counting = /** @type {Counting} */ (countings.find(({ contest }) => contest.id === sum.contest));
     const found = {
-      sum: await verifyPublishedSum(record, closed, sum),
       shares: await verifyShares(record, closed, sum, context),
       result: await verifyResult(record, counting, sum, context),
     };
@@ -49,11 +47,8 @@ export async function verifyCount(record, closed, sums, context) {
     return found;
   });
   const shares = verified.flatMap((found) => found.shares);
-  const digests = { sum: verified.map((found) => found.sum), share: shares, result: verified.map((found) => found.result) };
-  for (const [kind, published] of Object.entries(digests)) {
-    const [logged, present] = [log.ofKind(kind), published].map((items) => items.map(({ digest }) => digest).sort());
-    ensure(isSame(logged, present), "REC-3", `record/${kind}s`);
-  }
+  verifyLogged(log, "share", shares);
+  verifyLogged(log, "result", verified.map((found) => found.result));
   /** @type {Map<string, string>} */
   const machines = new Map();
   for (const { trustee, machine } of shares) if (machines.get(trustee) !== "common") machines.set(trustee, machine);
@@ -61,7 +56,22 @@ export async function verifyCount(record, closed, sums, context) {
   return { results: countings.map((counting) => resultOf(counting, sums, counters)), machines };
 }
 
-/** Spec: SUM-3. @param {VerifiedRecord} record @param {Checkpoint} closed @param {Sum} sum */
+/** @param {string} folder @param {Sum[]} sums */
+const namesIn = (folder, sums) => sums.map((sum) => `record/${folder}/${sum.name}.json`).sort();
+
+/** Spec: REC-3. @param {import("./log.js").Log} log @param {string} kind @param {{ digest: string }[]} published */
+function verifyLogged(log, kind, published) {
+  const [logged, present] = [log.ofKind(kind), published].map((items) => items.map(({ digest }) => digest).sort());
+  ensure(isSame(logged, present), "REC-3", `record/${kind}s`);
+}
+
+/** Spec: SUM-3, REC-3. @param {VerifiedRecord} record @param {Checkpoint} closed @param {Sum[]} sums All of them. */
+export async function verifyPublishedSums(record, closed, sums) {
+  ensure(isSame(record.files.below("record/sums/"), namesIn("sums", sums)), "SUM-3", "record/sums");
+  verifyLogged(record.log, "sum", await mapBounded(sums, AT_ONCE, (sum) => verifyPublishedSum(record, closed, sum)));
+}
+
+/** @param {VerifiedRecord} record @param {Checkpoint} closed @param {Sum} sum */
 async function verifyPublishedSum({ files, election }, closed, { name: unit, ciphertext, ...fields }) {
   const name = `record/sums/${unit}.json`;
   const expected = canonicalBytes({

@@ -12,6 +12,8 @@ const ATTEMPTS = 6;
 const PAUSE_MILLISECONDS = 1500;
 /** Number of small files requested in parallel. */
 export const AT_ONCE = 6;
+/** The limit of any file outside the log. */
+export const MAX_FILE_BYTES = 64 << 20;
 
 /** Return the SHA-256 of a file as documents and log entries write it. @param {Uint8Array} bytes */
 export const digestOf = async (bytes) => base64url(await sha256(bytes));

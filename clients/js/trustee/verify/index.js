@@ -8,6 +8,7 @@ export { announceEnd } from "./announcement.js";
 export { verifyAttendance } from "./attendance.js";
 export { MAX_LIST_BYTES, deadlineOfList, decodeList } from "./checking-list.js";
 export { Answers, Duty, findingsAgainstCount, prepareDecryption, prepareSigning, previewCount } from "./duties.js";
+export { verifyFinished } from "./finished.js";
 export { MAX_ISSUER_FILE_BYTES } from "./issuer-files.js";
 export { finalUseOf } from "./memory.js";
 export { NotDue, Unchecked, Wrong } from "./outcomes.js";
@@ -34,7 +35,7 @@ export { verifyRollList } from "./roll.js";
 
 /**
  * @typedef {object} Progress
- * @property {"key" | "log" | "ballots" | "signatures" | "count"} step `key`: the key's certificate, circle and drill.
+ * @property {"key" | "log" | "ballots" | "signatures" | "count" | "files"} step `key`: the key's certificate, circle and drill.
  * @property {number} done In entries for `log`, in ballots for `ballots`, in marks for `signatures`.
  * @property {number} total
  */

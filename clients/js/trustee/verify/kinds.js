@@ -3,7 +3,7 @@
 
 import { equal } from "../../src/bytes.js";
 import {
-  Kind, bytes, canonicalBytes, count, digest, either, empty, flag, identifier, integer, list, object, oneOf, positive, time,
+  Kind, bytes, canonicalBytes, count, digest, either, empty, flag, identifier, integer, list, matching, object, oneOf, positive, time,
   words,
 } from "../../src/documents.js"; // prettier-ignore
 import { BY_REGISTER, CLOSING, SIGNATURES, timeInStepsOf } from "../../src/kinds.js";
@@ -118,3 +118,13 @@ const REMARKS = (value) =>
 export const MINUTES_ACT = new Kind("evote/minutes-act", {
   election: digest, time, minutes: list(object({ contest: identifier, digest }), 1, 1000), remarks: REMARKS, signatures: SIGNATURES,
 }); // prettier-ignore
+
+/** @type {Kind<{ election: string, trustee: string, signature: string }>} */
+export const DESTRUCTION = new Kind("evote/share-destruction", {
+  election: digest, trustee: identifier, time, method: oneOf("overwritten", "by-hand"), signature: bytes(),
+}); // prettier-ignore
+
+/** @type {Kind<{ election: string, files: { path: string, digest: string }[] }>} */
+export const END = new Kind("evote/end", {
+  election: digest, files: list(object({ path: matching(/^[a-zA-Z0-9][a-zA-Z0-9._/-]{0,199}$/), digest }), 0, 1_000_000),
+}, 64 << 20); // prettier-ignore

@@ -6,10 +6,11 @@ import { Refused } from "../../src/errors.js";
 /**
  * @typedef {"invalid" | "other-key" | "other-election" | "other-history" | "second-box" | "second-opening" | "key-reused"
  *   | "list-differs" | "not-the-list" | "other-issuer" | "weak-key" | "key-missing" | "note-missing" | "bad-signature" | "keys-refused"
- *   | "decrypted"} WrongCode
+ *   | "decrypted" | "not-announced"} WrongCode
  *
  * - `invalid`: a file breaks the rule `check`.
  * - `other-key`: `keys.json` is not the one that the trustee's share file names.
+ * - `not-announced`: a downloaded record has another election id than the one that its reader entered.
  * - `other-election`: this browser knows another election under this key, which this one does not replace.
  * - `other-history`: the log contradicts the one that this browser verified before.
  * - `second-box`: this browser has already shown or decrypted another box with this key.

@@ -233,15 +233,20 @@ export function verifyClosing(context) {
  * @param {Context} context
  */
 export function verifyAdoption(context) {
-  const name = "record/minutes.json";
   return withRereading(context, async (files) => {
     const record = await verifyClosedRecord(files, context);
-    if (!files.has(name) && !record.log.has("end")) throw new NotDue("MIN-2", "not-closed");
-    const { document: act } = await files.read(name, MINUTES_ACT);
-    await checking(name, () => verifyBureau(record.election.keys, act));
-    ensure(!record.withdrawn.has(await withdrawalOf("minutes", act)), "ACT-11", name);
-    return { election: record.facts, act, isEnded: record.log.has("end"), ...(await verifyOutcome(record, act, name, context)) };
+    if (!files.has("record/minutes.json") && !record.log.has("end")) throw new NotDue("MIN-2", "not-closed");
+    return verifyAdoptedMinutes(record, context);
   });
+}
+
+/** Spec: MIN-2, ACT-8, ACT-11. @param {ClosedRecord} record @param {Context} context */
+export async function verifyAdoptedMinutes(record, context) {
+  const name = "record/minutes.json";
+  const { document: act } = await record.files.read(name, MINUTES_ACT);
+  await checking(name, () => verifyBureau(record.election.keys, act));
+  ensure(!record.withdrawn.has(await withdrawalOf("minutes", act)), "ACT-11", name);
+  return { election: record.facts, act, isEnded: record.log.has("end"), ...(await verifyOutcome(record, act, name, context)) };
 }
 
 /**
@@ -260,7 +265,7 @@ export async function verifyEnding(context) {
 }
 
 /** @param {ServerFiles} files @param {Context} context */
-async function verifyRecord(files, context) {
+export async function verifyRecord(files, context) {
   const record = await readRecord(files, context);
   await verifyKey(files, context, record);
   return record;
@@ -296,7 +301,7 @@ async function readProposal({ files, withdrawn, facts }, name, kind) {
  * @param {import("./kinds.js").Closing} closing It passed `verifyClosingAct`.
  * @param {Context} context
  */
-async function verifyBox(record, closing, context) {
+export async function verifyBox(record, closing, context) {
   const totals = await verifyBallots(record, context);
   verifyMarks(record, closing, totals);
   const contests = record.countings.map((counting) => ({

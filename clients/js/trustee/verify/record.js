@@ -8,7 +8,7 @@ import { sha256 } from "../../src/hashes.js";
 import { AMENDMENT } from "../../src/kinds.js";
 import { questionsOf } from "../../src/questions.js";
 import { signedDigest, verifyClosingAct, verifyOpening, withdrawalOf } from "./acts.js";
-import { AT_ONCE, digestOf, mapBounded } from "./files.js";
+import { AT_ONCE, MAX_FILE_BYTES, digestOf, mapBounded } from "./files.js";
 import { CLOSING, EVENT, OPENING, PAPER_ACT } from "./kinds.js";
 import { readCosigned, readLog } from "./log.js";
 import { followElection, followLog } from "./memory.js";
@@ -52,7 +52,6 @@ import { sumNames } from "./sums.js";
  */
 
 const README_DIGEST = "fb2e4b94c786d8786249e4d5832965bd813c334218cecf3405dd111d27a5451e";
-const MAX_FILE_BYTES = 64 << 20;
 const NUMBERED = /^(amendments\/([1-9][0-9]?|100)|events\/([1-9][0-9]{0,4}|100000))\.json$/;
 const OF_COUNT = /^record\/(shares|results|seats|lots|minutes|destroyed|end)[/.]/;
 const AFTER_PAPER = ["sum", "share", "result", "end"];
