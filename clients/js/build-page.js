@@ -62,7 +62,8 @@ export function buildPage(id, { entry, french, styles, template, directives, out
     .map((name) => `${name}:\n\n${read(name).trim()}`)
     .join("\n\n");
 
-  const parts = { version, sources, licenses, policy, style, script };
+  const { version: release } = JSON.parse(read("package.json"));
+  const parts = { release, version, sources, licenses, policy, style, script };
   const page = read(template).replace(/\{\{(\w+)\}\}/g, (_, name) => parts[name]);
   writeFileSync(process.argv[2] ?? join(root, output), page);
   console.log(`${sha256(page, "hex")}  ${id}.html`);

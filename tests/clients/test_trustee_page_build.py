@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+import evote
 from support.node import CLIENT, ROOT, npm, run
 
 PAGE = (ROOT / "src" / "evote" / "web" / "trustee.html").read_text(encoding="utf-8")
@@ -25,6 +26,10 @@ def test_trustee_page_was_built_from_the_current_sources() -> None:
     )
     (version,) = re.findall(r"with esbuild ([\d.]+),", PAGE)
     assert f'"esbuild": "{version}"' in (CLIENT / "package.json").read_text(encoding="utf-8"), REBUILD
+
+
+def test_trustee_page_shows_the_release_of_the_library() -> None:
+    assert f'id="release">evote {evote.__version__}</p>' in PAGE, REBUILD
 
 
 def test_content_security_policy_allows_only_the_page_s_own_script_and_style() -> None:

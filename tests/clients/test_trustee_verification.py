@@ -79,6 +79,12 @@ def test_page_passes_the_vectors_of_duties_and_fails_one_without_any_check(optio
     assert run_node_tests("duties", *options) > 90
 
 
+@pytest.mark.smoke
+def test_format_of_a_later_release_gives_no_verdict() -> None:
+    """RMT-13."""
+    assert run_node_tests("later-release") > 20
+
+
 @pytest.mark.parametrize("mutations", [1, pytest.param(12, marks=pytest.mark.exhaustive)])
 @pytest.mark.e2e
 def test_failing_reads_give_no_verdict_and_mutated_files_are_refused(mutations: int, monkeypatch) -> None:

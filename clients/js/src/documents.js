@@ -31,7 +31,7 @@ function sorted(value) {
  * @param {Uint8Array} bytes Untrusted.
  * @param {Kind<T>} kind
  * @returns {T}
- * @throws {Refused} ENC-1, ENC-5, ENC-6
+ * @throws {Refused} ENC-1, ENC-5, ENC-6. It has `isOfLaterRelease` if a later release may know the object.
  */
 export function readDocument(bytes, kind) {
   require(bytes.length <= kind.limit, "ENC-6", `${kind.type} exceeds its size limit.`);
@@ -41,7 +41,10 @@ export function readDocument(bytes, kind) {
   } catch {
     throw new Refused("ENC-5", `${kind.type} is not valid JSON.`);
   }
-  require(kind.shape(value), "ENC-5", `${kind.type} has an unknown, missing or invalid field.`);
+  if (!kind.shape(value)) {
+    const refusal = new Refused("ENC-5", `${kind.type} has an unknown, missing or invalid field.`);
+    throw kind.isOfLaterRelease(value) ? Object.assign(refusal, { isOfLaterRelease: true }) : refusal;
+  }
   require(equal(canonicalBytes(value), bytes), "ENC-1", `${kind.type} is not in its canonical form.`);
   return value;
 }
@@ -64,6 +67,14 @@ export class Kind {
     this.limit = limit;
     const versions = Object.entries({ ...(fields && { 1: fields }), ...later });
     this.shape = either(...versions.map(([one, own]) => object({ type: oneOf(type), version: integer(+one, +one), ...own }, optional[+one])));
+    this.newest = Math.max(...versions.map(([one]) => +one));
+    /** Whether an object of a known version is well-formed but for one word, in a field to which releases add words. @type {Shape} */
+    this.hasNewWord = () => false;
+  }
+
+  /** Return whether an object that is not of this shape may be right for a later release. @param {any} value */
+  isOfLaterRelease(value) {
+    return value?.type === this.type && positive(value.version) && (value.version > this.newest || this.hasNewWord(value));
   }
 }
 

@@ -304,6 +304,9 @@ export const AMENDMENT = new Kind("evote/amend", {
     object({ what: oneOf("suspend", "resume"), contests: list(identifier, 0, 1000) }),
   ),
 }, 1 << 20, { 4: { ...AMENDED, change: either(object(HOURS, { paper: PAPER }), object({ what: oneOf("cancel") })) } }); // prettier-ignore
+const KNOWN_CHANGE = oneOf("reference-key", "hours", "software", "suspend", "resume", "cancel");
+AMENDMENT.hasNewWord = (/** @type {any} */ act) =>
+  identifier(act.change?.what) && !KNOWN_CHANGE(act.change.what) && AMENDMENT.shape({ ...act, change: { what: "hours", closes: 0, grace_ends: 0 } });
 
 /**
  * @typedef {object} BallotFields

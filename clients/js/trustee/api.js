@@ -4,6 +4,7 @@
 import { concat, hex, utf8 } from "../src/bytes.js";
 import { count, either, flag, identifier, list, matching, oneOf } from "../src/documents.js";
 import { CouldNotCheck, PASSING, Refused, ServiceError } from "../src/errors.js";
+import { Unchecked } from "./verify/outcomes.js";
 
 /**
  * @typedef {"preparation" | "key" | "drill" | "ready" | "seal" | "opening" | "scheduled" | "voting" | "closing" | "paper"
@@ -31,6 +32,7 @@ import { CouldNotCheck, PASSING, Refused, ServiceError } from "../src/errors.js"
  * @property {"" | "awaited" | "proposed" | "counted"} [paper] How far the paper count has come.
  * @property {boolean} [sheets_fetched] Somebody has fetched the list for the paper vote.
  * @property {{paper: boolean, checking: boolean}} [sealed] Added by the page: whether the manifest has a paper vote, and a checking period.
+ * @property {boolean} [namesUnchecked] Added by the page: it is an own copy, and no opened share vouches for the names in `trustees`.
  * @property {boolean} hold
  * @property {string[]} alerts
  * @property {boolean} stores_shares
@@ -66,6 +68,9 @@ const text = (value) => typeof value === "string";
 const having = (fields) => (/** @type {any} */ value) =>
   typeof value === "object" && value !== null && Object.entries(fields).every(([name, shape]) => shape(value[name]));
 
+const STAGE = oneOf(..."preparation key drill ready seal opening scheduled voting closing paper decryption tie minutes ended cancelled".split(" "));
+const ROLE = oneOf("trustee", "observer", "station");
+const STEP = oneOf("join", "drill", "print", "sign", "decrypt", "check", "end", "destroy");
 const STATE = having({
   version: (value) => value === 1,
   revision: text,
@@ -73,9 +78,9 @@ const STATE = having({
   event: text,
   mode: text,
   zone: text,
-  you: having({ id: text, name: text, role: oneOf("trustee", "observer", "station"), chair: flag }),
+  you: having({ id: text, name: text, role: ROLE, chair: flag }),
   trustees: list(having({ id: identifier, name: text }), 0, 1000),
-  stage: oneOf(..."preparation key drill ready seal opening scheduled voting closing paper decryption tie minutes ended cancelled".split(" ")),
+  stage: STAGE,
   attempt: either(oneOf(""), matching(/^[0-9a-f]{16}$/)),
   duties: list(having({ step: text, act: matching(/^[a-z0-9-]{0,64}$/) }), 0, 1000),
   awaited: list(text, 0, 1000),
@@ -85,6 +90,16 @@ const STATE = having({
   share_stored: flag,
   remarks: list(having({ trustee: text, text }), 0, 1000),
 });
+
+/** Return whether a state that this page does not understand may be that of a later release (RMT-13). @param {any} state */
+function isLaterState(state) {
+  if (count(state?.version) && state.version > 1) return true;
+  return identifier(state?.stage) && identifier(state.you?.role) && STATE({ ...state, stage: "voting", you: { ...state.you, role: "trustee" } });
+}
+
+/** Return whether the server asks for a step that this release does not know. @param {State} state */
+export const hasUnknownDuty = ({ duties }) => duties.some(({ step }) => !STEP(step));
+
 /** @type {Shape} */
 const FILES = (/** @type {any} */ value) =>
   having({})(value) && !Array.isArray(value) && Object.values(value).every(having({ size: count, tag: text }));
@@ -131,6 +146,11 @@ export class Api {
     this.#options = options;
   }
 
+  /** The server's address, as the link gives it. */
+  get address() {
+    return new URL(this.#link.base);
+  }
+
   /** Return a view of this API whose requests a signal can cancel. @param {AbortSignal} signal */
   until(signal) {
     return new Api(this.#link, { ...this.#options, signal });
@@ -138,7 +158,10 @@ export class Api {
 
   /** @returns {Promise<State>} */
   async state() {
-    return parse(await this.#request("GET", "state"), STATE);
+    const bytes = await this.#request("GET", "state");
+    const state = json(bytes);
+    if (!STATE(state) && isLaterState(state)) throw new Unchecked("version", "state");
+    return parse(bytes, STATE);
   }
 
   /** List the files that a trustee may read (EXC-4). @returns {Promise<FileList>} */

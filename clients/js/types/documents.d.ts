@@ -5,7 +5,7 @@
  * @param {Uint8Array} bytes Untrusted.
  * @param {Kind<T>} kind
  * @returns {T}
- * @throws {Refused} ENC-1, ENC-5, ENC-6
+ * @throws {Refused} ENC-1, ENC-5, ENC-6. It has `isOfLaterRelease` if a later release may know the object.
  */
 export function readDocument<T>(bytes: Uint8Array, kind: Kind<T>): T;
 export function canonicalBytes(value: unknown): Uint8Array<ArrayBuffer>;
@@ -26,6 +26,11 @@ export class Kind<T> {
     type: string;
     limit: number;
     shape: Shape;
+    newest: number;
+    /** Whether an object of a known version is well-formed but for one word, in a field to which releases add words. @type {Shape} */
+    hasNewWord: Shape;
+    /** Return whether an object that is not of this shape may be right for a later release. @param {any} value */
+    isOfLaterRelease(value: any): boolean;
 }
 export function object(fields: Record<string, Shape>, optional?: Record<string, Shape>): Shape;
 export function list(shape: Shape, least: number, most: number): Shape;

@@ -87,7 +87,8 @@ function parsing(parse, refuse) {
   try {
     return parse();
   } catch (error) {
-    throw error instanceof Refused ? refuse(error.check) : error;
+    if (!(error instanceof Refused)) throw error;
+    throw Object.assign(refuse(error.check), "isOfLaterRelease" in error && { isOfLaterRelease: true });
   }
 }
 

@@ -6,6 +6,7 @@ import { Unchecked } from "../verify/index.js";
 import { button, details, download, element, lead, notice, p, strong } from "./dom.js";
 import { sending } from "./problems.js";
 import { Mistake, ask, busy, conclude, field, report, show, submit } from "./screen.js";
+import { ownCopyRule } from "./server_words.js";
 import { cache, shareEntry } from "./storage.js";
 import { asRandomCode, chosenShare, codeField, openingMistake } from "./unlock.js";
 import { t } from "./words.js";
@@ -29,6 +30,7 @@ export async function keepShare(visit, signal, meeting, making, offerRestart) {
     t("Write down your activation code"),
     lead(t("Write it on paper, and keep it safe until after the count. Do not read it aloud, and do not share your screen.")),
     element("div", { class: "paper keep" }, shownCode(code)),
+    ownCopyRule(visit.api, t("Write this beside it, to remember where the code may be typed:")),
     notice("wait", strong(t("Nobody can recover a lost code")), t("If so many are lost that the rest are not enough to count, the vote must be repeated.")),
   );
   offerRestart();

@@ -8,6 +8,7 @@ import { describePolicy } from "./describe_election.js";
 import { bullets, button, details, download, element, facts, fill, h2, lead, notice, p, paper, small, update } from "./dom.js";
 import { explain, sending } from "./problems.js";
 import { Mistake, VERBATIM, add, ask, busy, conclude, field, footnote, pause, requireTicked, show, submit, tick } from "./screen.js";
+import { isOwnCopy } from "./server_words.js";
 import { duration, listed, t } from "./words.js";
 
 /** @typedef {import("./visit.js").Visit} Visit */
@@ -43,7 +44,7 @@ export async function meet(visit, signal) {
   const onProgress = progressReporter(live, estimate);
   const meeting = new KeyMeeting(visit.api, invitation, seat, { pool: visit.pool, signal, onProgress });
   const offerRestart = () => seat === 1 && restartOffer(visit, live);
-  await askToJoin(signal, invitation, seat, estimate);
+  await askToJoin(signal, invitation, seat, estimate, isOwnCopy(api));
   visit.joined = invitation.name;
   try {
     offerRestart();
@@ -119,8 +120,8 @@ function progressReporter(signal, estimate) {
   };
 }
 
-/** @param {AbortSignal} signal @param {Invitation} invitation @param {number} seat @param {Promise<{ seconds: number, slow: boolean }>} estimate */
-async function askToJoin(signal, invitation, seat, estimate) {
+/** @param {AbortSignal} signal @param {Invitation} invitation @param {number} seat @param {Promise<{ seconds: number, slow: boolean }>} estimate @param {boolean} isOwn Whether this page is an own copy. */
+async function askToJoin(signal, invitation, seat, estimate, isOwn) {
   const { participants } = invitation;
   const people = participants.map(({ name, trustee }, place) => [
     name,
@@ -135,6 +136,7 @@ async function askToJoin(signal, invitation, seat, estimate) {
     t("Make the election's key together"),
     lead(t("Each trustee gets a share of the key that opens the ballot box. Nobody gets the whole key. You need a computer, pen and paper, half an hour, and a call on which you recognise the others' voices.")),
     paper(
+      isOwn && small(t("The server wrote this invitation, and this page cannot check its names. Go on only if they are those of the people on your call. Never type or send your activation code because they ask for it.")),
       facts(
         [t("Election"), invitation.event],
         [t("Kind"), invitation.mode === "REAL" ? t("Real election") : t("Test election")],
@@ -207,7 +209,7 @@ const restart = (visit) => sending(() => visit.api.restart()).then(() => visit.r
 /** Let the chair start again at any time: a participant's closed tab looks like a slow one. @param {Visit} visit @param {AbortSignal} signal */
 function restartOffer(visit, signal) {
   const outcome = element("div", { class: "error", role: "alert" });
-  const press = () => restart(visit).catch((error) => fill(outcome, error.phrase ?? explain(error).text));
+  const press = () => restart(visit).catch((error) => fill(outcome, error.phrase ?? explain(error).text, error.quotation));
   const offer = footnote(details(
     t("Has somebody closed their page?"),
     p(t("Then this attempt cannot finish. Everybody joins again, and compares a new number.")),

@@ -4,10 +4,11 @@
 
 import { CouldNotCheck, Refused, ServiceError } from "../../src/errors.js";
 import { AttemptReplaced } from "../keys/index.js";
-import { NotDue, Unchecked } from "../verify/index.js";
+import { NotDue, Unchecked, isOfLaterRelease } from "../verify/index.js";
 import { WorkerFailure } from "../workers.js";
 import { button, element, fill, notice, p, small, working } from "./dom.js";
 import { Mistake, ask, conclude, pause, report, show, submit } from "./screen.js";
+import { serverWords } from "./server_words.js";
 import { moment, t } from "./words.js";
 
 /** @typedef {import("./words.js").Phrase} Phrase */
@@ -50,6 +51,7 @@ const INVALID = t("What the server sent breaks the election's rules.");
 const NO_ANSWER = t("The server gave no usable answer. Check your connection, and try again.");
 const DEVICE = t("This computer could not finish the calculation. Close other programs and try again, or use another computer.");
 const NO_MEMORY = t("This browser cannot store what you sign and decrypt, so the page does neither. Allow this site to store data, free some space, or open your link in another browser.");
+export const UNKNOWN_VERSION = t("This could not be checked: it has a format that this release of the page does not know. Ask whoever gave you this page's digest (SHA-256). Take no update from a link or a message.");
 
 /** @type {Record<import("../verify/outcomes.js").UncheckedCode, Phrase>} */
 const UNCHECKED = {
@@ -61,6 +63,7 @@ const UNCHECKED = {
   "notes-format": t("The other file is not a readable notes.csv from the same issuer as keys.csv. This says nothing about the election."),
   "receipts-size": t("This is too much to check at once. Paste fewer receipts, or choose smaller files."),
   "receipts-file": t("A receipt's file could not be read. Choose it again."),
+  version: UNKNOWN_VERSION,
   memory: NO_MEMORY,
   device: DEVICE,
 };
@@ -92,17 +95,22 @@ function notDue({ code, time }) {
   return t("The server does not yet show what it asks you to act on. The page keeps looking.");
 }
 
-/** @param {any} error @returns {{ tone: "bad" | "wait", text: Phrase, detail?: Phrase }} `bad` only for a verdict. */
+/** A file's name or an id, in which no sentence fits. Any other subject is quoted. */
+const PLAIN_SUBJECT = /^([\w./-]{0,160}|[a-z]+ [0-9]+)$/;
+
+/** @param {any} error @returns {{ tone: "bad" | "wait", text: Phrase, detail?: Phrase | Node }} `bad` only for a verdict. */
 export function explain(error) {
+  if (isOfLaterRelease(error)) return { tone: "wait", text: UNKNOWN_VERSION };
   if (error instanceof Refused) {
     const { code, subject = "" } = /** @type {{ code?: string, subject?: string }} */ (error);
-    const detail = t("For an expert: rule {rule} {subject}", { rule: error.check, subject: String(subject) });
-    return { tone: "bad", text: WRONG[code ?? ""] ?? INVALID, detail };
+    const isPlain = PLAIN_SUBJECT.test(subject);
+    const rule = t("For an expert: rule {rule} {subject}", { rule: error.check, subject: isPlain ? String(subject) : "" });
+    return { tone: "bad", text: WRONG[code ?? ""] ?? INVALID, detail: isPlain ? rule : element("div", {}, rule, serverWords(String(subject))) };
   }
   if (error instanceof NotDue) return { tone: "wait", text: notDue(error) };
   if (error instanceof Unchecked) return { tone: "wait", text: UNCHECKED[error.code] };
   if (error instanceof CouldNotCheck) return { tone: "wait", text: NO_ANSWER };
-  if (error instanceof ServiceError) return { tone: "wait", text: t("The server refused: {reason}", { reason: error.message }) };
+  if (error instanceof ServiceError) return { tone: "wait", text: t("The server refused."), detail: serverWords(error.message) };
   if (error instanceof AttemptReplaced) return { tone: "wait", text: t("The meeting was started again, or cancelled.") };
   if (error instanceof WorkerFailure) return { tone: "wait", text: DEVICE };
   if (error instanceof DOMException && error.name === "SecurityError") return { tone: "wait", text: NO_MEMORY };
@@ -115,7 +123,8 @@ export async function sending(send) {
     return await send();
   } catch (error) {
     if (error instanceof Refused || error instanceof Mistake) throw error;
-    throw new Mistake(explain(error).text);
+    const { text, detail } = explain(error);
+    throw new Mistake(text, undefined, detail instanceof Node ? detail : undefined);
   }
 }
 
@@ -127,7 +136,11 @@ export function actionButton(label, id, act) {
     if (isRunning) return;
     isRunning = true;
     fill(outcome, working(t("One moment…")));
-    fill(outcome, await act().catch((error) => notice("wait", explain(error).text)));
+    const failed = (/** @type {unknown} */ error) => {
+      const { text, detail } = explain(error);
+      return notice("wait", text, detail instanceof Node && detail);
+    };
+    fill(outcome, await act().catch(failed));
     isRunning = false;
   };
   return element("div", { id, class: "flow" }, button(label, press), outcome);

@@ -9,11 +9,12 @@ import { t } from "./words.js";
 
 /** The user can put this right, and press again. Nothing that was typed is lost. */
 export class Mistake extends Error {
-  /** @param {Phrase} phrase Empty if the form itself shows what happened. @param {HTMLElement} [input] */
-  constructor(phrase, input) {
+  /** @param {Phrase} phrase Empty if the form itself shows what happened. @param {HTMLElement} [input] @param {Node} [quotation] Of the server. */
+  constructor(phrase, input, quotation) {
     super("Mistake");
     this.phrase = phrase;
     this.input = input;
+    this.quotation = quotation;
   }
 }
 
@@ -167,7 +168,7 @@ export function ask(signal, content, actions, handle) {
         resolve(await handle(event.submitter?.getAttribute("value") ?? ""));
       } catch (failure) {
         if (!(failure instanceof Mistake)) return reject(failure);
-        fill(error, failure.phrase && p(failure.phrase));
+        fill(error, failure.phrase && p(failure.phrase), failure.quotation);
         failure.input?.setAttribute("aria-invalid", "true");
         failure.input?.focus();
       } finally {

@@ -4,6 +4,7 @@
 import { notice, working } from "./dom.js";
 import { NOT_DUE } from "./problems.js";
 import { report, show, shown } from "./screen.js";
+import { serverWords } from "./server_words.js";
 import { duration, listed, moment, sentences, t } from "./words.js";
 
 /** @typedef {import("../api.js").State} State */
@@ -60,9 +61,10 @@ export function reportWaiting(state) {
   // A chair who has signed is still listed as awaited, since they may end the count.
   const hasSigned = (/** @type {string} */ id) => stage === "minutes" && signers.includes(id);
   const names = trustees.filter(({ id }) => id !== you.id && awaited.includes(id) && !hasSigned(id)).map(({ name }) => name);
-  const text = sentences(describeStage(state), names.length > 0 && t("Waiting for {names}…", { names: listed(names) }));
+  const waiting = state.namesUnchecked ? t("Waiting for the others…") : t("Waiting for {names}…", { names: listed(names) });
+  const text = sentences(describeStage(state), names.length > 0 && waiting);
   const settled = state.paper === "awaited" || stage === "scheduled" || stage === "voting" || stage === "ended" || stage === "cancelled";
-  report(settled ? notice("plain", text) : working(text));
+  report(settled ? notice("plain", text) : working(text), state.namesUnchecked && names.length > 0 && serverWords(names.join(", ")));
 }
 
 /** Like `reportWaiting`, on a screen of its own if the visit has no current one. @param {State} state */

@@ -5,9 +5,11 @@ import { hex } from "../../src/bytes.js";
 import { Refused } from "../../src/errors.js";
 import { KEYS } from "../../src/kinds.js";
 import { SHARE_FILE, openShare, readKeyRecord, readShareHeader } from "../keys/index.js";
-import { Unchecked } from "../verify/index.js";
+import { Unchecked, isOfLaterRelease } from "../verify/index.js";
 import { details, lead, p } from "./dom.js";
+import { UNKNOWN_VERSION } from "./problems.js";
 import { Mistake, VERBATIM, ask, busy, field, footnote, report, show, submit, tick } from "./screen.js";
+import { ownCopyRule } from "./server_words.js";
 import { cache, shareEntry } from "./storage.js";
 import { grouped, t } from "./words.js";
 
@@ -46,7 +48,8 @@ export async function chosenShare(input) {
     const bytes = new Uint8Array(await file.slice(0, SHARE_FILE.limit + 1).arrayBuffer());
     readShareHeader(bytes);
     return bytes;
-  } catch {
+  } catch (error) {
+    if (isOfLaterRelease(error)) throw new Mistake(UNKNOWN_VERSION, input);
     throw new Mistake(t("This is not a share file, or it cannot be read. Choose another file."), input);
   }
 }
@@ -65,6 +68,7 @@ export function openingMistake(error, code, file) {
   if (error.code === "device") {
     return new Mistake(t("This computer could not open the share. Close other programs, and try again."));
   }
+  if (isOfLaterRelease(error)) return new Mistake(UNKNOWN_VERSION, file);
   if (!(error instanceof Refused)) return error;
   return new Mistake(t("This share file is damaged, or belongs to another key. Choose the file of this election. If it is the right one, tell the other trustees."), file);
 }
@@ -87,7 +91,7 @@ export async function unlock(visit, signal, purpose) {
   signal.throwIfAborted();
 
   const dealt = keys.document.ceremony === "dealer";
-  show("unlock", t("Type your activation code"), lead(purpose));
+  show("unlock", t("Type your activation code"), lead(purpose), ownCopyRule(api, t("If it is not there yet, write this beside your code:")));
   const code = codeField(dealt ? t("The code that you chose or received at the key ceremony.") : t("The 16 letters that you wrote down when the key was made."));
   const file = field(
     t("Your share file"),
@@ -105,6 +109,8 @@ export async function unlock(visit, signal, purpose) {
     busy(t("Opening your key share…"));
     try {
       const { trustee, name } = readShareHeader(bytes);
+      // Until the code opens it, a file from the server says whatever the server likes.
+      if (trustee !== you.id && bytes === stored) throw new Mistake(t("The stored share file is somebody else's. Choose your own copy, or tell the other trustees."));
       if (trustee !== you.id) throw new Mistake(t("This share file belongs to {name}. Choose your own.", { name }), file.input);
       const open = (/** @type {string} */ text) => openShare(bytes, text, keys, { pool: visit.pool });
       const [typed, tidied] = [code.input.value, asRandomCode(code.input.value)];

@@ -106,12 +106,12 @@ function describeWrong(error) {
     const why = t("This record has another election id than the one that you entered. Check the id, and that you downloaded the right election and round. If both are right, tell the committee.");
     return { name: "record-wrong", title: t("This is not the announced election"), content: [notice("bad", why)] };
   }
-  const { detail } = explain(error);
+  const detail = t("For an expert: rule {rule} {subject}", { rule: error.check, subject: error.subject.slice(0, 200) });
   return {
     name: "record-wrong",
     title: t("This record is not valid"),
     content: [
-      notice("bad", t("It breaks the election's rules, so it proves no result."), detail && small(detail)),
+      notice("bad", t("It breaks the election's rules, so it proves no result."), small(detail)),
       p(t("A copy that was damaged or edited fails too, so download the record again. If the answer is the same, keep the file, and tell the committee.")),
     ],
   };

@@ -4,12 +4,16 @@
 import { ServiceError } from "../../src/errors.js";
 import { sha256 } from "../../src/hashes.js";
 import { KEYS, MANIFEST } from "../../src/kinds.js";
-import { json } from "../api.js";
-import { Answers } from "../verify/index.js";
-import { byId, fill, notice, quoted, strong, update } from "./dom.js";
+import { hasUnknownDuty, json } from "../api.js";
+import { Answers, Unchecked } from "../verify/index.js";
+import { byId, fill, notice, strong, update } from "./dom.js";
+import { UNKNOWN_VERSION } from "./problems.js";
 import { showProgress } from "./progress.js";
+import { isOwnCopy, serverWords } from "./server_words.js";
 import { cache, exclusively, memory, shareEntry } from "./storage.js";
 import { duration, t } from "./words.js";
+
+/** @typedef {"answered" | "silent" | "later-release"} Contact What the last poll gave. */
 
 /** Milliseconds between polls. */
 const POLL = 1000;
@@ -70,7 +74,8 @@ export class Visit extends EventTarget {
   }
 
   async #poll() {
-    let reached = true;
+    /** @type {Contact} */
+    let contact = "answered";
     const before = this.state?.revision;
     try {
       const state = await this.api.state();
@@ -83,14 +88,22 @@ export class Visit extends EventTarget {
       if (this.share) [this.#startedEmpty, this.#unknownKey] = [this.#startedEmpty || this.#unknownKey, false];
       else if (state.stage !== this.state?.stage) this.#unknownKey = await this.#isKeyUnknown(state);
       state.sealed = state.stage === this.state?.stage ? this.state.sealed : await this.#sealedOptions(state);
+      if (isOwnCopy(this.api)) this.#vouchForNames(state);
       this.state = state;
     } catch (error) {
-      reached = false;
+      contact = error instanceof Unchecked && error.code === "version" ? "later-release" : "silent";
       this.deleted = error instanceof ServiceError && error.status === 404 && !error.passing;
       this.revoked = this.deleted || (error instanceof ServiceError && error.status === 401);
     }
-    showFrame(this, reached || this.revoked, this.#unknownKey, this.#startedEmpty);
+    showFrame(this, this.revoked ? "answered" : contact, this.#unknownKey, this.#startedEmpty);
     if (this.revoked || this.state?.revision !== before) this.dispatchEvent(new Event("change"));
+  }
+
+  /** Take the trustees' names from the opened share, if there is one. @param {import("../api.js").State} state */
+  #vouchForNames(state) {
+    const keys = this.share?.keys;
+    state.namesUnchecked = !keys || state.trustees.some(({ id }) => !keys.trustee(id));
+    if (keys) state.trustees = state.trustees.map(({ id, name }) => ({ id, name: keys.trustee(id)?.name ?? name }));
   }
 
   /** @param {import("../api.js").State} state */
@@ -149,12 +162,13 @@ export class Visit extends EventTarget {
   }
 }
 
-/** Show what surrounds every screen: whose page this is, and what needs attention. @param {Visit} visit @param {boolean} reached @param {boolean} unknownKey @param {boolean} startedEmpty */
-function showFrame({ state, share, invitedMode }, reached, unknownKey, startedEmpty) {
-  const drift = state && reached ? Math.abs(state.time - Date.now() / 1000) : 0;
+/** Show what surrounds every screen: whose page this is, and what needs attention. @param {Visit} visit @param {Contact} contact @param {boolean} unknownKey @param {boolean} startedEmpty */
+function showFrame({ api, state, share, invitedMode }, contact, unknownKey, startedEmpty) {
+  const drift = state && contact === "answered" ? Math.abs(state.time - Date.now() / 1000) : 0;
   update(
     byId("notices"),
-    !reached && notice("wait", t("The server does not answer. Check your connection, and keep this page open: it tries again by itself.")),
+    (contact === "later-release" || (state && hasUnknownDuty(state))) && notice("wait", UNKNOWN_VERSION),
+    contact === "silent" && notice("wait", t("The server does not answer. Check your connection, and keep this page open: it tries again by itself.")),
     startedEmpty &&
       !["drill", "ready", "seal"].includes(state.stage) && // until then there is nothing to remember
       notice(
@@ -174,17 +188,18 @@ function showFrame({ state, share, invitedMode }, reached, unknownKey, startedEm
       notice(
         "wait",
         strong(t("The organiser has declared this vote abandoned")),
-        quoted(t("Reason given: {reason}", { reason: String(state.abandoned) })),
+        serverWords(String(state.abandoned)),
         t("That is the organiser's word alone, and does not bind you. If enough trustees have their activation codes, you can still count."),
       ),
-    state?.alerts.map((alert) => notice("bad", strong(t("The server reports a problem")), alert)),
+    state?.alerts.length > 0 && notice("bad", strong(t("The server reports a problem")), serverWords(...state.alerts)),
     drift > CLOCK_TOLERANCE &&
       notice("wait", t("This computer's clock and the server's differ by about {gap}. Set your clock right, or tell the organiser.", { gap: duration(Math.round(drift / 300) * 300) })),
   );
   if (!state) return;
-  update(byId("event"), state.event);
+  // The heading stands above every screen, so an own copy puts nothing there that the server chose.
+  update(byId("event"), isOwnCopy(api) ? api.address.host : state.event);
+  update(byId("seat"), share?.trustee.name ?? (isOwnCopy(api) ? t("Trustee's page") : state.you.name));
   // The server's word is the last resort: called a test election, a real act would be signed without care.
-  update(byId("seat"), share?.trustee.name ?? state.you.name);
   byId("mode").hidden = (invitedMode ?? share?.keys.document.mode ?? state.mode) !== "TEST";
   if (!byId("mode").hasChildNodes()) fill(byId("mode"), t("Test election. Results are not binding."));
 }

@@ -10,7 +10,7 @@ import { CHALLENGE_BITS } from "../../src/key.js";
 import { MOST, questionsOf } from "../../src/questions.js";
 import { toBytes, toNumber } from "../keys/numbers.js";
 import { countingOf } from "./manifest.js";
-import { checking, ensure } from "./outcomes.js";
+import { Unchecked, Wrong, checking, ensure } from "./outcomes.js";
 
 /**
  * @typedef {object} ParsedBallot
@@ -73,7 +73,10 @@ export class BallotParser {
    */
   async parse(bytes, subject) {
     const key = this.#key;
-    const ballot = await checking(subject, () => readDocument(bytes, BALLOT));
+    const ballot = await checking(subject, () => readDocument(bytes, BALLOT)).catch((error) => {
+      // The manifest, whose version is known, fixes the version of its ballots.
+      throw error instanceof Unchecked ? new Wrong("ENC-5", "invalid", subject) : error;
+    });
     const decoded = (/** @type {string[]} */ texts, /** @type {number} */ width) => {
       const values = texts.map(decode);
       ensure(values.every((value) => value.length === width), "PAR-3", subject);

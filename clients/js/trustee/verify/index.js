@@ -11,7 +11,7 @@ export { Answers, Duty, findingsAgainstCount, prepareDecryption, prepareSigning,
 export { verifyFinished } from "./finished.js";
 export { MAX_ISSUER_FILE_BYTES } from "./issuer-files.js";
 export { finalUseOf } from "./memory.js";
-export { NotDue, Unchecked, Wrong } from "./outcomes.js";
+export { NotDue, Unchecked, Wrong, isOfLaterRelease } from "./outcomes.js";
 export { verifyAdoption, verifyElection, verifyEnding } from "./procedures.js";
 export { MAX_RECEIPT_CHARACTERS } from "./receipts.js";
 export { verifyRollList } from "./roll.js";

@@ -29,18 +29,17 @@ export { CLOSING };
 /** @type {Kind<Opening>} */
 export const OPENING = new Kind("evote/open", { ...BY_REGISTER, ballots: integer(0, 0), marks: integer(0, 0) });
 
+const OPERATION = oneOf(
+  "roll-imported", "key-dealt", "drill-passed", "sealed", "opened", "closed", "published", "amended", "tally-started",
+  "tally-finished", "share-destroyed", "act-withdrawn", "settled", "attendance-exported", "integrity-checked", "alert",
+  "proxies-changed", "notes-received",
+); // prettier-ignore
 const LOGGED = { number: integer(1, 100_000), previous: digest, time: timeInStepsOf(60), actor: words, reason: either(words, empty), detail: either(words, empty) };
 
 /** @type {Kind<{ number: number, previous: string, time: number, operation: string, reason: string, detail: string }>} */
-export const EVENT = new Kind("evote/event", {
-  ...LOGGED,
-  operation: oneOf(
-    "roll-imported", "key-dealt", "drill-passed", "sealed", "opened", "closed", "published", "amended", "tally-started",
-    "tally-finished", "share-destroyed", "act-withdrawn", "settled", "attendance-exported", "integrity-checked", "alert",
-    "proxies-changed",
-    "notes-received",
-  ),
-}, 16 << 10, { 4: { ...LOGGED, operation: oneOf("abandoned") } }); // prettier-ignore
+export const EVENT = new Kind("evote/event", { ...LOGGED, operation: OPERATION }, 16 << 10, { 4: { ...LOGGED, operation: oneOf("abandoned") } }); // prettier-ignore
+EVENT.hasNewWord = (/** @type {any} */ event) =>
+  identifier(event.operation) && !OPERATION(event.operation) && event.operation !== "abandoned" && EVENT.shape({ ...event, operation: event.version === 4 ? "abandoned" : "alert" });
 
 /**
  * @typedef {{ contest: string, station: number, post: number, represented?: number, set_aside: number, envelopes: number, note: string,

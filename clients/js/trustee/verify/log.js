@@ -7,7 +7,7 @@ import { leafHash } from "../../src/hashes.js";
 import { rootOf, tilePath } from "../../src/log.js";
 import { readCheckpoint } from "../../src/notes.js";
 import { AT_ONCE, mapBounded } from "./files.js";
-import { checking, ensure } from "./outcomes.js";
+import { Unchecked, checking, ensure } from "./outcomes.js";
 
 /** @typedef {import("../../src/notes.js").NoteKey} NoteKey */
 /** @typedef {import("./files.js").ServerFiles} ServerFiles */
@@ -16,7 +16,7 @@ import { checking, ensure } from "./outcomes.js";
 export const TILE_WIDTH = 256;
 const MAX_NOTE_BYTES = 131_072;
 const MAX_ENTRY_BYTES = 64;
-const ENTRY = /^evote\/(ballot|seal|open|amend|close|paper|sum|share|result|event|end)\/v1 ([A-Za-z0-9_-]{42}[AEIMQUYcgkosw048])\n$/;
+const ENTRY = /^evote\/([a-z][a-z-]*)\/v1 ([A-Za-z0-9_-]{42}[AEIMQUYcgkosw048])\n$/;
 
 /** For each phase, the kinds of entry that stay in it, and the kind that ends it (BRD-9). */
 const PHASES = [
@@ -26,6 +26,8 @@ const PHASES = [
   { stay: ["paper", "sum", "share", "result", "amend", "event"], end: "end" },
   { stay: /** @type {string[]} */ ([]), end: "" },
 ];
+
+const KINDS = new Set(PHASES.flatMap(({ stay, end }) => [...stay, end]));
 
 /** @param {Entry} entry */
 const leafOf = ({ kind, digest }) => leafHash(utf8(`evote/${kind}/v1 ${digest}\n`));
@@ -124,6 +126,12 @@ export async function readLog(files, logKey, witnesses, onProgress) {
     return splitBundle(bytes, 2, widthOf(number), "BRD-11", name).map((line) => readEntry(line, name));
   });
   const entries = bundles.flat();
+  const unknown = bundles.findIndex((bundle) => bundle.some(({ kind }) => !KINDS.has(kind)));
+  if (unknown >= 0) {
+    // If the log has signed the entry, a later release may know its kind.
+    ensure(equal(await rootOf(await Promise.all(entries.map(leafOf))), root), "BRD-8", tiles[unknown]);
+    throw new Unchecked("version", tiles[unknown]);
+  }
   verifyOrder(entries);
   let done = 0;
   const roots = await mapBounded(bundles, AT_ONCE, async (bundle, number) => {

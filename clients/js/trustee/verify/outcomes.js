@@ -43,11 +43,12 @@ export class Wrong extends Refused {
 
 /**
  * @typedef {"unreadable" | "changed" | "log-behind" | "memory" | "device" | "roll-format" | "keys-format" | "notes-format"
- *   | "receipts-size" | "receipts-file"} UncheckedCode
+ *   | "receipts-size" | "receipts-file" | "version"} UncheckedCode
  *
  * - `unreadable`: the server did not give a file.
  * - `changed`: the files kept changing while they were read, or the server has not finished publishing them.
  * - `log-behind`: the log is shorter than the one seen before, and is not shown to contradict it (BRD-15).
+ * - `version`: a file has a format that this release does not know (RMT-13).
  * - `memory`: the browser's storage cannot be read or written.
  * - `device`: a worker failed, or the device ran out of memory.
  * - `roll-format`: the bureau's own roll is not a CSV file with the columns of BOX-1; `subject` is the row, if one is at fault.
@@ -122,6 +123,9 @@ export function ensure(holds, check, subject, code = "invalid") {
   if (!holds) throw new Wrong(check, code, subject);
 }
 
+/** Return whether a refusal is only of a format that this release does not know, and so is no verdict. @param {any} error */
+export const isOfLaterRelease = (error) => error?.isOfLaterRelease === true;
+
 /**
  * Run a check of the voter's client or of `keys/`, and turn its refusal into `Wrong`.
  *
@@ -135,6 +139,7 @@ export async function checking(subject, check) {
     return await check();
   } catch (error) {
     if (!(error instanceof Refused) || error instanceof Wrong) throw error;
+    if (isOfLaterRelease(error)) throw new Unchecked("version", subject);
     throw new Wrong(error.check, "invalid", /** @type {{ subject?: string }} */ (error).subject || subject);
   }
 }
