@@ -6,7 +6,7 @@ import { ArchiveError, openArchive, openFolder } from "../archive/index.js";
 import { Wrong, verifyFinished } from "../verify/index.js";
 import { describeResults, electionName } from "./describe_election.js";
 import { describeCorrections, describePaperTrust } from "./describe_paper.js";
-import { bullets, details, digest, element, h2, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
+import { bullets, byId, details, digest, element, h2, lead, notice, p, paper, quoted, small, strong } from "./dom.js";
 import { explain } from "./problems.js";
 import { showProgress } from "./progress.js";
 import { Mistake, VERBATIM, ask, busy, field, report, show, submit } from "./screen.js";
@@ -69,6 +69,7 @@ async function verifyOne(pool, signal) {
     const running = new AbortController();
     try {
       busy(t("Reading the record…"));
+      byId("foot").scrollIntoView({ block: "nearest" }); // so that the progress, just above it, is seen
       const { files, ignored } = archive ? await openArchive(archive, signal) : openFolder(unpacked);
       const finished = await verifyFinished(files, announced, { pool, signal: running.signal, onProgress: showProgress });
       return describeFinished(finished, announced !== undefined, ignored);
@@ -152,7 +153,7 @@ function describeFinished(finished, isCompared, ignored) {
         id,
         h2(t("Digest of the minutes")),
         digest(finished.digest, "minutes-digest"),
-        p(t("Compare it with the digest that the trustees themselves announced at the end. If it differs, tell them: they signed other minutes.")),
+        p(t("The minutes are final once as many trustees as are needed to count have themselves announced this digest, without reservation. If they announced another, tell them.")),
         small(signers.length ? t("The minutes are signed by {names}.", { names: listed(signers.map((one) => one.name)) }) : t("Nobody signed these minutes.")),
       ),
       paperTrust,
@@ -186,5 +187,5 @@ const describeLimits = (ignored) =>
       t("Some rules on the election's definition, such as that its way of breaking ties is complete. Those that protect secrecy and the votes were checked."),
       ignored > 0 && t("Files that are not part of the record, such as printed minutes or those that your computer added: {ignored}.", { ignored }),
     ]),
-    p(t("The command “evote verify” checks the first two as well. No record can show who was on the roll, or that each ballot came from an elector.")),
+    p(t("The command “evote verify” checks the seats and those rules too. No record can show who was on the roll, or that each ballot came from an elector.")),
   );
