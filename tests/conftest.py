@@ -15,7 +15,6 @@ import pytest
 from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
-from evote.protocol import drill_verification
 from support import shortcuts
 from support.disk_and_clock import disk  # noqa: F401 - a fixture
 from support.local_web import local_web  # noqa: F401 - a fixture
@@ -25,11 +24,11 @@ from support.tiers import DEFAULT, selected_tiers, tier_of
 from support.unverified_setup import toy_key_in_real_mode  # noqa: F401 - a fixture
 
 _UNCACHED = (
-    *("vectors/", "fuzz/", "property/", "unit/encoding/", "unit/record/", "unit/crypto/", "unit/proofs/"),
+    *("vectors/", "fuzz/", "property/", "unit/encoding/", "unit/record/"),
     *("adversarial/test_a05_", "adversarial/test_a30_", "adversarial/test_a41_"),
     *("adversarial/test_a38_", "cli/test_large_bundles", "records/test_memory"),
 )
-"""The tests of what `shortcuts` caches, and those that measure the memory that it takes."""
+"""The tests of parsing and encoding, which `shortcuts` caches, and those that measure memory."""
 _FRONT_ENDS = ("cli/", "desk/", "site/", "wizard/")
 """Their tests use the caches in every tier; the servers and commands that they start do not."""
 
@@ -74,8 +73,7 @@ def computing_once(pytestconfig: pytest.Config) -> Iterator[None]:
 
 @pytest.fixture(autouse=True)
 def caches(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Start with the product's cache empty, as a new process would, and choose what `shortcuts` caches."""
-    drill_verification._valid.clear()
+    """Choose whether `shortcuts` caches documents."""
     name = request.node.nodeid.removeprefix("tests/")
     is_cached = tier_of(request.node) == DEFAULT or name.startswith(_FRONT_ENDS)
     with nullcontext() if is_cached and not name.startswith(_UNCACHED) else shortcuts.bypassed():

@@ -3,13 +3,16 @@
 
 from __future__ import annotations
 
+import inspect
 import os
 import re
 import socket
 import subprocess
 import sys
 from pathlib import Path
+from types import BuiltinFunctionType
 
+import gmpy2
 import pytest
 
 from evote.manifest.templates import sample_key_policy
@@ -103,3 +106,45 @@ def test_every_pytest_worker_generates_same_toy_key() -> None:
     )
     assert (here.record, here.secrets) == (elsewhere.record, elsewhere.secrets)
     assert simulator.dealt(mode="REAL")[0].record.modulus != here.record.modulus
+
+
+def is_replacement(member: object) -> bool:
+    """Tell whether this is a function or class of the tests, or a cache that no decorator in the library made."""
+    member = getattr(member, "fget", getattr(member, "__func__", member))
+    if inspect.isclass(member):
+        return member.__module__.startswith("support.")
+    if not callable(member):
+        return False
+    if inspect.isfunction(member) and (file := Path(member.__code__.co_filename)).is_relative_to(TESTS):
+        if "completeness" in file.parts:  # it only counts calls
+            return is_replacement(getattr(member, "__wrapped__", None))
+        return True
+    if hasattr(member, "cache_info"):
+        source = inspect.getsource(inspect.unwrap(member))
+        return "cache" not in source.partition("def ")[0]
+    return False
+
+
+def test_no_fixture_replaces_arithmetic_or_verification() -> None:
+    members = {}
+    for name, module in list(sys.modules.items()):
+        if not name.startswith("evote."):
+            continue
+        for key, value in vars(module).items():
+            if hasattr(value, "cache_info") and f"\n{key}: Final = cache(" in inspect.getsource(module):
+                continue
+            members[f"{name}.{key}"] = value
+            if inspect.isclass(value) and value.__module__ == name:
+                members |= {f"{key}.{inner}": member for inner, member in vars(value).items()}
+    assert {name for name, member in members.items() if is_replacement(member)} <= {
+        "Contest.questions",
+        "Document.from_bytes",
+        "Part.from_edited_text",
+        "Part.to_bytes",
+        "SealedBallots.pause",  # `time.sleep`, which the default tier forbids
+        "evote.crypto.password_encryption._derive_key",
+        "evote.software._sources",
+        "evote.software.framed_digest",
+    }
+    assert is_replacement(members["evote.software.framed_digest"]), "the search finds the caches"
+    assert all(isinstance(power, BuiltinFunctionType) for power in (gmpy2.powmod, gmpy2.powmod_sec))

@@ -23,7 +23,7 @@ from evote.record.ballot import Ballot, Slot
 from evote.record.keys import KeyRecord
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signed_acts import Seal
-from support.node import CLIENT, ROOT, npm, run, with_and_without_shortcuts
+from support.node import CLIENT, FRUGAL, ROOT, npm, run
 
 
 def run_tests(files: Iterable[Path], *options: str) -> Counter[str]:
@@ -33,14 +33,14 @@ def run_tests(files: Iterable[Path], *options: str) -> Counter[str]:
     return +Counter({outcome: int(count) for outcome, count in counts})
 
 
-@with_and_without_shortcuts
-def test_js_client_passes_vector_and_client_unit_tests(options, monkeypatch) -> None:
+@pytest.mark.smoke
+def test_js_client_passes_vector_and_client_unit_tests(monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_SKIP_LONG_LOGS", "1")
     files = [
         CLIENT / "test" / f"{name}.test.js"
         for name in ("vectors", "client", "audit", "credentials", "rankings")
     ]
-    counts = run_tests(files, *options)
+    counts = run_tests(files, *FRUGAL)
     assert counts.pop("pass") > 250
     assert counts == Counter(skipped=3)
 

@@ -25,7 +25,7 @@ from evote.record.amendments import HoursChange
 from evote.record.operations_audit_log import withdrawal
 from evote.verify import verify_closing
 from support.hosted import HostedElection, hosted_draft
-from support.node import CLIENT, ROOT, run, with_and_without_shortcuts
+from support.node import CLIENT, FRUGAL, ROOT, run
 from support.simulator import (
     CLOSES,
     LAWFUL,
@@ -68,15 +68,15 @@ def run_node_tests(name: str, *options: str) -> int:
     return int(re.findall(r"^# pass (\d+)$", report, re.MULTILINE)[0])
 
 
-@with_and_without_shortcuts
-def test_verifier_passes_vectors_batch_tests_and_fuzzing(options) -> None:
-    assert run_node_tests("vectors", *options) > 110
+@pytest.mark.smoke
+def test_verifier_passes_vectors_batch_tests_and_fuzzing() -> None:
+    assert run_node_tests("vectors", *FRUGAL) > 110
 
 
-@with_and_without_shortcuts
-def test_page_passes_the_vectors_of_duties_and_fails_one_without_any_check(options) -> None:
+@pytest.mark.smoke
+def test_page_passes_the_vectors_of_duties_and_fails_one_without_any_check() -> None:
     """CKP-2, CKP-3, RMT-10, RMT-11, RMT-22, SHR-5."""
-    assert run_node_tests("duties", *options) > 90
+    assert run_node_tests("duties", *FRUGAL) > 90
 
 
 @pytest.mark.smoke

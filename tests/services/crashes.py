@@ -26,7 +26,7 @@ from evote.box import BallotBox
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores import Attendance
 from evote.errors import AlreadyVoted, InvalidBallot
-from support.concurrent_voting import CONTEST, close, encrypted, entered, name, verify_kept, verify_keys_once
+from support.concurrent_voting import CONTEST, close, encrypted, entered, name, verify_kept
 from support.credentials import Issuer
 from support.dying import Died, Dying, SimulatedDying
 from support.simulator import CLOSES, OPENS
@@ -262,7 +262,6 @@ def crashes(
 
 
 def main(where: str, folder: Path, every: str = "1", first: str = "1", only: str = "") -> None:
-    verify_keys_once()
     for died in crashes(where, folder, int(every), int(first), only):
         print(died, flush=True)
 

@@ -10,7 +10,6 @@ import sys
 import threading
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from functools import lru_cache
 from pathlib import Path
 from typing import Self
 
@@ -20,10 +19,8 @@ from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.credentials import VoterKeys
 from evote.crypto.fixed_base_exponentiation import base_table
-from evote.protocol.drill_verification import verify_drill
 from evote.record.ballot import Slot
-from evote.record.key_verification import verify_key_record
-from evote.verify import audit, audit_record
+from evote.verify import audit_record
 from support.credentials import Issuer
 from support.honest_server import Clock, open_office
 from support.simulator import CLOSES, OPENS, contest, draft
@@ -158,12 +155,6 @@ def close(folder: Path) -> None:
     """Close the vote."""
     with entered(folder, CLOSES + 1) as box:
         box.close_vote()
-
-
-def verify_keys_once() -> None:
-    """Let an audit verify the same key and the same drill once in this process."""
-    audit.verify_key_record = lru_cache(verify_key_record)
-    audit.verify_drill = lru_cache(verify_drill)
 
 
 def split(tasks: Sequence[tuple[str, bytes]], parts: int) -> list[list[tuple[str, bytes]]]:

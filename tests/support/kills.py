@@ -41,7 +41,6 @@ from evote.storage.signing_key_files import load_key
 from evote.verify import audit_record
 from evote.verify.report import no_progress
 from support import shortcuts
-from support.concurrent_voting import verify_keys_once
 from support.folders import copy_folder
 
 CRASHED = 77
@@ -195,7 +194,6 @@ def killed(step: Callable[[Path], None], folder: Path, place: int, how: str) -> 
 def main(name: str, source: Path, work: Path, every: int = 1) -> None:
     """Kill everywhere."""
     step, until = STEPS[name]
-    verify_keys_once()
     place, died = 0, True
     while died:
         place += every

@@ -16,21 +16,9 @@ import pytest
 
 ROOT = Path(__file__).parents[2]
 CLIENT = ROOT / "clients" / "js"
-_SHORTCUTS = f"--import={(CLIENT / 'test' / 'shortcuts.js').as_uri()}"
 OLDEST = (20, 19)  # for Vite
-
-with_and_without_shortcuts = pytest.mark.parametrize(
-    "options",
-    [
-        pytest.param(
-            [_SHORTCUTS, "--single-threaded", "--max-semi-space-size=32"],
-            marks=pytest.mark.smoke,
-            id="cached",
-        ),
-        pytest.param([], marks=pytest.mark.e2e, id="plain"),
-    ],
-)
-"""Runs a test with Node's `options` for caching in the default tier, and on the unchanged code in e2e."""
+FRUGAL = ("--single-threaded", "--max-semi-space-size=32")
+"""Options under which Node spends less processor time on compiling and collecting garbage."""
 
 
 def missing(sentence: str) -> NoReturn:

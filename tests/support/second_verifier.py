@@ -9,7 +9,6 @@ from base64 import urlsafe_b64encode
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from copy import deepcopy
-from functools import lru_cache, wraps
 from importlib.util import module_from_spec, spec_from_file_location
 from pathlib import Path
 from types import ModuleType
@@ -23,35 +22,19 @@ Given = Mapping[str, Any]
 Gives = dict[str, Any]
 
 
-_cached_power = lru_cache(1 << 16)(gmpy2.powmod)
-
-
 def _power(base: int, exponent: int, modulus: int) -> int:
-    # The hundreds of inverses of each signature would evict the costly powers.
-    return int((gmpy2.powmod if exponent == -1 else _cached_power)(base, exponent, modulus))
-
-
-def _cached_modulus_check(check: Callable) -> Callable:
-    valid = set()
-
-    @wraps(check)
-    def check_once(verifier: Any) -> None:
-        certificate = verifier.keys.certificate
-        given = verifier.n, verifier.bits, tuple(certificate.roots), tuple(certificate.square_roots)
-        if given not in valid:
-            check(verifier)
-            valid.add(given)
-
-    return check_once
+    return int(gmpy2.powmod(base, exponent, modulus))
 
 
 def load() -> ModuleType:
-    """Return the second verifier, with caches and GMP's quicker `pow`. Tests that start it as a program have neither."""
+    """Return the second verifier, with GMP's `pow` in place of Python's, under which a record takes five times as long.
+
+    All of its own code runs. Tests that start it as a program use Python's `pow`.
+    """
     spec = spec_from_file_location("verify_record", TOOL)
     module = module_from_spec(spec)
     spec.loader.exec_module(module)
-    module.pow, module.signed = _power, lru_cache(maxsize=None)(module.signed)
-    module.Verifier.modulus = _cached_modulus_check(module.Verifier.modulus)
+    module.pow = _power
     return module
 
 

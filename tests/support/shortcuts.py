@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Caches of pure functions that thousands of tests would call again with the same arguments.
 
-Only successes are cached, so whatever is refused is examined each time.
+Nothing here computes with a key, or checks a proof, a signature or a rule of an election. The parsers' caches hold only
+what the real parser made of the very same bytes, so whatever is refused is examined each time.
 """
 
 from __future__ import annotations
@@ -17,17 +18,10 @@ import sqlalchemy
 import typst
 
 from evote import software
-from evote.board import manifest_draft_file
-from evote.crypto import paillier_public_key
 from evote.crypto import password_encryption as password_sealing
 from evote.encoding.canonical_document_base import Document, Part
-from evote.manifest import Contest, validation
-from evote.office.ceremony import quorum_decryption_drill
-from evote.office.setup import pre_sealing_checklist, sealing
-from evote.proofs import modulus_certificate
-from evote.protocol import drill_verification, seal_verification
+from evote.manifest import Contest
 from evote.record.keys import Drill, KeyRecord
-from evote.verify import audit
 
 read_sources = software._sources
 """The original, for its own test."""
@@ -45,20 +39,11 @@ def computing_once() -> Iterator[None]:
         patch.setattr("httpx._transports.default.create_ssl_context", cache(httpx.create_ssl_context))
         patch.setattr(password_sealing, "_derive_key", lru_cache(256)(password_sealing._derive_key))
         patch.setattr("hashlib.pbkdf2_hmac", lru_cache(256)(pbkdf2_hmac))
-        remembering = lru_cache(64)(audit.verify_drill)
-        for module in (audit, quorum_decryption_drill, pre_sealing_checklist, seal_verification, sealing):
-            patch.setattr(module, "verify_drill", remembering)
         patch.setattr(Document, "from_bytes", classmethod(_cached_parser(Document.from_bytes.__func__)))
         patch.setattr(Part, "from_edited_text", classmethod(_cached_parser(Part.from_edited_text.__func__)))
         patch.setattr(Part, "to_bytes", _cached_encoder(Part.to_bytes))
-        patch.setattr(Document, "digest", _by_identity(Document.digest))
-        for module in (manifest_draft_file, validation):
-            patch.setattr(module, "verify_election", _by_identity(module.verify_election))
         patch.setattr(Contest, "questions", property(_by_identity(Contest.questions.fget)))
-        hash_to_unit = lru_cache(1 << 14)(modulus_certificate.hash_to_unit)
-        for module in (modulus_certificate, drill_verification, paillier_public_key):
-            _replace(patch, module, "hash_to_unit", hash_to_unit)
-        _replace(patch, typst, "compile", partial(_with_fonts, typst.compile, typst.Fonts()))
+        patch.setattr(typst, "compile", partial(_with_fonts, typst.compile, typst.Fonts()))
         options = {"compiled_cache": _SharedStatements()}
         patch.setattr(
             sqlalchemy, "create_engine", partial(sqlalchemy.create_engine, execution_options=options)
@@ -68,24 +53,13 @@ def computing_once() -> Iterator[None]:
 
 @contextmanager
 def bypassed() -> Iterator[None]:
-    """Examine every document anew, except keys and drills."""
+    """Parse and encode every document anew, except keys and drills."""
     global _is_bypassed  # noqa: PLW0603
     before, _is_bypassed = _is_bypassed, True
     try:
         yield
     finally:
         _is_bypassed = before
-
-
-def _replace(patch: pytest.MonkeyPatch, owner: object, name: str, quicker: Callable) -> None:
-    """Have a quicker function with the same results called, unless the shortcuts are bypassed."""
-    original = getattr(owner, name)
-
-    @wraps(original)
-    def either(*given: object, **named: object) -> object:
-        return (original if _is_bypassed else quicker)(*given, **named)
-
-    patch.setattr(owner, name, either)
 
 
 def _with_fonts(render: Callable, fonts: typst.Fonts, *given: object, **named: object) -> object:

@@ -2,7 +2,6 @@
 // The tabs of one browser, without a DOM: the site's controller, state machine, idle timer and kept ballots, and the client.
 // tabs.py sends one command a line. When nothing more can happen, the reply says what the tabs show and ask for.
 
-import { createHash } from "node:crypto";
 import { createInterface } from "node:readline";
 
 const SHORTEST_WAIT = 10_000; // the client's shorter pauses pass at once
@@ -19,7 +18,7 @@ globalThis.clearTimeout = (timer) => timers.delete(timer);
 
 // Cryptography runs in other threads. One call at a time makes every run alike, and tells when all is done.
 let computing = Promise.resolve();
-for (const name of ["importKey", "encrypt", "decrypt", "verify", "deriveBits", "sign", "exportKey"]) {
+for (const name of ["importKey", "encrypt", "decrypt", "verify", "deriveBits", "sign", "exportKey", "digest"]) {
   const real = crypto.subtle[name].bind(crypto.subtle);
   crypto.subtle[name] = (...given) => {
     const result = computing.then(() => real(...given));
@@ -27,7 +26,6 @@ for (const name of ["importKey", "encrypt", "decrypt", "verify", "deriveBits", "
     return result;
   };
 }
-crypto.subtle.digest = async (name, data) => new Uint8Array(createHash(name.replace("-", "")).update(data).digest()).buffer;
 
 const [{ Client }, { Controller }, { Kept, KeptCredential }, { IdleTimer }] = await Promise.all(
   ["client/client", "site/controller", "site/kept", "site/session"].map((name) => import(`${process.argv[2]}/${name}.js`)),

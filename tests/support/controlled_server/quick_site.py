@@ -41,7 +41,7 @@ def _build_validators(kind: type[Part]) -> None:
 
 
 def load() -> None:
-    """Import the site, cache pure functions as the default tier does, and shorten the pauses of background work."""
+    """Import the site, cache documents as the default tier does, and shorten the pauses of background work."""
     for name in _MODULES:
         import_module(name)
     for name in _PACKAGES:

@@ -80,7 +80,6 @@ def test_key_drill_verification_cache_does_not_accept_different_transcript_or_ke
 
 def test_record_audit_reverifies_key_drill_every_time(tmp_path, monkeypatch) -> None:
     record, verified = small_world(tmp_path / "election", votes={}).record.path, []
-    monkeypatch.setattr(audit, "verify_drill", verify_drill)  # without the tests' own cache
     monkeypatch.setattr(drill_module, "verify_drill_shares", lambda *_: verified.append(1))
     for times in (1, 2):
         assert audit.audit_record(record, until="open").verified
