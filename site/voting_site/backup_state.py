@@ -8,13 +8,17 @@ from pathlib import Path
 from typing import Final
 
 from django.conf import settings
+from django.db import transaction
 from pydantic import BaseModel
 
+from evote.box import log_for_operator
 from evote.errors import EvoteError
 from evote.frontend.files import is_file, read_bounded, remove_file, try_lock, write_durably
 from voting_site.configuration import site_folder
 
 ERASURE_FILE: Final = "backups.erasure"
+REQUEST_FILE: Final = "backups.request"
+VOTER_REQUEST_FILE: Final = "backups.voter-request"
 LOCK_FILE: Final = "backups.lock"
 _OUTDATED_FILE: Final = "outdated-backups"  # unlike the others, it is mirrored and backed up
 _STATE_FILE: Final = "backups.json"
@@ -37,6 +41,7 @@ class ScheduleState(BaseModel):
         erasures: Those that came before it.
         attempted: When the last attempt began.
         digest: Of the elections' state just before it.
+        voter_digest: Likewise, of what voters had revoked.
         failure: Why it failed, if it did.
         failures: How many attempts in a row have failed.
         mailed: When a failure was last emailed.
@@ -48,6 +53,7 @@ class ScheduleState(BaseModel):
     erasures: set[str] = set()
     attempted: int = 0
     digest: str = ""
+    voter_digest: str = ""
     failure: str = ""
     failures: int = 0
     mailed: int = 0
@@ -95,3 +101,21 @@ def record_erasure() -> None:
     """Have the kept backups replaced, because they hold data that the site has just erased."""
     if getattr(settings, "BACKUP_TO", None) and (site := site_folder()):
         write_durably(site / ERASURE_FILE, secrets.token_hex(16).encode(), mode=0o600)
+
+
+def request_backup(*, by_voter: bool = False) -> None:
+    """Have the site backed up, because a restore would bring back access that is being taken away.
+
+    A voter's request waits for up to ten minutes: backups must neither show when voters come, nor run at their will.
+    """
+    if not (getattr(settings, "BACKUP_TO", None) and (site := site_folder())):
+        return
+    file = site / (VOTER_REQUEST_FILE if by_voter else REQUEST_FILE)
+
+    def write() -> None:
+        try:
+            write_durably(file, secrets.token_hex(16).encode(), mode=0o600)
+        except (EvoteError, OSError) as error:  # the revocation itself has succeeded
+            log_for_operator(f"A backup cannot be requested: {error}")
+
+    transaction.on_commit(write)  # an earlier backup would lack the change

@@ -19,7 +19,7 @@ from support.backed_up_site import make_site
 from support.django_in_process import configured
 from voting_site.backup.key import backup_key, record_dry_run
 from voting_site.backup.scheduled_process import Outcome
-from voting_site.backup_state import ScheduleState, last_backup_time, record_erasure
+from voting_site.backup_state import ScheduleState, last_backup_time, record_erasure, request_backup
 from voting_site.configuration import SettingError
 
 START, DAY = 1_800_000_000, 86_400
@@ -86,6 +86,22 @@ def test_backups_are_daily_follow_the_log_and_come_every_ten_minutes_in_a_vote(r
     assert [running.backs_up(), running.backs_up(599), running.backs_up(1)] == [True, False, True]
     running.log("closed")
     assert [running.backs_up(), running.backs_up(600), running.backs_up(-DAY)] == [True, False, True]
+
+
+def test_revocation_is_backed_up_once_committed_and_a_voters_within_ten_minutes(running: Running) -> None:
+    from django.db import transaction
+
+    with transaction.atomic():
+        request_backup()
+        assert not running.backs_up()
+    assert [running.backs_up(), running.backs_up()] == [True, False]
+    write_durably(running.site / "site.json", b"{}")
+    assert running.backs_up()
+    request_backup(by_voter=True)
+    assert [running.backs_up(599), running.backs_up(1), running.backs_up(600)] == [False, True, False]
+    (private := running.site / "elections/club/private").mkdir(parents=True)
+    write_durably(private / "proxies.json", b"{}")
+    assert running.backs_up()
 
 
 def test_last_two_files_are_kept_and_no_other_is_deleted(running: Running) -> None:

@@ -47,7 +47,7 @@ class BackupSchedule:
         if changes.digest == state.digest and 0 <= now - state.attempted < self._interval(changes):
             return
         state.failure = " ".join(self._back_up(changes, now))
-        state.attempted, state.digest = now, changes.digest
+        state.attempted, state.digest, state.voter_digest = now, changes.digest, changes.voter_digest
         state.failures = state.failures + 1 if state.failure else 0
         if state.failure:
             self._report(now)
@@ -56,7 +56,9 @@ class BackupSchedule:
     def _interval(self, changes: SiteChanges) -> int:
         if failures := self._state.failures:
             return min(RETRY_SECONDS << (failures - 1), VOTING_SECONDS)
-        return VOTING_SECONDS if changes.is_voting else IDLE_SECONDS
+        if changes.is_voting or changes.voter_digest != self._state.voter_digest:
+            return VOTING_SECONDS
+        return IDLE_SECONDS
 
     def _back_up(self, changes: SiteChanges, now: int) -> list[str]:
         """Write a backup, delete those that it replaces, and return what went wrong."""

@@ -11,6 +11,7 @@ from django.db import transaction
 
 from voting_site.accounts.models import Account, revoke_link, sign_out_everywhere
 from voting_site.accounts.voter_usernames import username_of, voter_id, voter_users
+from voting_site.backup_state import request_backup
 from voting_site.mailings.control import invite_newcomers
 from voting_site.models import HelpDeskAction
 from voting_site.office.corrections import (
@@ -89,6 +90,8 @@ def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool)
     }
     with transaction.atomic():
         invite_newcomers()
+        if changed or removed:
+            request_backup()
         for user in (*changed, *removed):
             sign_out_everywhere(user)
             Account.objects.filter(user=user).update(**CLEARED_FIELDS)  # two may exchange their identifiers

@@ -10,6 +10,7 @@ from typing import Any, Final
 from django.db import transaction
 
 from voting_site.accounts.models import Account, revoke_link, sign_out_everywhere
+from voting_site.backup_state import request_backup
 from voting_site.outbox.models import Message
 from voting_site.providers.texts import can_receive_texts
 from voting_site.votes import current_vote
@@ -50,6 +51,7 @@ def correct(account: Account, contacts: Mapping[str, str]) -> None:
     account.user.save(update_fields=["email"])
     revoke_link(account)
     sign_out_everywhere(account.user)
+    request_backup()
     Message.objects.filter(account=account).delete()
 
 

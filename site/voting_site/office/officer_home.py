@@ -15,6 +15,7 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
+from voting_site.backup_state import request_backup
 from voting_site.office.organisers import recovery_codes
 from voting_site.officer_permissions import BUREAU, HELP_DESK, ORGANISER, has_permission
 from voting_site.pages.vote_list import listed_votes
@@ -37,6 +38,7 @@ def office(request: HttpRequest) -> HttpResponse:
     if not form.is_valid():
         return render(request, "office/password.html", {"form": form})
     update_session_auth_hash(request, form.save())
+    request_backup()
     return redirect("office")
 
 

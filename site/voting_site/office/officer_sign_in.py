@@ -20,6 +20,7 @@ from django.views.decorators.http import require_http_methods
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from voting_site.accounts.rate_limits import within_limit
+from voting_site.backup_state import request_backup
 from voting_site.officer_permissions import BUREAU, HELP_DESK, ORGANISER, has_permission
 from voting_site.votes import current_vote
 
@@ -114,6 +115,7 @@ def sign_in(request: HttpRequest) -> HttpResponse:
     if officer.last_login is None:
         officer.set_unusable_password()
         officer.save()
+        request_backup()
     login(request, officer)
     wanted = {"next": request.GET["next"]} if "next" in request.GET else None
     return redirect(reverse("office", query=wanted))

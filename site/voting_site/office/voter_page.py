@@ -16,6 +16,7 @@ from django.utils.translation import gettext as _
 from voting_site.accounts.contact_validation import masked_email, masked_phone
 from voting_site.accounts.models import Account, active_accounts, sign_out_everywhere
 from voting_site.accounts.voter_usernames import voter_id
+from voting_site.backup_state import request_backup
 from voting_site.mailings import control, individual, reach, wording
 from voting_site.models import HelpDeskAction
 from voting_site.office import corrections
@@ -92,6 +93,7 @@ def act(request: HttpRequest, account: Account) -> HttpResponse:
             control.lock_mailings()
             User.objects.filter(pk=account.user.pk).update(is_active=deed == _Kind.OPENED)
             sign_out_everywhere(account.user)
+            request_backup()
             log_action(request, deed, account=account)
             control.invite_newcomers()
     elif deed == _Kind.SENT and account.user.is_active and not account.is_reached_by_letter:

@@ -27,6 +27,7 @@ from fido2.webauthn import (
 
 from voting_site.accounts.models import Account, Passkey
 from voting_site.accounts.voter_usernames import voter_id
+from voting_site.backup_state import request_backup
 from voting_site.languages import preferring
 from voting_site.outbox.messaging import send_notice
 from voting_site.setting_dependent_phrases import organiser_name, support_contact
@@ -127,6 +128,7 @@ def add(request: HttpRequest) -> HttpResponse:
 def remove(request: HttpRequest) -> HttpResponse:
     """Delete all of the signed-in voter's passkeys."""
     _own_account(request).passkeys.all().delete()
+    request_backup(by_voter=True)
     return _to_profile("removed")
 
 

@@ -38,6 +38,7 @@ from voting_site.accounts.rate_limits import (
     refund_attempt,
     within_limit,
 )
+from voting_site.backup_state import request_backup
 from voting_site.languages import preferring
 from voting_site.outbox.messaging import send_code, send_identifier, send_notice
 from voting_site.outbox.status import code_wait_minutes
@@ -250,6 +251,7 @@ def _sign_out(request: HttpRequest) -> HttpResponse:
             reason = "here"  # this session had ended, so it can end no others
         else:
             sign_out_everywhere(request.user)
+            request_backup(by_voter=True)
     logout(request)
     after = "home" if settings.KIOSK else signed_out_url(reason)
     state = provider_state(reason.ljust(32, "_"))  # ProConnect wants 32 characters

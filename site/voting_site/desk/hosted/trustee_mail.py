@@ -17,6 +17,7 @@ from django.utils.translation import gettext_lazy
 
 from evote.frontend.files import hold_lock
 from voting_site import site_settings
+from voting_site.backup_state import request_backup
 from voting_site.desk.election_folders import LAPTOP, DeskElection, read_json, write_json
 from voting_site.desk.hosted.amendment_text import describe_pending_amendment
 from voting_site.desk.hosted.late_additions import describe_additions
@@ -132,7 +133,9 @@ def page_address(desk_election: DeskElection) -> str:
 
 
 def _new_link(desk_election: DeskElection, participant: str) -> str:
-    return f"{page_address(desk_election)}#{desk_election.exchange.issue_token(participant)}"
+    token = desk_election.exchange.issue_token(participant)
+    request_backup()
+    return f"{page_address(desk_election)}#{token}"
 
 
 def show_link(status: ElectionStatus, participant: str) -> str:
@@ -147,6 +150,7 @@ def forget_link(desk_election: DeskElection, participant: str) -> None:
     with _changing(desk_election, participant) as contact:
         desk_election.exchange.revoke_token(participant)
         contact.link = contact.notice = ""
+    request_backup()
 
 
 def send_due_links(status: ElectionStatus) -> None:

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from voting_site import site_settings
+from voting_site.backup_state import request_backup
 from voting_site.models import OrganiserLink
 from voting_site.office.organisers import links, recovery_codes
 from voting_site.office.organisers.forms import CredentialsForm, ResetForm
@@ -64,6 +65,7 @@ def revoke_recovery(officer: User) -> None:
 
 def _revoke_links(officer: User) -> None:
     OrganiserLink.objects.filter(Q(organiser=officer) | Q(approver=officer)).delete()
+    request_backup()  # every reset and removal of an officer comes here
 
 
 def remove(organiser: User, by: User) -> None:

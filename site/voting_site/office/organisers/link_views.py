@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from voting_site.accounts.rate_limits import MAX_RECOVERIES, within_limit
+from voting_site.backup_state import request_backup
 from voting_site.models import OrganiserLink
 from voting_site.office.organisers import accounts, links
 from voting_site.office.organisers.forms import CredentialsForm, ResetForm
@@ -101,6 +102,7 @@ def confirm_address(request: HttpRequest, token: str) -> HttpResponse:
             accounts.redirect_alerts(organiser.email, link.address)
             organiser.email = link.address
             organiser.save(update_fields=["email"])
+            request_backup()
     return render(request, "office/confirm-address.html")
 
 

@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whatever takes access away is backed up at once, so that no restore brings it back."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from io import StringIO
+from pathlib import Path
+from unittest.mock import patch
+
+from django.core.management import call_command
+from django.test import override_settings
+
+from desk.test_hosted_election import SUBMIT, prepare_lists, prepare_meeting
+from desk.test_organiser_accounts import act, join
+from desk.test_sign_in_by_link import voter_page
+from support.hosted_desk import BUREAU, hosting
+
+
+@contextmanager
+def backed_up(folder: Path) -> Iterator[None]:
+    """Assert that the block makes a backup due."""
+    from voting_site.backup.changes import read_changes
+
+    with (
+        override_settings(BACKUP_TO=folder / "backups"),
+        patch("voting_site.backup_state.site_folder", return_value=folder),
+    ):
+        before = read_changes(folder).digest
+        yield
+        assert read_changes(folder).digest != before
+
+
+def test_replaced_links_and_changed_accounts_of_voters_are_backed_up(tmp_path: Path) -> None:
+    from voting_site.accounts.models import Account
+    from voting_site.office.account_import import stored_fields, sync_accounts
+    from voting_site.office.corrections import correct
+    from voting_site.votes import find_vote, using_vote
+
+    with hosting(tmp_path) as site:
+        prepare_meeting(site.desk).fill(sign_in="link").press(SUBMIT)
+        site.tick()
+        account = Account.objects.get(user__last_name="M1")
+        with using_vote(find_vote("club")):
+            with backed_up(tmp_path):
+                correct(account, {"email": "new@example.org"})
+            with backed_up(tmp_path):
+                row = stored_fields(account.user) | {"email": "newer@example.org"}
+                sync_accounts({"1": row}, partial=True, complete=False)
+        with backed_up(tmp_path):
+            voter_page(site, "M2").press("Block")
+
+
+def test_revoked_link_of_a_trustee_is_backed_up(tmp_path: Path) -> None:
+    from voting_site.desk.election_folders import DeskElection
+    from voting_site.desk.hosted.trustee_mail import forget_link
+
+    with hosting(tmp_path) as site:
+        prepare_lists(site.desk, BUREAU).press(SUBMIT)
+        site.tick()
+        with backed_up(tmp_path):
+            forget_link(DeskElection(site.desk.office.folder), "anne")
+
+
+def test_removed_and_reset_officers_are_backed_up(tmp_path: Path) -> None:
+    with hosting(tmp_path) as site:
+        join(site)
+        site.desk.go("organisers/")
+        with backed_up(tmp_path):
+            act(site, "End their access now")
+        with backed_up(tmp_path):
+            call_command("make_officer", "organiser", role="organiser", stdout=StringIO())
