@@ -32,6 +32,8 @@ from voting_site.desk.hosted.rehearsal import remove_old_rehearsals  # noqa: E40
 from voting_site.desk.hosted.scheduler import advancing_elections  # noqa: E402
 from voting_site.desk.hosted.trustee_app_router import TrusteeAppRouter  # noqa: E402
 from voting_site.elections.ballot_publication_tasks import publishing_all_votes  # noqa: E402
+from voting_site.elections.channel_changes import log_changed_settings  # noqa: E402
+from voting_site.elections.integrity_alert_emails import run_in_background  # noqa: E402
 from voting_site.elections.integrity_scheduler import scheduled_checks  # noqa: E402
 from voting_site.elections.mounts import election_mounts, web_api_of  # noqa: E402
 from voting_site.elections.registry import ServedElection, proof_pool  # noqa: E402
@@ -107,6 +109,7 @@ class NoIndexMiddleware:
 async def lifespan(_: Starlette) -> AsyncIterator[None]:
     """Run the background tasks while the site is up: elections' steps, messages, publication, checks and clean-up."""
     async with AsyncExitStack() as stack:
+        run_in_background(log_changed_settings)  # an election that hangs must not keep the site from starting
         stack.enter_context(scheduled_backups())
         await stack.enter_async_context(sending_messages())
         await stack.enter_async_context(periodic_cleanup())

@@ -11,6 +11,7 @@ from typing import Any, Final
 
 from django import forms
 from django.conf import settings
+from django.contrib.auth.models import User
 from django.core.mail import EmailMessage
 from django.core.validators import RegexValidator, validate_email
 from django.utils.translation import gettext
@@ -18,7 +19,7 @@ from django.utils.translation import gettext_lazy as _
 
 from evote.frontend.files import write_durably
 from voting_site import site_settings
-from voting_site.office.organisers.forms import CredentialsForm, password_input
+from voting_site.office.organisers.forms import CredentialsForm, password_input, password_refusal
 from voting_site.outbox.bounces import open_inbox
 from voting_site.pages.custom_pages import TITLES, page_text
 from voting_site.providers.outcomes import DeliveryError
@@ -187,6 +188,32 @@ def _explain(error: Exception) -> tuple[str, str]:
     return "mail_port", gettext(
         "No mail server answered on this port. Check the port, and that your hosting provider does not block it."
     )
+
+
+class ConfirmationForm(forms.Form):
+    """The organiser's password, without which the mail server is not changed while a vote is sealed."""
+
+    own_password = forms.CharField(
+        label=_("Your password, if you change the mail server, its user name or the sender’s address"),
+        help_text=_(
+            "A vote is sealed, and whoever reads its emails can sign in as a voter. "
+            "Such a change is therefore published in its log of operations and in its minutes."
+        ),
+        required=False,
+        strip=False,
+        max_length=1000,
+        widget=forms.PasswordInput({"autocomplete": "off"}),
+    )
+
+    def confirms(self, organiser: User) -> bool:
+        """Tell whether the valid form has this organiser's password; if not, add the reason to it."""
+        if typed := self.cleaned_data["own_password"]:
+            refusal = password_refusal(organiser, typed)
+        else:
+            refusal = gettext("Type your password to confirm this change.")
+        if refusal:
+            self.add_error("own_password", refusal)
+        return not refusal
 
 
 class DeliveryForm(forms.Form):

@@ -15,14 +15,18 @@ from django.shortcuts import redirect, render
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_http_methods
 
+from evote.box import log_for_operator
 from evote.frontend.files import hold_lock
 from voting_site import first_run, site_settings
+from voting_site.elections.channel_changes import is_other_mail_server, log_new_mail_server, sealed_elections
+from voting_site.elections.registry import ELECTION_FAILURES
 from voting_site.office.legal_facts_form import LegalFactsForm
 from voting_site.office.logo_form import LogoForm
 from voting_site.office.officer_sign_in import officer_required
 from voting_site.office.organisers import recovery_codes
 from voting_site.office.organisers.accounts import create_organiser
 from voting_site.office.site_settings_forms import (
+    ConfirmationForm,
     DeliveryForm,
     IdentityForm,
     LegalPagesForm,
@@ -30,6 +34,7 @@ from voting_site.office.site_settings_forms import (
     OrganiserForm,
 )
 from voting_site.officer_permissions import ORGANISER
+from voting_site.providers.smtp import MailServer
 
 
 @require_http_methods(["GET", "POST"])
@@ -40,11 +45,14 @@ def set_up(request: HttpRequest, token: str) -> HttpResponse:
     data = request.POST if request.method == "POST" else None
     account, identity = OrganiserForm(request, token), IdentityForm(data)
     del identity.fields["alerts_to"]
-    parts = _SettingsForms(request, identity, MailForm(data, None))
+    mail = MailForm(data, None)
+    parts = _SettingsForms(request, identity, mail)
     if account.is_valid() & parts.is_valid() and (changed := parts.tested(account.cleaned_data["email"])):
         with hold_lock(settings.SITE_SETTINGS_FILE.with_name("first-run.lock")):
             if not first_run.is_valid(token):  # a second tab was quicker
                 return _expired(request)
+            if is_other_mail_server(changed.mail) and not _is_logged(mail, changed.mail):
+                return parts.render(account=account)
             parts.save(replace(changed, alerts_to=(account.cleaned_data["email"],)))
             # Last: until it exists, a crash leaves the page usable.
             organiser = create_organiser(account.cleaned_data["email"], account)
@@ -69,16 +77,37 @@ def change_settings(request: HttpRequest) -> HttpResponse:
         raise Http404
     data, saved = request.POST if request.method == "POST" else None, site_settings.current()
     identity = IdentityForm(data, initial=vars(saved) | {"alerts_to": ", ".join(saved.alerts_to)})
-    parts = _SettingsForms(request, identity, MailForm(data, saved.mail), LogoForm(data, request.FILES))
-    if parts.is_valid():
-        recipient = cast("User", request.user).email or identity.cleaned_data["alerts_to"][0]
-        if changed := parts.tested(recipient):
-            parts.save(changed)
-            request.session["site_notice"] = _saved_notice(
-                changed, recipient if "untested" not in request.POST else ""
-            )
-            return redirect("desk:index")
-    return parts.render()
+    mail, organiser = MailForm(data, saved.mail), cast("User", request.user)
+    parts = _SettingsForms(request, identity, mail, LogoForm(data, request.FILES))
+    confirmation = ConfirmationForm(data) if sealed_elections() else None
+    if not parts.is_valid() or (confirmation and not confirmation.is_valid()):
+        return parts.render(confirmation=confirmation)
+    recipient = organiser.email or identity.cleaned_data["alerts_to"][0]
+    is_rerouted = is_other_mail_server(mail.server(recipient))
+    if is_rerouted and confirmation and not confirmation.confirms(organiser):
+        return parts.render(confirmation=confirmation)
+    changed = parts.tested(recipient)
+    if not changed or (is_rerouted and not _is_logged(mail, changed.mail)):
+        return parts.render(confirmation=confirmation)
+    parts.save(changed)
+    request.session["site_notice"] = _saved_notice(
+        changed, recipient if "untested" not in request.POST else ""
+    )
+    return redirect("desk:index")
+
+
+def _is_logged(form: MailForm, server: MailServer) -> bool:
+    """Log the new mail server in every sealed vote. If that fails, add the reason to the form and return False."""
+    try:
+        log_new_mail_server(server)
+    except ELECTION_FAILURES as error:
+        log_for_operator(f"A change of mail server could not be logged: {error}")
+        text = _(
+            "The change could not be entered in a vote’s log of operations. Tell whoever runs the server."
+        )
+        form.add_error("mail_host", text)
+        return False
+    return True
 
 
 def _saved_notice(saved: site_settings.SiteSettings, recipient: str) -> str:
@@ -127,6 +156,6 @@ class _SettingsForms:
         site_settings.save(replace(changed, logo=self._logo.save()) if self._logo else changed)
 
     def render(self, **more: Any) -> HttpResponse:
-        forms = (*filter(None, [more.get("account")]), *self._forms.values())
+        forms = filter(None, [more.get("account"), *self._forms.values(), more.get("confirmation")])
         errors = [field for form in forms for field in form if field.errors]
         return render(self._request, "office/site-settings.html", self._forms | more | {"errors": errors})

@@ -9,7 +9,7 @@ Spec: DOC-5, DOC-6
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Final
+from typing import Final, get_args
 
 from evote.documents.building_blocks import (
     BlankLines,
@@ -50,7 +50,7 @@ from evote.manifest import Manifest
 from evote.manifest.trustee_threshold_policy import SERVER
 from evote.phrases import Phrase
 from evote.record.amendments import HoursChange
-from evote.record.operations_audit_log import Event, translate_event_detail
+from evote.record.operations_audit_log import ChannelChange, Event, translate_event_detail
 from evote.record.reseal_and_amendment_incidents import Incident, incidents, incidents_of, suspensions
 from evote.record.sealed_election_data import PublicElection
 
@@ -310,7 +310,24 @@ def _incident_blocks(reading: RecordContents, contest: str) -> Iterator[Block]:
     early = [act for act in (reading.opening, reading.closing) if act.early]
     if early:
         yield prose("The vote was opened or closed before the sealed time, which a test election allows.")
-    alerts = sum(event.operation == "alert" for event in reading.events)
+    yield from _alert_blocks(reading)
+    yield from map(Paragraph, describe_abandonment(reading))
+
+
+def _alert_blocks(reading: RecordContents) -> Iterator[Block]:
+    """Spell out each change of a service that voters sign in through (BOX-23), and count the other alerts."""
+    alerts = 0
+    for event in reading.events:
+        if event.operation != "alert":
+            continue
+        if event.detail in get_args(ChannelChange):
+            yield prose(
+                "On {time}, {change}. Whoever controls that service can sign in as the voters who use it.",
+                time=DateTime(event.time),
+                change=translate_event_detail(event.detail, DateTime),
+            )
+        else:
+            alerts += 1
     if alerts:
         yield Paragraph(
             Phrase(
@@ -319,7 +336,6 @@ def _incident_blocks(reading: RecordContents, contest: str) -> Iterator[Block]:
                 alerts,
             )
         )
-    yield from map(Paragraph, describe_abandonment(reading))
 
 
 def _incident_row(incident: Incident, election: PublicElection) -> tuple[Cell, ...]:

@@ -7,6 +7,7 @@ from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
     from evote.board import DRAFT_FILE, ElectionFolder
+    from evote.box.channel_changes import record_channel_change
     from evote.box.stores import STORES_FILE
     from evote.box.stores.shared_locations import drop_shared_stores, has_own_databases
     from evote.crypto import (
@@ -37,6 +38,7 @@ if TYPE_CHECKING:
         snapshot_files,
     )
     from evote.office.remote.file_closure import FileClosure
+    from evote.record.operations_audit_log import ChannelChange
     from evote.software import client_folder, read_trustee_page
     from evote.storage import (
         exists, file_names, hold_lock, is_file, is_folder, make_folder, move, open_plain, paths_in, read_bounded,
@@ -49,6 +51,7 @@ __all__ = [
     "STANDARD_COST",
     "STORES_FILE",
     "TOY_COST",
+    "ChannelChange",
     "ElectionFolder",
     "ElectionSnapshot",
     "FileClosure",
@@ -83,6 +86,7 @@ __all__ = [
     "read_bounded",
     "read_restored",
     "read_trustee_page",
+    "record_channel_change",
     "record_provisional_result",
     "remove_file",
     "remove_tree",

@@ -45,6 +45,8 @@ Operation = Literal[
     "alert",
     "abandoned",
 ]
+ChannelChange = Literal["mail-server-changed", "text-provider-changed", "identity-provider-changed"]
+"""The detail of an alert that the site reaches or identifies voters through another service (BOX-23)."""
 
 
 class Event(Document):
@@ -178,6 +180,9 @@ _TRANSLATIONS: Final[dict[str, _Translator]] = {
     "resume (.+)": lambda found, _: Phrase("resumed: {contests}", contests=found[1]),
     "vote cancelled": lambda *_: Phrase("the vote is cancelled"),
     "ballots-and-marks-differ": lambda *_: Phrase("there are not as many ballots as attendance marks"),
+    "mail-server-changed": lambda *_: Phrase("the mail server or the sender's address was changed"),
+    "text-provider-changed": lambda *_: Phrase("the provider of text messages was changed"),
+    "identity-provider-changed": lambda *_: Phrase("the identity provider was changed"),
     "ballot-lost": lambda *_: Phrase("a ballot is missing"),
     "ballot-altered": lambda *_: Phrase("a ballot was altered"),
     "copy-refused": lambda *_: Phrase("a copy of a ballot was refused"),

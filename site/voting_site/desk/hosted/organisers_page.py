@@ -12,11 +12,12 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
-from voting_site.accounts.rate_limits import refund_attempt, within_limit
+from voting_site.accounts.rate_limits import within_limit
+from voting_site.backup_state import request_backup
 from voting_site.desk.rendering import render_page
 from voting_site.form_validation import FormError
 from voting_site.office.organisers import accounts, links, recovery_codes
-from voting_site.office.organisers.forms import MAX_WRONG_PROOFS
+from voting_site.office.organisers.forms import password_refusal
 from voting_site.office.organisers.links import Kind
 from voting_site.outbox import queue
 from voting_site.reply_address import reply_address
@@ -32,14 +33,16 @@ def organisers_page(request: HttpRequest) -> HttpResponse:
     verb, _dash, subject = action.partition("-")
     if verb in _ACTIONS:
         try:
-            if verb != "withdraw":
-                _verify_password(you, request, f"password-{action}")
+            field = f"password-{action}"
+            if verb != "withdraw" and (refusal := password_refusal(you, request.POST.get(field, ""))):
+                raise FormError(refusal, field)
             with transaction.atomic():
                 # Two organisers who remove each other at once must not leave the site without any.
                 if you not in accounts.organisers().select_for_update():
                     raise FormError(_("This is no longer possible."))
                 request.session["site_notice"] = _ACTIONS[verb](you, subject or request.POST.get(verb, ""))
             recovery_codes.show_if_missing(request)
+            request_backup()
             return redirect("desk:organisers")
         except FormError as refused:
             error = refused
@@ -53,15 +56,6 @@ def organisers_page(request: HttpRequest) -> HttpResponse:
         invitations=[(link, queue.state_of(link.reference)) for link in links.valid(Kind.INVITATION)],
         codes=recovery_codes.codes_of(you),
     )
-
-
-def _verify_password(you: User, request: HttpRequest, field: str) -> None:
-    limit = f"passwords of {you.pk}"
-    if not within_limit(limit, MAX_WRONG_PROOFS):
-        raise FormError(_("Too many attempts. Try again in an hour."), field)
-    if not you.check_password(request.POST.get(field, "")):
-        raise FormError(_("This is not your password."), field)
-    refund_attempt(limit)
 
 
 def _recipient(you: User, typed: str, field: str) -> str:

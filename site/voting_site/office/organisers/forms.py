@@ -16,6 +16,7 @@ from django.db import transaction
 from django.http import HttpRequest
 from django.middleware.csrf import get_token
 from django.utils.crypto import salted_hmac
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 from django_otp.oath import TOTP
 from django_otp.plugins.otp_totp.models import TOTPDevice
@@ -30,6 +31,17 @@ MAX_WRONG_PROOFS: Final = 10
 def password_input(autocomplete: str) -> forms.PasswordInput:
     """Return a password field that keeps what was typed when its form, which is never cached, is shown again."""
     return forms.PasswordInput({"autocomplete": autocomplete}, render_value=True)
+
+
+def password_refusal(organiser: User, typed: str) -> str:
+    """Return why this does not confirm a signed-in organiser's request; "" if it is their password."""
+    limit = f"passwords of {organiser.pk}"
+    if not within_limit(limit, MAX_WRONG_PROOFS):
+        return gettext("Too many attempts. Try again in an hour.")
+    if not organiser.check_password(typed):
+        return gettext("This is not your password.")
+    refund_attempt(limit)
+    return ""
 
 
 class CredentialsForm(forms.Form):
