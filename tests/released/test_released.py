@@ -102,6 +102,12 @@ def test_released_program_using_every_public_name_still_runs(release: Path) -> N
     assert python(release / "program.py").startswith("right: ")
 
 
+@pytest.mark.e2e
+@pytest.mark.parametrize("part", ["records", "trustees", "voting", "backup"])
+def test_what_release_9c32cdc2_stored_still_works(part: str, tmp_path: Path) -> None:
+    assert python(FOURTH / "stored.py", part, folder=unpack(FOURTH / "stored.tar.xz", tmp_path)) == ""
+
+
 @pytest.mark.parametrize("name", ["ranking", "judgment", "works-council"])
 def test_finished_record_of_release_22c658a1_still_verifies(name: str, tmp_path: Path) -> None:
     assert "\nVERIFIED" in evote("verify", unpack(THIRD / "stored.tar.xz", tmp_path) / name)

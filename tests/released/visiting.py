@@ -143,6 +143,12 @@ def voter_signs_in(browser, said, identifier, number):
     return form(browser, page, code=said(lambda: codes()[before:])[-1])
 
 
+def link_signs_in(browser, link):
+    """With an invitation's secret link: the page's script puts what follows `#key=` into its form."""
+    path, _, key = link.partition("#key=")
+    return form(browser, browser.get(path), key=key)
+
+
 def officer_signs_in(browser, officer):
     """With the six digits that their authenticator shows (RFC 6238)."""
     page = browser.get("/office/sign-in/")
