@@ -107,7 +107,7 @@ def test_whole_election_takes_at_most_twelve_screens_and_leaks_no_secret(
     chloe.add_remarks(f"I object. {MARKUP}")
     for trustee in committee:
         trustee.reads(f"I object. {MARKUP}")
-        assert ("Your earlier signature no longer counts" in trustee.text()) == (trustee is bruno)
+        assert ("You have signed another version" in trustee.text()) == (trustee is bruno)
         trustee.sign_minutes()
     chloe.reads("the election has ended")
 

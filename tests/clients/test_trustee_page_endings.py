@@ -134,7 +134,9 @@ def test_vote_closed_early_is_counted_only_after_its_checking_period(
     real.at(real.clock.now + PERIOD)
     alice.set_clock(real.clock.now)
     assert "not a list" in offer(b"%PDF-\xff")
-    assert "not those of the box" in offer(text.replace(code, "").encode())
+    assert "exactly the tracking codes" in offer(text.replace(code, "").encode())
+    assert "tick the box" in offer(text.encode("cp1252"))
+    alice.reads("This list’s deadline: ")
     assert "tick the box" in offer(text.replace("\n", "\r\n").encode("utf-16"))
     examine(alice, axe)
     assert not shares_made(real)
@@ -154,7 +156,8 @@ def test_vote_closed_early_is_counted_only_after_its_checking_period(
     sign_as_bruno(real)
     alice.reads("the election has ended")
     assert download(alice, "final-minutes", tmp_path).name == "minutes.pdf"
-    assert real.office.verify().verified
+    assert (report := real.office.verify()).verified
+    assert report.minutes in alice.text("#announcement")
     assert not second_report(real.office.record).findings
 
 

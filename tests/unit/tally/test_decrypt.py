@@ -4,15 +4,16 @@ from __future__ import annotations
 import copy
 import pickle
 from dataclasses import replace
+from functools import partial
 
 import pytest
 
-from evote.errors import StateError
+from evote.errors import ParameterError, StateError
 from evote.manifest import Manifest
 from evote.notices import collect_notices
 from evote.office.trustee.share_usage import FileShareUsageLog
-from evote.protocol.sum_verification import find_invalid_shares, is_marked
-from evote.record.amendments import Amendment, HoursChange
+from evote.protocol.sum_verification import find_invalid_shares, is_marked, mark_verified
+from evote.record.amendments import Amendment, CancelChange, HoursChange
 from evote.record.sealed_election_data import PublicElection
 from evote.tally import MemoryUsageLog
 from evote.tally.decrypt import decrypt_sums
@@ -165,3 +166,45 @@ def test_unmarked_closing_gets_a_notice_and_is_refused_above_version_3(
         decrypt_sums(unmarked, share, FileShareUsageLog((tmp_path / "m",)))
     assert caught.value.check == "SHR-5"
     assert not (tmp_path / "m").exists()
+
+
+def test_cancelled_vote_is_decrypted_only_in_dispute(world, closing) -> None:
+    election = closing.election
+    act = Amendment.make(
+        version=4,
+        election=election.id,
+        number=1,
+        time=CLOSES,
+        reason="An error",
+        change=CancelChange.make(),
+        signatures=(),
+    )
+    cancelled = replace(election, amendments=(signed_by(act, election.keys, world.shares, LAWFUL),))
+    sums, usage = mark_verified(replace(closing, election=cancelled)), MemoryUsageLog()
+    with pytest.raises(StateError) as refused:
+        decrypt_sums(sums, world.shares["roux"], usage)
+    assert refused.value.check == "CAN-2"
+    assert decrypt_sums(sums, world.shares["roux"], usage, dispute=True)
+
+
+@pytest.mark.usefixtures("toy_key_in_real_mode")
+def test_real_election_is_decrypted_only_after_its_checking_period(world, closing, tmp_path) -> None:
+    manifest = closing.election.manifest.model_copy(update={"mode": "REAL", "checking_minutes": 15})
+    election = PublicElection(
+        closing.election.seal.replace(manifest=manifest.digest()), manifest, closing.election.keys
+    )
+    late = closing.closing.replace(time=CLOSES + 3600)
+    sums, floor = mark_verified(replace(closing, election=election, closing=late)), CLOSES + 3600 + 900
+    decrypt = partial(decrypt_sums, sums, world.shares["roux"], FileShareUsageLog((tmp_path / "m",)))
+    for now, deadline in ((floor - 1, None), (floor - 1, CLOSES + 900), (floor + 59, floor + 60)):
+        with pytest.raises(StateError) as early:
+            decrypt(now, deadline=deadline)
+        assert early.value.check == "CKP-5"
+    for deadline in (CLOSES + 899, 1000 * floor, float("nan")):
+        with pytest.raises(ParameterError):
+            decrypt(floor, deadline=deadline)
+    assert not (tmp_path / "m").exists()
+    for deadline, notices in ((floor, 0), (None, 1)):
+        with collect_notices() as noticed:
+            assert decrypt(floor, deadline=deadline)
+        assert len(noticed.sentences) == notices

@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The trustee's page tells what the server hides, and two trustees still finish (CKP-3, RMT-11, RMT-24, RMT-25)."""
+# ruff: noqa: F811 - imported fixtures are named as arguments
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from evote import BallotBox, Choice, encrypt_ballot
+from evote.board.acts_awaiting_signatures import ActsFolder
+from support.accessibility import axe, axe_faults  # noqa: F401 - fixture
+from support.hosted import GRACE_ENDS, OPENS, HostedElection, hosted_draft
+from support.paper import ONE_MORE, paper_at  # noqa: F401 - fixture
+from support.site_browser import SPILLING, browser  # noqa: F401 - fixture
+from support.trustee_page_fixtures import Visitor, serve, stack, visitor  # noqa: F401 - fixtures
+
+pytestmark = pytest.mark.e2e
+
+
+def test_two_finish_after_a_lapsed_early_closing_and_a_forged_receipt(
+    tmp_path: Path, serve: Callable, visitor: Visitor, axe: Path
+) -> None:
+    hosted = HostedElection.create(tmp_path / "server", hosted_draft(early_closing=True, languages=["en"]))
+    serve(hosted.run_until("voting"))
+    hosted.cast()
+    with BallotBox.open(hosted.folder, clock=hosted.clock) as box:
+        ballot = encrypt_ballot(box.public, box.slot("4", "council"), Choice.list("together"))
+        forged = replace(box.cast("4", ballot.to_bytes()).reference, key_id=b"none", leaf_hash=bytes(32))
+    hosted.exchange.close_early(OPENS + 600, reason="Everybody has voted")
+    alice = visitor(hosted, "alice")
+    alice.unlock()
+    alice.sign_amendment()
+    alice.reads("You have signed the amendment")
+    assert "This browser has no memory of this election" in alice.text("#notices")
+    alice.set_clock(GRACE_ENDS)
+    hosted.at(OPENS + 600)
+    hosted.at(GRACE_ENDS)
+
+    hosted.play("bruno")
+    fingerprint = alice.fingerprint()
+    alice.write("own-fingerprint", "0f" * 32)
+    alice.compare([fingerprint, None])
+    alice.reaches("different-box")
+    alice.unfold("[value=paste-again]")
+    alice.press("paste-again")
+    alice.compare([alice.fingerprint(), None])
+    alice.reaches("decrypt")
+    line = "Alice Martin signed amendment 1 (new hours), which is not in this record"
+    assert line in alice.text()
+    alice.unfold("[name=receipts]")
+    alice.write("receipts", str(forged))
+    assert "Not every receipt was found" in alice.attempt("decrypt")
+    assert "This receipt is forged, or a change of key is hidden" in alice.text("#missing-ballots")
+    assert not axe_faults(alice.tab.page, axe)
+    alice.decrypt()
+    alice.reaches("missing-ballots")
+    alice.unfold("[value=accept-risk]")
+    alice.tick("risk-accepted")
+    alice.press("accept-risk")
+    alice.reads("Your part of the decryption is sent")
+    hosted.play("bruno")
+
+    alice.sign_minutes()
+    hosted.play("bruno")
+    alice.end()
+    alice.wait_for("#announcement")
+    remarks = hosted.read("record/minutes.json").decode()
+    assert remarks.count(line) == 1
+    assert "under a key that is not in this record: 1" in remarks
+    assert hosted.office.verify().minutes in alice.text("#announcement")
+    assert "lacks" not in alice.text("#announcement")
+
+
+def test_hidden_correction_must_be_mentioned_and_is_announced_after_a_reload(
+    paper_at, serve: Callable, visitor: Visitor, axe: Path
+) -> None:
+    serve(hosted := paper_at("minutes"))
+    hosted.exchange.enter_paper([ONE_MORE], reason="A postal vote was admitted")
+    bruno = visitor(hosted, "bruno")
+    bruno.unlock()
+    bruno.sign_correction()
+    bruno.reads("You have signed the correction")
+    ActsFolder(hosted.folder).clear("paper-2")  # and the log says nothing of it
+    hosted.exchange.advance()
+
+    bruno.reaches("minutes")
+    assert "An act that you signed is not in this record" in bruno.text()
+    assert "does not sign minutes that lack your statement" in bruno.attempt("sign-minutes")
+    before = bruno.screens
+    bruno.press("remarks")
+    bruno.until(lambda: bruno.screens > before)
+    bruno.sign_minutes()
+    bruno.reads("You have signed the minutes")
+    hosted.run_until("ended", players=["alice"])
+
+    bruno.leave()
+    bruno.open()
+    bruno.press("announce")
+    bruno.unlock()
+    bruno.wait_for("#announcement")
+    assert "Bruno Petit a signé le dépouillement papier 2" in bruno.text("#announcement")
+    assert "This record lacks something that you signed" in bruno.text("#announcement")
+    bruno.tab.page.set_viewport_size({"width": 390, "height": 800})
+    assert not axe_faults(bruno.tab.page, axe)
+    assert not bruno.tab.run(SPILLING, 390)
