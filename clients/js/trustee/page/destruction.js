@@ -59,6 +59,7 @@ export async function offerToDestroy(visit, signal) {
     const announce = isAnnouncementDue(visit) ? [submit(t("Prepare my announcement to the voters"), "announce")] : [];
     if ((await ask(signal, later, [...announce, submit(t("Go on to destroy my share"), "to-destroy", true)], (pressed) => pressed)) !== "announce") break;
     await unlock(visit, signal, t("With your code, this page checks that the published minutes are those that you signed."));
+    show("status", t("Where the election stands"));
   }
   const share = await unlock(visit, signal, sentences(call, t("Your code is needed one last time, to sign that your share is destroyed.")));
   const ended = await verifyEnding(visit.context(share, signal));

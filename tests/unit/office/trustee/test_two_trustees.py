@@ -11,6 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+import time_machine
 
 from evote import (
     BallotBox,
@@ -186,9 +187,8 @@ def test_minutes_that_hide_a_correction_are_signed_only_once_they_mention_it(vot
         bureau.do("minutes", "alice")
     assert refused.value.check == "RMT-24"
     bruno = bureau.trustee("bruno")
-    said = evote(
-        "sign", bruno.folder, "--share", bruno.file, "--workers", 1, status=1
-    )  # before the code is asked for
+    with time_machine.travel(bureau.clock.now):  # it stops before the code is asked for
+        said = evote("sign", bruno.folder, "--share", bruno.file, "--workers", 1, status=1)
     assert "This goes into the remarks" in said
     for name in TWO:
         assert not list((bureau.root / f"stick-{name}").glob("inbox/*/sign-minutes.json"))
