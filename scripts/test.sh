@@ -61,7 +61,7 @@ status=0
 times >"$VENV/times.log" # the installation is not counted
 if [ -n "$checks" ]; then
     "$VENV/bin/ruff" check .
-    "$VENV/bin/ruff" format --check src site tests benchmarks examples
+    "$VENV/bin/ruff" format --check src site proofs tests benchmarks examples
     "$VENV/bin/lint-imports" >"$VENV/checks.log" || { cat "$VENV/checks.log" && exit 1; }
     "$VENV/bin/mypy" >"$VENV/checks.log" 2>&1 & # beside the tests
     types=$!
