@@ -15,7 +15,14 @@ version = release = version_of("evote")
 extensions = ["myst_parser", "pages"]
 
 root_doc = "README"
-include_patterns = ["*.md", "docs/**.md", "tests/README.md", "tests/*/README.md", "clients/*/README.md"]
+include_patterns = [
+    "*.md",
+    "docs/**.md",
+    "proofs/acts/README.md",
+    "tests/README.md",
+    "tests/*/README.md",
+    "clients/*/README.md",
+]
 exclude_patterns = [".*", "build", "dist", "site", "src"]
 
 myst_heading_anchors = 4  # as code hosts make them

@@ -20,7 +20,7 @@ MARKERS = {
     "smoke": "in the default tier, but may start processes and open connections",
     "e2e": "real browsers, terminals, servers, examples and earlier releases",
     "resilience": "failover, killed processes, full disks, concurrency",
-    "proofs": "the Coq proofs, and the count checker that is extracted from them",
+    "proofs": "the Coq proofs and the model of the acts, and what ties them to the code",
     "exhaustive": "full sweeps, fuzzing, mutation, keys and elections of real size",
     "timing": "measures elapsed time; needs an idle machine",
 }
