@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each "cannot" of the security page names evidence that exists, and its tables agree with the model of the acts.
+
+That the tests which it names exist is checked with the compliance pages.
+"""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from proofs.acts.properties import PROPERTIES
+from support.model_page import rows_of, verdicts
+
+ROOT = Path(__file__).parents[2]
+_PAGE = (ROOT / "docs" / "explanation" / "security.md").read_text(encoding="utf-8")
+TABLES = {
+    section.partition("\n")[0]: rows_of(section)[1:]
+    for section in _PAGE.split("\n### ")
+    if "| the server wants to | alone | with one trustee |" in section
+}
+THEOREMS = set(
+    re.findall(r"(?m)^Theorem (\w+)", (ROOT / "proofs" / "Theorems.v").read_text(encoding="utf-8"))
+)
+
+
+def names_in(cell: str) -> list[str]:
+    return [name for name in re.findall(r"`([^`]+)`", cell) if not name.startswith("evote ")]
+
+
+def test_every_cannot_names_a_theorem_a_property_or_a_test() -> None:
+    assert len(TABLES) == 5  # one for each way of holding the key, and one for all
+    for aim, alone, with_trustee in (row for rows in TABLES.values() for row in rows):
+        assert alone.startswith(("cannot", "**can**")), aim
+        for cell in (alone, alone if with_trustee == "cannot: the same test" else with_trustee):
+            assert names_in(cell) or "cannot" not in cell, aim
+            for name in names_in(cell):
+                assert name in THEOREMS or name in PROPERTIES or f"[`{name}`](../../tests/" in cell, name
+
+
+@pytest.mark.parametrize(
+    ("heading", "tool"),
+    [
+        ("Trustees use their own copy of the page, or the command line", "page"),
+        ("Trustees use the bureau's laptop, or exported copies", "Python"),
+    ],
+)
+def test_table_gives_every_property_of_the_model_with_its_verdict(heading: str, tool: str) -> None:
+    claimed = {
+        (name, f"{tool}, {adversary}"): "holds" if cell.startswith("cannot") else "**broken**"
+        for _, *cells in TABLES[heading]
+        for adversary, cell in zip(("alone", "one trustee"), cells, strict=True)
+        for name in names_in(cell)
+        if name in PROPERTIES
+    }
+    found = verdicts()
+    assert len(claimed) == 2 * len(PROPERTIES)
+    assert claimed == {key: found[key] for key in claimed}
+    for name in PROPERTIES:  # the page says that a lost memory counts as a dishonest trustee
+        assert found[name, f"{tool}, lost memory"] == found[name, f"{tool}, one trustee"]
+        assert found[name, f"{tool}, both"] == found[name, f"{tool}, one trustee"]
