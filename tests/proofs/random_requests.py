@@ -33,14 +33,17 @@ _WEIGHTS = {"time": 3, "cancel": 0.5, "key": 15, "reseal": 8}
 def random_walks(tool: Tool, seed: int) -> Iterator[tuple[Scenario, Walk]]:
     """Yield elections without end. Of the refusals that a state offers, those that were rare so far are preferred."""
     chance, met = Random(seed), Counter[Reasons]()
+    shown = defaultdict(set)  # by server
     while True:
         features = frozenset(chance.sample(list(FEATURES), 3))
         scenario = Scenario(features, tool, ADVERSARIES[chance.choice(["lost memory", "both"])])
-        yield scenario, list(_walk(scenario, chance, met))
+        yield scenario, list(_walk(scenario, chance, met, shown[features & {"paper", "period"}]))
 
 
-def _walk(scenario: Scenario, chance: Random, met: Counter[Reasons]) -> Iterator[tuple[Step | Time, Reasons]]:
-    state, shown = start(scenario), set[Log]()
+def _walk(
+    scenario: Scenario, chance: Random, met: Counter[Reasons], shown: set[Log]
+) -> Iterator[tuple[Step | Time, Reasons]]:
+    state = start(scenario)
     for _ in range(_MOST_STEPS):
         offered = _steps_by_reasons(scenario, state)
         accepted: list[Step | Time] = [*offered.pop(_ACCEPTED, [])]
@@ -60,7 +63,6 @@ def _walk(scenario: Scenario, chance: Random, met: Counter[Reasons]) -> Iterator
             state = state._replace(time=step)
         else:
             state = take(scenario, state, step)
-            shown.add(step.request.log)
 
 
 def _steps_by_reasons(scenario: Scenario, state: State) -> dict[Reasons, list[Step]]:
@@ -83,7 +85,9 @@ def _choose(chance: Random, steps: list[Step | Time], shown: set[Log]) -> Step |
     (kind,) = chance.choices(list(kinds), [_weight_of_kind(name, kinds[name][0]) for name in kinds])
     if kind == "time":
         return kinds[kind][0]
-    return chance.choices(kinds[kind], [_weight(step, shown) for step in kinds[kind]])[0]
+    (step,) = chance.choices(kinds[kind], [_weight(step, shown) for step in kinds[kind]])
+    shown.add(step.request.log)
+    return step
 
 
 def _weight_of_kind(name: str, step: Step | Time) -> float:
@@ -94,5 +98,5 @@ def _weight_of_kind(name: str, step: Step | Time) -> float:
 def _weight(step: Step, shown: set[Log]) -> float:
     """Each new fork takes the server long to build."""
     log = step.request.log
-    weight = 8 if log in shown else 0.3 ** sum(map(is_withdrawal, log))
+    weight = 30 if log in shown else 0.3 ** sum(map(is_withdrawal, log))
     return weight / 8 if step.on_new_device else weight
