@@ -447,7 +447,8 @@ def test_saved_page_with_a_dealt_share_file_counts_and_destroys(
     alice.tab.page.get_by_text("This link is no longer valid").wait_for(state="detached")
     alice.link = hosted.link("chloe")
     alice.paste_link()
-    alice.until(lambda: alice.text("#seat") == "Chloé Durand")
+    alice.wait_for("[value=to-destroy]")  # Chloé still has her share
+    assert alice.text("#seat") == "Trustee’s page"  # no share has vouched for a name
 
 
 def test_roll_is_checked_against_the_seal_and_no_foreign_script_runs(
