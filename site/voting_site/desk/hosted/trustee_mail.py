@@ -209,6 +209,10 @@ def _own_copy_instructions() -> list[str]:
             "computer. The link only explains how to download it and check its SHA-256. Do that once, before the key "
             "meeting. From then on, open that file and paste your link into it."
         ),
+        _(
+            "Compare the SHA-256 with one from somebody independent of the site’s operator, such as the election’s "
+            "expert. If there is no such person, compare it with the other trustees. Keep the file."
+        ),
         _own_copy_warning(),
     ]
 
