@@ -19,7 +19,7 @@ PUBLIC = {
     **dict.fromkeys(("", "e/", "signed-out/", "sign-in/openid/back/", "results/", "advice/", "emblem"), GET),
     **dict.fromkeys(("lists/", "lists/*/*/", "lists/*/*.pdf", "professions/*/*"), GET),
     **dict.fromkeys(("proof/", "proof/offline.html", "proof/units.json", "r"), GET),
-    **dict.fromkeys(("program/", "program/SHA256SUMS"), GET),
+    **dict.fromkeys(("program/", "program/SHA256SUMS", "results/trustee.html"), GET),
     **dict.fromkeys(("eligibility/", "legal-notice/", "personal-data/", "accessibility/"), GET),
     **dict.fromkeys(("sign-in/", "sign-in/code/", "sign-in/openid/", "sign-in/openid/number/"), BOTH),
     **dict.fromkeys(("sign-in/link/", "recover/", "attendance/", "office/sign-in/"), BOTH),
