@@ -128,7 +128,9 @@ def is_replacement(member: object) -> bool:
 def test_no_fixture_replaces_arithmetic_or_verification() -> None:
     members = {}
     for name, module in list(sys.modules.items()):
-        if not name.startswith("evote."):
+        if not name.startswith("evote.") or "__file__" not in vars(
+            module
+        ):  # aliases of moved modules have none
             continue
         for key, value in vars(module).items():
             if hasattr(value, "cache_info") and f"\n{key}: Final = cache(" in inspect.getsource(module):

@@ -51,7 +51,7 @@ def figures(folder, name):
 
 def trustees():
     """The trustees' memory still binds them, and the lists that electors got still let the second one decrypt."""
-    os.environ["EVOTE_STATE_HOME"] = str(Path("state").absolute())
+    os.environ["EVOTE_STATE_HOME"] = str(shutil.copytree("state", Path("other-state").absolute()))  # a machine that has seen a fork stops
     bureau = program.Bureau(Path("count"), KNOWN["count"]["now"])
     try:
         needs = prepare_duty("rival-stick", "decrypt", bureau.holder("chair").file, clock=bureau.clock).needs
@@ -59,6 +59,7 @@ def trustees():
         assert error.check in ("SHR-5", "BRD-15"), error.check
     else:
         raise AssertionError(f"a share that has decrypted is offered another box, and needs only {needs}")
+    os.environ["EVOTE_STATE_HOME"] = str(Path("state").absolute())
     task = prepare_duty(bureau.stick, "decrypt", bureau.holder("clerk").file, clock=bureau.clock)
     assert "checking-list" in task.needs and "checking-list" not in task.with_checking_list(Path("list-en.txt").read_text()).needs
     bureau.visit(lambda holder: program.perform(holder, KNOWN["count"]["receipts"], Path("list-fr.txt").read_text()), "clerk")
