@@ -59,10 +59,7 @@ def _walk(
             return
         step = _choose(chance, accepted, shown)
         yield step, _ACCEPTED
-        if isinstance(step, Time):
-            state = state._replace(time=step)
-        else:
-            state = take(scenario, state, step)
+        state = state._replace(time=step) if isinstance(step, Time) else take(scenario, state, step)
 
 
 def _steps_by_reasons(scenario: Scenario, state: State) -> dict[Reasons, list[Step]]:
