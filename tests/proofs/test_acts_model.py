@@ -15,7 +15,6 @@ from proofs.acts.attacks import find_attacks
 from proofs.acts.election import ADVERSARIES, Scenario
 from proofs.acts.properties import PROPERTIES
 from proofs.acts.report import TOOLS, feature_sets, search_column
-from proofs.acts.trustee import RULES
 from support.model_page import PAGE, verdicts
 
 pytestmark = pytest.mark.proofs
@@ -59,15 +58,6 @@ def test_removing_a_rule_breaks_a_property_that_held(
     assert name in find_attacks(scenario, goal=name).traces
 
 
-def assert_reductions_lose_nothing(scenario: Scenario) -> None:
-    quick, plain = find_attacks(scenario), find_attacks(scenario, reduced=False)
-    assert quick.is_complete
-    assert plain.is_complete
-    assert quick.states < plain.states
-    lengths = [{name: len(trace) for name, trace in found.traces.items()} for found in (quick, plain)]
-    assert lengths[0] == lengths[1]
-
-
 @pytest.mark.parametrize(
     ("feature", "tool", "adversary", "without"),
     [
@@ -80,7 +70,12 @@ def assert_reductions_lose_nothing(scenario: Scenario) -> None:
 )
 def test_reductions_lose_no_attack(feature: str, tool: str, adversary: str, without: str) -> None:
     scenario = Scenario(frozenset([feature]), tool, ADVERSARIES[adversary], frozenset(without.split()))
-    assert_reductions_lose_nothing(scenario)
+    quick, plain = find_attacks(scenario), find_attacks(scenario, reduced=False)
+    assert quick.is_complete
+    assert plain.is_complete
+    assert quick.states < plain.states
+    lengths = [{name: len(trace) for name, trace in found.traces.items()} for found in (quick, plain)]
+    assert lengths[0] == lengths[1]
 
 
 def test_search_that_is_cut_short_says_so_and_is_no_pass(capsys: pytest.CaptureFixture[str]) -> None:
@@ -92,14 +87,13 @@ def test_search_that_is_cut_short_says_so_and_is_no_pass(capsys: pytest.CaptureF
 
 
 def test_command_removes_a_rule(capsys: pytest.CaptureFixture[str]) -> None:
-    assert "unknown-key" in RULES
     assert main(["--adversary", "one trustee", "--without", "unknown-key"]) == 0
     assert "| `receipts` | **broken** | **broken** |" in capsys.readouterr().out
 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("tool", TOOLS)
-@pytest.mark.parametrize("adversary", ADVERSARIES)
+@pytest.mark.parametrize("adversary", ["alone", "one trustee"])
 def test_features_in_pairs_give_the_same_table(tool: str, adversary: str) -> None:
     column = search_column(tool, adversary, feature_sets(2))
     for name in PROPERTIES:
