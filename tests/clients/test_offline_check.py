@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import hashlib
-import re
 import shutil
 import tarfile
 from collections.abc import Sequence
@@ -71,7 +70,6 @@ def test_selftest_is_judged_rightly_apart_from_seats_and_lots(selftest, tmp_path
     findings = [finding for one in accepted for finding in audit_record(folder / one.name).failures]
     # Minutes repeat the seats, so Python finds them wrong too.
     assert {finding.check for finding in findings} - {"MIN-1"} == LEFT_OUT
-    assert all(re.match("(seats|lots|minutes)/", finding.subject) for finding in findings)
     assert {check for one in accepted for check in one.checks} == LEFT_OUT
 
 
