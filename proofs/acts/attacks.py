@@ -129,7 +129,9 @@ class _Search:
 @cache
 def _may_follow(features: Features, log: Log, act: Act) -> bool:
     """Tell whether an act could be asked for on this log or a longer one, whatever is signed meanwhile."""
-    if act.name in ("result", "ignored-receipt"):  # rule 1 has an exception for decrypting
+    if act.name == "cancel":  # rule 1 has exceptions for cancelling and for decrypting
+        return True
+    if act.name in ("result", "ignored-receipt"):
         return extends(log, act.binds) or extends(act.binds, log)
     names = following(features, log)
     if act.name in names and act_of(log, act.name) == act:

@@ -82,6 +82,8 @@ def forward_only(duty: Duty) -> bool:
     (log, name, _), seen = duty.request, duty.trustee.memory.log
     if duty.tool == "python" and name in ("list", "result") and extends(seen, log):
         return True  # RES-5: a closing that it has seen can still be decrypted from an older copy
+    if name == "cancel" and election_of(log) == election_of(seen):
+        return True  # after a restore that has lost part of the log, nothing else can be signed
     return extends(log, seen)
 
 
@@ -101,6 +103,8 @@ def tell(duty: Duty) -> bool:
 def announce(duty: Duty) -> bool:
     """Rule 4 (RMT-25). The announcement has a reservation if the record neither holds nor states a signed act."""
     log, name, _ = duty.request
+    if name == "minutes":  # the tool shows the remarks that are gone, and its trustee heeds that
+        return all(act.name != "remarks" for act in _lacking(duty))
     if name != "announce":
         return True
     adopted = act_of(log[:-1], log[-1])
@@ -171,7 +175,10 @@ def nobody_decrypted(duty: Duty) -> bool:
         return True
     if "paper" in duty.features and duty.time >= Time.LATE_HOUR:
         return False
-    may_be_closed = "close" in log or duty.trustee.memory.box or duty.time >= closing_time(log)
+    memory = duty.trustee.memory
+    may_be_closed = (
+        "close" in log or memory.box or duty.time >= closing_time(log) or not extends(log, memory.log)
+    )
     return not (may_be_closed and duty.channel.has_decrypted)
 
 
@@ -219,7 +226,7 @@ def perform(duty: Duty) -> Trustee:
     """Return the trustee after a duty that no rule has stopped."""
     trustee, (log, name, receipt) = duty.trustee, duty.request
     act, memory = act_of(log, name), trustee.memory
-    if not extends(memory.log, log):
+    if not extends(memory.log, log) and (name != "cancel" or extends(log, memory.log)):
         memory = memory._replace(log=log)
     if _remembers_box(duty):
         memory = memory._replace(box=memory.box or box_of(log))

@@ -61,6 +61,8 @@ def test_trustee_decryption_api_has_no_ciphertext_parameter() -> None:
         "usage",
         "now",
         "machine",
+        "dispute",
+        "deadline",
     ]
     assert list(inspect.signature(post_decryption_shares).parameters) == [
         "directory",

@@ -18,7 +18,7 @@ from support.ports import reserved_port
 from .conftest import contents, run, succeed
 
 REPORT = {"left_alone", "verified", "stage", "until", "election", "notes", "steps", "failures"}
-REPORT |= {"cancelled", "abandoned", "paper", "paper_ballots"}
+REPORT |= {"minutes", "cancelled", "abandoned", "paper", "paper_ballots"}
 STEP = {"number", "title", "checks", "count", "seconds"}
 FAILURE = {"check", "subject", "detail"}
 

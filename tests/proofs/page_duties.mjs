@@ -16,6 +16,10 @@ async function perform(question, memory, answer) {
   const isDecryption = question.duty === "decrypt";
   const duty = await (isDecryption ? prepareDecryption(share, context, new Answers()) : prepareSigning(question.duty, share, context, new Answers()));
   answer.lines = duty.lacking.map(({ statement }) => statement);
+  if (question.name === "minutes" && !duty.needs.length && duty.droppedRemarks.length) {
+    answer.refusal = "RMT-25"; // the trustee's, on reading the warning
+    return;
+  }
   if (question.receipt) await duty.checkReceipts([question.receipt]);
   if (question.compares) {
     const pasted = duty.asksOwnFingerprint ? [...question.others, ...question.own] : question.others;

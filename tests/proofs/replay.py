@@ -15,6 +15,7 @@ from pathlib import Path
 
 from evote import EvoteError
 from evote.office import announce_end, prepare_duty
+from evote.office.trustee.task import facts_of
 from proofs.acts.election import Scenario, Step
 from proofs.acts.logs import AMENDMENTS, PAPER_ACTS, Act, Features, Time, act_of
 from proofs.dishonest_server import TRUSTEES, DishonestServer, clock_at, duty_name
@@ -108,6 +109,9 @@ def ask_python(server: DishonestServer, question: Question, memory: object) -> A
             return answer
         task = prepare_duty(copy, question.duty, holder.file, clock=holder.clock)
         answer.lines = list(task.lacking)
+        if question.name == "minutes" and not task.needs and facts_of(task).dropped_remarks():
+            answer.refusal = "RMT-25"  # the trustee's, on reading the warning
+            return answer
         if question.receipt:
             task = task.with_receipts(question.receipt)
         if question.compares:

@@ -108,7 +108,7 @@ def test_receipt_of_a_dropped_ballot_stops_the_count_and_no_share_is_made(
         assert "Come back then" in decrypt("alice", "--list", sent)
     assert "accepted is missing" in decrypt("alice", "--receipts", "receipt.txt")
     clock.shift(900)
-    assert "not those of the box" in decrypt("alice", "--list", "padded.txt")
+    assert "exactly the tracking codes" in decrypt("alice", "--list", "padded.txt")
     assert "accepted is missing" in decrypt("alice", "--list", sent)
     assert "accepted is missing" in decrypt(
         sync(hosted, "bruno"), "--list", sent, "--receipts", "receipt.txt"

@@ -24,6 +24,7 @@ from evote.office.trustee import duties
 from evote.office.trustee.decisions import add_decisions
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.share_usage import FileShareUsageLog
+from evote.record.amendments import Amendment, SuspendChange
 from support.hosted import HostedElection, hosted_draft
 from support.hosted_credentials import cast_signed, use_voting_codes
 from support.paper import COUNT, PAPER, paper_at
@@ -68,6 +69,14 @@ def after_a_difference(hosted: HostedElection):
     TrusteeMemory(election_of(hosted), None).set_difference(found=True)
 
 
+def after_a_hidden_amendment(hosted: HostedElection):
+    election, change = election_of(hosted), SuspendChange.make(contests=())
+    act = Amendment.make(
+        election=election.id, number=1, time=0, reason="Outage", change=change, signatures=()
+    )
+    TrusteeMemory(election, None).add_signed("alice", act)
+
+
 @dataclass(frozen=True)
 class Row:
     """A situation in which a check stops Alice, or warns her, with these words, everywhere but in the exceptions."""
@@ -99,6 +108,8 @@ ROWS = [
     Row(7, "sealed", "voting codes", Inputs(letters="")),
     Row(7, "closed", "voting codes", Inputs(letters="")),
     Row(8, "closed", "only one ballot", Inputs(receipts="found.txt"), stops=False),
+    Row(12, "closed", "which is not in this record", situation=after_a_hidden_amendment, stops=False),
+    Row(12, "closing", "which is not in this record", situation=after_a_hidden_amendment, stops=False),
 ]
 
 

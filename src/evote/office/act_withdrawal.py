@@ -71,7 +71,6 @@ def withdraw_act(
         if name == MINUTES:
             _verify_no_share_destroyed(folder)
             Remarks(directory).save_for_next_proposal()
-        note_signers(folder, name)
         Journal(private).record(
             "act-withdrawn",
             actor=actor,
@@ -80,6 +79,7 @@ def withdraw_act(
             detail=detail,
             once=True,
         )
+        note_signers(folder, name)  # only now, or the act could still enter the record
         folder.clear(name)
         if name == SEAL:
             remove_tree(private / PROPOSED_KEYS)

@@ -75,6 +75,7 @@ from evote.office.setup.table_input import Table, table_reader
 from evote.office.status_and_next_step import Agenda, read_agenda
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.decisions import with_decisions
+from evote.office.trustee.unrecorded_acts import note_lapsed_amendments
 from evote.office.trustee_usb_file_exchange import Collected, Exported, collect_posts, export_election
 from evote.phrases import Phrase
 from evote.protocol.sum_verification import VerifiedClosing
@@ -725,6 +726,8 @@ class Office(Generic[LocationT_co]):
                 remarks=remarks,
                 clock=self.clock,
             )
+        if outcome.unsigned is not None:
+            note_lapsed_amendments(self.folder, actor=self.actor, now=self.clock())
         return cast("Outcome[LocationT_co]", outcome)
 
     def verify(self, *, until: Stage = "end", progress: Progress = no_progress) -> Report:

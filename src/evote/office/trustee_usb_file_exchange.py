@@ -298,8 +298,8 @@ def _copy(source: Location, target: Location, limit: int) -> bool:
 
 
 def _verify_has_posts(folder: Location) -> None:
-    """Raise `WrongFile` if a removable drive has neither an inbox of trustees' files nor an election key record."""
-    if not is_folder(folder / INBOX) and not is_file(folder / DEALT_KEYS):
+    """Raise `WrongFile` if a removable drive has no inbox of trustees' files, decision or election key record."""
+    if not (is_folder(folder / INBOX) or is_file(folder / DEALT_KEYS) or has_decisions(folder)):
         raise WrongFile(
             "{folder} holds nothing that trustees posted; is it the right folder, and is the medium plugged in?",
             folder=printable(folder),

@@ -33,6 +33,7 @@ from evote.office.trustee.task import (
     may_decide_on_codes,
     meet_need,
     post_statements,
+    verify_fingerprints,
     verify_paper_counted,
     verify_settled,
 )
@@ -307,6 +308,12 @@ def compare_fingerprints(task: Task) -> Task:
     facts = facts_of(task)
     # The bureau is in one room, and reads the act's digest or the closing root aloud.
     if facts.place == "exported":
+        if task.election.manifest.checking_minutes:  # the closing and the decryption are days apart
+            tell(
+                "The ballot box's fingerprint is {fingerprint}. Compare it with the other trustees', and with any that "
+                "you have sent or read out before. If one differs, stop here.",
+                fingerprint=task.fingerprint,
+            )
         return meet_need(task, "fingerprints")
     show_box_fingerprint(task)
     if not facts.trustee:
@@ -317,7 +324,7 @@ def compare_fingerprints(task: Task) -> Task:
                 Phrase("Paste the first fingerprint that {name} sent, or type 'none':", name=other.name)
             )
             try:
-                task.with_fingerprints(_split_fingerprints(pasted))
+                verify_fingerprints(task, _split_fingerprints(pasted))
                 break
             except ParameterError as error:
                 tell(error.phrase)
@@ -345,7 +352,7 @@ def _compare_at_station(task: Task) -> Task:
             task = check_receipts(task)
             continue
         try:
-            task.with_fingerprints(ask("The fingerprint, in full:"))
+            verify_fingerprints(task, [ask("The fingerprint, in full:")])
         except ParameterError as error:
             show_failure(error)
         else:

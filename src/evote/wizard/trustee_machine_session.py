@@ -15,7 +15,7 @@ from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.unsealed_key_record_reader import SENT_FILE, ceremony_folder, is_key_dealt, read_keys
 from evote.documents.bureau_members_text import describe_member
-from evote.errors import StateError
+from evote.errors import EvoteError, StateError
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.count.decryption_shares import posted_trustees
@@ -38,6 +38,7 @@ from evote.wizard.prompts import (
     MenuEntry,
     confirm,
     offer,
+    show_failure,
     show_fingerprint,
     show_lines,
     tell,
@@ -93,7 +94,10 @@ def _run_session(directory: Path) -> None:
     )
     current_ui().begin_step(Phrase("A trustee's session"), description, mode, ())
     if record.has(paths.END):  # first: it needs no share, and the share may be destroyed
-        show_announcement(directory)
+        try:
+            show_announcement(directory)
+        except EvoteError as error:  # shown with its own verdict; the share may still have to be destroyed
+            show_failure(error)
     known: Path | None = None
 
     def serve() -> None:

@@ -296,6 +296,7 @@ def end_without_result(election: SignedElection) -> None:
 def count_with_paper() -> None:
     hosted = HostedElection.create(draft=paper_draft()).run_until("paper", votes="a")
     assert b"Voted online" in hosted.office.paper_sheets(language="en")
+    assert hosted.office.paper_warnings([COUNT]) == ()
     assert hosted.office.enter_paper([COUNT]) == hosted.office.paper_status().proposed
     assert hosted.run_until("ended").office.verify().paper_ballots == 28
 

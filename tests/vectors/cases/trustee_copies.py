@@ -188,7 +188,7 @@ class Copies:
 
     def amendment(self, change: Change) -> Amendment:
         """Return a first amendment."""
-        version = 1 if change.what == "reference-key" else 4
+        version = 4 if change.what in ("cancel", "hours") else 1
         return Amendment.make(
             version=version,
             election=self.election.id,

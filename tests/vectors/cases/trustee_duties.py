@@ -60,6 +60,7 @@ class Cases:
         lacking: Sequence[str] = (),
         statements: Sequence[str] = (),
         explained: Sequence[str] = (),
+        dropped: Sequence[str] = (),
     ) -> None:
         """Add an accepted case. `after` is what changes in the memory, apart from the fingerprint that is shown."""
         act = stage.partition("/")[0]
@@ -98,6 +99,8 @@ class Cases:
             "explained": explained,
             "remembered": {key: remembered[key] for key in NOTHING} | shown | (after or {}),
         }
+        if act == "minutes":
+            gives["dropped_remarks"] = dropped
         self.file.accepted.append({"name": name, "given": given, "gives": gives})
 
     def step(self, election: str, stage: str, *, signs: bool = False, now: int = OPENS) -> dict[str, Any]:

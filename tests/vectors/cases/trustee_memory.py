@@ -4,9 +4,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any, Final
 
 from evote.record import CancelChange, PaperAct
+from evote.record.amendments import SuspendChange
+from evote.record.ballot_reference import Reference
 from evote.record.signatures import SignedAct
 from vectors.cases.elections import CLOSES
 from vectors.cases.file import VectorFile
@@ -43,6 +46,7 @@ def files() -> Iterator[VectorFile]:
     rules = ("BAK-23", "BRD-15", "CAN-2", "CKP-2", "CKP-3", "RMT-11", "RMT-15", "RMT-22", "RMT-24", "RMT-25")
     cases = Cases("trustee-memory", rules, elections)
     _one_log(cases)
+    _cancellation(cases)
     _one_election(cases)
     _unknown_key(cases)
     _lost_key(cases)
@@ -77,8 +81,26 @@ def _one_log(cases: Cases) -> None:
         needs=["dispute"],
     )
     cases.add("decrypt a log that has grown", "vote", "closed", COMPARED, earlier=saw_ballots, needs=[])
+    cases.file.reject(
+        "BRD-15",
+        "a log that lacks a key that was seen",
+        ["earlier"],
+        [cases.step("restored", "close", now=COUNTED)],
+    )
     saw_cancellation = [cases.step("cancelled", "closed/cancelled", now=COUNTED)]
     cases.file.reject("BRD-15", "a shorter log hides a cancellation", ["earlier"], saw_cancellation)
+
+
+def _cancellation(cases: Cases) -> None:
+    cases.elections["vote"].propose("amend-1/cancel", "voting", CancelChange.make())
+    name, longer = "9: cancel on a shorter log", [cases.step("vote", "amend-1/ballots")]
+    cases.add(name, "vote", "amend-1/cancel", earlier=longer, needs=["nobody-decrypted"])
+    cases.file.reject("RMT-15", "9: the election was replaced", ["earlier"], [cases.step("resealed", "open")])
+    name, cancelled = "the longer log stays in the memory", [*longer, cases.step("vote", "amend-1/cancel")]
+    cases.add(name, "vote", "amend-1/ballots", earlier=cancelled, needs=[])
+    cases.file.reject(
+        "BRD-15", "so the shorter one serves nothing else", ["record"], cases.record("vote", "amend-1/voting")
+    )
 
 
 def _one_election(cases: Cases) -> None:
@@ -132,6 +154,18 @@ def _unknown_key(cases: Cases) -> None:
 def _lost_key(cases: Cases) -> None:
     restored = cases.elections["restored"]
     before, after = restored.dropped("before"), restored.dropped("after", NEW_SIGNER)
+    # The server can find a second key with the id of an amendment's. Here only the signature differs.
+    colliding = str(replace(Reference.parse(after), signature=bytes(64)))
+    cases.add(
+        "5: a key with the id of an amendment's",
+        "restored",
+        "closed",
+        {"receipts": [colliding]},
+        COMPARED,
+        verdicts=[["unknown-key"]],
+        needs=["missing-ballots"],
+        after={"missing": [colliding]},
+    )
     for name, missing, explained in (
         ("before", [before], ["may"]),
         ("after", [after], ["cannot"]),
@@ -204,7 +238,22 @@ def _signed_amendment(cases: Cases) -> None:
     )
     vote.propose("amend-1/stolen", "voting", NEW_KEY.replace(cause="stolen"))
     cases.add("12: sign another amendment in its place", "vote", "amend-1/stolen", needs=[], **lacks)
-    vote.propose("amend-1/cancel", "voting", CancelChange.make())
+    vote.propose("amend-1/suspend", "voting", SuspendChange.make(contests=()))
+    vote.stages["closed/lapsed"] = vote.stages["closed"] | {
+        "acts/amend-1.json": vote.stages["amend-1/suspend"]["acts/amend-1.json"]
+    }
+    lapsed = [line_on("l’acte modificatif 1 (suspension)", vote.amendment(SuspendChange.make(contests=())))]
+    cases.add(
+        "12: a proposal that the closing has overtaken is left in place",
+        "vote",
+        "closed/lapsed",
+        COMPARED,
+        now=COUNTED,
+        needs=[],
+        earlier=[cases.step("vote", "amend-1/suspend", signs=True)],
+        lacking=lapsed,
+        statements=lapsed,
+    )
     cases.add("12: sign a cancellation in its place", "vote", "amend-1/cancel", needs=[], **lacks)
 
 
@@ -244,13 +293,26 @@ def _announcement(cases: Cases) -> None:
     told.stages["minutes/plain"] = told.stages["minutes"] | {
         "acts/minutes.json": told.minutes.replace(remarks="").to_bytes()
     }
+    shorter = cases.step("told", "minutes/plain", signs=True, now=COUNTED)
     amendment = cases.step("vote", "amend-1/voting", signs=True)
     plain, objection = (
         cases.step("vote", stage, signs=True, now=COUNTED) for stage in ("minutes", "minutes/objection")
     )
     other_minutes = (
-        "Paul Garnier a signé un procès-verbal portant d’autres résultats ou observations, qui ne figure pas dans ce "
+        "Paul Garnier a signé un autre procès-verbal, qui ne figure pas dans ce "
         f"dossier (acte {objected.signed_bytes().hex()[:16]})."
+    )
+    fewer_remarks = other_minutes.replace(
+        objected.signed_bytes().hex()[:16], told.minutes.replace(remarks="").signed_bytes().hex()[:16]
+    )
+    cases.add(
+        "12: minutes from which a signed objection is gone",
+        "vote",
+        "minutes",
+        now=COUNTED,
+        earlier=[objection],
+        needs=[],
+        dropped=[OBJECTION],
     )
     for name, election, earlier, lacking in (
         ("from a new device", "vote", [], []),
@@ -262,7 +324,14 @@ def _announcement(cases: Cases) -> None:
             [],
         ),
         ("minutes that lack an objection", "vote", [plain, objection], [other_minutes]),
-        ("minutes that were signed after the objection", "vote", [objection, plain], [other_minutes]),
+        ("unsigned minutes that lack an objection", "vote", [objection], [other_minutes]),
+        ("minutes that were signed again, once the objection was taken back", "vote", [objection, plain], []),
+        (
+            "minutes with a line that later ones lack",
+            "told",
+            [cases.step("told", "minutes", signs=True, now=COUNTED), shorter],
+            [fewer_remarks],
+        ),
         ("minutes that mention a lacking amendment", "told", [amendment], []),
         ("minutes that do not", "vote", [amendment], [line_on(KEY_AMENDMENT, vote.amendment(NEW_KEY))]),
     ):

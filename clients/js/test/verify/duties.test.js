@@ -121,6 +121,7 @@ async function run(given) {
     const explained = [...(losses.reasons.length ? ["may"] : []), ...(losses.isUnexplained ? ["cannot"] : [])];
     const lacking = duty.lacking.map(({ statement }) => statement);
     const gives = { needs, verdicts, small_count_warning: duty.smallCounts.length > 0, lacking, statements, explained, remembered: await browser.recall() };
+    if (given.act === "minutes") gives.dropped_remarks = duty.droppedRemarks;
     const stops = await use(duty).then(() => "", ruleOf);
     assert.equal(browser.share.uses, stops ? 0 : 1);
     return { ...gives, stops };

@@ -72,9 +72,12 @@ export async function listTar(file, signal) {
       expect(size <= MAX_EXTENSION_BYTES);
       if (type === GNU_NAME) longPath = textAt(await readAhead(start, size), 0, size);
       if (type === PAX) longPath = paxPath(await readAhead(start, size));
+      if (type === PAX_GLOBAL) expect(!paxPath(await readAhead(start, size)), "unsupported");
       expect(longPath.length <= MAX_PATH_BYTES);
       continue;
     }
+    // Other readers take what follows the header of a folder or link for further entries, whatever its size.
+    expect(size === 0 || !/[1-6]/.test(type));
     if (type !== FOLDER) entries.push({ path: longPath || path, size, isPlain: type === "0", read: () => readPart(file, start, size) });
     longPath = "";
   }

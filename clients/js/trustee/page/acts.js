@@ -36,7 +36,7 @@ const signatureEntry = ({ name, election }) => `signed/${hex(election.keysDigest
 export const lackingNotices = ({ lacking }) =>
   lacking.map(({ sentence, isProposed }) =>
     isProposed
-      ? notice("plain", sentences(sentence, t("It still awaits signatures.")))
+      ? notice("plain", sentences(sentence, t("It is still proposed. If enough trustees have signed it, stop and ask them.")))
       : notice("wait", strong(t("An act that you signed is not in this record")), sentence, t("Unless you know that it was withdrawn or has lapsed, stop and ask the other trustees. The minutes will mention it.")),
   );
 
@@ -225,6 +225,7 @@ async function signCancellation(visit, signal, duty, send, earlier) {
     lead(t("With enough signatures, the vote ends without a result or minutes, and the reason is published. A new vote needs a new key.")),
     testNotice(election),
     paper(facts([t("Election"), electionName(election.manifest)], [t("Reason given"), quoted(act.reason)])),
+    election.goesBack && notice("bad", t("This log does not continue the one that this browser has seen. A restore that lost part of the log would explain that. Sign only if the committee knows the cause.")),
     notice(
       "wait",
       strong(t("Signing is final")),

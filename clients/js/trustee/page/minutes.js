@@ -83,6 +83,8 @@ export async function signMinutes(visit, signal) {
     describeResults(proposal),
     small(t("This page does not check how the votes give seats and winners. Anybody can, from the published record.")),
     describeRemarks(act.remarks),
+    duty.droppedRemarks.length > 0 &&
+      notice("bad", strong(t("Remarks that you signed are gone")), ...duty.droppedRemarks.map((line) => quoted(line)), t("Sign only if their authors have changed them.")),
     documentOffer(visit, "draft"),
     missing.length ? notice("bad", strong(t("Your statement is missing from the minutes")), ...missing.map((line) => quoted(line))) : reminder,
   );

@@ -26,19 +26,22 @@ export async function announceEnd({ trustee: { id: trustee } }, context) {
   if (!isEnded) throw new NotDue("END-1", "not-closed");
   const [digest, signed] = [hex(await signedDigest(adopted)), await signedActs(context.memory, election, trustee)];
 
-  // The minutes may mention a correction, but their figures are then in doubt all the same.
-  const unrecorded = await findUnrecorded(context.memory, election, trustee);
-  const reservations = unrecorded.filter(({ kind, statement }) => kind === "paper" || !adopted.remarks.includes(statement)).map(({ sentence }) => sentence);
+  // The dates of acts are the server's. Only the order in which this browser signed them counts.
+  const placeOf = (/** @type {string} */ wanted) => signed.findIndex((one) => one.digest === wanted);
+  const counted = election.paperActs.at(-1);
+  const [minutesAt, figuresAt] = [placeOf(digest), counted ? placeOf(hex(await signedDigest(counted))) : -1];
 
-  // The dates of minutes are the server's, and prove no order.
-  const lastSigned = signed.findIndex((one) => one.digest === digest);
+  // Minutes that mention a paper act still have doubtful figures, unless its signer went on to sign those.
+  const reservations = (await findUnrecorded(context.memory, election, trustee))
+    .filter((one) => !adopted.remarks.includes(one.statement) || (one.kind === "paper" && placeOf(one.digest) > figuresAt))
+    .map(({ sentence }) => sentence);
+
   for (const [index, { kind, act, digest: other }] of signed.entries()) {
     if (kind !== "minutes") continue;
-    const hasOtherResults = !isSame(act.minutes, adopted.minutes) && index > lastSigned;
-    const hasOtherRemarks = act.remarks.split("\n").some((/** @type {string} */ line) => !adopted.remarks.includes(line));
-    if (!hasOtherResults && !hasOtherRemarks) continue;
-    const values = { name: nameOf(election, trustee), digest: other.slice(0, 16) };
-    reservations.push(t("{name} signed minutes with other results or remarks, which are not in this record (act {digest}).", values));
+    const saysMore = !isSame(act.minutes, adopted.minutes) || act.remarks.split("\n").some((/** @type {string} */ line) => !adopted.remarks.includes(line));
+    if (minutesAt >= 0 ? index > minutesAt : saysMore) {
+      reservations.push(t("{name} signed other minutes, which are not in this record (act {digest}).", { name: nameOf(election, trustee), digest: other.slice(0, 16) }));
+    }
   }
 
   const first = inFirstLanguage(t("Election {id} has ended. The digest of its minutes is {digest}.", { id: election.id, digest }), election);

@@ -14,10 +14,11 @@ const WEEKDAYS = {
 const ABBREVIATION = /^([A-Za-z]{3,5}|[+-]\d\d(\d\d)?)$/;
 const WORDS = "[A-Za-zÀ-ÿ’.&, -]{1,60}";
 const NAME = new RegExp(`^\\(((GMT|UTC)([+\u2212-]\\d\\d:\\d\\d)?|${WORDS} [Tt]ime|(heure|temps) ${WORDS})\\)$`);
-const LIKE_A_CODE = /[A-Za-zÀ-ÿ]{4}-[A-Za-zÀ-ÿ]{4}-[A-Za-zÀ-ÿ]{4}|[A-Z]{4}/;
+/** A browser's search ignores case and accents, and finds "ss" in "ß". */
+const LIKE_A_CODE = /[A-Za-zÀ-ÿ]{4}-[A-Za-zÀ-ÿ]{4}-[A-Za-zÀ-ÿ]{4}|[A-Z]{4}|- | -|[ßæÆ]/;
 
 /**
- * Return whether an untrusted text gives this moment in some time zone, with a zone's name that can hide no code.
+ * Return whether an untrusted text gives this moment in some time zone, with a zone's name that looks like no code.
  *
  * @param {string} local
  * @param {number} deadline In POSIX seconds.

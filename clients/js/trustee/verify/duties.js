@@ -9,7 +9,7 @@ import { entries, finalUseOf, isCancellation, read, recordDecryption, recordSign
 import { NotDue, Unchecked, Wrong, ensure } from "./outcomes.js";
 import { clockOf, previewBox, verifyClosing, verifyNotLapsed, verifyProposal } from "./procedures.js";
 import { MAX_RECEIPT_CHARACTERS, explainLosses } from "./receipts.js";
-import { findUnrecorded, isStillProposed } from "./unrecorded-acts.js";
+import { droppedRemarks, findUnrecorded, isStillProposed } from "./unrecorded-acts.js";
 
 /** @typedef {import("./index.js").Context} Context */
 /** @typedef {import("./index.js").Proposal} Proposal */
@@ -140,7 +140,7 @@ async function checkNobodyDecrypted({ subject: { election, digest, isClosed }, c
   ensure((await finalUseOf(context.memory, election)) !== "decrypted", "CAN-3", "", "decrypted");
   if (clockOf(context) >= (election.inForce.paper?.ends ?? Infinity)) throw new NotDue("CAN-3", "paper-ended");
   const hasShownBox = answers.shown || (await read(context.memory, entries.fingerprint(election)));
-  const mayBeClosed = isClosed || hasShownBox || clockOf(context) >= election.inForce.closes;
+  const mayBeClosed = isClosed || hasShownBox || election.goesBack || clockOf(context) >= election.inForce.closes;
   if (mayBeClosed && answers.nobodyDecrypted !== hex(digest)) return "nobody-decrypted";
 }
 
@@ -167,10 +167,12 @@ async function checkSignedActsTold(duty) {
   const lacking = [];
   for (const signed of unrecorded.filter(({ digest }) => !subject.digest || digest !== hex(subject.digest))) {
     const known = duty.lacking.find(({ digest }) => digest === signed.digest);
-    lacking.push(known ?? { ...signed, isProposed: await isStillProposed(signed, context.source) });
+    lacking.push(known ?? { ...signed, isProposed: await isStillProposed(signed, duty) });
   }
   duty.lacking = lacking;
-  if (kind === "minutes" && duty.statements.length) return "signed-acts";
+  if (kind !== "minutes") return;
+  duty.droppedRemarks = await droppedRemarks(context.memory, subject.election, trustee, subject.act.remarks);
+  if (duty.statements.length) return "signed-acts";
 }
 
 /**
@@ -189,6 +191,8 @@ export class Duty {
   inBox = [];
   /** What the trustee has signed, and the record lacks (RMT-24). @type {(import("./unrecorded-acts.js").UnrecordedAct & { isProposed: boolean })[]} */
   lacking = [];
+  /** The lines of remarks that the trustee has signed, and these minutes lack. @type {string[]} */
+  droppedRemarks = [];
   /** Whether to offer a field for the first fingerprint that the trustee sent, which this browser cannot know. */
   asksOwnFingerprint = false;
   /** The names of those whose fingerprint differed. @type {string[]} */

@@ -48,6 +48,7 @@ export { verifyRollList } from "./roll.js";
  * @property {Uint8Array} storageKey Secret, from the opened share. It authenticates the work that is saved in `memory`.
  * @property {import("../workers.js").WorkerPool} pool
  * @property {Uint8Array} keys SHA-256 of `keys.json`, from the header of the trustee's share file.
+ * @property {boolean} [toCancel] A cancellation may be signed on a log that does not continue the one seen before.
  * @property {() => number} [now] This device's clock, in POSIX seconds.
  * @property {(progress: Progress) => void} [onProgress]
  * @property {AbortSignal} [signal]
@@ -65,6 +66,7 @@ export { verifyRollList } from "./roll.js";
  * @property {import("../../src/election.js").InForce} inForce Before the proposed act.
  * @property {import("./kinds.js").PaperAct[]} paperActs Those in force. The last one counts.
  * @property {Set<string>} recorded What trustees signed for each act in the log, in hexadecimal.
+ * @property {boolean} goesBack Only to cancel: whether the log does not continue the one seen before.
  * @property {boolean} remembered Whether this browser had verified this election's log before (RMT-8).
  */
 

@@ -43,22 +43,27 @@ export const recall = (memory, key) => read(memory, `verify/${key}`);
 export const remember = (memory, key, value) => write(memory, `verify/${key}`, value);
 
 /**
- * Check that the log extends the one seen before, and remember it. Return whether one was seen before.
+ * Check that the log extends the one seen before, and remember it. After a restore that has lost part of the log, cancelling is
+ * all that the bureau can still do, so that may go back.
  *
  * Spec: BRD-15
  *
  * @param {Memory} memory
  * @param {string} election Its id.
  * @param {import("./log.js").Log} log
+ * @param {boolean} [toCancel]
  */
-export async function followLog(memory, election, log) {
+export async function followLog(memory, election, log, toCancel) {
   const size = log.entries.length;
   const root = hex(await log.rootAt(size));
   const seen = await recall(memory, `log/${election}`);
-  if (seen && seen.size > size) throw new Unchecked("log-behind", "record/checkpoint");
-  ensure(!seen || seen.root === hex(await log.rootAt(seen.size)), "BRD-15", "record/checkpoint", "other-history");
+  const isShorter = seen && seen.size > size;
+  const continues = !seen || (!isShorter && seen.root === hex(await log.rootAt(seen.size)));
+  if (!continues && toCancel) return { remembered: true, goesBack: true };
+  if (isShorter) throw new Unchecked("log-behind", "record/checkpoint");
+  ensure(continues, "BRD-15", "record/checkpoint", "other-history");
   if (seen?.size !== size) await remember(memory, `log/${election}`, { size, root });
-  return Boolean(seen);
+  return { remembered: Boolean(seen), goesBack: false };
 }
 
 /**

@@ -17,7 +17,7 @@ import { CLOSING, MINUTES_ACT, OPENING, PAPER_ACT, isSame, total } from "./kinds
 import { readLog } from "./log.js";
 import { verifyOnlyBox } from "./memory.js";
 import { verifyMinutes } from "./minutes.js";
-import { NotDue, checking, ensure } from "./outcomes.js";
+import { NotDue, Unchecked, checking, ensure } from "./outcomes.js";
 import { paperWarnings, verifyPaperAct } from "./paper.js";
 import { receiptChecker } from "./receipts.js";
 import { deadlineOf, readRecord, verifyAmendment } from "./record.js";
@@ -66,7 +66,7 @@ async function proposedSeal(files, context) {
   ensure(manifest.version > 1 && (keys.ceremony === "dealer" || act.circle), "ACT-1", "acts/seal.json");
   await verifyKey(files, context, setup);
   const rollDigest = hex(await framedDigest("evote/v1/roll", manifest.roll.map(canonicalBytes)));
-  const election = { id: "", seal: act, sealDigest: hex(digest), manifest, keys, keysDigest, inForce, paperActs: [], recorded: new Set(), remembered: false };
+  const election = { id: "", seal: act, sealDigest: hex(digest), manifest, keys, keysDigest, inForce, paperActs: [], recorded: new Set(), remembered: false, goesBack: false };
   return { kind: "seal", name: "seal", digest, act, election, rollDigest, former };
 }
 
@@ -100,8 +100,10 @@ async function proposedOpening(files, context) {
 
 /** @param {ServerFiles} files @param {Context} context @param {string} name @returns {Promise<Proposal>} */
 async function proposedAmendment(files, context, name) {
-  const record = await verifyRecord(files, context);
+  const toCancel = (await files.read(`acts/${name}.json`, AMENDMENT)).document.change.what === "cancel";
+  const record = await verifyRecord(files, { ...context, toCancel });
   const proposal = await readProposal(record, name, AMENDMENT);
+  if (record.facts.goesBack && proposal.act.change.what !== "cancel") throw new Unchecked("changed", `acts/${name}.json`);
   const [{ act }, { inForce }] = [proposal, record.election];
   ensure(name === `amend-${act.number}`, "ACT-7", `acts/${name}.json`);
   await verifyAmendment(record, structuredClone(inForce), act, `acts/${name}.json`);

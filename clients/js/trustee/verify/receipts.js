@@ -49,7 +49,7 @@ export function receiptChecker({ election, log }) {
 }
 
 /**
- * Return the leaf hash of a whole reference that names this election and a key that its record lacks. Anybody can forge one. But so
+ * Return the leaf hash of a whole, unsigned reference that names this election and not its sealed key. Anybody can forge one. But so
  * look true receipts, if the server hides the amendment that names their key.
  *
  * @param {import("../../src/election.js").Election} election
@@ -59,8 +59,9 @@ function leafUnderUnknownKey({ id, inForce }, text) {
   // The last character of a reference has two bits that are zero.
   if (!new RegExp(`^${FORM}$`).test(text) || !"AEIMQUYcgkosw048".includes(text[LENGTH - 1])) return undefined;
   const data = readBase64url(text);
-  const isKeyKnown = inForce.referenceKeys.some(({ key }) => equal(key.id, data.subarray(1, 5)));
-  return data[0] === 1 && equal(data.subarray(5, 13), id.subarray(0, 8)) && !isKeyKnown ? data.slice(15, 47) : undefined;
+  // Only the sealed key's id is unique (ACT-7): a server can give two amendments' keys the same four bytes.
+  const isSealedKey = equal(inForce.referenceKeys[0].key.id, data.subarray(1, 5));
+  return data[0] === 1 && equal(data.subarray(5, 13), id.subarray(0, 8)) && !isSealedKey ? data.slice(15, 47) : undefined;
 }
 
 /**

@@ -77,7 +77,7 @@ export async function readRecord(files, context) {
   const supersedes = seal.supersedes.map((former) => hex(readBase64url(former)));
   const { mode } = election.keys;
   await followElection(memory, { keys: hex(keysDigest), id, seal: sealDigest, mode, supersedes, opened: log.has("open") });
-  const remembered = await followLog(memory, id, log);
+  const { remembered, goesBack } = await followLog(memory, id, log, context.toCancel);
 
   const acts = await verifyActs(files, setup, log);
   if (election.inForce.cancelled) verifyCancelled(files, log);
@@ -85,7 +85,7 @@ export async function readRecord(files, context) {
   await verifyFiles(files, setup, log, context);
   const closed = acts.closing && (await readClosingCheckpoint(files, setup, log));
   const { manifest, keys, inForce } = election;
-  return { ...setup, ...acts, files, log, withdrawn, abandoned, closed, facts: { id, seal, sealDigest, manifest, keys, keysDigest, inForce, paperActs: acts.paperActs, recorded: acts.recorded, remembered } };
+  return { ...setup, ...acts, files, log, withdrawn, abandoned, closed, facts: { id, seal, sealDigest, manifest, keys, keysDigest, inForce, paperActs: acts.paperActs, recorded: acts.recorded, remembered, goesBack } };
 }
 
 /**

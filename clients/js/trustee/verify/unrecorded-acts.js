@@ -11,6 +11,7 @@ import { say, t } from "../page/words.js";
 import { signedDigest } from "./acts.js";
 import { PAPER_ACT } from "./kinds.js";
 import { signedActs } from "./memory.js";
+import { deadlineOf } from "./record.js";
 
 /** @typedef {import("./index.js").ElectionFacts} ElectionFacts */
 /** @typedef {import("./memory.js").SignedAct} SignedAct */
@@ -47,14 +48,32 @@ export async function findUnrecorded(memory, election, trustee) {
   });
 }
 
-/** Return whether the server still presents an act as awaiting signatures. @param {SignedAct} signed @param {import("./index.js").Source} source */
-export async function isStillProposed({ kind, name, digest }, source) {
+/**
+ * Return whether an act could still enter the record. Its proposal alone will not do, since the server can leave that file there.
+ *
+ * @param {SignedAct} signed
+ * @param {{ kind: string, subject: { election: ElectionFacts }, context: import("./index.js").Context }} duty
+ */
+export async function isStillProposed({ kind, name, digest, act }, { kind: duty, subject: { election }, context: { source } }) {
+  const isNext = act.number === (kind === "paper" ? election.paperActs : election.inForce.amendments).length + 1;
+  const isOvertaken = kind === "amend" && deadlineOf(act).kind === "close" && duty !== "amend" && duty !== "cancel";
+  if (duty === "minutes" || !isNext || isOvertaken) return false;
   /** @type {import("../../src/documents.js").Kind<any>} */
   const form = kind === "amend" ? AMENDMENT : PAPER_ACT;
-  try {
-    const bytes = await source.read(`acts/${name}.json`, form.limit);
-    return bytes !== undefined && hex(await signedDigest(readDocument(bytes, form))) === digest;
-  } catch {
-    return false; // the trustee is then told more, not less
+  // It may have entered while the ballots were being verified.
+  for (const file of [`acts/${name}.json`, `record/${kind === "amend" ? "amendments" : kind}/${act.number}.json`]) {
+    try {
+      const bytes = await source.read(file, form.limit);
+      if (bytes && hex(await signedDigest(readDocument(bytes, form))) === digest) return true;
+    } catch {
+      // The trustee is then told more, not less.
+    }
   }
+  return false;
+}
+
+/** Return the lines that proposed minutes lack of others which the trustee has signed. @param {import("./index.js").Memory} memory @param {ElectionFacts} election @param {string} trustee @param {string} remarks */
+export async function droppedRemarks(memory, election, trustee, remarks) {
+  const earlier = (await signedActs(memory, election, trustee)).flatMap(({ kind, act }) => (kind === "minutes" ? act.remarks.split("\n") : []));
+  return [...new Set(earlier)].filter((line) => !remarks.includes(line));
 }

@@ -179,9 +179,9 @@ def propose_paper(
 
 def _withdraw(folder: ActsFolder, name: str, actor: str, now: float) -> None:
     if (office := ElectionFolder(folder.directory)).is_office:
-        note_signers(folder, name)
         detail = withdrawal(name, folder.read_any(name))
         Journal(office.private).record("act-withdrawn", actor=actor, now=now, detail=detail, once=True)
+        note_signers(folder, name)
     folder.clear(name)
 
 

@@ -17,7 +17,7 @@ from evote.errors import TooEarly
 from evote.languages import translate
 from evote.office.trustee.history import ShownRecord, remember_record
 from evote.office.trustee.memory import TrusteeMemory
-from evote.office.trustee.unrecorded_acts import find_unrecorded
+from evote.office.trustee.unrecorded_acts import UnrecordedAct, find_unrecorded
 from evote.phrases import Phrase
 from evote.record import MinutesAct, PaperAct
 from evote.record.amendments import CANCELLED
@@ -79,11 +79,10 @@ def announce_end(
     memory = TrusteeMemory(election, None if share_file is None else as_location(share_file))
     has_memory = bool(memory.shown or memory.signed_acts)
     remember_record(shown, memory)
-    # The minutes may mention a correction, but their figures are then in doubt all the same.
     reservations = [
         found.sentence
         for found in find_unrecorded(shown, memory)
-        if isinstance(found.act, PaperAct) or found.statement not in adopted.remarks
+        if not _is_settled(found, adopted, shown, memory)
     ]
     reservations += _other_minutes(election, adopted, memory)
     digest, language = adopted.signed_bytes().hex(), election.manifest.languages[0]
@@ -94,15 +93,35 @@ def announce_end(
     return EndAnnouncement("\n".join([translate(language, first), *lacking]), digest, lacking, has_memory)
 
 
+def _signed_by(trustee: str, memory: TrusteeMemory) -> list[bytes]:
+    """Return the digests that a trustee has signed, in order. The dates of acts are the server's, and prove none."""
+    return [act.signed_bytes() for signer, act in memory.signed_acts if signer == trustee]
+
+
+def _is_settled(found: UnrecordedAct, adopted: MinutesAct, shown: ShownRecord, memory: TrusteeMemory) -> bool:
+    """Minutes that mention a paper act still have doubtful figures, unless its signer went on to sign those."""
+    if found.statement not in adopted.remarks:
+        return False
+    if not isinstance(found.act, PaperAct):
+        return True
+    signed = _signed_by(found.trustee, memory)
+    later = signed[signed.index(found.act.signed_bytes()) :]
+    return any(act.signed_bytes() in later for act in shown.paper_acts[-1:])
+
+
 def _other_minutes(election: PublicElection, adopted: MinutesAct, memory: TrusteeMemory) -> Iterator[Phrase]:
-    """Name the signed minutes that said more than the adopted ones. Their dates, the server's, prove no order."""
-    signed = [(signer, act) for signer, act in memory.signed_acts if isinstance(act, MinutesAct)]
-    for index, (signer, act) in enumerate(signed):
-        later = {other.signed_bytes() for by, other in signed[index:] if by == signer}
-        has_other_results = act.minutes != adopted.minutes and adopted.signed_bytes() not in later
-        if has_other_results or any(line not in adopted.remarks for line in act.remarks.split("\n")):
+    """Name the minutes that were signed after the adopted ones, or that said more than minutes never signed here."""
+    for signer, act in memory.signed_acts:
+        if not isinstance(act, MinutesAct):
+            continue
+        signed, says = _signed_by(signer, memory), act.remarks.split("\n")
+        if adopted.signed_bytes() in signed:
+            is_lacking = signed.index(act.signed_bytes()) > signed.index(adopted.signed_bytes())
+        else:
+            is_lacking = act.minutes != adopted.minutes or any(line not in adopted.remarks for line in says)
+        if is_lacking:
             yield Phrase(
-                "{name} signed minutes with other results or remarks, which are not in this record (act {digest}).",
+                "{name} signed other minutes, which are not in this record (act {digest}).",
                 name=election.keys.trustee(signer)[1].name,
                 digest=act.signed_bytes().hex()[:16],
             )

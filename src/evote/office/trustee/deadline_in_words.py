@@ -26,11 +26,12 @@ _WORDS: Final = "[A-Za-zÀ-ÿ’.&, -]{1,60}"
 _NAME: Final = re.compile(
     rf"\((?:(?:GMT|UTC)(?:[+\u2212-][0-9][0-9]:[0-9][0-9])?|{_WORDS} [Tt]ime|(?:heure|temps) {_WORDS})\)"
 )
-_LIKE_A_CODE: Final = re.compile(r"[A-Za-zÀ-ÿ]{4}-[A-Za-zÀ-ÿ]{4}-[A-Za-zÀ-ÿ]{4}|[A-Z]{4}")
+_LIKE_A_CODE: Final = re.compile(r"[A-Za-zÀ-ÿ]{4}-[A-Za-zÀ-ÿ]{4}-[A-Za-zÀ-ÿ]{4}|[A-Z]{4}|- | -|[ßæÆ]")
+"""A browser's search ignores case and accents, and finds "ss" in "ß"."""
 
 
 def is_deadline_in_words(local: str, deadline: datetime, language: Language) -> bool:
-    """Tell whether an untrusted text gives this moment in some time zone, with a zone's name that can hide no code."""
+    """Tell whether an untrusted text gives this moment in some time zone, whose name looks like no code."""
     for minutes in _OFFSETS:
         by_python, by_page = _wordings(deadline + timedelta(minutes=minutes), language)
         if local.startswith(by_python):

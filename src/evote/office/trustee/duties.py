@@ -21,7 +21,7 @@ from evote.languages import hour_in_words
 from evote.manifest.voting_options import describe_period
 from evote.notices import notice
 from evote.office.remote.used_keys import KEY_ALREADY_USED
-from evote.office.trustee.history import ShownRecord, remember_record, verify_continues
+from evote.office.trustee.history import Purpose, ShownRecord, remember_record, verify_continues
 from evote.office.trustee.memory import TrusteeMemory
 from evote.office.trustee.receipts import UNKNOWN_KEY, ClosedBox, describe_losses
 from evote.office.trustee.share_usage import NO_BOX, FileShareUsageLog
@@ -106,6 +106,17 @@ class DutyFacts:
         """The ballot box's fingerprint, or "" if the duty concerns no box."""
         return box_fingerprint(self.election.id, self.closing.ballots) if self.closing else ""
 
+    @property
+    def purpose(self) -> Purpose:
+        """What the record is wanted for, since two duties may do with one that does not go forward."""
+        if self.name == DECRYPT:
+            return "decrypt"
+        return "cancel" if self.cancels else "other"
+
+    def goes_back(self) -> bool:
+        """Tell whether this is such a record."""
+        return self.record is not None and not self.record.continues(self.memory.seen)
+
     def missing_receipts(self) -> frozenset[str]:
         """Return the remembered references that this box is not shown to have.
 
@@ -123,14 +134,25 @@ class DutyFacts:
 
     def unrecorded(self) -> list[UnrecordedAct]:
         """Return the acts that this trustee has signed and the record lacks; at a shared machine, those of all."""
-        return find_unrecorded(self.record, self.memory, self.trustee, self.acts) if self.record else []
+        if not self.record:
+            return []
+        return find_unrecorded(self.record, self.memory, self.trustee, self.acts, duty=self.name)
+
+    def dropped_remarks(self) -> list[str]:
+        """To sign minutes: return the lines that they lack of other minutes which were signed here."""
+        signed = [act for by, act in self.memory.signed_acts if self.trustee in ("", by)]
+        earlier = [line for act in signed if isinstance(act, MinutesAct) for line in act.remarks.split("\n")]
+        for act in self.acts:
+            if isinstance(act, MinutesAct):
+                return [line for line in dict.fromkeys(earlier) if line not in act.remarks]
+        return []
 
     def statements(self) -> list[str]:
         """Return the lines of RMT-24 that this duty must add to the remarks.
 
-        An act that is still proposed may yet enter the record, until there are minutes.
+        An act that is still proposed may yet enter the record, and an older copy may lack one that has.
         """
-        if self.name == DECRYPT:
+        if self.name == DECRYPT and not self.goes_back():
             return [found.statement for found in self.unrecorded() if not found.is_proposed]
         for act in self.acts:
             if isinstance(act, MinutesAct):
@@ -154,7 +176,7 @@ Findings = Iterator[OpenNeed | Phrase]
 def _record_goes_forward(facts: DutyFacts) -> None:
     """Before the numbered checks: on an earlier log, trustees would sign a second closing, with fewer ballots."""
     if facts.record:
-        verify_continues(facts.record, facts.memory, to_decrypt=facts.name == DECRYPT)
+        verify_continues(facts.record, facts.memory, facts.purpose)
 
 
 def _key_is_unused(facts: DutyFacts) -> None:
@@ -275,9 +297,14 @@ def _nobody_has_decrypted(facts: DutyFacts) -> Findings:
             ends=hour_in_words(paper.ends),
             check="CAN-3",
         )
+    if goes_back := facts.goes_back():
+        yield Phrase(
+            "This log does not continue the one that this machine has seen. A restore that lost part of the log would "
+            "explain that. Sign only if the bureau knows the cause."
+        )
     # A server may hide the closing from this trustee.
     may_be_closed = facts.has_closing or facts.memory.shown or facts.clock() >= election.timetable.closes
-    if may_be_closed and "nobody-decrypted" not in facts.met:
+    if (may_be_closed or goes_back) and "nobody-decrypted" not in facts.met:
         yield OpenNeed("nobody-decrypted", "CAN-3", _to_confirm(NOBODY_DECRYPTED))
 
 
@@ -338,13 +365,24 @@ def _signed_acts_are_told(facts: DutyFacts) -> Findings:
     """12. The server may have shown the voters an act that it hides here, with a quorum's signatures."""
     for found in facts.unrecorded():
         if found.is_proposed:
-            yield Phrase("{sentence} It still awaits signatures.", sentence=found.sentence)
+            yield Phrase(
+                "{sentence} It is still proposed. If enough trustees have signed it, stop and ask them.",
+                sentence=found.sentence,
+            )
         else:
             yield Phrase(
                 "{sentence} Unless you know that it was withdrawn or has lapsed, stop and ask the other trustees.",
                 sentence=found.sentence,
             )
-    if facts.name == MINUTES and (lines := facts.statements()):
+    if facts.name != MINUTES:
+        return
+    if dropped := facts.dropped_remarks():
+        yield Phrase(
+            "Warning: these remarks were in minutes that were signed on this machine, and are gone. Sign only if their "
+            "authors have changed them: {lines}",
+            lines=" / ".join(dropped),
+        )
+    if lines := facts.statements():
         sentence = Phrase(
             "These minutes cannot be signed here until their remarks say: {lines}", lines=" ".join(lines)
         )
@@ -389,7 +427,7 @@ def run_checks(facts: DutyFacts) -> list[OpenNeed | Phrase]:
 def remember_history(facts: DutyFacts) -> None:
     """Remember the record, even if a numbered check then refuses; raise unless it continues the one seen before."""
     if facts.record:
-        remember_record(facts.record, facts.memory, to_decrypt=facts.name == DECRYPT)
+        remember_record(facts.record, facts.memory, facts.purpose)
 
 
 def remember_box(facts: DutyFacts) -> None:

@@ -11,11 +11,11 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
+from typing import Literal
 
 from evote.board.acts_awaiting_signatures import ActsFolder
-from evote.board.log_reader import LogReader, read_checkpoint
+from evote.board.log_reader import LogReader
 from evote.board.record_folder import ElectionFolder
-from evote.crypto.signed_notes import NoteKey
 from evote.errors import REFUSALS, BoardInconsistency, CouldNotCheck
 from evote.office.trustee.memory import SeenRecord, TrusteeMemory
 from evote.record import paths
@@ -23,6 +23,8 @@ from evote.record.log_entry import Kind
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import SignedAct
 from evote.storage.file_location_type import Location
+
+Purpose = Literal["decrypt", "cancel", "other"]
 
 
 @dataclass(frozen=True)
@@ -32,37 +34,44 @@ class ShownRecord:
     folder: Location
     election: PublicElection
 
-    @cached_property
-    def log(self) -> LogReader:
-        """Its log, whose checkpoint is signed."""
+    def read_log(self) -> LogReader:
+        """Open its log anew, since the office's own goes on growing while a task is open."""
         return ElectionFolder(self.folder).record.log(self.election)
 
-    @cached_property
-    def summary(self) -> SeenRecord:
-        """What is remembered of it."""
-        election, checkpoint = self.election, self.log.checkpoint
+    def summary(self, log: LogReader) -> SeenRecord:
+        """Return what is remembered of it."""
+        election = self.election
         return SeenRecord(
             election=election.id.hex(),
             seal=election.seal.signed_bytes().hex(),
-            size=checkpoint.size,
-            root=checkpoint.root.hex(),
-            closing=self._closing_root(),
+            size=log.checkpoint.size,
+            root=log.checkpoint.root.hex(),
+            closing=self._closing_root(log),
             is_opened=ElectionFolder(self.folder).record.has(paths.OPEN),
             is_cancelled=election.cancellation is not None,
         )
 
-    def _closing_root(self) -> str:
-        file = ElectionFolder(self.folder).record.path / paths.CLOSING_CHECKPOINT
+    def _closing_root(self, log: LogReader) -> str:
+        record = ElectionFolder(self.folder).record
         with suppress(*REFUSALS):  # there is none before the closing
-            closing = read_checkpoint(file, NoteKey.from_text(self.election.seal.log_key))
-            self.log.verify_extends(closing)
+            closing = record.closing_checkpoint(self.election)
+            log.verify_extends(closing)
             return closing.root.hex()
         return ""
+
+    def continues(self, seen: SeenRecord | None) -> bool:
+        """Tell whether its log begins with the one that was seen of this election, if any."""
+        if seen is None or seen.election != self.election.id.hex():
+            return True
+        log = self.read_log()
+        if seen.size >= log.checkpoint.size:
+            return (seen.size, seen.root) == (log.checkpoint.size, log.checkpoint.root.hex())
+        return log.root_at(seen.size).hex() == seen.root
 
     @cached_property
     def paper_acts(self) -> tuple[SignedAct, ...]:
         """The paper acts that the log has. A file alone would not do, since the server could remove it later."""
-        logged = {entry.digest for _, entry in self.log.entries() if entry.kind == Kind.PAPER}
+        logged = {entry.digest for _, entry in self.read_log().entries() if entry.kind == Kind.PAPER}
         return tuple(act for act in ElectionFolder(self.folder).record.paper_acts() if act.digest() in logged)
 
     def is_proposed(self, name: str, act: SignedAct) -> bool:
@@ -72,63 +81,62 @@ class ShownRecord:
         return False
 
 
-def verify_continues(shown: ShownRecord, memory: TrusteeMemory, *, to_decrypt: bool = False) -> None:
+def verify_continues(shown: ShownRecord, memory: TrusteeMemory, purpose: Purpose = "other") -> None:
     """Refuse a record that does not continue the one that a tool remembers.
 
     Raises:
         CouldNotCheck: The log is shorter, which an old copy explains.
         BoardInconsistency: It has another history, or is of an election that cannot follow the remembered one.
     """
-    _compare(shown, memory, memory.seen, to_decrypt=to_decrypt)
+    _newest(shown, memory, memory.seen, purpose)
 
 
-def remember_record(shown: ShownRecord, memory: TrusteeMemory, *, to_decrypt: bool = False) -> None:
+def remember_record(shown: ShownRecord, memory: TrusteeMemory, purpose: Purpose = "other") -> None:
     """Remember a record if it is the newest; raise as `verify_continues` does."""
-    now, replaced = shown.summary, [former.hex() for former in shown.election.seal.supersedes]
-
-    def newest(seen: SeenRecord | None) -> SeenRecord:
-        _compare(shown, memory, seen, to_decrypt=to_decrypt)
-        if seen is None:
-            return now
-        if seen.election != now.election:
-            replaced.append(seen.election)
-            return now
-        return now.following(seen) if now.size >= seen.size else seen
-
-    seen = memory.seen
-    if newest(seen) != seen:
-        memory.update_seen(newest)  # compares again, while no other process can write
+    seen, replaced = memory.seen, [former.hex() for former in shown.election.seal.supersedes]
+    if _newest(shown, memory, seen, purpose) != seen:  # compared again, while no other process can write
+        memory.update_seen(lambda latest: _newest(shown, memory, latest, purpose))
+    if seen and seen.election != shown.election.id.hex():
+        replaced.append(seen.election)
     memory.add_replaced(replaced)
 
 
-def _compare(shown: ShownRecord, memory: TrusteeMemory, seen: SeenRecord | None, *, to_decrypt: bool) -> None:
-    now = shown.summary
+def _newest(
+    shown: ShownRecord, memory: TrusteeMemory, seen: SeenRecord | None, purpose: Purpose
+) -> SeenRecord:
+    """Return what to remember after this record, or raise if it will not do for this purpose."""
+    now = shown.summary(shown.read_log())
     if memory.is_replaced:
         raise _other_election("RMT-15")
     if seen is None:
-        return
+        return now
     if seen.election != now.election:
-        _verify_may_replace(shown, seen, memory)
-    elif now.size < seen.size or (seen.is_cancelled and not now.is_cancelled):
-        # The count must not depend on a log that was lost after the closing. But a shorter log could hide a
-        # cancellation, and the server could then read the result.
-        is_same_box = bool(seen.closing) and seen.closing == now.closing
-        if not (to_decrypt and is_same_box and not seen.is_cancelled):
-            raise CouldNotCheck(
-                "This copy of the record is older than one that this machine has seen. Get a newer copy. If there "
-                "is none, sign nothing and tell the other trustees.",
-                check="BRD-15",
-            )
-    elif shown.log.root_at(seen.size).hex() != seen.root:
+        _verify_may_replace(shown, now, seen, memory)
+        return now
+    hides_cancellation = seen.is_cancelled and not now.is_cancelled
+    if shown.continues(seen) and not hides_cancellation:
+        return now.following(seen)
+    # After a restore that has lost part of the log, cancelling is all that the bureau can still do.
+    if purpose == "cancel":
+        return seen
+    if now.size >= seen.size and not hides_cancellation:
         raise BoardInconsistency(
             "This log's history differs from the one that this machine has seen. Keep both copies, sign nothing and "
             "tell the other trustees.",
             check="BRD-15",
         )
+    # Nor must the count depend on a log that was lost after the closing. But if the shorter log hid a cancellation,
+    # the server could read the result.
+    if purpose == "decrypt" and seen.closing and seen.closing == now.closing and not seen.is_cancelled:
+        return seen
+    raise CouldNotCheck(
+        "This copy of the record is older than one that this machine has seen. Get a newer copy. If there "
+        "is none, sign nothing and tell the other trustees.",
+        check="BRD-15",
+    )
 
 
-def _verify_may_replace(shown: ShownRecord, seen: SeenRecord, memory: TrusteeMemory) -> None:
-    now = shown.summary
+def _verify_may_replace(shown: ShownRecord, now: SeenRecord, seen: SeenRecord, memory: TrusteeMemory) -> None:
     if seen.seal == now.seal:  # the id depends on who signed the seal, so one seal could open twice
         raise _other_election("RMT-9")
     if seen.is_opened:

@@ -16,7 +16,8 @@ from pathlib import Path
 from typing import Final
 
 from evote.encoding import decode_base64url, encode_base64url
-from evote.errors import CouldNotCheck, EncodingError, EvoteError
+from evote.errors import REFUSALS, CouldNotCheck, EncodingError, EvoteError
+from evote.office.ceremony.share_files import read_share_file
 from evote.record import Amendment, MinutesAct, PaperAct, Seal
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import SignedAct
@@ -32,7 +33,7 @@ _HISTORY: Final = {
     ".seen": rf"{_DIGEST} {_DIGEST} \d{{1,19}} {_DIGEST} (?:{_DIGEST})? (?:True|False) (?:True|False)",
     ".seal": _DIGEST,
     ".signed": rf"(?:{_DIGEST} \S+ (?:{'|'.join(_KEPT_ACTS)}) [\w-]+\n)+",
-    _REPLACED: rf"(?:(?:REAL|TEST) {_DIGEST}\n)+",
+    _REPLACED: rf"(?:(?:REAL|TEST) {_DIGEST} (?:{_DIGEST}|any)\n)+",
 }
 _FORMS: Final = {
     **_HISTORY,
@@ -87,7 +88,7 @@ class TrusteeMemory:
 
     def __init__(self, election: PublicElection, share_file: Location | None) -> None:
         self._election, key = election.id.hex(), election.keys.digest().hex()
-        self._mode = election.manifest.mode
+        self._mode, self._key, self._share_file = election.manifest.mode, key, share_file
         self._folder: Location
         if share_file is None or isinstance(share_file, Path):
             self._folder, self._name = state_folder() / "boxes", key
@@ -111,13 +112,27 @@ class TrusteeMemory:
     @property
     def is_replaced(self) -> bool:
         """Whether a seal that replaces this election was seen in force."""
-        return f"{self._mode} {self._election}\n" in (self._read(_REPLACED) or "")
+        known = self._read(_REPLACED) or ""
+        return any(f"{self._mode} {self._election} {keys}\n" in known for keys in (self._key, "any"))
 
     def add_replaced(self, elections: Sequence[str]) -> None:
-        """Remember the ids that this election replaces. A test's seal needs no signature, so it voids only tests."""
-        for line in (f"{self._mode} {election}\n" for election in elections):
+        """Remember the ids that this election replaces.
+
+        A test's seal needs no signature, so it voids only tests. And anybody can seal an election under a key of their
+        own, so it voids those of other keys only if the trustee has a share of this one.
+        """
+        for election in elections:
+            line = f"{self._mode} {election} {'any' if self._has_share() else self._key}\n"
             if line not in (self._read(_REPLACED) or ""):
                 self._append(_REPLACED, line)
+
+    def _has_share(self) -> bool:
+        with suppress(*REFUSALS):
+            return (
+                self._share_file is not None
+                and read_share_file(self._share_file).header.keys.hex() == self._key
+            )
+        return False
 
     @property
     def signed_seal(self) -> str:

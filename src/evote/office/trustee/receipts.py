@@ -56,7 +56,7 @@ def describe_receipts(checked: Sequence[CheckedReceipt]) -> Iterator[Phrase]:
         yield Phrase("The receipt of ballot {code} is valid, but that ballot is NOT in this box.", code=code)
     for code in dict.fromkeys(receipt.code for receipt in checked if receipt.verdict == "unknown-key"):
         yield Phrase(
-            "The receipt of ballot {code} names a key that is not in this record, and that ballot is NOT in this box.",
+            "No key in this record has signed the receipt of ballot {code}, and that ballot is NOT in this box.",
             code=code,
         )
 
@@ -122,8 +122,9 @@ class ClosedBox:
         if is_signed:  # also under a key that was declared stolen: the server may have invented the theft
             return CheckedReceipt("missing", str(reference), code)
         # Anybody can forge this. But so look true receipts, if the server hides the amendment that names their key.
-        is_key_known = any(known.key.id == reference.key_id for known in self.election.reference_keys)
-        if reference.election_prefix == self.election.id[:8] and not is_key_known:
+        # Only the sealed key's id is unique (ACT-7): a server can give two amendments' keys the same four bytes.
+        is_sealed_key = reference.key_id == self.election.reference_keys[0].key.id
+        if reference.election_prefix == self.election.id[:8] and not is_sealed_key:
             return CheckedReceipt("unknown-key", str(reference), code)
         return CheckedReceipt("invalid")
 

@@ -159,20 +159,7 @@ class Task:
         facts = self._facts
         if not facts.closing:
             raise ParameterError("This task concerns no ballot box.", check="RMT-11")
-        mistakes = []
-        for given in [received] if isinstance(received, str | bytes) else received:
-            verify_type("received", given, str, bytes)
-            try:
-                digits = parse_fingerprint(given.hex() if isinstance(given, bytes) else given)
-                if facts.place == "server" or digits != facts.root.hex():
-                    verify_same_box(facts.fingerprint, digits)
-            except ParameterError as error:  # raised below, so that it hides no difference
-                mistakes.append(error)
-            except StateError:
-                facts.memory.set_difference(found=True)
-                raise
-        if mistakes:
-            raise mistakes[0]
+        verify_fingerprints(self, [received] if isinstance(received, str | bytes) else received)
         if facts.memory.has_difference:
             return self
         facts.memory.set_compared()
@@ -337,6 +324,24 @@ def folder_of(task: Task) -> Location:
 def verify_settled(task: Task) -> None:
     """Raise the `StateError` that `Trustee.perform` would, before anybody types an activation code in vain."""
     verify_ready(facts_of(task))
+
+
+def verify_fingerprints(task: Task, received: Iterable[str | bytes]) -> None:
+    """Compare some fingerprints, and raise as `Task.with_fingerprints` does; others may be yet to come."""
+    facts, mistakes = facts_of(task), []
+    for given in received:
+        verify_type("received", given, str, bytes)
+        try:
+            digits = parse_fingerprint(given.hex() if isinstance(given, bytes) else given)
+            if facts.place == "server" or digits != facts.root.hex():
+                verify_same_box(facts.fingerprint, digits)
+        except ParameterError as error:  # raised below, so that it hides no difference
+            mistakes.append(error)
+        except StateError:
+            facts.memory.set_difference(found=True)
+            raise
+    if mistakes:
+        raise mistakes[0]
 
 
 def verify_paper_counted(task: Task) -> None:

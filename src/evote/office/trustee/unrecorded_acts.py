@@ -17,10 +17,12 @@ from evote.board.acts_awaiting_signatures import (
     MINUTES,
     ActsFolder,
     amendment_name,
+    amendment_number,
     paper_name,
 )
 from evote.board.record_folder import ElectionFolder
 from evote.languages import translate
+from evote.notices import notice
 from evote.office.ceremony.share_check_and_destruction import read_destructions
 from evote.office.count.remarks_for_minutes import Remarks, propose_with_remarks
 from evote.office.trustee.decisions import add_decisions, has_decisions, read_decisions
@@ -28,6 +30,7 @@ from evote.office.trustee.history import ShownRecord
 from evote.office.trustee.memory import TrusteeMemory
 from evote.phrases import Phrase
 from evote.record import Amendment, PaperAct
+from evote.record.amendments import BEFORE_CLOSING
 from evote.record.sealed_election_data import PublicElection
 from evote.record.signatures import SignedAct
 from evote.storage.file_location_type import Location
@@ -50,9 +53,10 @@ class UnrecordedAct:
     Attributes:
         sentence: Says so. It has no text that the server has chosen since the seal.
         statement: The same in the election's first language, as a line of the minutes.
-        is_proposed: Whether the act is said to await signatures still.
+        is_proposed: Whether the act is still proposed, and could enter the record.
     """
 
+    trustee: str
     act: Amendment | PaperAct
     sentence: Phrase
     statement: str
@@ -75,16 +79,22 @@ class UnrecordedAct:
             act=what,
             digest=act.signed_bytes().hex()[:16],
         )
-        return cls(act, sentence, translate(election.manifest.languages[0], sentence), is_proposed)
+        return cls(trustee, act, sentence, translate(election.manifest.languages[0], sentence), is_proposed)
 
 
 def find_unrecorded(
-    shown: ShownRecord, memory: TrusteeMemory, trustee: str = "", known: Iterable[SignedAct] = ()
+    shown: ShownRecord,
+    memory: TrusteeMemory,
+    trustee: str = "",
+    known: Iterable[SignedAct] = (),
+    *,
+    duty: str = MINUTES,
 ) -> list[UnrecordedAct]:
     """Return what a trustee has signed on this machine and a record lacks; without an id, what any trustee has.
 
     Args:
         known: Further acts that do not count as lacking, such as the one that is being signed.
+        duty: The name of the act to sign, or `decrypt`.
     """
     election, found = shown.election, []
     present = {act.signed_bytes() for act in (*election.amendments, *known)}
@@ -94,13 +104,24 @@ def find_unrecorded(
         if isinstance(act, PaperAct):
             present.update(logged.signed_bytes() for logged in shown.paper_acts)
         if act.signed_bytes() not in present:
-            name = paper_name(act.number) if isinstance(act, PaperAct) else amendment_name(act.number)
-            found.append(UnrecordedAct.of(election, signer, act, is_proposed=shown.is_proposed(name, act)))
+            found.append(UnrecordedAct.of(election, signer, act, is_proposed=_may_enter(shown, act, duty)))
     return found
 
 
+def _may_enter(shown: ShownRecord, act: Amendment | PaperAct, duty: str) -> bool:
+    """Tell whether an act is still proposed. Its file alone will not do, since the server can leave it there."""
+    if duty == MINUTES:
+        return False
+    if isinstance(act, PaperAct):
+        return act.number == len(shown.paper_acts) + 1 and shown.is_proposed(paper_name(act.number), act)
+    if act.change.what in BEFORE_CLOSING and not amendment_number(duty):  # the vote is being closed, or is
+        return False
+    is_next = act.number == len(shown.election.amendments) + 1
+    return is_next and shown.is_proposed(amendment_name(act.number), act)
+
+
 def note_signers(folder: ActsFolder, name: str) -> None:
-    """At the office, keep the line of each trustee who has signed an act that is being withdrawn.
+    """At the office, keep the line of each trustee who has signed an act that is withdrawn or has lapsed.
 
     Their tools would ask for these lines later, at the cost of another round of signatures.
     """
@@ -112,6 +133,14 @@ def note_signers(folder: ActsFolder, name: str) -> None:
         signers = folder.signatures_received(name, election.keys).act.signers
         lines = [UnrecordedAct.of(election, signer, act).statement for signer in signers]
         add_decisions(folder.directory, election, lines)
+
+
+def note_lapsed_amendments(directory: Location, *, actor: str, now: float) -> None:
+    """Do the same once there are minutes, for an amendment that nobody has withdrawn: it is now too late (AMD-4)."""
+    folder = ActsFolder(directory)
+    for name in filter(amendment_number, folder.proposed()):
+        note_signers(folder, name)
+        complete_proposed_minutes(directory, actor=actor, now=now)
 
 
 def missing_statements(directory: Location, remarks: str) -> list[str]:
@@ -129,7 +158,12 @@ def complete_proposed_minutes(directory: Location, *, actor: str, now: float) ->
         return
     remarks = Remarks(directory).proposed()
     missing = missing_statements(directory, remarks)
-    if missing and _may_change_minutes(directory, office.election()):
+    if missing and _may_change_minutes(directory, election := office.election()):
+        if ActsFolder(directory).is_signed(MINUTES, election.keys):
+            notice(
+                "The minutes must mention an act that is not in the record. They have changed, so "
+"everybody signs again."
+            )
         propose_with_remarks(directory, "\n".join([*remarks.splitlines(), *missing]), actor=actor, now=now)
 
 

@@ -144,7 +144,9 @@ def outcome(given: dict) -> dict | str:
         verify_settled(task)
     except StateError as error:
         stops = error.check
+    of_minutes = {"dropped_remarks": facts_of(task).dropped_remarks()} if given["act"] == "minutes" else {}
     return {
+        **of_minutes,
         "needs": list(task.needs),
         "stops": stops,
         "verdicts": verdicts,

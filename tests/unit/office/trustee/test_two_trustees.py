@@ -78,6 +78,7 @@ class Bureau:
         for name in names or TWO:
             trustee = self.trustee(name)
             task = prepare_duty(trustee.folder, duty, trustee.file, clock=self.clock).with_paper_sheets()
+            task = task.with_nobody_decrypted()
             if task.fingerprint:
                 task = task.with_receipts(receipt).with_fingerprints([])
             if "missing-ballots" in task.needs:
@@ -142,15 +143,19 @@ def voting(tmp_path_factory, tmp_path, monkeypatch):
     return copy
 
 
-def test_two_finish_after_a_lapsed_early_closing_and_the_minutes_mention_it(voting) -> None:
+@pytest.mark.parametrize("is_withdrawn", [True, False])
+def test_two_finish_after_a_lapsed_early_closing_and_the_minutes_mention_it(
+    voting, is_withdrawn: bool
+) -> None:
     bureau = voting("early")
     bureau.office.close_early(OPENS + 600, reason="Everybody has voted")
     bureau.do("amend-1", "alice", "chloe", collect=False)
     bureau.office.collect(bureau.root / "stick-chloe")  # Alice's signature never arrives
     bureau.clock.now = CLOSES
-    bureau.office.withdraw("amend-1")
+    if is_withdrawn:
+        bureau.office.withdraw("amend-1")
     bureau.count()
-    remarks = bureau.end("alice", "chloe").splitlines()
+    remarks = sorted(bureau.end("alice", "chloe").splitlines(), reverse=True)
     assert [line.partition(", which is not in this record")[0] for line in remarks] == [
         "Chloé Durand signed amendment 1 (new hours)",
         "Alice Martin signed amendment 1 (new hours)",
@@ -183,16 +188,17 @@ def test_minutes_that_hide_a_correction_are_signed_only_once_they_mention_it(vot
     bureau.office.enter_paper(sheet(0, 3), reason="Swapped")
     bureau.do("paper-2", collect=False)
     ActsFolder(bureau.office.folder).clear("paper-2")
+    alice = replace(bureau.trustee("alice"), out=bureau.root / "out")
     with pytest.raises(StateError, match="Alice Martin signed paper count 2") as refused:
-        bureau.do("minutes", "alice")
+        alice.perform(prepare_duty(alice.folder, "minutes", alice.file, clock=bureau.clock))
     assert refused.value.check == "RMT-24"
     bruno = bureau.trustee("bruno")
     with time_machine.travel(bureau.clock.now):  # it stops before the code is asked for
         said = evote("sign", bruno.folder, "--share", bruno.file, "--workers", 1, status=1)
     assert "This goes into the remarks" in said
-    for name in TWO:
-        assert not list((bureau.root / f"stick-{name}").glob("inbox/*/sign-minutes.json"))
-        bureau.office.collect(bureau.root / f"stick-{name}")
+    for folder in (alice.out, bruno.folder):
+        assert not list(folder.glob("inbox/*/sign-minutes.json"))
+        bureau.office.collect(folder)
     assert bureau.end().count("signed paper count 2") == 2
 
 
@@ -226,6 +232,21 @@ def test_two_finish_after_an_honest_restore(voting, tmp_path) -> None:
     remarks = bureau.end()
     assert "missing from the box: 1." in remarks
     assert "Alice Martin signed amendment 1 (a suspension)" in remarks
+
+
+def test_two_cancel_after_a_restore_that_has_lost_part_of_the_log(voting, tmp_path) -> None:
+    bureau = voting("plain")
+    restored = back_up(bureau.place, tmp_path / "restored")
+    for propose, name in ((bureau.office.suspend, "amend-1"), (bureau.office.resume, "amend-2")):
+        propose(reason="The disk is failing")
+        bureau.do(name)
+        bureau.office.amend()
+    assert restore(restored) == "cancel-only"
+    bureau.use(restored)
+    bureau.office.cancel_vote(reason="The log is lost")
+    bureau.do("amend-1")
+    bureau.office.amend()
+    assert bureau.office.verify().cancelled
 
 
 def test_two_finish_after_a_forged_receipt_which_the_minutes_do_not_call_a_lost_ballot(voting) -> None:
