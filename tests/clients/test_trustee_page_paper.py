@@ -178,7 +178,7 @@ def test_figures_replaced_after_the_press_need_another(
         hosted.play("bruno", "chloe", steps=["sign"])
         alice.tab.page.unroute("**/state")
     alice.reads("B\t11")
-    assert ("no longer counts" in alice.text()) != is_away
+    assert ("another version" in alice.text()) != is_away
     assert not shares_made(hosted)
     alice.sign_paper_and_decrypt()
     alice.reads("decryption is sent" if is_away else "You have signed the paper count.")
