@@ -162,7 +162,7 @@ def complete_proposed_minutes(directory: Location, *, actor: str, now: float) ->
         if ActsFolder(directory).is_signed(MINUTES, election.keys):
             notice(
                 "The minutes must mention an act that is not in the record. They have changed, so "
-"everybody signs again."
+                "everybody signs again."
             )
         propose_with_remarks(directory, "\n".join([*remarks.splitlines(), *missing]), actor=actor, now=now)
 
