@@ -51,11 +51,11 @@ def main(arguments: Sequence[str] | None = None) -> int:
     options = _parser().parse_args(arguments)
     choices, without = feature_sets(options.features), frozenset(options.without)
     adversaries = [options.adversary] if options.adversary else list(ADVERSARIES)
-    columns = [
-        search_column(tool, adversary, choices, without, options.limit)
-        for tool in TOOLS
-        for adversary in adversaries
-    ]
+    columns = []
+    for tool, label in TOOLS.items():
+        for adversary in adversaries:
+            print(f"Searching: {label}, {adversary}…", file=sys.stderr)
+            columns.append(search_column(tool, adversary, choices, without, options.limit))
     print("### What a dishonest server can do", "", *table(columns), sep="\n")
     print("", "### Shortest traces", "", *attack_traces(columns), sep="\n", flush=True)
     if not options.adversary:

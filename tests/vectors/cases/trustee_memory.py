@@ -348,7 +348,7 @@ def _announcement(cases: Cases) -> None:
         gives = {
             "digest": digest,
             "lacking": lacking,
-            "text": "\n".join([first, *lacking]),
+            "text": "\n".join([first, *(f"Réserve\u00a0: {line}" for line in lacking)]),
             "has_memory": bool(earlier),
         }
         cases.file.accepted.append({"name": f"announce {name}", "given": given, "gives": gives})

@@ -77,7 +77,7 @@ export const NOT_DUE = {
   correction: t("A correction of the paper count awaits signatures."),
   "not-a-list": t("This file is not a list of tracking codes as a trustee saved it. Choose the very file that voters received, with nothing added or changed."),
   "list-of-another": t("This list belongs to another election. If it is the one that voters received, save a new list and send it."),
-  "other-codes": t("This list does not end with exactly the tracking codes of the box. Tell every trustee. Voters need a new list, and the whole period to check it."),
+  "other-codes": t("This list does not end with exactly the tracking codes of the box. If a mail program has added text, choose the attached file itself. Otherwise tell every trustee: voters need a new list, and the whole period to check it."),
   "short-period": t("This list's deadline left voters too little time. Save a new list, and send it."),
 };
 

@@ -47,5 +47,5 @@ export async function announceEnd({ trustee: { id: trustee } }, context) {
   const first = inFirstLanguage(t("Election {id} has ended. The digest of its minutes is {digest}.", { id: election.id, digest }), election);
   const lacking = reservations.map((sentence) => inFirstLanguage(sentence, election));
   const hasMemory = signed.length > 0 || Boolean(await read(context.memory, entries.fingerprint(election)));
-  return { text: [first, ...lacking].join("\n"), digest, lacking, hasMemory };
+  return { text: [first, ...lacking.map((sentence) => inFirstLanguage(t("Reservation: {sentence}", { sentence }), election))].join("\n"), digest, lacking, hasMemory };
 }

@@ -90,7 +90,10 @@ def announce_end(
         "Election {id} has ended. The digest of its minutes is {digest}.", id=election.id.hex(), digest=digest
     )
     lacking = tuple(translate(language, sentence) for sentence in reservations)
-    return EndAnnouncement("\n".join([translate(language, first), *lacking]), digest, lacking, has_memory)
+    lines = [first, *(Phrase("Reservation: {sentence}", sentence=sentence) for sentence in reservations)]
+    return EndAnnouncement(
+        "\n".join(translate(language, line) for line in lines), digest, lacking, has_memory
+    )
 
 
 def _signed_by(trustee: str, memory: TrusteeMemory) -> list[bytes]:

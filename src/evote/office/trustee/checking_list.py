@@ -78,8 +78,8 @@ def read_list(box: ClosedBox, data: bytes | str) -> int:
         raise StateError("This list of tracking codes belongs to another election.", check="CKP-5")
     if text[heading.end() :] != "".join(f" {code}" for code in box.tracking_codes()):
         raise StateError(
-            "This list does not end with exactly the tracking codes of the box. Tell every trustee, and send "
-            "electors a new list.",
+            "This list does not end with exactly the tracking codes of the box. If a mail program has added text, open "
+            "the attached file itself. Otherwise tell every trustee, and send electors a new list.",
             check="CKP-5",
         )
     # Tools that wrote the deadline in words counted from their own clock alone.
