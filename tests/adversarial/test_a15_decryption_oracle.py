@@ -72,6 +72,8 @@ def test_trustee_decryption_api_has_no_ciphertext_parameter() -> None:
         "now",
         "common",
         "out",
+        "dispute",
+        "deadline",
     ]
     assert list(VerifiedClosing.__dataclass_fields__) == [
         "election",
