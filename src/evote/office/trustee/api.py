@@ -14,7 +14,7 @@ from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.board.trustee_inbox import CHECKED, DESTROYED, inbox_folder, post, share_name
 from evote.board.unsealed_key_record_reader import is_key_dealt, read_keys
-from evote.errors import ParameterError, StateError, verify_type
+from evote.errors import CouldNotCheck, ParameterError, StateError, verify_type
 from evote.keys.share_encryption import open_key_share
 from evote.notices import notice
 from evote.office.ceremony.dealer_key_generation import read_verified_keys
@@ -255,7 +255,12 @@ class Trustee(Generic[LocationT_co]):
         return ActsFolder(self.out or self.folder).post_signature(proposal.name, signature)
 
     def _remember_signed(self, proposal: Proposal, facts: DutyFacts) -> None:
-        facts.memory.add_signed(self.person.id, proposal.act)
+        try:
+            facts.memory.add_signed(self.person.id, proposal.act)
+        except (
+            CouldNotCheck
+        ) as error:  # only the lenient `sign` comes this far with a memory that it cannot read
+            notice("{reason}", reason=error.phrase)
         if not facts.memory.is_saved:
             notice("{reason}", reason=NOT_REMEMBERED)
 

@@ -304,3 +304,7 @@ def test_damaged_memory_is_no_verdict_on_the_record(voting) -> None:
     file.write_bytes(file.read_bytes()[:-9] + b"\n")
     with pytest.raises(CouldNotCheck, match="remove that file"):
         bureau.do("amend-1", "alice")
+    alice = bureau.trustee("alice")
+    with collect_notices() as noticed:
+        assert alice.sign(Proposal.read(alice.folder, "amend-1", clock=bureau.clock)).is_file()
+    assert any("remove that file" in sentence for sentence in noticed.sentences)
