@@ -99,7 +99,7 @@ def test_trace_that_a_rule_answers_stops_in_both_tools(
         )
         assert replay.server.statement(step.who, hidden.request) in answer.lines
     if feature == "objection":
-        assert "signed minutes with other results or remarks" in answer.lines[0]
+        assert "signed other minutes, which are not in this record" in answer.lines[0]
 
 
 @pytest.mark.parametrize(
