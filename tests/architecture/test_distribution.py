@@ -19,7 +19,15 @@ import pytest
 from evote.software import software_digest
 
 ROOT = Path(__file__).parents[2]
-FILES = ("LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md", "pyproject.toml", ".gitignore")
+FILES = (
+    "LICENSE",
+    "README.md",
+    "CHANGELOG.md",
+    "SECURITY.md",
+    "pyproject.toml",
+    "requirements.lock",
+    ".gitignore",
+)
 FOLDERS = ("src", "docs", "scripts", "examples", "clients", "tools", "site")
 
 
