@@ -1,4 +1,5 @@
 # Makes the virtual environment $VENV, and installs into it the library with $EXTRAS, and the site if $SITE is set.
+# All versions are those of requirements.lock; install.py says what else $EXTRAS can be.
 # Sourced by the other scripts. It leaves them in the clone; the caller's folder is $CALLER.
 set -eu
 CALLER=$PWD

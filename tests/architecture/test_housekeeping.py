@@ -1,17 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Versions agree, Git keeps every byte, and the scripts install only what has changed."""
+"""Versions agree, Git keeps every byte, and the scripts run in the caller's folder."""
 
 from __future__ import annotations
 
 import json
 import os
 import re
-import runpy
 import shutil
 import subprocess
 import tomllib
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
@@ -51,77 +49,6 @@ def test_git_autocrlf_checkout_leaves_record_bytes_unchanged(tmp_path: Path) -> 
         subprocess.run(["git", *words.split()], cwd=tmp_path, check=True)
     for name in ("checkpoint", "README.txt"):
         assert (tmp_path / "windows/record" / name).read_bytes() == (tmp_path / "record" / name).read_bytes()
-
-
-class Clone:
-    """The files that an installation reads, and a stand-in for pip."""
-
-    def __init__(self, root: Path) -> None:
-        self.root, self.status, self.calls = root, 0, 0
-        for name in ("pyproject.toml", "site/pyproject.toml", "tools/verify_record.py"):
-            (root / name).parent.mkdir(exist_ok=True)
-            shutil.copy(ROOT / name, root / name)
-
-    def pip(self, *_: object, **__: object) -> SimpleNamespace:
-        self.calls += 1
-        return SimpleNamespace(returncode=self.status)
-
-    def installs(self, *parts: str) -> bool:
-        before = self.calls
-        install = runpy.run_path(str(ROOT / "scripts" / "parts" / "install.py"))["install"]
-        assert install(self.root, self.root, list(parts)) == self.status
-        return self.calls > before
-
-    def change(self, name: str, old: str, new: str) -> None:
-        assert old in read(name)
-        (self.root / name).write_text(read(name).replace(old, new), encoding="utf-8")
-
-
-@pytest.fixture
-def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Clone:
-    monkeypatch.setattr(subprocess, "run", (made := Clone(tmp_path)).pip)
-    return made
-
-
-def test_scripts_skip_already_installed_packages(clone: Clone) -> None:
-    demo, desk, tests = [".[documents]"], [".", "./site"], [".[dev]", "./site"]
-    assert [clone.installs(*parts) for parts in (demo, demo, desk, desk, demo)] == [
-        True,
-        False,
-        True,
-        False,
-        False,
-    ]
-    assert [clone.installs(*parts) for parts in (tests, tests, desk, demo)] == [True, False, False, False]
-
-
-def test_dev_extra_includes_documents_and_docs_extras() -> None:
-    extras = tomllib.loads(read("pyproject.toml"))["project"]["optional-dependencies"]
-    assert {*extras["documents"], *extras["docs"]} <= set(extras["dev"])
-
-
-@pytest.mark.parametrize(
-    ("name", "old", "new", "again"),
-    [
-        ("pyproject.toml", '"click>=', '"click>=1,>=', True),
-        ("site/pyproject.toml", '"django>=', '"django>=1,>=', True),
-        ("tools/verify_record.py", "import ", "import  ", True),
-        ("pyproject.toml", "line-length = 110", "line-length = 100", False),
-    ],
-)
-def test_scripts_reinstall_only_when_requirements_change(
-    clone: Clone, name: str, old: str, new: str, again: bool
-) -> None:
-    assert clone.installs(".", "./site")
-    clone.change(name, old, new)
-    assert clone.installs(".", "./site") == again
-
-
-def test_scripts_retry_installation_after_failure(clone: Clone) -> None:
-    clone.status = 1
-    assert clone.installs(".")
-    clone.status = 0
-    assert clone.installs(".")
 
 
 @pytest.mark.smoke

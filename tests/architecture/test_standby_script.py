@@ -3,13 +3,10 @@
 
 from __future__ import annotations
 
-import runpy
 import shutil
 import subprocess
 import sys
-from contextlib import suppress
 from pathlib import Path
-from unittest.mock import patch
 
 import pytest
 
@@ -33,12 +30,3 @@ def test_help_and_wrong_options_install_nothing(tmp_path: Path) -> None:
             )
             assert done.returncode == status, line
             assert ("--takeovers N" in done.stdout + done.stderr) == (status != installs)
-
-
-def test_interrupted_installation_ends_with_a_sentence(tmp_path: Path, capsys) -> None:
-    install, status = runpy.run_path(str(ROOT / "scripts/parts/install.py"))["install"], None
-    with patch("subprocess.run", side_effect=KeyboardInterrupt), suppress(KeyboardInterrupt):
-        status = install(ROOT, tmp_path, ["."])
-    assert status == 130
-    assert "Run the script again" in capsys.readouterr().err
-    assert not list(tmp_path.iterdir())

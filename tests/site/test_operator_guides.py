@@ -123,12 +123,26 @@ def test_set_up_address_answers_once_printed_and_survives_a_second_start(workers
         assert httpx.get(address, timeout=DEADLINE).status_code == 200
 
 
+def test_server_guide_upgrade_guide_and_container_install_with_one_command() -> None:
+    (install,) = commands("server", "./scripts/install.sh")
+    assert set(map(tuple, commands("upgrade", "./scripts/install.sh"))) == {tuple(install)}
+    container = (ROOT / "site" / "Containerfile").read_text(encoding="utf-8")
+    assert f"RUN /source/{' '.join(install).removeprefix('./')}\n" in container
+    assert "pip install" not in container
+
+
 @pytest.mark.exhaustive
-def test_install_command_of_server_and_upgrade_guides_installs_both_programs(home: Path) -> None:
-    (install,) = commands("server", "/opt/evote/bin/pip")
-    assert commands("upgrade", "/opt/evote/bin/pip") == [install]
-    subprocess.run([sys.executable, "-m", "venv", "opt"], check=True)
-    subprocess.run([home / "opt/bin/pip", *install[1:]], cwd=ROOT, env=environment(), check=True)
+def test_install_command_of_server_guide_installs_both_programs(home: Path) -> None:
+    """From no more files than the container's build gets, which runs the same command."""
+    ((script, part, _),) = commands("server", "./scripts/install.sh")
+    for name in re.findall(r"(?m)^!(.+)", (ROOT / ".dockerignore").read_text(encoding="utf-8")):
+        (copy := home / "clone" / name).parent.mkdir(parents=True, exist_ok=True)
+        if (ROOT / name).is_dir():
+            shutil.copytree(ROOT / name, copy)
+        else:
+            shutil.copy(ROOT / name, copy)
+    subprocess.run([home / "clone" / script, part, "opt"], env=environment(PYTHON=sys.executable), check=True)
+    shutil.rmtree(home / "clone")
     for program in ("evote", "evote-site"):
         said = subprocess.check_output([f"opt/bin/{program}", "--version"], env=environment(), text=True)
         assert software().digest.hex() in said.replace(" ", "")
