@@ -31,6 +31,7 @@ missing_packages() { # Debian's names, for the tiers $1: `default`, `proofs` or 
     has systemd-analyze || echo systemd
     has mcopy || echo mtools
     has caddy || echo caddy
+    has pgbouncer || echo pgbouncer
     has promtool || echo prometheus
     has nginx || echo nginx-light
     [ -d /usr/share/lemonldap-ng/portal ] || echo liblemonldap-ng-portal-perl # with nginx, it pulls in no server

@@ -124,10 +124,11 @@ TEMPLATES = [
     }
 ]
 FORM_RENDERER = "voting_site.sign_in.forms.Renderer"
-if SHARED or config.text("SITE_POSTGRESQL"):  # a service of pg_service.conf
+SITE_POSTGRESQL = config.text("SITE_POSTGRESQL")  # a service of pg_service.conf
+if SHARED or SITE_POSTGRESQL:
     from voting_site.postgresql_settings import database_settings
 
-    database = database_settings(SHARED or config.text("SITE_POSTGRESQL"))
+    database = database_settings(SHARED or SITE_POSTGRESQL)
 else:
     file = config.path(config.required("SITE_DATABASE"))
     try:

@@ -202,3 +202,16 @@ def test_commit_without_the_standby_fails_on_all_four_and_the_lease_recovers(ser
         standby.start()
         primary.wait_for_standby()
         assert lease.renew(term)
+
+
+def test_fence_names_the_function_that_its_role_may_not_call(first, postgres) -> None:
+    ((database,),) = sql(first, "site", "SELECT current_database()")
+    privilege = "EXECUTE ON FUNCTION pg_logical_emit_message(boolean, text, text)"
+    postgres.sql(f"REVOKE {privilege} FROM PUBLIC", database=database)
+    try:
+        with pytest.raises(
+            CouldNotCheck, match=r"site \(permission denied for function pg_logical_emit_message"
+        ):
+            take_over(first)
+    finally:
+        postgres.sql(f"GRANT {privilege} TO PUBLIC", database=database)

@@ -38,6 +38,8 @@ _BASICS = {
     "synchronous_commit": "on",
     "wal_recycle": "off",
     "log_statement": "none",
+    "log_error_verbosity": "terse",
+    "log_min_error_statement": "panic",
     "log_parameter_max_length": "0",
 }
 _ACCESS = (
@@ -83,7 +85,7 @@ def _account() -> dict[str, object]:
     raise AssertionError("the tests run as root, and there is neither an account postgres nor nobody")
 
 
-def _end_with_the_tests() -> None:
+def end_with_the_tests() -> None:
     """Let the system end a server whose tests were killed."""
     if sys.platform == "linux":
         ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGQUIT)
@@ -241,7 +243,7 @@ class Cluster:
                 stdout=log,
                 stderr=log,
                 start_new_session=True,
-                preexec_fn=_end_with_the_tests,  # noqa: PLW1509 - one system call
+                preexec_fn=end_with_the_tests,  # noqa: PLW1509 - one system call
             )
         wait_until(self._answers, self.log.read_text)
 

@@ -13,6 +13,8 @@ from typing import Any, Final
 
 SYNCHRONOUS_COMMIT: Final = """SELECT set_config('synchronous_commit', 'on', false)
         WHERE current_setting('synchronous_commit') NOT IN ('on', 'remote_apply')"""
+SET_UP_ERRORS: Final = ("42501", "42883")
+"""The SQLSTATEs of a missing privilege or function. Their first line names the object, and quotes no data."""
 POSTGRESQL_TIMEOUTS: Final = {  # in seconds, except tcp_user_timeout (milliseconds)
     "connect_timeout": 5,
     "keepalives": 1,

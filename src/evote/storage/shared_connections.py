@@ -9,7 +9,7 @@ Spec: SRV-15, SRV-16
 from __future__ import annotations
 
 import time
-from collections.abc import Generator, Iterator
+from collections.abc import Generator, Iterator, Mapping
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Final
 
@@ -18,6 +18,7 @@ from psycopg.conninfo import conninfo_to_dict
 
 from evote.errors import CouldNotCheck
 from evote.storage.postgresql_failover import (
+    SET_UP_ERRORS,
     SYNCHRONOUS_COMMIT,
     add_failover_options,
     note_answer,
@@ -101,7 +102,8 @@ def database_errors(database: str) -> Iterator[None]:
         yield
     except psycopg.Error as error:
         is_connection = isinstance(error, psycopg.OperationalError) and not error.sqlstate
-        reason = str(error).strip().partition("\n")[0].rstrip(".") if is_connection else type(error).__name__
+        is_quotable = is_connection or error.sqlstate in SET_UP_ERRORS
+        reason = str(error).strip().partition("\n")[0].rstrip(".") if is_quotable else type(error).__name__
         raise CouldNotCheck(
             "Could not use the shared database {name} ({reason}).",
             name=database,
@@ -172,7 +174,12 @@ def wait_for_standby(connection: psycopg.Connection[Any]) -> None:
 
 def connection_options(folder: SharedFolder, database: str) -> dict[str, Any]:
     """Return the libpq options for one of the databases; they may contain a password."""
-    options: dict[str, Any] = conninfo_to_dict(folder.conninfo(database))
+    return primary_options(conninfo_to_dict(folder.conninfo(database)))
+
+
+def primary_options(given: Mapping[str, Any]) -> dict[str, Any]:
+    """Complete libpq options, so that they find the primary among several hosts and give up a silent one."""
+    options = dict(given)
     if "service" in options:
         options = postgresql_service_options(options["service"]) | options
     options.setdefault("target_session_attrs", "read-write")

@@ -1,15 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks the four databases of a new shared site.
+"""Checks the four databases of a shared site, before it is created or joined.
 
-Spec: SRV-30
+Spec: SRV-30, SRV-36
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from typing import Final
 
 from click import ClickException
+
+from evote.frontend.databases import probe_shared_databases
 
 _DATABASES: Final = ("site", "register", "box", "files")
 _QUERY: Final = """
@@ -20,7 +23,10 @@ _QUERY: Final = """
 
 
 def verify_empty_databases(prefix: str) -> None:
-    """Refuse unless the services `PREFIX_site` and so on are four different, empty, writable databases."""
+    """Refuse unless the services `PREFIX_site` and so on are four different, empty, writable databases.
+
+    They must also pass `verify_requirements`.
+    """
     import psycopg
 
     if not re.fullmatch(r"[A-Za-z0-9_.-]{1,50}", prefix):
@@ -46,3 +52,13 @@ def verify_empty_databases(prefix: str) -> None:
             )
         if (other := seen.setdefault(tuple(identity), service)) != service:
             raise ClickException(f"The services {other} and {service} must name different databases.")
+    verify_requirements({name: f"service={prefix}_{name}" for name in _DATABASES})
+
+
+def verify_requirements(databases: Mapping[str, str]) -> None:
+    """Refuse unless PostgreSQL is set up as the manual demands, as seen through these connection strings."""
+    if problems := probe_shared_databases(databases).problems:
+        listed = "".join(f"\n- {sentence}" for sentence in problems)
+        raise ClickException(
+            f"Correct this, then repeat the command (see docs/how-to/postgresql.md):{listed}"
+        )

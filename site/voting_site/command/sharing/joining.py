@@ -27,6 +27,7 @@ from voting_site.command.sharing.creation import (
     require_shared_site,
     shared_site,
 )
+from voting_site.command.sharing.databases import verify_requirements
 from voting_site.command.site_folder_creation import SetupOptions, is_empty
 from voting_site.configuration import FILE
 
@@ -136,6 +137,7 @@ def join_site(site: Path, file: Path) -> None:
         return
     if not (is_interrupted or is_empty(site)):
         raise ClickException(f"{site} is not empty, and joining overwrites nothing: name a new folder.")
+    verify_requirements(joined.databases)  # this server has a pg_service.conf of its own
     make_folder(site, mode=0o700)
     make_folder(SharedFolder(site).server, mode=0o700)
     write_durably(site / _JOINING, b"")

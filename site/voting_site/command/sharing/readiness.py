@@ -16,6 +16,7 @@ import django
 from django.conf import settings
 
 from evote.errors import EvoteError
+from evote.frontend.databases import probe_shared_databases
 from evote.standby import DatabaseWatch, Lease, Mirror, NotActive, ServerStatus, SharedFolder
 from voting_site.configuration import FOLDER
 
@@ -35,7 +36,6 @@ def is_active(shared: SharedFolder) -> bool:
 
 def server_problems(shared: SharedFolder) -> Iterator[str]:
     """Yield what would prevent a takeover, or lose something in one."""
-    yield from _database_problems(shared)
     try:
         with closing(Lease(shared)) as lease, closing(Mirror(shared.root)) as mirror:
             status, servers, changed = lease.status(), mirror.servers(), mirror.differences()
@@ -61,16 +61,6 @@ def server_advice(shared: SharedFolder) -> Iterator[str]:
             "Warning: PostgreSQL reports no synchronous standby. Unless your host copies each commit by other "
             "means, losing the database's machine loses ballots."
         )
-
-
-def _database_problems(shared: SharedFolder) -> Iterator[str]:
-    import psycopg
-
-    for name, conninfo in shared.databases().items():
-        try:
-            psycopg.connect(conninfo, connect_timeout=10).close()
-        except psycopg.Error as error:
-            yield f"The database {name}: {' '.join(str(error).split())}"
 
 
 def _standby_problems(servers: list[ServerStatus]) -> Iterator[str]:
@@ -110,13 +100,14 @@ def report_on_standby(shared: SharedFolder) -> bool:
     """Print what can be checked without the site's database, and return True if nothing is missing."""
     os.environ |= {FOLDER: str(shared.root), "DJANGO_SETTINGS_MODULE": "voting_site.settings"}
     django.setup()  # it refuses wrong settings, and makes no connection
-    missing = list(server_problems(shared))
+    probe = probe_shared_databases(shared.databases())
+    missing = [*probe.problems, *server_problems(shared)]
     if settings.BACKUP_TO and not os.access(f"{settings.BACKUP_TO}/.", os.W_OK):
         missing.append(f"BACKUP_TO: {settings.BACKUP_TO} is not a folder that this user can write to.")
     click.echo("Before a real election:" if missing else "Nothing is missing on this standby.")
     for sentence in missing:
         click.echo(f"- {sentence}")
-    for sentence in server_advice(shared):
+    for sentence in (*probe.advice, *server_advice(shared)):
         click.echo(sentence)
     click.echo("This server is not the active one. Check the votes and send test messages there.")
     return not missing

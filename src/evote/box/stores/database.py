@@ -26,6 +26,7 @@ from evote.box.stores.shared_pools import SharedSchema
 from evote.errors import CouldNotCheck, StorageError, WrongFile, storage_error
 from evote.phrases import printable
 from evote.storage.files import hold_lock, is_file, make_folder
+from evote.storage.postgresql_failover import SET_UP_ERRORS
 
 _POSTGRESQL: Final = "postgresql"
 _LOCK: Final = 0x65766F7465  # "evote"
@@ -208,6 +209,8 @@ class Database:
             first_line = str(cause).strip().partition("\n")[0]
             return self._unavailable("{name}: {reason}.", reason=first_line.rstrip("."))
         state = getattr(cause, "sqlstate", None) or type(cause or error).__name__
+        if state in SET_UP_ERRORS:  # trying again would not help
+            return self._unavailable("{name}: {reason}.", reason=str(cause).partition("\n")[0])
         return self._unavailable("{name}: the database failed ({state}); try again.", state=state)
 
     def guard(self, verify: Callable[[Callable[[], int]], None]) -> None:
