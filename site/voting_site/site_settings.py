@@ -43,6 +43,7 @@ class SiteSettings:
     """The values of the settings that a page can change.
 
     Attributes:
+        alerts_to: What the page shows and changes. Send alerts to `alert_addresses`.
         mail_works: Whether the last test email was accepted.
         legal: The facts of the legal pages that were given, by the name of their placeholder.
         logo: A digest of the uploaded logo, which makes browsers fetch a new one; empty if there is none.
@@ -57,6 +58,11 @@ class SiteSettings:
     bounces: Mailbox = Mailbox()
     legal: dict[str, str] = field(default_factory=dict)
     logo: str = ""
+
+    @property
+    def alert_addresses(self) -> tuple[str, ...]:
+        """Who is emailed the site's alerts: those whom the organisers chose, and the operator's ALERTS_TO."""
+        return tuple(dict.fromkeys((*self.alerts_to, *settings.ALERTS_TO)))
 
 
 def logo_file() -> Path:

@@ -184,7 +184,9 @@ def test_commands_work_on_the_named_vote_and_refuse_to_guess(votes: ManyVotes, c
     )
     report(vote="b")
     said = capsys.readouterr().out
-    assert ("/e/b/: Voters without an account: 28 of 28" in said, "/e/a/" in said) == (True, False)
+    assert ("/e/b/ has ended" in said, "without an account" in said, "/e/a/" in said) == (True, False, False)
+    report(vote="a")
+    assert "/e/a/: Voters without an account: 24 of 28" in capsys.readouterr().out
 
 
 @pytest.mark.e2e

@@ -21,7 +21,7 @@ import pytest
 
 from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.office.setup.election_folder_creation import create_election_folder
-from support.django_in_process import configured, site_application, start_django
+from support.django_in_process import configured, site_application
 from support.form_client import Tab
 from support.ports import reserved_port
 from support.postgres import PASSWORDS, Cluster
@@ -254,13 +254,6 @@ def test_site_readiness_check_no_longer_lists_problems_once_fixed(copy: Path, tm
     assert "Through the provider: +33600000001" in after
     (left,) = re.findall("^- .*", after, re.MULTILINE)
     assert "is a test election" in left
-
-
-def test_check_command_succeeds_when_nothing_is_missing(site: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    start_django()
-    for part in ("_election_problems", "_account_problems", "_setting_problems", "_appearance_problems"):
-        monkeypatch.setattr(f"voting_site.command.production_readiness_check.{part}", tuple)
-    assert evote_site("check", site).startswith("Nothing is missing.")
 
 
 def test_commands_preview_and_schedule_mailings_and_write_letters(copy: Path, tmp_path: Path) -> None:

@@ -10,6 +10,7 @@ import re
 import smtplib
 import socket
 import ssl
+import time
 from collections.abc import Iterator
 from io import BytesIO
 from operator import call
@@ -26,10 +27,14 @@ from support.django_in_process import HOST, configured, site_application
 from support.form_client import Tab
 from support.scripted_mail import ScriptedSmtp, scripted_imap, scripted_smtp
 from support.site_commands import evote_site
+from voting_site.backup.key import backup_key, record_dry_run
+from voting_site.backup.unpacking import change_settings
+from voting_site.backup_state import ScheduleState
 from voting_site.configuration import FOLDER
 from voting_site.outbox.bounces import reads_bounces
 from voting_site.outbox.mail import mail_limits
 from voting_site.providers.outcomes import NotAuthorised
+from voting_site.providers.settings import SITE_BACKEND
 
 PASSWORD, MAIL_PASSWORD = "a long password, for the test", "secret of the mailbox"
 TYPED = {
@@ -41,6 +46,7 @@ TYPED = {
     "mail_user": "vote@example.org",
     "mail_password": MAIL_PASSWORD,
 }
+LEGAL_FACTS = {"publisher": "Club de judo", "director": "Its president", "host": "Example Hosting"}
 SEND = "Send a test email and save"
 
 
@@ -210,6 +216,66 @@ def test_changed_settings_apply_without_restart(settings_page: Tab, smtp: Script
     send_mail("Subject", "Text", None, ["voter@example.org"])
     assert base64.b64decode(smtp.last["AUTH"].split()[1]).decode() == f"\0vote@example.org\0{MAIL_PASSWORD}"
     assert "<dojo@example.org>" in smtp.last["MAIL"]
+
+
+def test_club_with_gmail_and_no_text_messages_passes_the_check_until_its_backups_fail(
+    first_page: Tab, tmp_path: Path
+) -> None:
+    site = tmp_path / "site"
+    fill_in(first_page, **LEGAL_FACTS, mail_host="smtp.gmail.com", support_phone="01 23 45 67 89").press(SEND)
+    said = evote_site("check", site, EMAIL_BACKEND=SITE_BACKEND)
+    assert said.startswith("Nothing is missing.")
+    for advice in (
+        "SEND_TEXT is none",
+        "keeps sent emails",
+        "Set BACKUP_TO",
+        "only to secretariat@example.org",
+    ):
+        assert advice in said
+
+    folders = {"BACKUP_TO": tmp_path / "backups", "SPARE": tmp_path / "spare"}
+    for name, folder in folders.items():
+        folder.mkdir()
+        change_settings(site, {name: str(folder)})
+    record_dry_run(site, backup_key(site))
+    ScheduleState(completed=int(time.time()), failure="The disk is full.").save(site)
+    said = evote_site("check", site, status=1)
+    assert re.findall("(?m)^- (.*)", said) == ["The last scheduled backup reported: The disk is full."]
+
+
+def test_alerts_reach_the_operator_as_well_as_the_first_organiser(
+    first_page: Tab, smtp: ScriptedSmtp
+) -> None:
+    from voting_site.elections.integrity_alert_emails import alert_recipients
+    from voting_site.health.staff_mail import email_staff
+
+    fill_in(first_page).press(SEND)
+    told = set()
+    with override_settings(ALERTS_TO=["it@example.org"]):
+        assert email_staff(lambda: ("Disk", "It is full."), told=told)
+        assert told == set(alert_recipients()) == {"it@example.org", TYPED["email"]}
+
+
+def test_password_refused_by_microsoft_is_answered_with_oauth(first_page: Tab, smtp: ScriptedSmtp) -> None:
+    def errors(tab: Tab) -> str:
+        return tab.page.select_one(".notice.bad").text
+
+    assert "Microsoft 365 needs OAuth" in first_page.text
+    smtp.connect.side_effect = smtplib.SMTPAuthenticationError(
+        535, b"5.7.139 Basic authentication is disabled"
+    )
+    said = errors(fill_in(first_page, mail_host="smtp.office365.com").press(SEND))
+    assert ("docs/how-to/providers.md" in said, "made for applications" in said) == (True, False)
+    oauth = {"EMAIL_HOST": "smtp.office365.com", "EMAIL_HOST_USER": TYPED["mail_user"]}
+    with override_settings(**oauth, EMAIL_OAUTH_URL="https://login.example.org/token"):
+        assert "refused the OAuth token" in errors(first_page.press(SEND))
+        assert "who signs in with OAuth" in first_page.text
+    with scripted_imap([]) as imap:
+        imap.login.side_effect = imaplib.IMAP4.error
+        first_page.fill(
+            bounce_host="outlook.office365.com", bounce_user="vote", bounce_password="for bounces"
+        )
+        assert "needs OAuth" in errors(first_page.press(SEND))
 
 
 def test_saved_mail_password_is_not_sent_to_another_server(settings_page: Tab, smtp: ScriptedSmtp) -> None:

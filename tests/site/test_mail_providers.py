@@ -21,7 +21,7 @@ from fuzz.mutators import change
 from support.provider_settings import provider_site
 from support.scripted_mail import ScriptedSmtp, bounce, scripted_imap, scripted_smtp
 from support.text_gateways import http_answer
-from voting_site.command.provider_readiness_check import provider_problems
+from voting_site.command.provider_readiness_check import provider_advice, provider_problems
 from voting_site.outbox.bounces import read_bounces
 from voting_site.outbox.mail import MailConnection, mail_fingerprint, mail_limits
 from voting_site.providers.bounces import parse_bounce
@@ -250,7 +250,9 @@ def test_limits_come_from_preset_unless_set(changed: dict[str, str], limits: Lim
 
 def test_check_warns_of_copies_and_password_at_microsoft() -> None:
     with provider_site(**ACCOUNT, EMAIL_PROVIDER="microsoft-365"):
-        copies, password = provider_problems()
+        assert not list(provider_problems())
+        texts, copies, password = provider_advice()
+    assert "SEND_TEXT is none" in texts
     assert "keeps sent emails" in copies
     assert "EMAIL_OAUTH" in password
 

@@ -188,8 +188,6 @@ def problems(folder: Path, **settings: str) -> list[str]:
         ({}, {"OPENID_DISCOVERY": f"{ISSUER}/authorize"}, "not a JSON object"),
         ({}, {"OPENID_SECRET": ""}, "OPENID_SECRET"),
         ({}, {"OPENID_SCOPE": "email"}, "OPENID_SCOPE"),
-        ({}, {"OPENID_PROFILE": "google"}, "does not ask for the password again"),
-        ({}, {"OPENID_PROFILE": "proconnect"}, "ProConnect may reuse an earlier sign-in"),
     ],
 )
 def test_check_names_exactly_the_one_problem(
@@ -198,6 +196,19 @@ def test_check_names_exactly_the_one_problem(
     provider.metadata = metadata
     (problem,) = problems(tmp_path, **settings)
     assert expected in problem
+
+
+@pytest.mark.usefixtures("at_provider")
+@pytest.mark.parametrize(
+    ("profile", "expected"),
+    [("google", "does not ask for the password again"), ("proconnect", "may reuse an earlier sign-in")],
+)
+def test_risk_of_a_supported_provider_is_only_advice(tmp_path: Path, profile: str, expected: str) -> None:
+    with configured(site_environment(tmp_path, **SETTINGS | {"OPENID_PROFILE": profile})):
+        from voting_site.sign_in.openid_check import openid_advice, openid_problems
+
+        assert list(openid_problems()) == []
+        assert expected in next(openid_advice())
 
 
 def test_check_command_says_that_an_unreachable_provider_could_not_be_checked(tmp_path: Path) -> None:

@@ -232,6 +232,13 @@ def test_deploy_guide_opens_election_in_postgresql(home: Path, servers, monkeypa
     assert_shown(after_setup, said["setup"])
     assert "is a test election" in said["check"]
     assert "without an account" not in said["check"]
+    assert "PostgreSQL (" not in said["check"]
+    server.sql("ALTER ROLE ALL SET log_statement = 'all'")
+    command = [sys.executable, "-m", "voting_site", "check", "site"]
+    checked = subprocess.run(command, env=environment(), capture_output=True, text=True, check=False)
+    assert (
+        "- PostgreSQL (site, register of election, box of election): log_statement is all" in checked.stdout
+    )
     assert [to for to, _ in mails.delivered] == ["you@example.org"]
     assert "Ada Martin" in (home / "letters.csv").read_text(encoding="utf-8")
     assert all((home / os.path.relpath(one[1], "/srv/evote")).is_file() for one in commands("deploy", "cp"))

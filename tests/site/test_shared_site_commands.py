@@ -7,6 +7,7 @@ import fcntl
 import io
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -24,6 +25,7 @@ from evote.frontend.files import attach_spare, restriction, write_durably
 from evote.standby import Mirror, SharedFolder
 from support.hosted import HostedElection
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
+from support.pgbouncer import pgbouncer
 from support.postgres import Cluster
 from support.shared_folders import fresh_databases, sql, take_over
 from support.site_commands import environment, evote_site
@@ -80,7 +82,10 @@ def test_interrupted_join_is_repeated_and_carries_keys_but_no_address(offline, t
     assert "--join join" in evote_site("share", offline, file)
     assert file.stat().st_mode & 0o777 == 0o600
     file.write_bytes(f"{file.read_text()}\r\n".encode("utf-16"))
-    with patch.object(Mirror, "catch_up", side_effect=[DOWN, 1]):
+    with (
+        patch.object(Mirror, "catch_up", side_effect=[DOWN, 1]),
+        patch("voting_site.command.sharing.joining.verify_requirements"),
+    ):
         assert "is down" in evote_site("serve", second, "--join", file, status=1)
         assert "not finished joining" in evote_site("serve", second, status=1)
         join_site(second, file)
@@ -216,6 +221,62 @@ def test_new_site_takes_only_empty_databases_and_is_checked_on_both_servers(serv
     with patch.object(readiness, "_SILENT_SECONDS", 0):
         evote_site("forget-server", first, "b")
     assert "No standby is running" in " ".join(readiness.server_problems(SharedFolder(first)))
+
+
+@pytest.mark.e2e
+def test_faults_of_postgresql_stop_creation_and_joining_and_fail_the_check_of_a_pair(
+    servers, tmp_path, monkeypatch
+) -> None:
+    cluster = servers.new("own")
+    databases, first, second = fresh_databases(cluster), tmp_path / "a", tmp_path / "b"
+    monkeypatch.setenv("PGSERVICEFILE", str(tmp_path / "services"))
+
+    def connect_to(port: int) -> None:
+        lines = (f"[evote_{name}] {conninfo} " for name, conninfo in databases.items())
+        text = "".join(lines).replace(f"port={cluster.port}", f"port={port}")
+        (tmp_path / "services").write_text(text.replace(" ", "\n"))
+
+    def set_fsync(value: str) -> None:
+        cluster.stop()
+        cluster.configure({"fsync": value})
+        cluster.start()
+
+    with pgbouncer(servers, cluster, databases.values(), pool_mode="transaction") as pooler:
+        connect_to(pooler)
+        set_fsync("off")
+        said = evote_site("serve", first, "--postgresql", "evote", status=1)
+        assert ("fsync is off" in said, "pool_mode" in said, first.exists()) == (True, True, False)
+
+        connect_to(cluster.port)
+        set_fsync("on")
+        create_shared_site(first, SetupOptions.for_address("vote.example.org"), "evote")
+        named = {"ORGANISER": "Club", "SUPPORT_PHONE": "01 23 45 67 89", "ALERTS_TO": "it@example.org"}
+        change_settings(first, named | {"LEASE_SECONDS": "60", "PAGES": "pages"})
+        evote_site("share", first, tmp_path / "join")
+        connect_to(pooler)
+        assert "pool_mode" in evote_site("serve", second, "--join", tmp_path / "join", status=1)
+        assert not second.exists()
+
+        connect_to(cluster.port)
+        add_standby(first, second)
+        complete = "import voting_site.pages.legal_facts as facts; facts.REQUIRED_FACTS = ()"
+        assert run("check", first, first=complete).startswith("Nothing is missing.")
+        connect_to(pooler)
+        box = re.search(r"dbname=(\w+)", databases["box"])[1]
+        cluster.sql(
+            "REVOKE ALL ON FUNCTION pg_logical_emit_message(bool, text, text) FROM PUBLIC", database=box
+        )
+        cluster.sql(f"ALTER ROLE {box} SET log_statement = 'all'")
+        set_fsync("off")
+        for server in (first, second):
+            said = run("check", server, status=1)
+            for fault in (
+                "fsync is off",
+                "pool_mode",
+                "(box): log_statement is all",
+                "(box): the role may not",
+            ):
+                assert fault in said
 
 
 @pytest.mark.e2e

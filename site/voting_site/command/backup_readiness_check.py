@@ -3,19 +3,15 @@
 
 from __future__ import annotations
 
-import os
-import time
 from collections.abc import Iterator
 from contextlib import suppress
 
 from django.conf import settings
 
 from evote.standby import SharedFolder
-from voting_site.backup.changes import read_changes
 from voting_site.backup.key import dry_run_passed
-from voting_site.backup.schedule import IDLE_SECONDS, VOTING_SECONDS
 from voting_site.backup.spare import attach_spares, leftover_key_warnings
-from voting_site.backup_state import ScheduleState
+from voting_site.backup_readiness import schedule_problems
 from voting_site.configuration import site_folder
 
 
@@ -23,24 +19,13 @@ def backup_problems() -> Iterator[str]:
     """Yield what would prevent a restore. A site that sets neither folder passes, as it did before they existed."""
     if not ((settings.SPARE or settings.BACKUP_TO) and (site := site_folder())):
         return
-    if not (settings.SPARE or SharedFolder.find(site)):
-        yield "SPARE is empty, so a backup cannot restore an open vote."
+    yield from schedule_problems()
     yield from attach_spares()
     if not dry_run_passed(site):
         yield (
             "No backup has been tested with your copy of the key. Save what evote-site backup-key prints, "
             "then run: evote-site restore FILE SITE --dry-run"
         )
-    state = ScheduleState.read(site)
-    interval = VOTING_SECONDS if read_changes(site).is_voting else IDLE_SECONDS
-    if not settings.BACKUP_TO:
-        yield "BACKUP_TO is empty, so the site makes no backup when a vote's log changes."
-    elif not os.access(f"{settings.BACKUP_TO}/.", os.W_OK):
-        yield f"BACKUP_TO: {settings.BACKUP_TO} is not a folder that this user can write to."
-    elif state.failure:
-        yield f"The last scheduled backup reported: {state.failure}"
-    elif time.time() - (state.completed or 0) > interval + VOTING_SECONDS:
-        yield "There is no recent scheduled backup. Start or restart the site."
 
 
 def backup_advice() -> Iterator[str]:

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import closing
+from contextlib import closing, suppress
 
 import click
 from django.conf import settings
@@ -14,15 +14,15 @@ from django.core.mail import EmailMessage
 from django.utils.translation import override
 
 from evote import Office, RecordFolder
+from evote.frontend.databases import ProbeReport, probe_own_databases, probe_shared_databases
 from evote.software import software
 from voting_site import site_settings
 from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.models import voters_with_accounts
 from voting_site.command.backup_readiness_check import backup_advice, backup_problems
-from voting_site.command.provider_readiness_check import provider_problems
+from voting_site.command.provider_readiness_check import provider_advice, provider_problems
 from voting_site.command.sharing.readiness import server_advice, server_problems
-from voting_site.elections.integrity_alert_emails import alert_recipients
-from voting_site.elections.registry import ELECTION_FAILURES
+from voting_site.elections.registry import ELECTION_FAILURES, ServedElection
 from voting_site.mailings import reach
 from voting_site.management.vote_option import chosen_vote
 from voting_site.office.site_settings_forms import MAX_ORGANISER_LENGTH
@@ -34,7 +34,7 @@ from voting_site.outbox.models import EMAIL, new_reference
 from voting_site.pages.custom_pages import TITLES, page_text
 from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.texts import TextConnection
-from voting_site.sign_in.openid_check import openid_problems
+from voting_site.sign_in.openid_check import openid_advice, openid_problems
 from voting_site.support import support_for
 from voting_site.time_formatting import duration
 from voting_site.votes import Vote, all_votes, current_vote, using_vote
@@ -47,23 +47,36 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
     """Print what the site still lacks for a real election, and return True if it lacks nothing.
 
     A test message is sent to `email` and to `phone`, if they are given. `vote` names the only vote to check.
+    A supported choice is never a lack: its risks are printed afterwards, as advice.
     """
-    votes = [chosen_vote(vote)] if vote else [one for one in all_votes() if not one.rehearsal]
+    online = [chosen_vote(vote)] if vote else [one for one in all_votes() if not one.rehearsal]
+    votes = [one for one in online if not _has_ended(one)]
+    probe = _probe_postgresql(votes)
     missing = [
-        *(sentence for one in votes or [Vote()] for sentence in _vote_problems(one)),
+        *(sentence for one in votes for sentence in _vote_problems(one)),
         *_setting_problems(),
         *backup_problems(),
+        *probe.problems,
         *(server_problems(settings.SHARED) if settings.SHARED else ()),
         *openid_problems(),
-        *_appearance_problems(),
+        *_appearance_problems(votes),
+        *_outbox_problems(votes),
         *_messaging_problems(email, phone),
     ]
     click.echo("Before a real election:" if missing else "Nothing is missing.")
     for sentence in missing:
         click.echo(f"- {sentence}")
-    for sentence in (sentence for one in votes for sentence in _volume(one)):
-        click.echo(sentence)
-    for sentence in (*backup_advice(), *(server_advice(settings.SHARED) if settings.SHARED else ())):
+    if vote and not votes:
+        click.echo(f"The vote at {online[0].path} has ended, and was not checked.")
+    for sentence in (
+        *(sentence for one in votes for sentence in (*_volume(one), *_bureau_advice(one))),
+        *backup_advice(),
+        *probe.advice,
+        *(server_advice(settings.SHARED) if settings.SHARED else ()),
+        *openid_advice(),
+        *provider_advice(),
+        *_alert_advice(),
+    ):
         click.echo(sentence)
     if not email:
         click.echo(
@@ -75,6 +88,23 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
 def _mail_server() -> str:
     server = site_settings.current().mail
     return f"{server.host}:{server.port}"
+
+
+def _has_ended(vote: Vote) -> bool:
+    """Tell whether all of a vote's elections are counted, cancelled or abandoned. If unknown, they are checked."""
+    try:
+        elections = (ServedElection(vote, folder) for folder in vote.folders)
+        return all(one.is_finished or one.is_purged or one.ending for one in elections)
+    except ELECTION_FAILURES:
+        return False
+
+
+def _probe_postgresql(votes: list[Vote]) -> ProbeReport:
+    if settings.SHARED:
+        return probe_shared_databases(settings.SHARED.databases())
+    service = settings.SITE_POSTGRESQL
+    folders = [folder for vote in votes for folder in vote.folders]
+    return probe_own_databases(folders, f"service={service}" if service else "")
 
 
 def _vote_problems(vote: Vote) -> list[str]:
@@ -110,23 +140,40 @@ def _account_problems() -> Iterator[str]:
         yield f"Invitations that bounced or were not confirmed: {count}. See {vote.url}help-desk/identifiers/"
     if 0 < (per_day := limits_of(EMAIL).per_day) < (count := reach.channel_counts().email_only) * 2:
         yield f"{count} voters get their sign-in code by email, and the mail server takes only {per_day} emails a day."
-    if not any(has_permission(officer, BUREAU, vote) for officer in User.objects.filter(is_staff=True)):
+    if not vote.desk_id and _lacks_bureau_account(vote):
         yield "The bureau has no account. See: evote-site make-officer --help"
-    if not alert_recipients():
-        yield "ALERTS_TO is empty, so nobody is emailed when a check finds something."
+
+
+def _lacks_bureau_account(vote: Vote) -> bool:
+    """Tell whether a vote has a bureau that cannot sign in. With a server-held key there is none."""
+    if all(RecordFolder(one / "record").election().manifest.policy.is_server_held for one in vote.folders):
+        return False
+    return not any(has_permission(officer, BUREAU, vote) for officer in User.objects.filter(is_staff=True))
+
+
+def _bureau_advice(vote: Vote) -> Iterator[str]:
+    """On the desk, trustees act through their links and are emailed the alerts, so they can do without an account."""
+    with suppress(*ELECTION_FAILURES):  # `_vote_problems` reports those
+        if vote.desk_id and _lacks_bureau_account(vote):
+            yield f"{vote.path}: The bureau needs an account to see its dashboard. See: evote-site make-officer --help"
 
 
 def _setting_problems() -> Iterator[str]:
     if settings.WITHOUT_TLS:
         yield "WITHOUT_TLS is on. Browsers encrypt ballots only over TLS, or on localhost."
-    if not settings.SEND_TEXT:
-        yield "SEND_TEXT is none, so a voter's mailbox receives both the sign-in code and a lost voter ID."
+    if not site_settings.current().alert_addresses:
+        yield "ALERTS_TO is empty, so nobody is emailed about the site's checks, disks and backups."
 
 
-def _appearance_problems() -> Iterator[str]:
+def _alert_advice() -> Iterator[str]:
+    if not settings.ALERTS_TO and (addresses := site_settings.current().alert_addresses):
+        yield f"Alerts about disks and backups go only to {', '.join(addresses)}. To get them too, set ALERTS_TO."
+
+
+def _appearance_problems(votes: list[Vote]) -> Iterator[str]:
     if not site_settings.current().organiser:
         yield "ORGANISER is empty."
-    if not all(support_for(vote) for vote in all_votes() if not vote.rehearsal):
+    if not all(map(support_for, votes)):
         yield "SUPPORT_PHONE is empty. So is SUPPORT_EMAIL, so voters cannot contact anybody."
     if settings.OPENID and not settings.OPENID_NAME:
         yield "OPENID_NAME is empty, so the sign-in page calls the provider by its host name."
@@ -161,11 +208,15 @@ def _volume(vote: Vote) -> Iterator[str]:
             yield f"{where}Emailing the invitations takes {inviting}, and {3600 / seconds:.0f} codes take an hour."
 
 
+def _outbox_problems(votes: list[Vote]) -> list[str]:
+    """Return why messages do not leave. The outbox also describes the invitations of the vote at the root."""
+    with override("en"):
+        return list(outbox.problems(invitations=any(not vote.name for vote in votes)))
+
+
 def _messaging_problems(email: str, phone: str) -> Iterator[str]:
     """Try the providers directly, since the site need not be running."""
     yield from provider_problems()
-    with override("en"):
-        yield from list(outbox.problems())
     try:
         if settings.SEND_TEXT and phone:
             with closing(TextConnection()) as texts:

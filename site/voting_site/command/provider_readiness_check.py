@@ -10,7 +10,6 @@ from django.utils.module_loading import import_string
 
 from voting_site.outbox.mail import mail_preset, mail_server, uses_smtp
 from voting_site.providers.oauth import uses_oauth
-from voting_site.providers.presets import PRESETS
 from voting_site.providers.settings import is_loopback
 from voting_site.providers.texts import GATEWAYS
 
@@ -34,14 +33,21 @@ def _mail_problems() -> Iterator[str]:
         yield "No mail server is set. Enter one at /office/settings/."
     elif not server.requires_tls and not is_loopback(server.host):
         yield f'Email to {server.host} may cross the network unencrypted. Set EMAIL_TLS = "required".'
-    if mail_preset().keeps_copies:
+    if settings.EMAIL_OAUTH_URL and not uses_oauth(server.host, server.user):
+        yield "EMAIL_OAUTH is not used: /office/settings/ names another server or user than settings.toml."
+
+
+def provider_advice() -> Iterator[str]:
+    """Yield the risks of supported choices, which do not fail the check."""
+    if not settings.SEND_TEXT:
+        yield "SEND_TEXT is none, so a voter's mailbox receives both the sign-in code and a lost voter ID."
+    if not uses_smtp():
+        return
+    server, preset = mail_server(), mail_preset()
+    if preset.keeps_copies:
         yield (
             f"{server.host} keeps sent emails, so whoever opens the sender's mailbox sees sign-in codes and who was "
             "reminded. Restrict access to it, or use a relay."
         )
-    if uses_oauth(server.host, server.user):
-        return
-    if settings.EMAIL_OAUTH_URL:
-        yield "EMAIL_OAUTH is not used: /office/settings/ names another server or user than settings.toml."
-    elif server.password and mail_preset() is PRESETS["microsoft-365"]:
+    if preset.needs_oauth and server.password and not settings.EMAIL_OAUTH_URL:
         yield "Microsoft 365 is withdrawing passwords for SMTP. Set EMAIL_OAUTH: docs/how-to/providers.md describes it."

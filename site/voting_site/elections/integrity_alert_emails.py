@@ -107,7 +107,7 @@ def _mail(report: IntegrityReport) -> bool:
 
 def alert_recipients() -> list[str]:
     """Return who is emailed the current vote's alerts: the site's recipients, and the vote's own."""
-    return list(dict.fromkeys([*site_settings.current().alerts_to, *current_vote().alerts_to]))
+    return list(dict.fromkeys([*site_settings.current().alert_addresses, *current_vote().alerts_to]))
 
 
 def _alert_mail(report: IntegrityReport) -> EmailMessage:

@@ -68,7 +68,7 @@ def email_staff(
     """
     remember_contacts()
     site, told = _contacts.site or site_settings.configured(), set() if told is None else told
-    server, recipients = _contacts.server or site.mail, {*site.alerts_to, *also}
+    server, recipients = _contacts.server or site.mail, {*site.alert_addresses, *also}
     recipients.update(_contacts.committees if committees else ())
     subjects, texts = zip(*(override(code)(write)() for code, _name in settings.LANGUAGES), strict=True)
     body = "\n\n".join((*dict.fromkeys(texts), settings.SITE_ADDRESS))

@@ -21,8 +21,11 @@ from evote.frontend.files import write_durably
 from voting_site import site_settings
 from voting_site.office.organisers.forms import CredentialsForm, password_input, password_refusal
 from voting_site.outbox.bounces import open_inbox
+from voting_site.outbox.mail import mail_preset
 from voting_site.pages.custom_pages import TITLES, page_text
+from voting_site.providers.oauth import uses_oauth
 from voting_site.providers.outcomes import DeliveryError
+from voting_site.providers.presets import PRESETS, recognise
 from voting_site.providers.smtp import MailServer
 from voting_site.site_settings import Mailbox, SiteSettings
 from voting_site.time_formatting import language
@@ -34,6 +37,10 @@ _ONE_LINE: Final = RegexValidator(
 )
 _HOST_NAME: Final = RegexValidator(
     r"^[\w.-]+\Z", _("Enter only the server’s name, without a port or a slash.")
+)
+_NEEDS_OAUTH: Final = _(
+    "Microsoft 365 needs OAuth instead of a password. Ask whoever runs the server to set it up, as described under "
+    "“OAuth 2” in docs/how-to/providers.md."
 )
 
 
@@ -111,7 +118,7 @@ class MailForm(forms.Form):
         label=_("User name on the mail server"),
         help_text=_("Often the mailbox’s address. Leave it empty if the server asks for none."),
     )
-    mail_password = _password_field(label=_("Password on the mail server"))
+    mail_password = _password_field(label=_("Password on the mail server"), help_text=_NEEDS_OAUTH)
     mail_sender = forms.EmailField(
         label=_("Address that the emails come from"),
         help_text=_("If you leave it empty: the user name above, or else your own address."),
@@ -124,7 +131,11 @@ class MailForm(forms.Form):
             initial = {f"mail_{name}": getattr(saved, name) for name in ("host", "port", "user", "sender")}
         super().__init__(data, initial=initial)
         self._saved = saved
-        if saved and saved.password:
+        if settings.EMAIL_OAUTH_URL:
+            self.fields["mail_password"].help_text = gettext(
+                "Leave it empty for the user %(user)s on %(server)s, who signs in with OAuth."
+            ) % {"user": settings.EMAIL_HOST_USER, "server": settings.EMAIL_HOST}
+        elif saved and saved.password:
             self.fields["mail_password"].help_text = _("Leave it empty to keep the one that is saved.")
 
     def server(self, own_address: str) -> MailServer:
@@ -150,14 +161,21 @@ class MailForm(forms.Form):
         try:
             site_settings.EmailBackend(server=server).send_messages([message])
         except (OSError, ValueError, DeliveryError) as error:
-            self.add_error(*_explain(error))
+            self.add_error(*_explain(error, server))
             return False
         return True
 
 
-def _explain(error: Exception) -> tuple[str, str]:
+def _explain(error: Exception, server: MailServer) -> tuple[str, str]:
     """Return the form field to correct after a failed test email, and a sentence that says why."""
     match error:
+        case smtplib.SMTPAuthenticationError() if uses_oauth(server.host, server.user):
+            return "mail_user", gettext(
+                "The mail server refused the OAuth token for this user. Ask whoever runs the server to check the "
+                "application’s permissions."
+            )
+        case smtplib.SMTPAuthenticationError() if mail_preset(server).needs_oauth:
+            return "mail_password", str(_NEEDS_OAUTH)
         case smtplib.SMTPAuthenticationError():
             return "mail_password", gettext(
                 "The mail server refused this user name and password. Some providers require a password made for "
@@ -275,6 +293,8 @@ class DeliveryForm(forms.Form):
                 "The mailbox could not be opened (%(status)s). Check its server, user name and password."
             )
             self.add_error("bounce_host", text % {"status": error})
+            if PRESETS[recognise(mailbox.host, mailbox.user)].needs_oauth:
+                self.add_error("bounce_host", _NEEDS_OAUTH)
             return False
 
 

@@ -115,9 +115,9 @@ def mail_server() -> MailServer:
     ).mail
 
 
-def mail_preset() -> Preset:
-    """Return what is known of the provider that EMAIL_PROVIDER names, or else of the mail server's."""
-    server = mail_server()
+def mail_preset(server: MailServer | None = None) -> Preset:
+    """Return what is known of the provider that EMAIL_PROVIDER names, or else of `server` or the one in force."""
+    server = server or mail_server()
     return PRESETS[settings.EMAIL_PROVIDER or recognise(server.host, server.user)]
 
 

@@ -24,8 +24,11 @@ def _channels() -> tuple[str, ...]:
     return (EMAIL, TEXT) if settings.SEND_TEXT else (EMAIL,)
 
 
-def problems() -> Iterator[str]:
-    """Yield a sentence for each reason why messages do not leave, or bounces are not seen."""
+def problems(*, invitations: bool = True) -> Iterator[str]:
+    """Yield a sentence for each reason why messages do not leave, or bounces are not seen.
+
+    `invitations` adds those of the current vote that failed or came back.
+    """
     for name in _channels():
         health = channels.health_of(name)
         provider = _("The mail server") if name == EMAIL else _("The text message service")
@@ -36,7 +39,13 @@ def problems() -> Iterator[str]:
         yield _("The site could not write some messages, and keeps trying. Tell its administrator.")
     if reads_bounces() and (health := channels.health_of(BOUNCE_MAILBOX)).failures:
         yield _("The mailbox for returned emails cannot be read (%(status)s).") % {"status": health.status}
-    yield from _invitation_problems()
+    if invitations:
+        yield from _invitation_problems()
+    if reads_bounces() and (count := _unmatched_bounces()):
+        yield _(
+            "Returned emails that the site could not match to a voter: at least %(count)s. Ask its administrator to "
+            "read them in the sender’s inbox, and then to move them out of it."
+        ) % {"count": count}
     if minutes := code_wait_minutes():
         words = _("At the provider’s rate limit, a sign-in code now waits for %(time)s.")
         yield words % {"time": duration(minutes)}
@@ -55,11 +64,6 @@ def _invitation_problems() -> Iterator[str]:
         yield _(
             "Returned emails that the site could not understand: %(count)s. Their voters are listed under "
             "“Unknown whether sent”."
-        ) % {"count": count}
-    if reads_bounces() and (count := _unmatched_bounces()):
-        yield _(
-            "Returned emails that the site could not match to a voter: at least %(count)s. Ask its administrator to "
-            "read them in the sender’s inbox, and then to move them out of it."
         ) % {"count": count}
 
 

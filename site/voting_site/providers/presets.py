@@ -12,16 +12,26 @@ from voting_site.providers.outcomes import Limits
 
 @dataclass(frozen=True)
 class Preset:
-    """A provider's host names, as patterns, and whether it keeps a copy of each email in the sender's mailbox."""
+    """What is known of a mail provider.
+
+    Attributes:
+        hosts: Its host names, as patterns.
+        keeps_copies: Whether it keeps a copy of each email in the sender's mailbox.
+        needs_oauth: Whether it refuses passwords by default, including those made for applications.
+    """
 
     hosts: tuple[str, ...]
     limits: Limits
     keeps_copies: bool = False
+    needs_oauth: bool = False
 
 
 PRESETS: Final = {
     "microsoft-365": Preset(
-        ("smtp*.office365.com", "outlook.office365.com"), Limits(3, 30, 10_000), keeps_copies=True
+        ("smtp*.office365.com", "outlook.office365.com"),
+        Limits(3, 30, 10_000),
+        keeps_copies=True,
+        needs_oauth=True,
     ),
     "google-workspace": Preset(
         ("smtp.gmail.com", "smtp.googlemail.com"), Limits(3, per_day=2000), keeps_copies=True

@@ -31,7 +31,7 @@ def openid_problems() -> Iterator[str]:
     if not settings.OPENID:
         return
     client, service = RelyingParty(), ExternalService(at_once=1, seconds=TIMEOUT_SECONDS)
-    yield from _setting_problems(client)
+    yield from _setting_problems()
     url = settings.OPENID_DISCOVERY
     try:
         document = service.call(client.load_server_metadata)
@@ -44,11 +44,18 @@ def openid_problems() -> Iterator[str]:
         yield f"The identity provider could not be checked: reading {url} failed with {failure_reason(error)}."
 
 
-def _setting_problems(client: RelyingParty) -> Iterator[str]:
+def _setting_problems() -> Iterator[str]:
     if not settings.OPENID_SECRET and settings.OPENID_AUTH != "none":
         yield "OPENID_SECRET is empty."
     if "openid" not in settings.OPENID_SCOPE.split():
         yield "OPENID_SCOPE must include openid."
+
+
+def openid_advice() -> Iterator[str]:
+    """Yield the risks of a supported provider that no setting removes, and that do not fail the check."""
+    if not settings.OPENID:
+        return
+    client = RelyingParty()
     if not client.profile.reauthenticates:
         yield (
             f"{client.profile.name} does not ask for the password again, so whoever finds a voter's session open "

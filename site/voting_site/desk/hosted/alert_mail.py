@@ -37,7 +37,7 @@ _QUIET_SECONDS: Final = 3600
 
 def send_due_alerts(desk_election: DeskElection, failed_jobs: Iterable[str]) -> None:
     """Email each problem once while it lasts. Raise `FormError` unless the mail server accepts the message."""
-    recipients = site_settings.current().alerts_to
+    recipients = site_settings.current().alert_addresses
     if not recipients and not read_restored(desk_election.folder):
         return
     with translation.override(desk_election.notes.language or settings.LANGUAGE_CODE):

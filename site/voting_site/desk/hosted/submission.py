@@ -22,6 +22,7 @@ from voting_site.desk.hosted import (
     trustee_mail,
     voter_invitations,
 )
+from voting_site.desk.hosted.backup_warning import backup_warning
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.opening_warning import opening_warning
 from voting_site.desk.prepare import key_policy_form
@@ -132,6 +133,7 @@ def _review_context(status: ElectionStatus, form: Mapping[str, Any]) -> dict[str
     return {
         "typed": form,
         "opening_warning": opening_warning(status),
+        "backup_warning": backup_warning(status),
         "server_held": notes.key_holder == SERVER,
         "is_own_copy_advised": is_own_copy_advised(status.election),
         "draws": [] if "ballots" in status.to_do else lots_form.order_to_draw(desk_election),

@@ -307,7 +307,8 @@ def ask_organisers_to_print(status: ElectionStatus) -> None:
 def _send_to_organisers(status: ElectionStatus, subject: str, lines: list[str]) -> None:
     """Queue a message that ends with the address of the election's page."""
     for address in (
-        sorted({organiser.email for organiser in organisers()} - {""}) or site_settings.current().alerts_to
+        sorted({organiser.email for organiser in organisers()} - {""})
+        or site_settings.current().alert_addresses
     ):
         _send(status, subject, [*lines, f"{settings.SITE_ADDRESS}{status.desk_election.url}"], address)
 
