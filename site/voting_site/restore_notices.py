@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What voters are told about a vote that was restored from a backup.
+"""What voters are told about a vote that was restored from a backup, or whose database has lost data.
 
-Spec: BAK-25, BAK-26
+Spec: BAK-25, BAK-26, SRV-38
 """
 
 from __future__ import annotations
@@ -12,18 +12,20 @@ from typing import Literal
 from django.utils.translation import gettext as _
 
 from evote import PublicElection
-from evote.frontend.files import is_file, last_continuation, restriction
+from evote.frontend.files import is_file, last_continuation, read_restored, restriction
 
 RestoreState = Literal["", "halted", "stopped", "continued"]
-"""The state "stopped" is read-only or cancel-only, except for an online-only vote that had closed."""
+"""The state "stopped" is read-only or cancel-only, except for an online-only vote that had closed before its backup."""
 
 
 def restore_state(folder: Path, public: PublicElection) -> RestoreState:
     """Return what a restore means for an election's voters. If there was none, this looks for one file."""
-    if (imposed := restriction(folder)) and (
-        public.in_force.paper or not is_file(folder / "record/close.json")
-    ):
-        return "halted" if imposed == "halted" else "stopped"
+    if restored := read_restored(folder):
+        is_complete = not (restored.cause or public.in_force.paper) and is_file(folder / "record/close.json")
+        if (imposed := restriction(folder)) and not is_complete:
+            return "halted" if imposed == "halted" else "stopped"
+        if restored.cause:  # also when it was noticed after the count, too late for a halt
+            return "continued"
     return "continued" if last_continuation(public) else ""
 
 
@@ -44,4 +46,4 @@ def restore_notice(state: RestoreState, *, is_open: bool, is_signed_in: bool = F
         advice = _("If you are not shown as having voted, vote again.")
     else:
         advice = _("Sign in. If you are not shown as having voted, vote again.")
-    return _("This site was restored from a backup, and some ballots may have been lost.") + " " + advice
+    return _("After a technical failure, some ballots may have been lost.") + " " + advice

@@ -212,7 +212,8 @@ def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
 )  # fmt: skip
 @click.option(
     "--force", is_flag=True,
-    help="Let a standby take over once, although it lacks a secret key or its clock is wrong.",
+    help="Let a standby take over once, although it lacks a secret key or its clock is wrong. If its folder is newer "
+    "than the database, erase from it what the database has lost.",
 )  # fmt: skip
 @shared_option
 @click.option(

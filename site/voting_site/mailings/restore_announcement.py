@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Schedules the message that tells every voter that a restored vote has continued.
+"""Schedules the message that tells every voter that ballots may have been lost.
 
-Spec: BAK-27
+Spec: BAK-27, SRV-38
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from voting_site.votes import all_votes, using_vote
 
 
 def announce_restores() -> None:
-    """Schedule one mailing for each halt that was lifted. Only the process that sends may call this."""
+    """Schedule one mailing for each halt that was lifted, and each loss without one. Only the process that sends may call this."""
     for vote in all_votes():  # finished ones too: past the closing time, the count can follow within seconds
         try:
             if any(map(_was_restored, vote.folders)):
@@ -28,15 +28,23 @@ def announce_restores() -> None:
             log_failure(vote, error)
 
 
-@cache  # no site runs on a folder while it is restored
+@cache  # no site runs on a folder while it is restored, and a loss is acted on before a term's workers serve
 def _was_restored(folder: Path) -> bool:
     return read_restored(folder) is not None
 
 
+def _occasion(served: ServedElection) -> str:
+    """Return a digest of what voters must be told of, or "" if there is nothing."""
+    restored = read_restored(served.folder)
+    if restored and restored.cause and restored.outcome != "halted":
+        return restored.digest().hex()
+    amendment = last_continuation(served.public)
+    return amendment.digest().hex() if amendment else ""
+
+
 def _announce(served: ServedElection) -> None:
-    if served.is_purged or not (amendment := last_continuation(served.public)):
+    if served.is_purged or not (digest := _occasion(served)):
         return
-    digest = amendment.digest().hex()
     if not control.vote_mailings(Mailing.Kind.RESTORE).filter(amendment=digest).exists():
         mailing = control.draft(Mailing.Kind.RESTORE)
         mailing.amendment, mailing.stage = digest, Mailing.Stage.SCHEDULED

@@ -20,7 +20,7 @@ from voting_site.accounts.models import Account, active_accounts, getting_texts
 from voting_site.elections.registry import ELECTION_FAILURES, log_failure, served_elections
 from voting_site.mailings import control
 from voting_site.mailings.reach import channel_of, provider_of
-from voting_site.mailings.voting_hours import continued_phases
+from voting_site.mailings.voting_hours import continued_phases, has_stopped_election
 from voting_site.outbox import queue
 from voting_site.outbox.content import Content
 from voting_site.outbox.due_work import is_mailing_due
@@ -43,7 +43,7 @@ def when_allowed(kind: str) -> Literal["now", "later", "never"]:
     if kind == Mailing.Kind.NO_RESULT or status.ending:
         return "now" if kind == Mailing.Kind.NO_RESULT and status.ending else "never"
     if kind == Mailing.Kind.RESTORE:  # a further halt will have its own
-        return "now" if continued_phases() else "never"
+        return "now" if continued_phases() or has_stopped_election() else "never"
     if status.restore == "halted":
         return "later"
     if kind == Mailing.Kind.CLOSING:  # also once it is over: voters were given another time

@@ -65,6 +65,11 @@ def continued_phases() -> set[str]:
     return {one.phase for one in map(vote_status_of, served_elections()) if one.restore == "continued"}
 
 
+def has_stopped_election() -> bool:
+    """Tell whether one of the current vote's elections cannot continue after a restore or a loss of data."""
+    return any(vote_status_of(served).restore == "stopped" for served in served_elections())
+
+
 def _hours_of(status: VoteStatus, *, closing_only: bool = False) -> str:
     """Return one election's hours; with `closing_only`, leave out an opening that has passed."""
     closing = {"time": time_with_zone(status.closes)}

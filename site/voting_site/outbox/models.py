@@ -61,7 +61,7 @@ class Mailing(models.Model):
         is_update: Whether that has happened.
         gives_number: Whether the desk assigned the voters' numbers, which nobody is then asked for.
         letters_need_number: Whether a letter's password needs that number all the same, as in earlier releases.
-        amendment: After a restore, the digest of the amendment that it announces.
+        amendment: After a restore, the digest of the amendment or the loss that it announces.
         cursor: How far a reminder or an announcement has been put into the outbox.
         addressed: How many voters a reminder or an announcement has concerned so far, reachable or not.
         unconfirmed: For how many of them the provider did not say that it accepted the message.

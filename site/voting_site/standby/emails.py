@@ -3,7 +3,7 @@
 
 Each function adds the addresses that it has reached to `told`, and skips those that are there.
 
-Spec: SRV-24, SRV-25, SRV-26, SRV-27
+Spec: SRV-24, SRV-26, SRV-27, SRV-37
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from django.conf import settings
 from django.utils.translation import gettext as _
 
 from evote import Office, RecordFolder
-from evote.frontend.files import is_voter_data_purged, restriction
+from evote.frontend.files import is_voter_data_purged, read_restored, restriction
 from evote.record import paths
 from evote.standby import ServerStatus
 from voting_site.health.staff_mail import email_staff
@@ -29,6 +29,16 @@ def open_elections() -> list[Path]:
     folders = (folder for vote in all_votes() if not vote.rehearsal for folder in vote.folders)
     opened = (one for one in folders if (one / "record" / paths.OPEN).exists())
     return [one for one in opened if not (_is_over(one) or _is_given_up(one))]
+
+
+def has_vote_stopped_by_loss() -> bool:
+    """Tell whether a loss in the databases keeps a vote halted or read-only, and its file is not closed."""
+    for folder in (folder for vote in all_votes() for folder in vote.folders):
+        with suppress(*FAILURES):
+            restored = read_restored(folder)
+            if restored and restored.cause and restriction(folder) and not is_voter_data_purged(folder):
+                return True
+    return False
 
 
 def _is_given_up(folder: Path) -> bool:
@@ -72,16 +82,28 @@ def email_takeover(elections: list[Path], seconds: int, told: set[str]) -> bool:
 
 
 def email_lost_ballots(election: Path, told: set[str]) -> None:
-    """Report that a box holds fewer ballots than this server once saw in it."""
+    """Report that the database went back in time while an election took ballots."""
 
     def write() -> tuple[str, str]:
-        return _("Ballots are missing"), _(
-            "The ballot box of %(vote)s holds fewer ballots than before the change of server. The committee must "
-            "treat this as an incident. The site’s administrator should keep the disks of all servers and databases "
-            "as they are."
+        return _("Ballots may have been lost"), _(
+            "The site’s database has lost data, so the ballot box of %(vote)s may lack ballots for which voters have a "
+            "receipt. Unless it is already counted, this vote is stopped; its page at the desk says what can be done. "
+            "The site’s administrator should read the log of both servers."
         ) % {"vote": vote.url if (vote := vote_of(election)) else election.name}
 
     email_staff(write, also=_committees([election]), told=told)
+
+
+def email_conflict(server: str, told: set[str]) -> None:
+    """Report that a server no longer serves, because its disk is newer than the database."""
+
+    def write() -> tuple[str, str]:
+        return _("A server waits for the site’s administrator"), _(
+            "The site’s database has lost changes that the server %(server)s still has. That server serves nothing "
+            "until the site’s administrator has followed “If the database has lost data” in the guide to the standby."
+        ) % {"server": server}
+
+    email_staff(write, also=_committees(open_elections()), told=told)
 
 
 def email_lone_database(told: set[str]) -> None:

@@ -1,30 +1,29 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The supervisor's metrics, and the emails that it sends.
 
-Spec: SRV-25, SRV-26, SRV-27, SRV-28
+Spec: SRV-26, SRV-27, SRV-28, SRV-37
 """
 
 from __future__ import annotations
 
+import socket
 import time
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 from typing import Final
 
-from evote.box import AlertKind, log_for_operator
-from evote.standby import has_lost_ballots
 from voting_site.health.metrics import Gauge, gauges_of
 from voting_site.standby import emails
 from voting_site.standby.server import ThisServer
-from voting_site.standby.supervisor import FAILURES, Role, Supervisor
+from voting_site.standby.supervisor import Role, Supervisor
 
 _Email = Callable[[set[str]], None]
 _MEANINGS: Final = {
     "active": "1 on the active server.",
     "term": "The number of the latest term, which rises with each takeover.",
     "can_take_over": "1 on a standby that has all that it needs to serve.",
-    "ballot_lost": "1 if a box held fewer ballots than when this server was active.",
+    "ballot_lost": "1 if the database has lost data, so that ballots may be lost.",
     "standby_missing": "1 on the active server if no other could take over.",
     "standby_lag_seconds": "Since the standby last caught up, rounded down to whole leases.",
     "standby_software_differs": "1 if the standby runs another release.",
@@ -47,8 +46,9 @@ class Monitor:
         self._server, self._supervisor, self._clock = server, supervisor, clock
         self._problems: dict[str, tuple[float, set[str]]] = {}  # since when, and who was told
         self._was_synchronous = set[str]()
-        self._uncompared: list[Path] | None = None
         self._lost: dict[Path, set[str]] = {}
+        self._told_of_conflict = set[str]()
+        self._has_stopped_vote = False
 
     def gauges(self) -> Iterator[Gauge]:
         """Return the metrics, from memory."""
@@ -57,7 +57,7 @@ class Monitor:
         values: dict[str, float] = {
             "active": is_active and self._supervisor.holds_lease(),
             "can_take_over": server.can_take_over,
-            "ballot_lost": bool(self._lost),
+            "ballot_lost": bool(self._lost or self._has_stopped_vote or server.losses.is_conflict),
         }
         if server.latest_term:  # or every start would look like a takeover
             values["term"] = server.latest_term
@@ -79,26 +79,9 @@ class Monitor:
             values |= {"database_synchronous": status.is_synchronous} if status.is_reachable else {}
             yield from _gauges(values, database=name)
 
-    def compare_ballots(self) -> None:
-        """Compare each open box with the most ballots that this server saw in it, once after each of its terms."""
-        if self._supervisor.role is not Role.STANDBY:
-            self._uncompared = None
-            return
-        if self._uncompared is None:
-            self._uncompared = emails.open_elections()
-        for folder in list(self._uncompared):
-            try:
-                if has_lost_ballots(folder):
-                    log_for_operator(f"Alert {AlertKind.BALLOT_LOST.value} in {folder}.")
-                    self._lost.setdefault(folder, set())
-                self._uncompared.remove(folder)
-            except FAILURES as error:
-                log_for_operator(f"The ballots of {folder} could not be counted. {error}")
-
     def send_emails(self) -> None:
         """Tell whoever has not been told yet."""
-        for folder, told in self._lost.copy().items():
-            emails.email_lost_ballots(folder, told)
+        self._report_losses()
         self._was_synchronous.update(
             name for name, one in self._server.databases.items() if one.is_synchronous
         )
@@ -107,6 +90,17 @@ class Monitor:
         for name, (since, told) in self._problems.items():
             if self._clock() - since >= 3 * self._server.seconds:
                 found[name](told)
+
+    def _report_losses(self) -> None:
+        while self._server.newly_reported:
+            self._lost[self._server.newly_reported.pop()] = set()
+        for folder, told in self._lost.items():
+            emails.email_lost_ballots(folder, told)
+        if self._server.losses.is_conflict:
+            emails.email_conflict(socket.gethostname(), self._told_of_conflict)
+        else:
+            self._told_of_conflict.clear()
+        self._has_stopped_vote = emails.has_vote_stopped_by_loss()
 
     def _current_problems(self) -> Iterator[tuple[str, _Email]]:
         server = self._server

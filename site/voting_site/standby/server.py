@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A machine, as its supervisor sees it: lease, mirror, databases, disk and workers.
 
-Spec: SRV-20, SRV-21, SRV-22, SRV-23
+Spec: SRV-20, SRV-21, SRV-22, SRV-23, SRV-37, SRV-39
 """
 
 from __future__ import annotations
@@ -11,18 +11,20 @@ import socket
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
+from pathlib import Path
 from threading import Thread
 from typing import Final
 
-from evote.box import log_for_operator
+from evote.box import AlertKind, log_for_operator
 from evote.errors import CouldNotCheck
 from evote.software import software
 from evote.standby import (
     DatabaseStatus,
     DatabaseWatch,
     Lease,
+    LossStatus,
+    LossWatch,
     Mirror,
-    MirrorConflict,
     ServerStatus,
     SharedFolder,
     Term,
@@ -37,16 +39,21 @@ _INCOMPLETE: Final = (
     "This server lacks a secret key, and waits for the active server to deliver it. If that one is lost for good, "
     "see --force in: evote-site serve --help"
 )
+_CONFLICT: Final = (
+    "This server's folder is newer than its database, which has lost changes. It serves nothing, and keeps the folder "
+    'as it is. See "If the database has lost data" in the guide to the standby.'
+)
 
 
 class ThisServer:
-    """Implements `supervisor.Server`. `follow` and the two checks are repeated, each in a thread of its own.
+    """Implements `supervisor.Server`. `follow` and the checks are repeated, each in a thread of its own.
 
     Attributes:
         term: This server's, while it holds the lease.
         latest_term: The number of the last term that it knows of.
         others: The other servers, as last read.
-        conflict: Why this server must stop, if it must.
+        losses: What the last check for lost commits found.
+        newly_reported: The votes whose ballots this server has reported as lost, until somebody takes them.
     """
 
     def __init__(
@@ -61,7 +68,9 @@ class ThisServer:
         self.latest_term, self._is_clock_right, self._has_offered = 0, True, False
         self.databases: dict[str, DatabaseStatus] = {}
         self.others: list[ServerStatus] = []
-        self.conflict: MirrorConflict | None = None
+        self._loss_watch, self._may_discard = LossWatch(folder), force
+        self.losses = LossStatus(is_conflict=False, needs_new_term=False, reported=())
+        self.newly_reported: list[Path] = []
         self._followed = self._disk_checked = -math.inf
         self._is_readable = True
         self._stopped = math.inf  # when the outage began, until a server is known to serve again
@@ -77,7 +86,8 @@ class ThisServer:
     def is_prepared(self) -> bool:
         """Tell whether the folder was compared and is complete, the disk works, and the workers are loaded."""
         is_complete = self._followed > -math.inf and (self._force or self.mirror.is_complete)
-        return is_complete and self.disks.writable and self.workers.is_loaded()
+        is_usable = self.disks.writable and not self.losses.is_conflict
+        return is_complete and is_usable and self.workers.is_loaded()
 
     def acquire(self) -> bool:
         """Take the lease if it has expired."""
@@ -95,7 +105,7 @@ class ThisServer:
         return self.term is not None
 
     def renew(self) -> bool:
-        """Extend the lease, unless a database has lost this term's fence: only a new term repairs that."""
+        """Extend the lease, unless a database has lost this term's fence or other commits: that takes a new term."""
         if self._serving_term and self.is_serving():
             self._stopped = math.inf
         return self.term is not None and self.term != self._shut_out and self._lease.renew(self.term)
@@ -107,7 +117,9 @@ class ThisServer:
         def run(term: Term) -> None:
             try:
                 self._lease.fence(term)
+                self._verify_no_conflict()
                 self.mirror.catch_up()
+                self.check_losses()
             except Exception as error:  # noqa: BLE001 - the supervisor raises it
                 done.set_exception(error)
             else:
@@ -172,14 +184,12 @@ class ThisServer:
 
     def follow(self, *, can_take_over: bool) -> None:
         """Catch up or, when active, deliver missing secrets; then exchange states with the other servers."""
-        try:
-            if term := self._serving_term:
-                self._redeliver()
-            else:
-                self.mirror.catch_up(compare=self._followed == -math.inf)
-        except MirrorConflict as error:
-            self.conflict = error
-            return
+        if term := self._serving_term:
+            self._redeliver()
+        else:
+            self._discard_if_forced()
+            self._verify_no_conflict()
+            self.mirror.catch_up(compare=self._followed == -math.inf)
         if not (term or self._force or self.mirror.is_complete):
             log_for_operator(_INCOMPLETE)
         self._has_offered = can_take_over and self._is_clock_right and not self.fault()
@@ -192,6 +202,37 @@ class ThisServer:
             self.mirror.redeliver()
         except FAILURES as error:  # with a failed disk, it must still learn whether it can hand over
             log_for_operator(f"Secrets could not be delivered to the standby. {error}")
+
+    def replace_delivery_key(self) -> None:
+        """Replace the key to which secrets are sent. A server in conflict is sent none, since it could not erase it."""
+        self._verify_no_conflict()
+        self.mirror.replace_delivery_key()
+
+    def check_losses(self, *, count: bool = True) -> None:
+        """Report what the databases have lost. If anybody has, end this term: the next one begins by acting on it."""
+        term, has_acted = self.term, self._serving_term and self.is_serving()
+        before = self.losses
+        self.losses = status = self._loss_watch.check(count=count and not before.is_conflict)
+        for folder in set(status.reported) - set(before.reported):
+            log_for_operator(f"Alert {AlertKind.BALLOT_LOST.value} in {folder}.")
+            self.newly_reported.append(folder)
+        if term and (status.is_conflict or (has_acted and status.needs_new_term)):
+            log_for_operator("The database has lost data, so this server ends its term.")
+            self._shut_out = term
+
+    def _verify_no_conflict(self) -> None:
+        """Call this before catching up, after which the disk no longer shows what the loss concerned."""
+        self.check_losses(count=False)
+        if self.losses.is_conflict:
+            raise CouldNotCheck("{text}", text=_CONFLICT, check="SRV-5")
+
+    def _discard_if_forced(self) -> None:
+        if self._may_discard:
+            self.check_losses(count=False)
+            if self.losses.is_conflict:
+                self.mirror.discard_newer()
+                log_for_operator("What the database has lost is now erased from this server's folder too.")
+            self._may_discard = False  # the operator judged the conflict at start, not later ones
 
     def check_databases(self) -> None:
         """Ask each database for its state."""

@@ -39,10 +39,10 @@ def supervise(folder: SharedFolder, *, force: bool) -> None:
         health.gauges.append(monitor.gauges)
         tasks: dict[Callable[[], None], float] = {
             lambda: server.follow(can_take_over=supervisor.can_take_over()): seconds / 5,
-            server.mirror.replace_delivery_key: 6 * seconds,
+            server.replace_delivery_key: 6 * seconds,
             server.check_databases: seconds / 2,
             server.check_disk: seconds / 2,
-            monitor.compare_ballots: seconds / 5,
+            server.check_losses: seconds / 2,
             monitor.send_emails: seconds,
             lambda: delete_outdated_backups(folder.root): seconds,
         }
@@ -60,7 +60,7 @@ def supervise(folder: SharedFolder, *, force: bool) -> None:
 
 
 def _run(server: ThisServer, supervisor: Supervisor, signals: SimpleQueue[int]) -> None:
-    while not server.conflict:
+    while True:
         before = supervisor.role
         server.keep_workers()
         supervisor.step()
@@ -71,7 +71,6 @@ def _run(server: ThisServer, supervisor: Supervisor, signals: SimpleQueue[int]) 
             if signals.get(timeout=supervisor.pause) != signal.SIGHUP:
                 return
             server.reload()
-    raise server.conflict
 
 
 def _repeat(task: Callable[[], None], pause: float, pause_after_failure: float, stopping: Event) -> None:

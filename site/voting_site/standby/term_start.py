@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What workers do before a term, and what the first of them does when it begins.
 
-Spec: SRV-21, SRV-24
+Spec: SRV-21, SRV-24, SRV-38
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from django.urls import reverse
 
 from evote.box import ProofProcesses, log_for_operator
 from evote.errors import REFUSALS
-from evote.standby import record_takeover
+from evote.standby import record_takeover, restrict_after_losses
 from voting_site import first_run
 from voting_site.elections.registry import proof_pool
 from voting_site.standby.emails import email_takeover, open_elections
@@ -48,11 +48,12 @@ def preload() -> None:
 
 
 def begin_term() -> None:
-    """Migrate the database, unless another worker has in this term; then record the takeover in the background."""
+    """Act on reported losses and migrate, unless another worker has in this term; then record the takeover."""
     settings.SHARED.term()  # from now on, this process can work in no other
     with _alone("migration.lock"):
         note = TakeoverNote.read(settings.SHARED)
         if note and not note.resumed:
+            restrict_after_losses(settings.SHARED)
             call_command("migrate", verbosity=0, skip_checks=True)
             with suppress(*FAILURES):  # a full log must not keep voters out
                 first_run.announce(settings.SHARED.root, needs_set_up=first_run.is_pending())

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a restore decided about an election, and what the election may do since.
+"""What a restore or a loss in the shared databases decided about an election, and what the election may do since.
 
-Spec: BAK-6, BAK-7
+Spec: BAK-6, BAK-7, SRV-38
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.encoding import Count, Document, Time
 from evote.errors import StateError
 from evote.phrases import Phrase
-from evote.record.amendments import Amendment, reports_restore
+from evote.record.amendments import Amendment, reports_data_loss, reports_restore
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
@@ -26,25 +26,24 @@ RESTORE_PENDING_FILE: Final = "restore-pending"
 RestoreOutcome = Literal["ended", "away", "draft", "read-only", "closed", "cancel-only", "not-open", "halted"]
 """The row of the restore table that applies to an election."""
 RESTRICTIONS: Final = {
-    "read-only": Phrase(
-        "This election was restored from a backup from which it cannot continue; it is read-only."
-    ),
+    "read-only": Phrase("This election cannot continue after a restore or a loss of data; it is read-only."),
     "cancel-only": Phrase("This election was restored without its spare folder; it can only be cancelled."),
     "halted": Phrase(
-        "The vote was restored from a backup, and is halted until the bureau decides to continue it."
+        "Ballots may have been lost, so the vote is halted until the bureau decides to continue it."
     ),
 }
 _WITHOUT_SPARE: Final = ("amended", "act-withdrawn", "abandoned")
 
 
 class Restored(Document):
-    """`private/restored.json`: an election's last restore.
+    """`private/restored.json`: an election's last restore, or the last loss in the shared databases.
 
     Attributes:
         outcome: What was decided.
-        backup_time: When the backup was made.
+        backup_time: When the backup was made, or the loss was acted on.
         ballots: How many the restored box held.
         amendments: How many were in force.
+        cause: "database" for a loss; None for a restore.
     """
 
     type: Literal["evote/restored"] = "evote/restored"
@@ -53,11 +52,18 @@ class Restored(Document):
     backup_time: Time
     ballots: Count
     amendments: Count
+    cause: Literal["database"] | None = None
 
     @property
     def reason(self) -> str:
         """The reason of the amendment that lifts a halt. It is signed and compared, so no catalogue may change it."""
         when = f"{datetime.fromtimestamp(self.backup_time, UTC):%Y-%m-%d %H:%M:%S} UTC"
+        if self.cause:
+            return (
+                f"Perte de données constatée le {when}. Bulletins conservés\u00a0: {self.ballots}\u202f; d\u2019autres "
+                f"ont pu être perdus. / Loss of data noticed on {when}. Ballots kept: {self.ballots}; others may "
+                "have been lost."
+            )
         return (
             f"Sauvegarde du {when} restaurée. Bulletins conservés\u00a0: {self.ballots}\u202f; tout autre bulletin "
             f"déposé depuis est perdu. / Backup of {when} restored. Ballots kept: {self.ballots}; any other cast "
@@ -67,8 +73,10 @@ class Restored(Document):
 
 def last_continuation(public: PublicElection) -> Amendment | None:
     """Return the last amendment that lifted a halt (BAK-7). Unlike `restored.json`, it outlasts a further restore."""
-    acts = (act for act in reversed(public.amendments) if reports_restore(act.change.what, act.reason))
-    return next(acts, None)
+    for act in reversed(public.amendments):
+        if reports_restore(act.change.what, act.reason) or reports_data_loss(act.change.what, act.reason):
+            return act
+    return None
 
 
 def read_restored(directory: Location) -> Restored | None:
@@ -103,6 +111,12 @@ def verify_unrestricted(directory: Location, *tolerated: str, failure: type[Stat
         raise failure(Phrase("This election comes from a backup; finish restoring it first."), check="BAK-6")
     if (found := restriction(directory)) and found not in tolerated:
         raise failure(RESTRICTIONS[found], check="BAK-6", subject=found)
+
+
+def verify_not_halted(directory: Location) -> None:
+    """Raise `StateError` if the bureau has yet to decide on a loss, which can be noticed after the closing too."""
+    if restriction(directory) == "halted":
+        raise StateError(RESTRICTIONS["halted"], check="BAK-6", subject="halted")
 
 
 def verify_may_record(directory: Location, operation: str) -> None:

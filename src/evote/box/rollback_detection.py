@@ -58,6 +58,10 @@ class HighWaterMark:
         if ballots > self.read():
             self._change(lambda most: max(most, ballots))
 
+    def reset(self) -> None:
+        """Forget the ballots seen so far, once their loss is known (SRV-38)."""
+        self._change(lambda _most: 0)
+
     def verify(self, count: Callable[[], int]) -> None:
         """Raise `StateError` if `count()` finds fewer ballots than the counter, which is read first.
 

@@ -65,6 +65,7 @@ _LABELS = {
     "witnesses": Phrase("witnesses"),
     "shares": Phrase("key shares"),
     "backup": Phrase("restored backup"),
+    "loss of data": Phrase("loss of data"),
     "ballots kept": Phrase("ballots kept"),
     "reason": Phrase("reason"),
     "abandoned": Phrase("abandoned by the organiser"),
@@ -193,7 +194,8 @@ def _state(folder: ElectionFolder[Path], agenda: Agenda) -> dict[str, Any]:
     if agenda.phase == Phase.CANCELLED and (act := folder.election().cancellation):  # the stores may be lost
         return _public_state(folder.record, agenda.phase) | {"reason": act.reason}
     if (imposed := restriction(folder.path)) and (restored := read_restored(folder.path)):
-        kept = {"restriction": imposed, "backup": restored.backup_time, "ballots kept": f"{restored.ballots}"}
+        event = "loss of data" if restored.cause else "backup"
+        kept = {"restriction": imposed, event: restored.backup_time, "ballots kept": f"{restored.ballots}"}
         return _public_state(folder.record, agenda.phase) | kept
     if lacks_log_state(folder):
         return _public_state(folder.record, agenda.phase)

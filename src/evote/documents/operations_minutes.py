@@ -49,7 +49,7 @@ from evote.documents.voting_options_text import describe_abandonment, describe_e
 from evote.manifest import Manifest
 from evote.manifest.trustee_threshold_policy import SERVER
 from evote.phrases import Phrase
-from evote.record.amendments import HoursChange
+from evote.record.amendments import HoursChange, reports_data_loss
 from evote.record.operations_audit_log import ChannelChange, Event, translate_event_detail
 from evote.record.reseal_and_amendment_incidents import Incident, incidents, incidents_of, suspensions
 from evote.record.sealed_election_data import PublicElection
@@ -315,7 +315,7 @@ def _incident_blocks(reading: RecordContents, contest: str) -> Iterator[Block]:
 
 
 def _alert_blocks(reading: RecordContents) -> Iterator[Block]:
-    """Spell out each change of a service that voters sign in through (BOX-23), and count the other alerts."""
+    """Spell out each change of a service that voters sign in through (BOX-23) and each loss; count the other alerts."""
     alerts = 0
     for event in reading.events:
         if event.operation != "alert":
@@ -325,6 +325,11 @@ def _alert_blocks(reading: RecordContents) -> Iterator[Block]:
                 "On {time}, {change}. Whoever controls that service can sign in as the voters who use it.",
                 time=DateTime(event.time),
                 change=translate_event_detail(event.detail, DateTime),
+            )
+        elif is_loss_alert(event):
+            yield prose(
+                "On {time}, the voting service reported that ballots may have been lost.",
+                time=DateTime(event.time),
             )
         else:
             alerts += 1
@@ -338,10 +343,17 @@ def _alert_blocks(reading: RecordContents) -> Iterator[Block]:
         )
 
 
+def is_loss_alert(event: Event) -> bool:
+    """Tell whether an operation reports that ballots may have been lost (BOX-13, SRV-38)."""
+    return (event.operation, event.detail) == ("alert", "ballot-lost")
+
+
 def _incident_row(incident: Incident, election: PublicElection) -> tuple[Cell, ...]:
     when: Value = DateTime(incident.time) if incident.time >= 0 else Phrase("before the opening")
     if incident.is_restore:
         return (Phrase("Vote restored from a backup"), when, CHANGES[incident.what], incident.reason)
+    if reports_data_loss(incident.what, incident.reason):
+        return (Phrase("Vote continued after a loss of data"), when, CHANGES[incident.what], incident.reason)
     what = (
         Phrase("Early closing")
         if any(describe_early_closing(incident))

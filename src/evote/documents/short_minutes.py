@@ -26,7 +26,12 @@ from evote.documents.building_blocks import (
     prose,
 )
 from evote.documents.contest_minutes import annex_sections, turnout
-from evote.documents.operations_minutes import closing_sections, has_incidents, operations_sections
+from evote.documents.operations_minutes import (
+    closing_sections,
+    has_incidents,
+    is_loss_alert,
+    operations_sections,
+)
 from evote.documents.outcome_text import (
     describe_candidate_tie,
     describe_scores,
@@ -76,6 +81,8 @@ def signature_page(reading: RecordContents) -> Iterator[Block]:
     ]
     if any(incident.is_restore for incident in incidents(reading.election)):
         course.append(Phrase("The vote was restored from a backup; ballots may have been lost."))
+    if any(map(is_loss_alert, reading.events)):
+        course.append(Phrase("The voting service reported that ballots may have been lost."))
     if has_incidents(reading):
         course.append(Phrase("The annex lists the incidents and changes."))
     yield Paragraph(join_sentences(course))

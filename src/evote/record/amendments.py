@@ -35,6 +35,11 @@ def reports_restore(what: str, reason: str) -> bool:
     return what == "reference-key" and " restored. Ballots kept: " in reason
 
 
+def reports_data_loss(what: str, reason: str) -> bool:
+    """Tell whether an amendment of this kind and reason continues a vote after a loss in its databases (SRV-38)."""
+    return what == "reference-key" and " / Loss of data noticed on " in reason
+
+
 class ReferenceKeyChange(Part):
     """An amendment that replaces the key that signs voters' ballot references, after it was lost or stolen."""
 

@@ -6,6 +6,7 @@ Spec: SRV
 
 from evote.standby.databases import DatabaseStatus, DatabaseWatch, fenced_connection_class
 from evote.standby.lease import Lease, LeaseStatus, WrongClock
+from evote.standby.losses import LossStatus, LossWatch, restrict_after_losses
 from evote.standby.mirror import Mirror, ServerStatus
 from evote.standby.takeover import has_lost_ballots, record_takeover
 from evote.storage.mirror.catch_up import MirrorConflict
@@ -17,6 +18,8 @@ __all__ = [
     "DatabaseWatch",
     "Lease",
     "LeaseStatus",
+    "LossStatus",
+    "LossWatch",
     "Mirror",
     "MirrorConflict",
     "NotActive",
@@ -27,4 +30,5 @@ __all__ = [
     "fenced_connection_class",
     "has_lost_ballots",
     "record_takeover",
+    "restrict_after_losses",
 ]

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from evote.errors import CouldNotCheck, EvoteError, StateError, reason_of
 from evote.phrases import printable
-from evote.storage.mirror.catch_up import catch_up
+from evote.storage.mirror.catch_up import catch_up, discard_newer
 from evote.storage.mirror.database import Database
 from evote.storage.mirror.disk import EMPTY, Disk, walk
 from evote.storage.mirror.rows import Row
@@ -99,6 +99,16 @@ class Mirror:
         """
         with self._disk_errors(), self._disk.write_lock():
             return catch_up(self._disk, self._database, compare=compare).head.version
+
+    def discard_newer(self) -> None:
+        """Accept that the database has lost changes: erase them from this disk too. Without a conflict, do nothing.
+
+        Call `LossWatch.check` first, since this disk may be the only evidence of the loss.
+
+        Spec: SRV-39
+        """
+        with self._disk_errors(), self._disk.write_lock():
+            discard_newer(self._disk, self._database)
 
     @property
     def is_complete(self) -> bool:

@@ -9,8 +9,11 @@ from __future__ import annotations
 from contextlib import closing
 from datetime import UTC, datetime
 from pathlib import Path
+from typing import Final
 
 from evote.storage.shared_folder import SharedFolder
+
+_COUNT: Final = "SELECT (SELECT count(*) FROM sealed) + (SELECT count(*) FROM ballots)"
 
 
 def record_takeover(directory: Path, term: int, seconds: int, resumed: int) -> None:
@@ -45,21 +48,37 @@ def record_takeover(directory: Path, term: int, seconds: int, resumed: int) -> N
 def has_lost_ballots(directory: Path) -> bool:
     """Tell whether an open vote's box holds fewer ballots than this server saw in it. A standby may ask.
 
-    Only the server that stored the ballots has counted them, and later ballots hide a loss.
+    Only the server that stored the ballots has counted them, and later ballots hide a loss; `LossWatch` sees more.
 
     Spec: SRV-25
     """
     from evote.box.rollback_detection import HighWaterMark
-    from evote.box.stores.shared_locations import shared_schema
 
-    folder, private = SharedFolder.find(directory), directory / "private"
-    if not (folder and (schema := shared_schema(private)) and (most := HighWaterMark(private).read())):
+    folder = SharedFolder.find(directory)
+    if not (folder and (most := HighWaterMark(directory / "private").read())):
         return False
-    from evote.storage.shared_connections import connect, database_errors
+    ballots = count_ballots(folder, directory, confirm_below=most)
+    return ballots is not None and ballots < most
 
-    with database_errors("box"), closing(connect(folder, "box", fenced=False)) as connection:
+
+def count_ballots(folder: SharedFolder, directory: Path, *, confirm_below: int = 0) -> int | None:
+    """Count the ballots in an election's box, from any server; None if it has no box.
+
+    A deposed primary still answers with old data. So a count below `confirm_below` is repeated after a commit,
+    which that primary cannot finish.
+    """
+    from evote.box.stores.shared_locations import shared_schema
+    from evote.storage.shared_connections import connect, database_errors, wait_for_standby
+
+    if not (schema := shared_schema(directory / "private")):
+        return None
+    with database_errors("box"), closing(connect(folder, "box", fenced=False, timeout=10)) as connection:
         connection.execute("SELECT set_config('search_path', %s, false)", (schema,))
-        ((count,),) = connection.execute(
-            "SELECT (SELECT count(*) FROM sealed) + (SELECT count(*) FROM ballots)"
-        )
-    return bool(count < most)
+        ((has_box,),) = connection.execute("SELECT to_regclass('sealed') IS NOT NULL")
+        if not has_box:
+            return None
+        ((count,),) = connection.execute(_COUNT)
+        if count < confirm_below:
+            wait_for_standby(connection)
+            ((count,),) = connection.execute(_COUNT)
+    return int(count)

@@ -10,6 +10,7 @@ import time
 
 from django.utils.translation import gettext as _
 
+from evote.frontend.files import read_restored
 from voting_site.desk.hosted.amendment_text import pending_amendment
 from voting_site.desk.status import ElectionStatus, NextStep
 
@@ -22,6 +23,10 @@ def next_after_restore(status: ElectionStatus) -> NextStep:
             "Ask the site’s administrator for a later backup and the spare folder. Failing that, trustees who have a "
             "copy of the closed ballot box can count it. Otherwise, hold the vote again."
         )
+        if (restored := read_restored(status.desk_election.folder)) and restored.cause:
+            text = _(
+                "Trustees who have a copy of the closed ballot box can count it. Otherwise, hold the vote again."
+            )
         if status.desk_election.is_purged:
             text = _("The voters’ accounts and personal data have been erased.")
         return NextStep(text, _("Hold it again"), page="copy")
@@ -53,7 +58,7 @@ def next_after_restore(status: ElectionStatus) -> NextStep:
             "The closing time has passed, so nobody can vote again. If the lost ballots could change the result, "
             "cancel the vote."
         )
-    sentences = [text, _("The minutes will mention the restore.")]
+    sentences = [text, _("The minutes will mention this incident.")]
     if not progress.server_held:
         sentences.append(_("Your choice takes effect once the trustees have signed it."))
     return NextStep(" ".join(sentences), button, action="continue")

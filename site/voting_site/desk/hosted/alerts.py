@@ -60,12 +60,10 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
         text = f"{failing} {detail}" if detail else alert_text(alert, progress)
         if not (is_missed and alert.kind == "late"):
             yield DeskAlert(text, _remedy_for(alert, status, offered))
-    goes_on = (
-        "invite" in offered
-        and (restored := read_restored(desk_election.folder))
-        and restored.outcome != "draft"
-    )
-    if goes_on:
+    restored = read_restored(desk_election.folder)
+    if restored and restored.cause and restored.outcome == "ended":
+        yield DeskAlert(describe_backup(desk_election), Remedy("", ""))
+    elif restored and restored.outcome != "draft" and "invite" in offered:
         yield DeskAlert(describe_backup(desk_election), Remedy("", ""), is_grave=False)
     for text in outbox.problems():
         yield DeskAlert(text, _mail_remedy())

@@ -27,7 +27,7 @@ def describe_pending_amendment(status: ElectionStatus) -> str:
     if amendment is None:
         return ""
     if (restored := read_restored(status.desk_election.folder)) and amendment.reason == restored.reason:
-        return _("Continue the vote without the ballots that the restore has lost.")
+        return _("Continue the vote without the ballots that may have been lost.")
     titles = titles_of(status.election)
     match change := amendment.change:
         case HoursChange() if (

@@ -21,12 +21,18 @@ def describe_backup(desk_election: DeskElection) -> str:
     restored = read_restored(desk_election.folder)
     if not restored:
         return ""
-    sentences = [
-        _("Backup restored: %(time)s.") % {"time": day_and_time(from_timestamp(restored.backup_time))}
-    ]
+    time = {"time": day_and_time(from_timestamp(restored.backup_time))}
+    if restored.cause:
+        sentences = [_("The database has lost data, which was noticed on %(time)s.") % time]
+    else:
+        sentences = [_("Backup restored: %(time)s.") % time]
+    if restored.cause and restored.outcome == "ended":
+        sentences.append(_("The votes were already counted, so the result may lack ballots."))
     if restored.outcome == "halted":
         sentences.append(_("Ballots kept: %(count)s.") % {"count": restored.ballots})
-    if restored.outcome in ("halted", "not-open"):
+    if restored.cause and restored.outcome == "halted":
+        sentences.append(_("Officers must check their latest corrections and revocations."))
+    elif restored.outcome in ("halted", "not-open"):
         sentences.append(_("Officers must repeat the corrections and revocations made since the backup."))
     if restored.outcome == "halted" and (count := _reached_only_by_post(desk_election)):
         text = _(

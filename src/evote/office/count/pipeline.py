@@ -19,6 +19,7 @@ from evote._internal.clock import Clock, system_clock
 from evote.board.acts_awaiting_signatures import MINUTES, ActsFolder
 from evote.board.operations_journal import SERVICE, election_detail
 from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.restore_marker import verify_not_halted
 from evote.board.witness.client import cosign_published
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError
@@ -99,6 +100,7 @@ def start_tally(
     Spec: SUM-1 to SUM-3, RES-5
     """
     folder = ElectionFolder(directory)
+    verify_not_halted(directory)
     with suppress(UnwritableLog):  # reported below
         apply_paper(directory, actor=actor, now=clock(), signed=signed)
     closing = _verify_closing(folder, progress, means)
@@ -145,6 +147,7 @@ def finish_tally(
     """
     folder = ElectionFolder(directory)
     record = folder.record
+    verify_not_halted(directory)
 
     # 1. Publish any paper count, verify the record and add up the ballots.
     with suppress(UnwritableLog):  # step 3 then counts without the log

@@ -46,6 +46,15 @@ _RESTORED: Final = {
         "This election was restored from a backup, as a draft. Any later change, submission or ballot is lost."
     ),
 }
+_AFTER_DATA_LOSS: Final = {
+    "halted": Phrase(
+        "The server's database has lost data, and ballots may be lost. Nobody can vote, and nothing is counted, until "
+        "it is decided to continue."
+    ),
+    "read-only": Phrase(
+        "The server's database has lost part of this vote's public log. The vote cannot continue, and can only be read."
+    ),
+}
 _STEP_FAILED: Final = Phrase(
     "The server could not take the next step. It keeps trying; the organiser can see why."
 )
@@ -230,7 +239,8 @@ def _alerts(snapshot: Snapshot) -> Iterator[Alert]:
     """Yield what needs attention: a restore, a difference from the seal, lateness, an outdated meeting, failures."""
     state = snapshot.state
     if kind := snapshot.restriction or ("restored-draft" if _is_restored_draft(snapshot) else ""):
-        yield Alert(kind, _RESTORED[kind], "BAK-20")
+        restored = read_restored(snapshot.directory)
+        yield Alert(kind, (_AFTER_DATA_LOSS if restored and restored.cause else _RESTORED)[kind], "BAK-20")
     if state.difference and snapshot.is_sealed and not snapshot.stage.has_reached(ElectionStage.ENDED):
         yield Alert(state.difference, DIFFERENCES[state.difference], "RMT-15")
     if _is_late(snapshot):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Bringing a server's disk up to the database's version.
 
-Spec: SRV-4, SRV-5, SRV-8
+Spec: SRV-4, SRV-5, SRV-8, SRV-39
 """
 
 from __future__ import annotations
@@ -9,11 +9,12 @@ from __future__ import annotations
 import errno
 import logging
 import stat
+from pathlib import PurePosixPath
 
 from evote.errors import CouldNotCheck
 from evote.storage.mirror.database import Database
-from evote.storage.mirror.disk import Disk, Rename, State, mode_of
-from evote.storage.mirror.names import is_valid
+from evote.storage.mirror.disk import Disk, Rename, State, mode_of, walk
+from evote.storage.mirror.names import is_secret, is_valid
 from evote.storage.mirror.rows import Head, Row, Tables
 
 _log = logging.getLogger("evote.standby")
@@ -46,20 +47,42 @@ def catch_up(disk: Disk, database: Database, *, compare: bool = False) -> State:
     with database.transaction() as tables:
         tables.begin_snapshot()
         head = tables.head()
-        if head != state.head and not tables.knows(state.head):
-            raise MirrorConflict(
-                "{folder} is newer than its database, which has lost changes. Restore the latest database.",
-                folder=disk.root,
-                check="SRV-5",
-            )
         if head != state.head or compare:
-            if not is_committed(database, head):
+            if not is_committed(database, head):  # first: a deposed primary lacks changes that are not lost
                 raise CouldNotCheck("The shared folder's database has changed. Try again.", check="SRV-4")
+            if not tables.knows(state.head):
+                raise MirrorConflict(
+                    "{folder} is newer than its database, which has lost changes. Restore the latest database.",
+                    folder=disk.root,
+                    check="SRV-5",
+                )
             rows = tables.newer_than(0 if compare else state.head.version)
             disk.set_flag()
             disk.save_state(state := State(head, _apply(disk, tables, rows, state)))
     disk.clear_flag()
     return state
+
+
+def discard_newer(disk: Disk, database: Database) -> None:
+    """Make a disk that is newer than its database show what the database has. The caller holds the write lock.
+
+    The version is noted last, so an interruption leaves the conflict in place.
+    """
+    with database.transaction() as tables:
+        tables.begin_snapshot()
+        head = tables.head()
+        if tables.knows(disk.state().head) or not is_committed(database, head):
+            return
+        rows = tables.newer_than(0)
+        kept = {row.name for row in rows if row.kind != "deleted"}
+        parents = {str(parent) for name in kept for parent in PurePosixPath(name).parents}
+        for name, path, _ in reversed(list(walk(disk.root, ""))):
+            if path.match("private/stores.json"):
+                path.with_name("ballots.most").unlink(missing_ok=True)
+            if name not in kept and name not in parents:
+                disk.apply(Row(name, "deleted", is_secret=is_secret(name)))
+        disk.save_state(State(head, _apply(disk, tables, rows, State(head, {}))))
+    disk.clear_flag()
 
 
 def _finish(disk: Disk, rename: Rename) -> None:
@@ -87,8 +110,9 @@ def _apply(disk: Disk, tables: Tables, rows: list[Row], state: State) -> dict[st
             continue
         if row.version <= state.head.version and row.name not in state.missing:
             _log.warning("%r differs from the shared database, whose version replaces it.", str(path))
-        elif path.match("private/stores.json") and mode_of(counter := path.with_name("ballots.most")):
-            counter.unlink()  # it counted the box of a deleted election of the same name
+        elif path.match("private/stores.json") or path.match("private/restored.json"):
+            # It counted the box of a deleted election of the same name, or ballots whose loss is now known.
+            path.with_name("ballots.most").unlink(missing_ok=True)
         if row.kind == "file":
             if key := row.content_key(keys):
                 disk.stage(tables.contents(row, key), row.mode)

@@ -36,7 +36,7 @@ _TABLES: Final = (
     "servers (id text PRIMARY KEY, content bytea NOT NULL)",
     "reports (id text PRIMARY KEY, content bytea NOT NULL)",  # apart, because writers lock `servers`
 )
-ServerTable = Literal["servers", "reports"]
+ServerTable = Literal["servers", "reports", "losses"]
 
 
 class Head(NamedTuple):
@@ -122,6 +122,11 @@ class Tables:
         self._run("CREATE INDEX IF NOT EXISTS files_by_version ON files (version)")
         self._run("INSERT INTO head (version, id) VALUES (%s, %s) ON CONFLICT DO NOTHING", *first)
         self._run("INSERT INTO history VALUES (%s, %s) ON CONFLICT DO NOTHING", *first)
+        self.create_losses()
+
+    def create_losses(self) -> None:
+        """Create the table of SRV-37, which the databases of earlier releases lack."""
+        self._run("CREATE TABLE IF NOT EXISTS losses (id text PRIMARY KEY, content bytea NOT NULL)")
 
     def begin_snapshot(self) -> None:
         """Make all of this transaction's queries see the same state."""

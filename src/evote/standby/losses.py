@@ -1,0 +1,285 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Noticing that the shared databases have lost commits, and reporting that to the server that can act on it.
+
+Spec: SRV-25, SRV-37, SRV-38
+"""
+
+from __future__ import annotations
+
+import secrets
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
+
+from evote.board.restore_marker import restriction
+from evote.board.spare_folder import read_log_head
+from evote.box import log_for_operator
+from evote.box.election_phase import Phase, phase_of
+from evote.box.rollback_detection import HighWaterMark
+from evote.box.stores.database_locations import STORES_FILE
+from evote.encoding import Count, Document
+from evote.errors import REFUSALS, EvoteError
+from evote.office.data_loss import Loss, last_loss, restrict_after_loss
+from evote.standby.takeover import count_ballots
+from evote.storage.files import is_file, read_document, remove_file, storing, write_durably
+from evote.storage.mirror.disk import Disk, names_in
+from evote.storage.mirror.names import is_mirrored
+from evote.storage.mirror.rows import Tables
+from evote.storage.shared_folder import SharedFolder, require_driver
+
+if TYPE_CHECKING:
+    from evote.storage.shared_connections import SharedConnection
+
+_TAKEOVERS_FILE: Final = "takeovers.json"
+_HEARTBEAT_FILE: Final = ".server/heartbeat"
+_TIMEOUT: Final = 5  # seconds; a takeover waits for a check that is under way
+
+
+class _Report(Document):
+    """What one server has noticed. Elections are named by their path in the shared folder."""
+
+    max_bytes = 1 << 24
+    type: Literal["evote/loss-report"] = "evote/loss-report"
+    version: Literal[1] = 1
+    id: str
+    losses: dict[str, Loss]
+
+
+class _Takeovers(Document):
+    """`takeovers.json`, which each server updates before it serves.
+
+    Attributes:
+        active: The server that served last.
+        found: For each other server, the ballots in each open vote's box when its last term was over.
+        handled: The ids of the reports that were acted on.
+    """
+
+    type: Literal["evote/takeovers"] = "evote/takeovers"
+    version: Literal[1] = 1
+    active: str
+    found: dict[str, dict[str, Count]]
+    handled: tuple[str, ...]
+
+
+class LossStatus(NamedTuple):
+    """What `LossWatch.check` has found.
+
+    Attributes:
+        is_conflict: This server's disk is newer than the database, so it must not serve.
+        needs_new_term: A server's report awaits `restrict_after_losses`.
+        reported: The votes of which this server reports that ballots may be lost.
+    """
+
+    is_conflict: bool
+    needs_new_term: bool
+    reported: tuple[Path, ...]
+
+
+class LossWatch:
+    """Notices that the databases have gone back in time, on the active server or a standby. Any thread may call it.
+
+    Spec: SRV-25, SRV-37
+    """
+
+    def __init__(self, folder: SharedFolder) -> None:
+        """Prepare to watch; this contacts no database."""
+        require_driver()
+        self._folder, self._disk = folder, Disk(folder.root)
+        self._lock = threading.Lock()
+        self._connection: SharedConnection | None = None
+
+    def check(self, *, count: bool = False) -> LossStatus:
+        """Look for a loss, report it to the other servers, and read their reports. Do this before each catch-up.
+
+        Args:
+            count: Also compare each box with the most ballots that this server saw in it.
+
+        Raises:
+            CouldNotCheck: The disk or the database failed.
+        """
+        root, server = self._folder.root, self._folder.server_id()
+        short_boxes = _short_boxes(self._folder) if count else {}
+        with self._lock, storing(root), self._tables() as tables:
+            is_conflict = not tables.knows(self._disk.state().head)
+            rows, handled = tables.announced("losses"), _read_takeovers(root).handled
+            own, sent = rows.get(server, {"heartbeat": 0, "report": ""}), self._last_heartbeat()
+            report = _report_in(own)
+            is_rewound = is_conflict or (not report and own["heartbeat"] < sent)
+            if report and report.id in handled:
+                report = None
+            if not report and (losses := _state_of_logs(root, is_conflict) if is_rewound else short_boxes):
+                report = _Report.make(id=secrets.token_hex(16), losses=losses)
+            # The heartbeat pauses meanwhile: if the lost database is brought back, it must not seem rewound too.
+            is_paused = is_conflict or report is not None
+            heartbeat = own["heartbeat"] if is_paused else max(own["heartbeat"], sent) + 1
+            # This commit waits for the database's standby, so nothing is concluded from a deposed primary.
+            text = report.to_bytes().decode() if report else ""
+            tables.announce("losses", server, heartbeat=heartbeat, report=text)
+            if not is_paused:
+                self._save_heartbeat(heartbeat)
+        others = (_report_in(row) for other, row in rows.items() if other != server)
+        return LossStatus(
+            is_conflict,
+            needs_new_term=any(one and one.id not in handled for one in (report, *others)),
+            reported=tuple(root / name for name, loss in report.losses.items() if loss.was_voting)
+            if report
+            else (),
+        )
+
+    def close(self) -> None:
+        """Close the connection."""
+        with self._lock:
+            if self._connection is not None:
+                self._connection.close()
+
+    @contextmanager
+    def _tables(self) -> Iterator[Tables]:
+        """Read and write over one connection: it ends if the database is replaced in between."""
+        from evote.storage.shared_connections import connect, database_errors
+
+        with database_errors("files"):
+            try:
+                if self._connection is None or self._connection.closed:
+                    self._connection = connect(self._folder, "files", fenced=False, timeout=_TIMEOUT)
+                    Tables(self._connection, b"").create_losses()
+                yield Tables(self._connection, self._folder.site_key())
+            except BaseException:
+                if self._connection is not None:
+                    self._connection.close()  # the next call looks for the primary again
+                raise
+
+    def _last_heartbeat(self) -> int:
+        try:
+            return int((self._folder.root / _HEARTBEAT_FILE).read_bytes())
+        except (FileNotFoundError, ValueError):
+            return 0
+
+    def _save_heartbeat(self, heartbeat: int) -> None:
+        # After the commit, and not durably: an older number notices less, but never invents a loss.
+        with suppress(OSError):
+            self._disk.files.overwrite(_HEARTBEAT_FILE, b"%020d" % heartbeat, sync=False)
+
+
+def restrict_after_losses(folder: SharedFolder) -> None:
+    """Halt or make read-only the votes that servers have reported, and note how many ballots this term begins with.
+
+    Call it in each term, after `LossWatch.check(count=True)` and before serving. Safe to repeat.
+
+    Raises:
+        CouldNotCheck: The disk or a database failed. Do not serve.
+
+    Spec: SRV-25, SRV-38
+    """
+    from evote.storage.shared_connections import connect, database_errors
+
+    with database_errors("files"), closing(connect(folder, "files")) as connection:
+        tables = Tables(connection, folder.site_key())
+        tables.create_losses()
+        reports = [report for row in tables.announced("losses").values() if (report := _report_in(row))]
+    before, elections, server = _read_takeovers(folder.root), _elections(folder.root), folder.server_id()
+    for report in reports:
+        for name, loss in report.losses.items():
+            if report.id not in before.handled and name in elections:
+                _restrict(folder, elections[name], loss)
+    found = {other: counts for other, counts in before.found.items() if other != server}
+    if before.active not in ("", server):
+        found[before.active] = _ballots_in_open_votes(folder, elections)
+    handled = tuple(dict.fromkeys([*before.handled, *(report.id for report in reports)]))
+    if (after := _Takeovers.make(active=server, found=found, handled=handled)) != before:
+        write_durably(folder.root / _TAKEOVERS_FILE, after.to_bytes(), mode=0o600)
+
+
+def _restrict(folder: SharedFolder, directory: Path, loss: Loss) -> None:
+    restrict_after_loss(directory, loss, ballots=count_ballots(folder, directory) or 0, now=int(time.time()))
+    if restriction(directory) == "read-only":
+        # No disk has these secrets any more, and their rows would stop every takeover (SRV-20).
+        for name in Disk(folder.root).state().missing:
+            if (path := folder.root / name).is_relative_to(directory):
+                write_durably(path, b"", mode=0o600)
+                remove_file(path)
+
+
+def _report_in(row: dict[str, Any]) -> _Report | None:
+    return _Report.from_bytes(row["report"].encode()) if row["report"] else None
+
+
+def _read_takeovers(root: Path) -> _Takeovers:
+    if is_file(root / _TAKEOVERS_FILE):
+        return read_document(root / _TAKEOVERS_FILE, _Takeovers)
+    return _Takeovers.make(active="", found={}, handled=())
+
+
+def _elections(root: Path) -> dict[str, Path]:
+    """Return the election folders in a shared folder, by their path in it."""
+    found, folders = {}, [root]
+    with storing(root):
+        while folders:
+            folder = folders.pop()
+            if (folder / "private" / STORES_FILE).is_file():
+                found[folder.relative_to(root).as_posix()] = folder
+                continue
+            with suppress(FileNotFoundError):  # deleted meanwhile
+                for path in (folder / name for name in names_in(folder)):
+                    is_shared = is_mirrored(path.relative_to(root).as_posix(), is_folder=True)
+                    if is_shared and path.is_dir() and not path.is_symlink():
+                        folders.append(path)
+    return found
+
+
+@contextmanager
+def _skipping_failure(directory: Path) -> Iterator[None]:
+    """One damaged vote must not stop a takeover, nor hide another's loss."""
+    try:
+        yield
+    except (EvoteError, OSError) as error:
+        log_for_operator(f"The ballots of {directory} could not be counted. {error}")
+
+
+def _state_of_logs(root: Path, is_conflict: bool) -> dict[str, Loss]:
+    """Describe the open votes; after a conflict also the others, since any log may have lost entries."""
+    losses = {}
+    for name, directory in _elections(root).items():
+        with suppress(*REFUSALS):
+            was_voting = phase_of(directory) == Phase.OPEN
+            if (was_voting or is_conflict) and (head := read_log_head(directory / "private")) and head.size:
+                losses[name] = Loss.make(head=head, was_voting=was_voting, last_loss=last_loss(directory))
+    return losses
+
+
+def _short_boxes(folder: SharedFolder) -> dict[str, Loss]:
+    """Describe the votes whose box has, or had at the next takeover, fewer ballots than this server saw in it."""
+    losses = {}
+    for name, directory in _elections(folder.root).items():
+        with _skipping_failure(directory):
+            # In this order: a new marker comes after the counter's reset, and a new count after the end of `found`.
+            known, most = last_loss(directory), HighWaterMark(directory / "private").read()
+            if most and _is_short(folder, name, most) and (head := read_log_head(directory / "private")):
+                losses[name] = Loss.make(head=head, was_voting=True, last_loss=known)
+    return losses
+
+
+def _is_short(folder: SharedFolder, name: str, most: int) -> bool:
+    directory = folder.root / name
+    phase = phase_of(directory)
+    if phase == Phase.CANCELLED or restriction(directory) in ("read-only", "cancel-only"):
+        return False
+    found = _read_takeovers(folder.root).found.get(folder.server_id(), {})
+    if found.get(name, most) < most:  # ballots cast since then would hide it from a count
+        return True
+    if phase != Phase.OPEN:
+        return False
+    ballots = count_ballots(folder, directory, confirm_below=most)
+    return ballots is not None and ballots < most
+
+
+def _ballots_in_open_votes(folder: SharedFolder, elections: dict[str, Path]) -> dict[str, int]:
+    found = {}
+    for name, directory in elections.items():
+        with _skipping_failure(directory):
+            is_open = phase_of(directory) == Phase.OPEN
+            if is_open and (ballots := count_ballots(folder, directory)) is not None:
+                found[name] = ballots
+    return found
