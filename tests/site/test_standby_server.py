@@ -29,6 +29,7 @@ from evote.record.operations_audit_log import translate_event_detail
 from evote.standby import (
     DatabaseStatus,
     Lease,
+    LossStatus,
     Mirror,
     NotActive,
     ServerStatus,
@@ -71,13 +72,13 @@ class Watched:
 
         self.now, self.supervisor = 0, Mock(role=Role.ACTIVE)
         self.server = Mock(seconds=10, others=[OTHER], databases={"box": DatabaseStatus(True, True)})
+        self.server.newly_reported, self.server.losses = [], LossStatus(False, False, ())
         self.server.disks.values.return_value = {}
         self.monitor = Monitor(self.server, self.supervisor, lambda: self.now)
 
     def after(self, seconds: int) -> dict[str, float]:
         for _ in range(seconds // 10):
             self.now += 10
-            self.monitor.compare_ballots()
             self.monitor.send_emails()
         return {gauge.name: gauge.value for gauge in self.monitor.gauges()}
 
@@ -119,15 +120,24 @@ def test_server_that_missed_a_closing_is_reported(votes: ManyVotes) -> None:
     assert told("Start it, or destroy its disk.") == [CHAIR, OPERATOR]
 
 
-def test_former_active_server_reports_lost_ballots(votes: ManyVotes) -> None:
-    """SRV-25"""
-    votes.add("a", alerts_to=[CHAIR])
-    watched = Watched()
-    with patch("voting_site.standby.monitor.has_lost_ballots", side_effect=[OSError, True]):
-        assert not watched.after(10)["evote_ballot_lost"]
-        watched.supervisor.role = Role.STANDBY
-        assert watched.after(60)["evote_ballot_lost"]
-    assert told("holds fewer ballots") == [CHAIR, OPERATOR]
+def test_loss_and_conflict_are_emailed_once_and_show_as_a_metric(votes: ManyVotes) -> None:
+    """SRV-37, SRV-39"""
+    folder, watched = votes.add("a", alerts_to=[CHAIR]).folders[0], Watched()
+    assert not watched.after(10)["evote_ballot_lost"]
+    watched.server.newly_reported.append(folder)
+    watched.server.losses = LossStatus(True, True, (folder,))
+    assert watched.after(60)["evote_ballot_lost"]
+    assert told("may lack ballots") == told("serves nothing") == [CHAIR, OPERATOR]
+
+    lose_data(folder, "halted")
+    assert Watched().after(10)["evote_ballot_lost"]  # after a restart, or on the server that did not notice
+
+
+def lose_data(folder: Path, outcome: str) -> None:
+    marker = Restored.make(
+        outcome=outcome, backup_time=int(time.time()), ballots=0, amendments=0, cause="database"
+    )
+    (folder / "private" / RESTORED_FILE).write_bytes(marker.to_bytes())
 
 
 @pytest.mark.usefixtures("votes")
@@ -150,7 +160,10 @@ def test_takeover_is_recorded_once_and_emailed(votes: ManyVotes, tmp_path: Path)
     shared = Mock(server=tmp_path, term=lambda: Term(2, ""))
     TakeoverNote(stopped=int(time.time()) - 14).write(shared)
     with override_settings(SHARED=shared), patch.object(term_start, "Thread"):
-        with patch.object(term_start, "call_command") as migrate:
+        with (
+            patch.object(term_start, "call_command") as migrate,
+            patch.object(term_start, "restrict_after_losses"),
+        ):
             term_start.begin_term()
             term_start.begin_term()
         migrate.assert_called_once()
@@ -179,7 +192,7 @@ def servers(votes: ManyVotes, postgres, tmp_path: Path) -> Iterator[list]:
         made = [server.ThisServer(folder, 600, bool, force=False) for folder in (first, second)]
         for one in made:
             stack.enter_context(patch.object(one._lease, "status", partial(_right_clock, one._lease.status)))
-            for connected in (one.mirror, one._lease, one._watch):
+            for connected in (one.mirror, one._lease, one._watch, one._loss_watch):
                 stack.callback(connected.close)
             one.check_disk()
         yield made

@@ -53,7 +53,7 @@ def mirrored_pair(folder: Path, databases: dict[str, str]) -> Iterator[Pair]:
     """Share `folder/a`, with whatever it holds, and join `folder/b` to it."""
     first = SharedFolder.create(folder / "a", databases)
     second = SharedFolder.create(folder / "b", databases, first.site_key())
-    sql(first, "files", "DROP TABLE IF EXISTS head, history, files, chunks, servers, reports")
+    sql(first, "files", "DROP TABLE IF EXISTS head, history, files, chunks, servers, reports, losses")
     with closing(Mirror(first.root)) as active, closing(Mirror(second.root)) as standby:
         active.upload()
         take_over(first)

@@ -4,10 +4,11 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import Callable
 from contextlib import closing
 
 from evote.standby import Lease, SharedFolder, Term
-from evote.storage.shared_connections import connect
+from evote.storage.shared_connections import connect, connection_options
 from evote.storage.shared_folder import DATABASES
 from support.postgres import Cluster
 
@@ -23,6 +24,35 @@ def fresh_databases(cluster: Cluster) -> dict[str, str]:
             f"host={cluster.address} port={cluster.port} dbname={name} user={name} password=of-{name}"
         )
     return found
+
+
+def save_databases(cluster: Cluster, folder: SharedFolder) -> Callable[[], None]:
+    """Copy the four databases, and return a function that rewinds them to this moment. Nobody may be casting."""
+    names, suffix = [connection_options(folder, one)["dbname"] for one in DATABASES], secrets.token_hex(4)
+
+    def shut_everybody_out() -> None:
+        for name in names:
+            cluster.sql(f"ALTER DATABASE {name} ALLOW_CONNECTIONS false")
+        cluster.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = ANY(%s)", [names])
+
+    def let_everybody_in() -> None:
+        for name in names:
+            cluster.sql(f"ALTER DATABASE {name} ALLOW_CONNECTIONS true")
+
+    def rewind() -> None:
+        shut_everybody_out()
+        for name in names:
+            cluster.sql(f"DROP DATABASE {name} WITH (FORCE)")
+            cluster.sql(
+                f"CREATE DATABASE {name} OWNER {name} TEMPLATE {name}_{suffix} ALLOW_CONNECTIONS false"
+            )
+        let_everybody_in()
+
+    shut_everybody_out()
+    for name in names:
+        cluster.sql(f"CREATE DATABASE {name}_{suffix} TEMPLATE {name}")
+    let_everybody_in()
+    return rewind
 
 
 def sql(folder: SharedFolder, database: str, statement: str) -> list[tuple]:

@@ -17,7 +17,7 @@ from voting_site.votes import all_votes, using_vote
 
 
 def announce_restores() -> None:
-    """Schedule one mailing for each halt that was lifted, and each loss without one. Only the process that sends may call this."""
+    """Schedule one mailing for each lifted halt, and each loss without a halt. Only the sending process may call it."""
     for vote in all_votes():  # finished ones too: past the closing time, the count can follow within seconds
         try:
             if any(map(_was_restored, vote.folders)):

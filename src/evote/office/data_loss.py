@@ -6,6 +6,7 @@ Spec: SRV-37, SRV-38
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 
 from evote.board.file_closure_markers import is_voter_data_purged
@@ -17,10 +18,10 @@ from evote.box.election_phase import Phase, phase_of
 from evote.box.rollback_detection import HighWaterMark
 from evote.box.shared_box_resources import BoxContext
 from evote.box.store_consistency import verify_stores
-from evote.box.stores.ballot_sealing_key import SlotKeyFiles
+from evote.box.stores.ballot_sealing_key import SlotKeyFiles, slot_keys_in
 from evote.crypto.merkle import tree_root
 from evote.encoding import Part, Time
-from evote.errors import REFUSALS
+from evote.errors import REFUSALS, StateError
 from evote.office.restore import restore_election
 from evote.record.checkpoint import Checkpoint
 from evote.record.log_tiles import TILE_BYTES, tile_nodes
@@ -47,48 +48,69 @@ def last_loss(directory: Path) -> int:
     return restored.backup_time if restored else 0
 
 
-def restrict_after_loss(directory: Path, loss: Loss, *, ballots: int, now: int) -> None:
+def restrict_after_loss(directory: Path, losses: Sequence[Loss], *, ballots: int, now: int) -> None:
     """Halt an election or make it read-only, if a loss calls for that. Safe to repeat; nobody may be casting.
 
     Args:
         directory: The election folder, on the active server.
-        loss: What the reporting server knew.
+        losses: What each reporting server knew. They are judged together, since a halt signs an entry.
         ballots: How many the box holds now.
         now: POSIX seconds.
     """
-    folder, outcome = ElectionFolder(directory), _decide(directory, loss)
-    if not outcome:
-        return
+    folder, amendments = ElectionFolder(directory), 0
     # A later time tells every server that the voters are being told, whatever the clocks say.
-    time = max(now, loss.last_loss + 1, last_loss(directory) + 1)
-    if outcome == "draft":
-        restore_election(directory, [], backup_time=time)
-        return
-    HighWaterMark(folder.private).reset()
-    if outcome == "read-only":
-        SlotKeyFiles(folder.private).destroy()
-    elif phase_of(directory) != Phase.TALLIED:
-        _log_alert_and_replace_key(directory)
-    amendments = len(folder.election().amendments)
+    time = max(now, *(loss.last_loss + 1 for loss in losses))
+    outcome: RestoreOutcome | None
+    try:
+        time = max(time, last_loss(directory) + 1)
+        outcome = _decide(directory, losses)
+        if not outcome:
+            return
+        if outcome == "draft":
+            restore_election(directory, [], backup_time=time)
+            return
+        amendments = len(folder.election().amendments)
+        HighWaterMark(folder.private).reset()
+        if outcome == "read-only":
+            SlotKeyFiles(folder.private).destroy()
+        elif phase_of(directory) != Phase.TALLIED:
+            _log_alert_and_replace_key(directory)
+    except (
+        REFUSALS
+    ) as error:  # damage must neither let this vote go on, nor keep the others from being served
+        log_for_operator(f"{directory} is halted after a loss, and cannot go on as it is. {error}")
+        outcome = "halted"
     marker = Restored.make(
         outcome=outcome, backup_time=time, ballots=ballots, amendments=amendments, cause="database"
     )
     write_durably(folder.private / RESTORED_FILE, marker.to_bytes(), mode=0o600)
 
 
-def _decide(directory: Path, loss: Loss) -> RestoreOutcome | None:
+def is_beyond_loss(directory: Path) -> bool:
+    """Tell whether an election can no longer be counted on this site, so that a loss changes nothing."""
+    return (
+        phase_of(directory) == Phase.CANCELLED
+        or is_voter_data_purged(directory)
+        or restriction(directory) in ("read-only", "cancel-only")
+    )
+
+
+def _decide(directory: Path, losses: Sequence[Loss]) -> RestoreOutcome | None:
     """Apply the table of SRV-38; None if the election stays as it is."""
-    phase = phase_of(directory)
-    if phase == Phase.CANCELLED or is_voter_data_purged(directory) or restriction(directory) == "read-only":
+    if is_beyond_loss(directory):
         return None
-    is_known = last_loss(directory) > loss.last_loss  # the other server reported it first
+    phase, known = phase_of(directory), last_loss(directory)
+    new = [loss for loss in losses if loss.last_loss >= known]  # the others were reported by both servers
     if phase == Phase.DRAFT:
-        return None if is_known else "draft"
-    is_forked = _is_forked(directory, loss)
-    if is_forked and phase != Phase.TALLIED:
+        return "draft" if new else None
+    if phase == Phase.TALLIED:
+        return "ended" if any(loss.was_voting or _is_forked(directory, loss) for loss in new) else None
+    if any(_is_forked(directory, loss) for loss in losses):
         return "read-only"
-    if is_known or not (loss.was_voting or is_forked) or restriction(directory) == "cancel-only":
+    if not any(loss.was_voting for loss in new):
         return None
+    if _cannot_continue(directory):
+        return "read-only"
     # No amendment can follow a result (AMD-4), so nothing could lift a halt.
     return "ended" if ElectionFolder(directory).record.names_in("results") else "halted"
 
@@ -105,17 +127,34 @@ def _is_forked(directory: Path, loss: Loss) -> bool:
     return tree_root(seen.size, nodes) != seen.root
 
 
+def _cannot_continue(directory: Path) -> bool:
+    """Tell whether a witness knows a longer log, or ballots wait under a slot key that was erased since."""
+    with BoxContext.open(directory) as context:
+        try:
+            context.verify_no_rollback()
+        except StateError:
+            return True
+        return _lacks_slot_key(context) and any(context.ballots.store.sealed_heads())
+
+
+def _lacks_slot_key(context: BoxContext) -> bool:
+    mark = context.ballots.store.state().slot_key
+    return bool(mark) and all(key.mark != mark for key in slot_keys_in(context.private).values())
+
+
 def _log_alert_and_replace_key(directory: Path) -> None:
-    """Stores that contradict each other must not prevent the halt; BOX-4 then stops the vote too."""
-    try:
-        with BoxContext.open(directory) as context, locks.sequencer_lock(context.private):
-            context.record_operation("alert", detail=AlertKind.BALLOT_LOST.value)
-            if context.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
-                with context.exclusive_lock():
-                    verify_stores(context)
-                    # A stopped server keeps the old key, which must not open the ballots cast from now on.
-                    state = context.ballots.store.state()
-                    head = Checkpoint(context.manifest.origin, state.log_size, state.log_root)
-                    context.ballots.rotate_key(frozenset(), state.published_until, head)
-    except REFUSALS as error:
-        log_for_operator(f"{directory} is halted, and cannot go on as it is. {error}")
+    with BoxContext.open(directory) as context, locks.sequencer_lock(context.private):
+        context.record_operation("alert", detail=AlertKind.BALLOT_LOST.value)
+        if _lacks_slot_key(context):  # no ballot waits, so any key will do
+            _replace_slot_key(context)
+        if context.phase in (Phase.OPEN, Phase.GRACE, Phase.CLOSING):
+            with context.exclusive_lock():
+                verify_stores(context)
+                # A stopped server keeps the old key, which must not open the ballots cast from now on.
+                _replace_slot_key(context)
+
+
+def _replace_slot_key(context: BoxContext) -> None:
+    state = context.ballots.store.state()
+    head = Checkpoint(context.manifest.origin, state.log_size, state.log_root)
+    context.ballots.rotate_key(frozenset(), state.published_until, head)

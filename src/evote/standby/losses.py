@@ -14,7 +14,6 @@ from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
 
-from evote.board.restore_marker import restriction
 from evote.board.spare_folder import read_log_head
 from evote.box import log_for_operator
 from evote.box.election_phase import Phase, phase_of
@@ -22,7 +21,7 @@ from evote.box.rollback_detection import HighWaterMark
 from evote.box.stores.database_locations import STORES_FILE
 from evote.encoding import Count, Document
 from evote.errors import REFUSALS, EvoteError
-from evote.office.data_loss import Loss, last_loss, restrict_after_loss
+from evote.office.data_loss import Loss, is_beyond_loss, last_loss, restrict_after_loss
 from evote.standby.takeover import count_ballots
 from evote.storage.files import is_file, read_document, remove_file, storing, write_durably
 from evote.storage.mirror.disk import Disk, names_in
@@ -45,6 +44,7 @@ class _Report(Document):
     type: Literal["evote/loss-report"] = "evote/loss-report"
     version: Literal[1] = 1
     id: str
+    is_conflict: bool
     losses: dict[str, Loss]
 
 
@@ -107,27 +107,27 @@ class LossWatch:
             rows, handled = tables.announced("losses"), _read_takeovers(root).handled
             own, sent = rows.get(server, {"heartbeat": 0, "report": ""}), self._last_heartbeat()
             report = _report_in(own)
-            is_rewound = is_conflict or (not report and own["heartbeat"] < sent)
+            is_rewound = not report and own["heartbeat"] < sent
             if report and report.id in handled:
                 report = None
-            if not report and (losses := _state_of_logs(root, is_conflict) if is_rewound else short_boxes):
-                report = _Report.make(id=secrets.token_hex(16), losses=losses)
+            if is_conflict:
+                tables.withdraw_delivery_key(server)  # this server could not replace that key, nor erase it
+                if not (report and report.is_conflict):
+                    report = _conflict_report(root, report)
+            elif not report and (
+                losses := _state_of_logs(root, open_only=True) if is_rewound else short_boxes
+            ):
+                report = _Report.make(id=secrets.token_hex(16), is_conflict=False, losses=losses)
             # The heartbeat pauses meanwhile: if the lost database is brought back, it must not seem rewound too.
-            is_paused = is_conflict or report is not None
-            heartbeat = own["heartbeat"] if is_paused else max(own["heartbeat"], sent) + 1
+            heartbeat = own["heartbeat"] if report else max(own["heartbeat"], sent) + 1
             # This commit waits for the database's standby, so nothing is concluded from a deposed primary.
-            text = report.to_bytes().decode() if report else ""
-            tables.announce("losses", server, heartbeat=heartbeat, report=text)
-            if not is_paused:
+            tables.announce_heartbeat(server, heartbeat, report.to_bytes().decode() if report else "")
+            if not report:
                 self._save_heartbeat(heartbeat)
         others = (_report_in(row) for other, row in rows.items() if other != server)
-        return LossStatus(
-            is_conflict,
-            needs_new_term=any(one and one.id not in handled for one in (report, *others)),
-            reported=tuple(root / name for name, loss in report.losses.items() if loss.was_voting)
-            if report
-            else (),
-        )
+        needs_new_term = any(one and one.id not in handled for one in (report, *others))
+        reported = [root / name for name, loss in report.losses.items() if loss.was_voting] if report else []
+        return LossStatus(is_conflict, needs_new_term, tuple(reported))
 
     def close(self) -> None:
         """Close the connection."""
@@ -178,28 +178,37 @@ def restrict_after_losses(folder: SharedFolder) -> None:
     with database_errors("files"), closing(connect(folder, "files")) as connection:
         tables = Tables(connection, folder.site_key())
         tables.create_losses()
-        reports = [report for row in tables.announced("losses").values() if (report := _report_in(row))]
+        rows = tables.announced("losses")
     before, elections, server = _read_takeovers(folder.root), _elections(folder.root), folder.server_id()
-    for report in reports:
-        for name, loss in report.losses.items():
-            if report.id not in before.handled and name in elections:
-                _restrict(folder, elections[name], loss)
+    reports = {one: _report_in(row) for one, row in rows.items()}
+    new = [report for report in reports.values() if report and report.id not in before.handled]
+    for name, directory in elections.items():
+        if losses := [report.losses[name] for report in new if name in report.losses]:
+            restrict_after_loss(
+                directory, losses, ballots=_ballots_kept(folder, directory), now=int(time.time())
+            )
+    if (own := reports.get(server)) and own.is_conflict and own in new:
+        _remove_missing_secrets(folder.root)
     found = {other: counts for other, counts in before.found.items() if other != server}
     if before.active not in ("", server):
         found[before.active] = _ballots_in_open_votes(folder, elections)
-    handled = tuple(dict.fromkeys([*before.handled, *(report.id for report in reports)]))
+    handled = (*before.handled, *(report.id for report in new))
     if (after := _Takeovers.make(active=server, found=found, handled=handled)) != before:
         write_durably(folder.root / _TAKEOVERS_FILE, after.to_bytes(), mode=0o600)
 
 
-def _restrict(folder: SharedFolder, directory: Path, loss: Loss) -> None:
-    restrict_after_loss(directory, loss, ballots=count_ballots(folder, directory) or 0, now=int(time.time()))
-    if restriction(directory) == "read-only":
-        # No disk has these secrets any more, and their rows would stop every takeover (SRV-20).
-        for name in Disk(folder.root).state().missing:
-            if (path := folder.root / name).is_relative_to(directory):
-                write_durably(path, b"", mode=0o600)
-                remove_file(path)
+def _ballots_kept(folder: SharedFolder, directory: Path) -> int:
+    try:
+        return count_ballots(folder, directory) or 0
+    except REFUSALS:  # `stores.json` is damaged, so the vote cannot go on anyway
+        return 0
+
+
+def _remove_missing_secrets(root: Path) -> None:
+    """The rewind brought back rows of secrets that were erased since. They would stop every takeover (SRV-20)."""
+    for name in Disk(root).state().missing:
+        write_durably(root / name, b"", mode=0o600)
+        remove_file(root / name)
 
 
 def _report_in(row: dict[str, Any]) -> _Report | None:
@@ -238,13 +247,20 @@ def _skipping_failure(directory: Path) -> Iterator[None]:
         log_for_operator(f"The ballots of {directory} could not be counted. {error}")
 
 
-def _state_of_logs(root: Path, is_conflict: bool) -> dict[str, Loss]:
-    """Describe the open votes; after a conflict also the others, since any log may have lost entries."""
+def _conflict_report(root: Path, pending: _Report | None) -> _Report:
+    """Report every log, since any may have lost entries, and whatever an earlier report still has to say."""
+    losses = _state_of_logs(root, open_only=False)
+    for name, earlier in pending.losses.items() if pending else ():
+        losses[name] = earlier.replace(head=losses.get(name, earlier).head)
+    return _Report.make(id=secrets.token_hex(16), is_conflict=True, losses=losses)
+
+
+def _state_of_logs(root: Path, *, open_only: bool) -> dict[str, Loss]:
     losses = {}
     for name, directory in _elections(root).items():
         with suppress(*REFUSALS):
             was_voting = phase_of(directory) == Phase.OPEN
-            if (was_voting or is_conflict) and (head := read_log_head(directory / "private")) and head.size:
+            if (was_voting or not open_only) and (head := read_log_head(directory / "private")) and head.size:
                 losses[name] = Loss.make(head=head, was_voting=was_voting, last_loss=last_loss(directory))
     return losses
 
@@ -263,13 +279,12 @@ def _short_boxes(folder: SharedFolder) -> dict[str, Loss]:
 
 def _is_short(folder: SharedFolder, name: str, most: int) -> bool:
     directory = folder.root / name
-    phase = phase_of(directory)
-    if phase == Phase.CANCELLED or restriction(directory) in ("read-only", "cancel-only"):
+    if is_beyond_loss(directory):
         return False
     found = _read_takeovers(folder.root).found.get(folder.server_id(), {})
     if found.get(name, most) < most:  # ballots cast since then would hide it from a count
         return True
-    if phase != Phase.OPEN:
+    if phase_of(directory) != Phase.OPEN:
         return False
     ballots = count_ballots(folder, directory, confirm_below=most)
     return ballots is not None and ballots < most

@@ -61,24 +61,25 @@ def has_lost_ballots(directory: Path) -> bool:
     return ballots is not None and ballots < most
 
 
-def count_ballots(folder: SharedFolder, directory: Path, *, confirm_below: int = 0) -> int | None:
-    """Count the ballots in an election's box, from any server; None if it has no box.
+def count_ballots(folder: SharedFolder, directory: Path, *, confirm_below: int | None = None) -> int | None:
+    """Count the ballots in an election's box, or return None if it has no box.
 
-    A deposed primary still answers with old data. So a count below `confirm_below` is repeated after a commit,
-    which that primary cannot finish.
+    A deposed primary still answers with old data. The active server's fence shuts it out. A standby gives
+    `confirm_below`: a lower count is repeated after a commit, which that primary cannot finish.
     """
     from evote.box.stores.shared_locations import shared_schema
     from evote.storage.shared_connections import connect, database_errors, wait_for_standby
 
     if not (schema := shared_schema(directory / "private")):
         return None
-    with database_errors("box"), closing(connect(folder, "box", fenced=False, timeout=10)) as connection:
+    is_fenced = confirm_below is None
+    with database_errors("box"), closing(connect(folder, "box", fenced=is_fenced, timeout=10)) as connection:
         connection.execute("SELECT set_config('search_path', %s, false)", (schema,))
         ((has_box,),) = connection.execute("SELECT to_regclass('sealed') IS NOT NULL")
         if not has_box:
             return None
         ((count,),) = connection.execute(_COUNT)
-        if count < confirm_below:
+        if confirm_below and count < confirm_below:
             wait_for_standby(connection)
             ((count,),) = connection.execute(_COUNT)
     return int(count)

@@ -52,7 +52,7 @@ _AFTER_DATA_LOSS: Final = {
         "it is decided to continue."
     ),
     "read-only": Phrase(
-        "The server's database has lost part of this vote's public log. The vote cannot continue, and can only be read."
+        "The server's database has lost data without which this vote cannot continue. It can only be read."
     ),
 }
 _STEP_FAILED: Final = Phrase(

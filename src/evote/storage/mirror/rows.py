@@ -126,7 +126,9 @@ class Tables:
 
     def create_losses(self) -> None:
         """Create the table of SRV-37, which the databases of earlier releases lack."""
-        self._run("CREATE TABLE IF NOT EXISTS losses (id text PRIMARY KEY, content bytea NOT NULL)")
+        self._run(
+            "CREATE TABLE IF NOT EXISTS losses (id text PRIMARY KEY, content bytea NOT NULL, heartbeat bigint NOT NULL)"
+        )
 
     def begin_snapshot(self) -> None:
         """Make all of this transaction's queries see the same state."""
@@ -231,12 +233,26 @@ class Tables:
 
     def announce(self, table: ServerTable, server: str, **values: object) -> None:
         """Replace a server's row. The time is encrypted with it, so that an old row cannot pass for a new one."""
-        content = json.dumps({**values, "time": self._now()}).encode()
         self._run(
             f"INSERT INTO {table} VALUES (%s, %s) ON CONFLICT (id) DO UPDATE SET content = excluded.content",  # noqa: S608
             server,
-            encrypt_with_key(self._site_key, content, _context(table, server)),
+            self._dated_content(table, server, values),
         )
+
+    def announce_heartbeat(self, server: str, heartbeat: int, report: str) -> None:
+        """Replace a server's row of `losses`. A statement that the network has delayed cannot lower the heartbeat."""
+        self._run(
+            "INSERT INTO losses VALUES (%s, %s, %s) ON CONFLICT (id) DO UPDATE"
+            " SET content = excluded.content, heartbeat = excluded.heartbeat"
+            " WHERE losses.heartbeat <= excluded.heartbeat",
+            server,
+            self._dated_content("losses", server, {"heartbeat": heartbeat, "report": report}),
+            heartbeat,
+        )
+
+    def _dated_content(self, table: ServerTable, server: str, values: dict[str, object]) -> bytes:
+        content = json.dumps({**values, "time": self._now()}).encode()
+        return encrypt_with_key(self._site_key, content, _context(table, server))
 
     def announced(self, table: ServerTable, *, lock: bool = False) -> dict[str, dict[str, Any]]:
         """Return each server's row, with its `age` in seconds."""
@@ -257,5 +273,9 @@ class Tables:
 
     def forget(self, server: str) -> None:
         """Remove a server's rows."""
-        self._run("DELETE FROM servers WHERE id = %s", server)
+        self.withdraw_delivery_key(server)
         self._run("DELETE FROM reports WHERE id = %s", server)
+
+    def withdraw_delivery_key(self, server: str) -> None:
+        """Have no more secrets sent to a server."""
+        self._run("DELETE FROM servers WHERE id = %s", server)
