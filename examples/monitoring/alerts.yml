@@ -98,4 +98,4 @@ groups:
       - alert: EvoteBallotLost
         expr: evote_ballot_lost == 1
         labels: {severity: critical}
-        annotations: {summary: "Ballots are missing since a takeover."}
+        annotations: {summary: "The database has lost data, and ballots may be lost."}

@@ -99,6 +99,18 @@ def test_interrupted_vote_offers_no_ballot_and_reminds_nobody(start_site: Start,
     assert "Voting is interrupted" in Stranger(site).visit("/").text
 
 
+@pytest.mark.parametrize("outcome", ["read-only", "ended"])
+def test_loss_of_data_that_no_decision_follows_is_mailed_at_once(site: LocalSite, outcome: str) -> None:
+    """SRV-38"""
+    site.clock.move_to(CLOSES + 7200)
+    marker = read_restored(site.election).replace(outcome=outcome, cause="database")
+    (site.election / "private/restored.json").write_bytes(marker.to_bytes())
+    messages = [message for message in mailed() if ANNA["email"] in message.to]
+    assert len(messages) == 1
+    assert "some ballots may have been lost" in messages[0].body
+    assert ("cannot continue" in messages[0].body) == (outcome == "read-only")
+
+
 def test_read_only_vote_that_had_closed_is_shown_as_closed(site: LocalSite) -> None:
     from voting_site.pages.vote_list import listed_votes
 
