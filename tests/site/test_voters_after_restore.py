@@ -107,8 +107,8 @@ def test_loss_of_data_that_no_decision_follows_is_mailed_at_once(site: LocalSite
     (site.election / "private/restored.json").write_bytes(marker.to_bytes())
     messages = [message for message in mailed() if ANNA["email"] in message.to]
     assert len(messages) == 1
-    assert "some ballots may have been lost" in messages[0].body
-    assert ("cannot continue" in messages[0].body) == (outcome == "read-only")
+    assert "des bulletins ont pu être perdus" in messages[0].body
+    assert ("Conservez votre" in messages[0].body) == (outcome == "read-only")
 
 
 def test_read_only_vote_that_had_closed_is_shown_as_closed(site: LocalSite) -> None:

@@ -177,7 +177,7 @@ def test_standby_notices_a_rewind_alone_and_the_other_does_not_halt_again(both, 
     verify_record(second.vote / "record")
     office.write_minutes(tmp_path / "minutes.pdf")
     minutes = " ".join(text_of_pdf((tmp_path / "minutes.pdf").read_bytes()).split())
-    assert "reported that ballots may have been lost" in minutes
+    assert "a signalé que des bulletins ont pu être perdus" in minutes
     assert "Ballots kept: 1;" in minutes
 
 

@@ -48,7 +48,7 @@ def test_neither_server_counts_without_a_decision_and_a_fork_is_read_only(
 
     wait_for_restriction(vote, "halted")
     wait_for_emails(site, "may lack ballots")
-    assert "some ballots may have been lost" in lost.navigate(f"/e/{vote.name}/")
+    assert "some ballots may have been lost" in site.desk.visit(f"/e/{vote.name}/").text
     sandbox.wait_until(lambda: all(site.metrics(name).get("evote_ballot_lost") for name in "ab"))
     stay_signed_in_until(site, vote.election.timetable.grace_ends + 60)
     sandbox.wait_until(lambda: "Count the ballots that were kept" in site.desk.visit(overview).text)
@@ -59,7 +59,7 @@ def test_neither_server_counts_without_a_decision_and_a_fork_is_read_only(
     record = vote.count()
     assert not second_report(record).findings
     assert "some ballots may have been lost" in site.desk.text  # the results page
-    Office(record).write_minutes(tmp_path / "minutes.pdf")
+    Office(vote.folder).write_minutes(tmp_path / "minutes.pdf")
     assert "Ballots kept: 1;" in " ".join(text_of_pdf((tmp_path / "minutes.pdf").read_bytes()).split())
     assert len(wait_for_emails(site, "some ballots may have been lost", 3)) == 3
 

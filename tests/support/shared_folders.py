@@ -8,7 +8,7 @@ from collections.abc import Callable
 from contextlib import closing
 
 from evote.standby import Lease, SharedFolder, Term
-from evote.storage.shared_connections import connect, connection_options
+from evote.storage.shared_connections import connect
 from evote.storage.shared_folder import DATABASES
 from support.postgres import Cluster
 
@@ -28,7 +28,8 @@ def fresh_databases(cluster: Cluster) -> dict[str, str]:
 
 def save_databases(cluster: Cluster, folder: SharedFolder) -> Callable[[], None]:
     """Copy the four databases, and return a function that rewinds them to this moment. Nobody may be casting."""
-    names, suffix = [connection_options(folder, one)["dbname"] for one in DATABASES], secrets.token_hex(4)
+    names = [sql(folder, database, "SELECT current_database()")[0][0] for database in DATABASES]
+    suffix = secrets.token_hex(4)
 
     def shut_everybody_out() -> None:
         for name in names:
