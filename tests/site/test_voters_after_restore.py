@@ -108,7 +108,7 @@ def test_loss_of_data_that_no_decision_follows_is_mailed_at_once(site: LocalSite
     messages = [message for message in mailed() if ANNA["email"] in message.to]
     assert len(messages) == 1
     assert "des bulletins ont pu être perdus" in messages[0].body
-    assert ("Conservez votre" in messages[0].body) == (outcome == "read-only")
+    assert ("ne peut pas se poursuivre" in messages[0].body) == (outcome == "read-only")
 
 
 def test_read_only_vote_that_had_closed_is_shown_as_closed(site: LocalSite) -> None:

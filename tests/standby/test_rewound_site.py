@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A running site whose databases go back in time (SRV-37 to SRV-39)."""
 
+import re
+
 import pytest
 
 from evote import Office
@@ -20,7 +22,7 @@ pytestmark = pytest.mark.resilience
 
 def wait_for_emails(site: Site, text: str, count: int = 1) -> list[str]:
     def recipients() -> list[str]:
-        found = [to for to, mail in site.mails.delivered if text in " ".join(mail.split())]
+        found = [to for to, mail in site.mails.delivered if re.search(text, " ".join(mail.split()))]
         return found if len(found) >= count else []
 
     return site.sandbox.wait_until(recipients)
@@ -61,7 +63,7 @@ def test_neither_server_counts_without_a_decision_and_a_fork_is_read_only(
     assert "some ballots may have been lost" in site.desk.text  # the results page
     Office(vote.folder).write_minutes(tmp_path / "minutes.pdf")
     assert "Ballots kept: 1;" in " ".join(text_of_pdf((tmp_path / "minutes.pdf").read_bytes()).split())
-    assert len(wait_for_emails(site, "some ballots may have been lost", 3)) == 3
+    assert len(wait_for_emails(site, "After a technical failure|d’un incident technique", 3)) == 3
 
     # Now both disks have a publication that the database loses.
     vote = Vote(site, 3, minutes=4, first_number=11)
@@ -81,7 +83,7 @@ def test_neither_server_counts_without_a_decision_and_a_fork_is_read_only(
         site.serve(name, "--force")
         site.active()
     wait_for_restriction(vote, "read-only")
-    assert len(wait_for_emails(site, "Voting cannot continue", 3)) == 3
+    assert len(wait_for_emails(site, "cannot continue on|ne peut pas se poursuivre sur", 3)) == 3
     site.wait_for_standby()
     wait_for_equal_disks(site)
     assert not list(site.folder("b").rglob("slot.key*"))
