@@ -215,6 +215,26 @@ def test_proxy_logs_bad_gateway_by_minute_without_visitor(start, tmp_path: Path)
 
 
 @both_proxies
+def test_proxy_shows_the_waiting_page_of_haproxy_while_the_site_is_down(start, tmp_path: Path) -> None:
+    head, _, page = (PACKAGE / "deployment/standby/waiting.http").read_text("utf-8").partition("\n\n")
+    headers = dict(line.split(": ", 1) for line in head.splitlines()[1:])
+    with start(tmp_path, f"127.0.0.1:{reserved_port()}") as address, ThreadPoolExecutor() as pool:
+        ask = partial(httpx.request, verify=False, timeout=DEADLINE)
+        for answer in pool.map(ask, ("GET", "POST"), (f"{address}/static/a.gif", f"{address}/sign-in/")):
+            assert (answer.status_code, answer.text) == (502, page.strip())
+            assert {name: answer.headers[name] for name in headers} == headers
+            assert "max-age" in answer.headers["Strict-Transport-Security"]
+
+
+@both_proxies
+def test_proxy_does_not_answer_an_oversized_form_with_the_waiting_page(start, tmp_path: Path) -> None:
+    with serving(Echo) as site, start(tmp_path, site) as address:
+        answer = httpx.post(address, content=bytes((1 << 20) + 1), verify=False, timeout=DEADLINE)
+    assert answer.is_error
+    assert "Please wait" not in answer.text
+
+
+@both_proxies
 def test_proxy_passes_waiting_page_unchanged_and_does_not_retry(start, tmp_path: Path) -> None:
     headers = {"Retry-After": "7", "Refresh": "7", "Set-Cookie": "place=12", "Cache-Control": "no-store"}
     page, methods, received = b"<h1>Please wait</h1>", ["GET", "POST"] * 3, []
