@@ -3,7 +3,9 @@
 
 from __future__ import annotations
 
+import socket
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from http.server import ThreadingHTTPServer
 from pathlib import Path
@@ -92,7 +94,7 @@ def start(sandbox: Sandbox, start_site: Callable, browser: Browser) -> Iterator[
     ],
 )
 def test_page_form_and_ballot_go_on_after_a_takeover(start: Callable, fault: str, seconds: int) -> None:
-    anna, servers = start({"timeout server 50s": "timeout server 4s"} if fault == "hang" else {})
+    anna, servers = start({"timeout server 50s": "timeout server 1h"})  # nobody may have to wait for it
     failures = []
     anna.page.on("response", lambda answer: answer.status >= 500 and failures.append(answer.url))
 
@@ -150,9 +152,17 @@ def test_longer_outage_shows_a_page_that_goes_on_by_itself(start: Callable, axe:
         assert not axe_faults(still, axe)
 
 
-def test_form_of_an_officer_is_never_sent_twice(start: Callable) -> None:
+@pytest.mark.parametrize("fault", ["cut", pytest.param("hang", marks=pytest.mark.resilience)])
+def test_form_of_an_officer_is_never_sent_twice(start: Callable, fault: str) -> None:
     anna, servers = start({})
-    servers.late["/office/sign-in/"] = LOST
+    servers.late["/office/sign-in/"] = LOST if fault == "cut" else DEADLINE
+
+    def stop_answering() -> None:
+        wait_until(lambda: servers.brought)
+        servers.stop()
+
+    if fault == "hang":
+        Thread(target=stop_answering, daemon=True).start()
     with anna.page.expect_response("**/office/sign-in/"):
         anna.page.set_content(
             f'<form method="post" action="{anna.site.url}/office/sign-in/"><button>Go</button></form>'
@@ -163,6 +173,26 @@ def test_form_of_an_officer_is_never_sent_twice(start: Callable) -> None:
     servers.take_over()
     expect(anna.page.locator("[name=password]")).to_be_visible()
     assert [request.method for request in anna.sent].count("POST") == 1
+
+
+@pytest.mark.resilience
+def test_request_to_a_machine_without_power_waits_for_the_other_server(sandbox: Sandbox) -> None:
+    """HAProxy is still connecting when it gives up that server, and must not cut off the browser then."""
+    balancer = Balancer(sandbox)
+    servers, address = Servers(balancer, ""), f"{balancer.url}/?echo"
+    sandbox.callback(servers.stop)
+    httpx.get(address, timeout=DEADLINE).raise_for_status()
+    servers.stop()
+    for ports in (balancer.ports, balancer.health_ports):  # with a full queue, a port is silent
+        sandbox.enter_context(socket.create_server(("127.0.0.1", ports["a"]), backlog=0))
+        first = sandbox.enter_context(socket.socket())
+        first.setblocking(False)
+        first.connect_ex(("127.0.0.1", ports["a"]))
+    with ThreadPoolExecutor() as pool:
+        answer = pool.submit(httpx.get, address, timeout=DEADLINE)
+        sandbox.wait_until(lambda: balancer.is_down("a"))
+        servers.take_over()
+        assert answer.result().status_code == 200
 
 
 def test_neither_a_session_nor_a_claimed_address_reaches_the_checking_page(sandbox: Sandbox) -> None:
