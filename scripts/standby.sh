@@ -16,4 +16,5 @@ missing=$(missing_packages standby | xargs)
 [ -z "$missing" ] || { echo "Some programs are missing. On Debian: sudo apt-get install $missing" >&2 && exit 2; }
 EXTRAS='.[dev]' SITE=1
 . "$(dirname "$0")/parts/environment.sh"
+install_patroni
 PYTHONPATH=$PWD/tests:$PWD exec "$VENV/bin/python" -m support.standby.demo "$@"

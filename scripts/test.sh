@@ -41,6 +41,7 @@ EXTRAS='.[dev]' SITE=1
 . "$(dirname "$0")/parts/environment.sh"
 wait
 require_programs $programs_for
+[ $programs_for != all ] || install_patroni
 [ -z "$with_coq" ] || [ -z "$(missing_packages proofs)" ] || { echo "The proofs were not checked." >&2 && exit 1; }
 [ -z "$missing" ] || complete= # what skipped tests cover would be missed
 

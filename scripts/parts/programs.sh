@@ -1,6 +1,7 @@
 # The programs that tests drive: PostgreSQL and Chromium for the default tier, more for the others. Sourced by scripts.
 has() { PATH=$PATH:/usr/sbin command -v "$1" >/dev/null 2>&1; }
 has_chromium() { has chromium || has google-chrome; }
+has_system_python() { /usr/bin/python3 -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; }
 has_postgres() {
     for programs in "$(dirname "$(command -v initdb || echo /nowhere/initdb)")" \
         /usr/lib/postgresql/*/bin "$(pg_config --bindir 2>/dev/null || echo /nowhere)"; do
@@ -19,7 +20,8 @@ missing_packages() { # Debian's names, for the tiers $1: `default`, `proofs` or 
     if [ "$1" != default ]; then
         has etcd || echo etcd-server
         has haproxy || echo haproxy
-        has patroni || echo patroni python3-etcd python3-idna
+        has openssl || echo openssl
+        [ "$(id -u)" != 0 ] || has_system_python || echo python3-venv # for Patroni
     fi
     [ "$1" != standby ] || return 0
     has_chromium || has chromium-headless-shell || echo chromium-headless-shell
@@ -27,6 +29,7 @@ missing_packages() { # Debian's names, for the tiers $1: `default`, `proofs` or 
     has_chromium || echo chromium
     has npm || echo npm # if its Node is too old, the tests use Playwright's
     has git || echo git
+    has etcdctl || echo etcd-client
     has ip || echo iproute2
     has systemd-analyze || echo systemd
     has mcopy || echo mtools
@@ -58,6 +61,14 @@ install_programs() { # only as root on Debian: nobody is asked for a password
         apt-get update -qq && RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends $wanted
     ) >/dev/null || echo "They could not be installed." >&2
     rm -f "$defaults"
+}
+
+install_patroni() { # into $VENV/patroni, as the guide does; a Patroni of the system is never used
+    [ "$(uname)" = Linux ] && has etcd || return 0
+    interpreter=$VENV/bin/python
+    # Root's tests run it as another user, who may not be able to read root's own Python.
+    if [ "$(id -u)" = 0 ] && has_system_python; then interpreter=/usr/bin/python3; fi
+    PYTHON=$interpreter ./scripts/install.sh patroni "$VENV/patroni"
 }
 
 require_programs() { # sets $missing; a test fails rather than skips if its program is here, and always in CI

@@ -6,15 +6,15 @@ from __future__ import annotations
 import base64
 import secrets
 import ssl
-import subprocess
 from contextlib import suppress
+from pathlib import Path
 
 import httpx
 import psycopg
 
 from support.ports import reserved_port
 from support.postgres import require_programs
-from support.standby.sandbox import Program, Sandbox, example, require
+from support.standby.sandbox import Program, Sandbox, example, guide_commands, require
 
 NODES = ("a", "b")
 DATABASES = ("evote_site", "evote_register", "evote_box", "evote_files")
@@ -43,18 +43,16 @@ class Databases:
             for port in (_ETCD, _PEER, _PATRONI, _POSTGRESQL)
         }
         self.ports = {name: self._ports[name, _POSTGRESQL] for name in NODES}
+        self._patroni = sandbox.readable_copy(Path(require("patroni")).parents[1])
         self._http = sandbox.enter_context(httpx.Client(verify=self._certify(), trust_env=False, timeout=3))
         self.etcd = {name: self._start_etcd(name) for name in _ADDRESSES}
         sandbox.wait_until(lambda: all(self._answers(name, _ETCD, "health") for name in self.etcd))
         self.nodes = {"a": self._start_patroni("a")}
         self.primary()
         self.nodes["b"] = self._start_patroni("b")
-        method = f"SET password_encryption = '{'md5' if quick else 'scram-sha-256'}'"
-        self.sql(
-            method, *(f"CREATE ROLE {name} LOGIN PASSWORD '{self._password}{name}'" for name in DATABASES)
-        )
+        self._create_databases()
         self.wait_for_standby()
-        self.empty()
+        self.sql("CHECKPOINT")  # or a killed node would replay all this
         local = {
             "192.0.2.1,192.0.2.2": "127.0.0.1,127.0.0.1",
             "5432,5432": "{a},{b}".format(**self.ports),
@@ -64,14 +62,38 @@ class Databases:
         self.service_file = sandbox.write("pg_service.conf", example("pg_service.conf", local))
 
     def _certify(self) -> ssl.SSLContext:
-        """Make one certificate, which is its own authority."""
-        key, certificate = (self._sandbox.write(name, "") for name in ("host.key", "host.pem"))
-        request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=127.0.0.1"
-        more = ("-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost", "-keyout", key, "-out", certificate)
-        subprocess.run(["openssl", *request.split(), *more], check=True, capture_output=True)
-        context = ssl.create_default_context(cafile=self._sandbox.write("ca.pem", certificate.read_text()))
-        context.load_cert_chain(certificate, key)
+        """Make the certificates as the guide does. All machines have the same address here, and so share one."""
+        local = {
+            " ".join(_ADDRESSES.values()): "127.0.0.1",
+            "IP:$ip": "IP:$ip,DNS:localhost",  # by this name Patroni reaches a PostgreSQL on loopback
+            "$ip.key": "host.key",
+            "$ip.pem": "host.pem",
+        }
+        self._sandbox.run(guide_commands("openssl", local))
+        folder = self._sandbox.folder
+        context = ssl.create_default_context(cafile=folder / "ca.pem")
+        context.verify_flags |= ssl.VERIFY_X509_STRICT  # as Patroni verifies from Python 3.13
+        context.load_cert_chain(folder / "host.pem", folder / "host.key")
         return context
+
+    def _create_databases(self) -> None:
+        """Run the guide's commands, and type each password twice."""
+        typing = f"printf '%s\\n' {self._password}$name {self._password}$name"
+        self._sandbox.run(
+            guide_commands("createuser", {"createuser": f"{typing} | createuser"}),
+            PATH=str(require_programs()),
+            PGHOST="127.0.0.1",
+            PGPORT=str(self.ports[self.primary()]),
+            PGUSER="postgres",
+            PGPASSWORD=f"{self._password}postgres",
+            PGOPTIONS=f"-c password_encryption={'md5' if self._quick else 'scram-sha-256'}",
+        )
+
+    def etcd_health(self) -> str:
+        """Return what the guide's check of all etcd members prints; it fails unless all are healthy."""
+        require("etcdctl")
+        local = {"192.0.2.1:2379": self._at("a", _ETCD), "/etc/evote/tls": self._sandbox.folder}
+        return self._sandbox.run(guide_commands("endpoint health", local))
 
     def _at(self, name: str, port: int) -> str:
         return f"127.0.0.1:{self._ports[name, port]}"
@@ -101,7 +123,8 @@ class Databases:
         if self._quick:
             local |= {"verify-full": "disable", "hostssl": "host", "scram-sha-256": "md5"}
         file = self._sandbox.write(f"patroni-{name}.yml", example("patroni.yml", local))
-        return self._sandbox.start(f"patroni-{name}", require("patroni"), file)
+        programs = self._patroni / "bin"  # the script's first line names the original's interpreter
+        return self._sandbox.start(f"patroni-{name}", programs / "python", programs / "patroni", file)
 
     def _answers(self, name: str, port: int, path: str) -> bool:
         with suppress(httpx.TransportError):

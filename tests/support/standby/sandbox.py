@@ -6,6 +6,7 @@ from __future__ import annotations
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -19,26 +20,42 @@ import pytest
 
 import voting_site
 from support.postgres import _account
-from support.waiting import wait_until
+from support.waiting import DEADLINE, wait_until
 
 T = TypeVar("T")
 EXAMPLES = Path(voting_site.__file__).parent / "deployment" / "standby"
+GUIDE = Path(__file__).parents[3] / "docs" / "how-to" / "standby.md"
 _REAPER = (sys.executable, "-I", str(Path(__file__).with_name("reaper.py")))
 
 
 def require(program: str) -> str:
-    """Return a program's path. Without it a test is skipped, or fails in CI."""
-    if not (found := shutil.which(program, path=f"{os.environ['PATH']}:/usr/sbin")):
+    """Return a program's path. Without it a test is skipped, or fails in CI.
+
+    Patroni is the one that the scripts install from the lock: the system's may be too old.
+    """
+    path = f"{sys.prefix}/patroni/bin" if program == "patroni" else f"{os.environ['PATH']}:/usr/sbin"
+    if not (found := shutil.which(program, path=path)):
         missing = pytest.fail if os.environ.get("CI") else pytest.skip
         missing(
-            f"There is no {program} (Debian: apt-get install etcd-server haproxy patroni python3-etcd python3-idna)."
+            f"There is no {program}: `./scripts/test.sh --tier resilience` installs it, or names its package."
         )
     return found
 
 
 def example(name: str, replacements: Mapping[str, object]) -> str:
     """Return an example file for real hosts, without its comments, adapted to this machine."""
-    text = re.sub(r"(?m)(^| )#.*", "", (EXAMPLES / name).read_text(encoding="utf-8"))
+    return _adapted(name, (EXAMPLES / name).read_text(encoding="utf-8"), replacements)
+
+
+def guide_commands(containing: str, replacements: Mapping[str, object]) -> str:
+    """Return the guide's one shell script that contains a text, adapted to this machine."""
+    scripts = re.findall(r"(?s)```sh\n(.+?)```", GUIDE.read_text(encoding="utf-8"))
+    (script,) = (one for one in scripts if containing in one)
+    return _adapted(GUIDE.name, script, replacements)
+
+
+def _adapted(name: str, text: str, replacements: Mapping[str, object]) -> str:
+    text = re.sub(r"(?m)(^| )#.*", "", text)
     for old, new in replacements.items():
         assert old in text, f"{name} no longer has {old!r}"
         text = text.replace(old, str(new))
@@ -69,6 +86,18 @@ class Program:
             with suppress(psutil.NoSuchProcess):
                 process.send_signal(number)
 
+    def freeze(self) -> None:
+        """Pause all of them, also one that was being started meanwhile, and wait until none runs."""
+
+        def are_stopped() -> bool:
+            self.signal(signal.SIGSTOP)
+            with suppress(psutil.NoSuchProcess):
+                states = {process.status() for process in self.processes()}
+                return states <= {psutil.STATUS_STOPPED, psutil.STATUS_ZOMBIE}
+            return False
+
+        wait_until(are_stopped, f"the processes of {self.log.stem} to stop")
+
     def kill(self) -> None:
         """Kill all of them without warning, and wait until they are gone."""
         self._reaper.stdin.close()
@@ -90,7 +119,7 @@ class Sandbox(ExitStack):
 
     def _hand_over(self, path: Path) -> None:
         if self._account:
-            os.chown(path, self._account["user"], self._account["group"])
+            os.chown(path, self._account["user"], self._account["group"], follow_symlinks=False)
 
     def write(self, name: str, text: str) -> Path:
         file = self.folder / name
@@ -98,6 +127,35 @@ class Sandbox(ExitStack):
         file.write_text(text, encoding="utf-8")
         self._hand_over(file)
         return file
+
+    def readable_copy(self, folder: Path) -> Path:
+        """Return a copy of a folder that programs without privileges can read, or the folder if they run as this user."""
+        if not self._account:
+            return folder
+        copy = Path(
+            shutil.copytree(folder, tempfile.mkdtemp(dir=self.folder), symlinks=True, dirs_exist_ok=True)
+        )
+        for path in (copy, *copy.rglob("*")):
+            self._hand_over(path)
+        return copy
+
+    def run(self, script: str, **environment: str) -> str:
+        """Run a shell script in the folder, without privileges or a terminal, and return what it printed."""
+        done = subprocess.run(
+            ["/bin/sh", "-ec", script],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            cwd=self.folder,
+            env={"PATH": os.environ["PATH"], "HOME": str(self.folder)} | environment,
+            start_new_session=True,
+            timeout=DEADLINE,
+            check=False,
+            **self._account,
+        )
+        assert done.returncode == 0, done.stdout
+        return done.stdout
 
     def start(self, name: str, *command: object, environment: Mapping[str, str] | None = None) -> Program:
         """Start a program: as this user if it is given an environment, and otherwise without privileges."""
