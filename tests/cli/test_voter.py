@@ -17,6 +17,7 @@ from evote.ballot import Choice
 from evote.cli import main
 from evote.cli import voter as voter_commands
 from evote.manifest.templates import QUESTION_TEMPLATES
+from evote.record.ballot_reference import bits_of_code, format_code
 from support.simulator import OPENS
 
 from .conftest import DAY, contents, on_both_terminals, run, succeed
@@ -87,6 +88,13 @@ def test_ballot_check_distinguishes_incomplete_mistyped_and_other_election_refer
     assert "INVALID" in foreign
     assert "different election" in foreign
     assert "different election" not in mistyped
+
+
+def test_tracking_code_that_begins_like_the_label_of_a_reference_is_read_as_a_code(at) -> None:
+    code, record = format_code(bits_of_code("REF0-0000-000")), at("opened") / "record"
+    assert code.startswith("REF")
+    for typed in (code, code.lower().replace("-", "")):
+        assert "Ballots with this code" in run("check", typed, "--record", record).stdout
 
 
 def test_rejected_second_vote_saves_no_ballot_file(at, tmp_path) -> None:

@@ -33,8 +33,10 @@ from evote.verify.claims.missing_ballot_dispute import SENTENCES, settle_dispute
 from evote.wizard.prompts import ask
 
 _MAX_RECEIPT_BYTES = 1 << 20
-_LOOKS_LIKE_REFERENCE = re.compile(r"[\w-]{20}|^[ \t]*r[eé]f", re.IGNORECASE | re.MULTILINE)
-"""Distinguishes a reference, even a truncated one, from a code: a long word or its label."""
+_LOOKS_LIKE_REFERENCE = re.compile(
+    r"[\w-]{20}|^[ \t]*r[eé]f([eé]r[eê]n[a-z]{1,3})?\b", re.IGNORECASE | re.MULTILINE
+)
+"""A reference, even a cut one, has a long word or its label. That is a whole word, since a code can begin with REF."""
 
 
 @click.command()
