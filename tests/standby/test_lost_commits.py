@@ -240,8 +240,9 @@ def test_lost_log_entries_make_the_vote_read_only(both, save, has_standby_follow
 
     before = contents(first.folder.root)
     assert first.follow() == (True, True, (first.vote,))
-    with pytest.raises(MirrorConflict):
-        first.mirror.catch_up()
+    for call in (first.mirror.catch_up, first.mirror.differences):
+        with pytest.raises(MirrorConflict):
+            call()
     assert contents(first.folder.root) == before
     assert (first.folder.server_id(),) not in sql(first.folder, "files", "SELECT id FROM servers")
     second.take_over()

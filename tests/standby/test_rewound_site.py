@@ -41,7 +41,6 @@ def test_neither_server_counts_without_a_decision_and_a_fork_is_read_only(
 ) -> None:
     site = two_servers(sandbox, postgres)
     vote = Vote(site, 3, minutes=4, publish_every=0)
-    overview = f"/office/desk/{vote.name}/"
     kept, lost, _ = vote.voters
     kept.cast()
     rewind = save_databases(postgres, SharedFolder(site.folder("a")))
@@ -53,8 +52,7 @@ def test_neither_server_counts_without_a_decision_and_a_fork_is_read_only(
     assert "some ballots may have been lost" in site.desk.visit(f"/e/{vote.name}/").text
     sandbox.wait_until(lambda: all(site.metrics(name).get("evote_ballot_lost") for name in "ab"))
     stay_signed_in_until(site, vote.election.timetable.grace_ends + 60)
-    sandbox.wait_until(lambda: "Count the ballots that were kept" in site.desk.visit(overview).text)
-    assert "Ballots kept: 1." in site.desk.text
+    assert "Ballots kept: 1." in site.desk.step().text
     assert not (vote.folder / "record/close.json").exists()
 
     site.desk.press("Count the ballots that were kept")

@@ -102,10 +102,12 @@ class LossWatch:
         """
         root, server = self._folder.root, self._folder.server_id()
         short_boxes = _short_boxes(self._folder) if count else {}
-        with self._lock, storing(root), self._tables() as tables:
-            is_conflict = not tables.knows(self._disk.state().head)
+        with self._lock, self._tables() as tables:
+            with storing(root):  # first, since the database only goes forward
+                sent, head = self._last_heartbeat(), self._disk.state().head
+            is_conflict = not tables.knows(head)
             rows, handled = tables.announced("losses"), _read_takeovers(root).handled
-            own, sent = rows.get(server, {"heartbeat": 0, "report": ""}), self._last_heartbeat()
+            own = rows.get(server, {"heartbeat": 0, "report": ""})
             report = _report_in(own)
             is_rewound = not report and own["heartbeat"] < sent
             if report and report.id in handled:

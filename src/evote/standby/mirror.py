@@ -14,7 +14,7 @@ from pathlib import Path
 
 from evote.errors import CouldNotCheck, EvoteError, StateError, reason_of
 from evote.phrases import printable
-from evote.storage.mirror.catch_up import catch_up, discard_newer
+from evote.storage.mirror.catch_up import catch_up, discard_newer, verify_not_newer
 from evote.storage.mirror.database import Database
 from evote.storage.mirror.disk import EMPTY, Disk, walk
 from evote.storage.mirror.rows import Row
@@ -194,10 +194,15 @@ class Mirror:
         """Return the names at which the disk and the database disagree, as after a direct write; change nothing.
 
         Links are listed too, since they are not mirrored. Changes that the disk has yet to apply are not.
+
+        Raises:
+            MirrorConflict: The disk is newer than the database.
         """
         disk = self._disk
         with self._disk_errors():
             state, agreed = disk.state(), set()
+        with self._database.transaction() as tables:
+            verify_not_newer(disk, tables, state)
         # Reading every file takes long, so only the doubtful ones are read again under the write lock.
         for row in self._rows().values():
             with suppress(OSError):  # it is read again below

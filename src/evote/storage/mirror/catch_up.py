@@ -32,6 +32,16 @@ def is_committed(database: Database, head: Head) -> bool:
         return is_known
 
 
+def verify_not_newer(disk: Disk, tables: Tables, state: State) -> None:
+    """Raise `MirrorConflict` unless the database has the version that the disk shows."""
+    if not tables.knows(state.head):
+        raise MirrorConflict(
+            "{folder} is newer than its database, which has lost changes. Restore the latest database.",
+            folder=disk.root,
+            check="SRV-5",
+        )
+
+
 def catch_up(disk: Disk, database: Database, *, compare: bool = False) -> State:
     """Apply the rows that are newer than the disk, or with `compare` all. The caller holds the write lock."""
     state = disk.state()
@@ -50,12 +60,7 @@ def catch_up(disk: Disk, database: Database, *, compare: bool = False) -> State:
         if head != state.head or compare:
             if not is_committed(database, head):  # first: a deposed primary lacks changes that are not lost
                 raise CouldNotCheck("The shared folder's database has changed. Try again.", check="SRV-4")
-            if not tables.knows(state.head):
-                raise MirrorConflict(
-                    "{folder} is newer than its database, which has lost changes. Restore the latest database.",
-                    folder=disk.root,
-                    check="SRV-5",
-                )
+            verify_not_newer(disk, tables, state)
             rows = tables.newer_than(0 if compare else state.head.version)
             disk.set_flag()
             disk.save_state(state := State(head, _apply(disk, tables, rows, state)))
