@@ -37,6 +37,7 @@ from voting_site.elections.integrity_alert_emails import run_in_background  # no
 from voting_site.elections.integrity_scheduler import scheduled_checks  # noqa: E402
 from voting_site.elections.mounts import election_mounts, web_api_of  # noqa: E402
 from voting_site.elections.registry import ServedElection, proof_pool  # noqa: E402
+from voting_site.elections.time_to_finish import WATCH_SECONDS, ClosingWatch  # noqa: E402
 from voting_site.health.worker import reporting_health  # noqa: E402
 from voting_site.overload.waiting_room import WaitingRoom  # noqa: E402
 from voting_site.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
@@ -115,6 +116,7 @@ async def lifespan(_: Starlette) -> AsyncIterator[None]:
         await stack.enter_async_context(periodic_cleanup())
         await stack.enter_async_context(scheduled_checks())
         await stack.enter_async_context(publishing_all_votes())
+        await stack.enter_async_context(advancing(ClosingWatch().look, every=WATCH_SECONDS))
         await stack.enter_async_context(advancing_elections())
         await stack.enter_async_context(advancing(remove_old_rehearsals, every=3600))
         await stack.enter_async_context(reporting_health())  # last, since it says that this worker is ready

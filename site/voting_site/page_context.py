@@ -8,7 +8,7 @@ import time
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
 from typing import Any, cast
@@ -23,13 +23,15 @@ from django.utils.html import format_html
 from django.utils.timezone import get_current_timezone_name
 
 from evote.box import Phase
-from evote.errors import NotEligible, NotOpen
+from evote.errors import NotEligible
 from evote.frontend.wizards import is_past_grace
 from evote.manifest import AnyContest
 from voting_site import site_settings
+from voting_site.accounts.signed_in_voters import signed_in_at
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
 from voting_site.counting_notices import checking_notice, counting_notices
 from voting_site.elections.registry import ServedElection, served_elections
+from voting_site.elections.time_to_finish import is_closing_near
 from voting_site.endings import Ending, early_closing_reason, ending_of
 from voting_site.middleware import TEXT_SIZES
 from voting_site.page_memo import once_per_page
@@ -260,38 +262,16 @@ def voter_contests(request: HttpRequest) -> list[VoterContest]:
     """Return the ballots that are the signed-in voter's to cast. A view and its template share one reading."""
     known: dict[str, list[VoterContest]] = vars(request).setdefault("_voter_contests", {})
     if (voter := voter_id(request.user)) not in known:
-        known[voter] = list(_connected_ballots(voter))
+        _connect_near_closing(request, voter)
+        known[voter] = list(ballots_of(voter))
     return known[voter]
 
 
-def _connected_ballots(voter: str) -> Iterator[VoterContest]:
-    """Yield the ballots of a voter who is on the site.
-
-    Shortly before the closing they are marked as in progress, so that the voter may finish in the grace period (BOX-8).
-    """
-    _connect_giver(voter)
-    for ballot in ballots_of(voter):
-        box, state = ballot.served.box, ballot.state
-        if _closes_soon(ballot.vote_status) and state == "not voted":
-            with suppress(NotOpen, NotEligible):  # it is suspended, or its proxy was just revoked
-                box.slot(ballot.voter, ballot.contest.id, holder=ballot.holder)
-                state = box.status(ballot.voter)[ballot.contest.id]
-        yield replace(ballot, state=state)
-
-
-def _closes_soon(status: VoteStatus) -> bool:
-    return status.phase == "open" and status.closes.timestamp() - time.time() < settings.SESSION_COOKIE_AGE
-
-
-def _connect_giver(voter: str) -> None:
-    """Ask for the ballots that a voter gave away. The box refuses, but notes it in case of a revocation (PRX-3)."""
+def _connect_near_closing(request: HttpRequest, voter: str) -> None:
+    """Let a voter whose session spans the closing time cast all their ballots in the grace period (BOX-8)."""
     for served in served_elections() if voter else ():
-        if not (served.manifest.proxy_limit and _closes_soon(vote_status_of(served))):
-            continue
-        for proxy in served.box.proxies(voter):
-            for contest in served.box.status(voter) if proxy.giver == voter and not proxy.revoked else ():
-                with suppress(NotOpen, NotEligible):
-                    served.box.slot(voter, contest)
+        if is_closing_near(served.public.timetable) and vote_status_of(served).phase in _VOTING_PHASES:
+            served.box.connect(voter, signed_in_at=signed_in_at(request.session))
 
 
 def ballots_of(voter: str) -> Iterator[VoterContest]:

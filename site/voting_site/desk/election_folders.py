@@ -15,7 +15,7 @@ from django.conf import settings
 from django.http import Http404
 from django.urls import reverse
 
-from evote import Office
+from evote import BallotBox, Office
 from evote.errors import WrongFile
 from evote.frontend.drafts import follows_first_round
 from evote.frontend.files import (
@@ -226,7 +226,18 @@ class DeskElection:
     def exchange(self) -> Exchange:
         """The `Exchange` through which a server works with the election's trustees, and takes its steps."""
         zone = self.notes.zone or settings.TIME_ZONE
-        return Exchange(self.folder, workers=None, zone=zone, used_keys=desk_file("used-keys"))
+        return Exchange(
+            self.folder,
+            workers=None,
+            zone=zone,
+            used_keys=desk_file("used-keys"),
+            before_closing=self._connect_signed_in_voters,
+        )
+
+    def _connect_signed_in_voters(self, box: BallotBox) -> None:
+        from voting_site.elections.time_to_finish import connect_signed_in_voters  # a laptop has no sessions
+
+        connect_signed_in_voters(self.folder, box)
 
     def desk_path(self, name: str) -> Path:
         """Return the path of a private file that the admin app (the desk) keeps inside this election's folder."""

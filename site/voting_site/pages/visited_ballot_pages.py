@@ -15,6 +15,7 @@ from django.conf import settings
 from django.http import HttpRequest
 
 from evote.errors import NotEligible, NotOpen
+from evote.record import HoursChange
 from voting_site.page_context import VoterContest
 
 _OPENED_KEY = "opened"
@@ -48,5 +49,6 @@ def _remember(request: HttpRequest, voter_contests: list[VoterContest]) -> None:
 def _is_near_closing(voter_contest: VoterContest) -> bool:
     """Tell whether the vote closes within one session lifetime, when every signed-in voter counts as in progress."""
     election = voter_contest.served.public
-    closes = min(election.manifest.timetable.closes, election.timetable.closes)  # it may have been put off
+    moved_to = [act.change.closes for act in election.amendments if isinstance(act.change, HoursChange)]
+    closes = min([election.manifest.timetable.closes, *moved_to])  # it may have been put off since
     return bool(closes - time.time() < settings.SESSION_COOKIE_AGE)

@@ -7,6 +7,8 @@ learns that no code could be sent, or that the help desk blocked the account.
 
 from __future__ import annotations
 
+import time
+
 from django.conf import settings
 from django.contrib.auth import login, logout
 from django.contrib.auth.decorators import login_required
@@ -38,6 +40,7 @@ from voting_site.accounts.rate_limits import (
     refund_attempt,
     within_limit,
 )
+from voting_site.accounts.signed_in_voters import SIGNED_IN_AT_KEY
 from voting_site.backup_state import request_backup
 from voting_site.languages import preferring
 from voting_site.outbox.messaging import send_code, send_identifier, send_notice
@@ -180,6 +183,7 @@ def complete_sign_in(request: HttpRequest, account: Account, *, mailed: bool = F
     request.session = type(request.session)()  # carry nothing else over from the anonymous session
     login(request, account.user, backend="django.contrib.auth.backends.ModelBackend")
     request.session[JUST_SIGNED_IN_KEY] = True
+    request.session[SIGNED_IN_AT_KEY] = int(time.time())
     if logout_url:
         request.session[LOGOUT_URL_KEY] = logout_url
     with preferring(account.language):  # rather than the language that an intruder chose

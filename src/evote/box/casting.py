@@ -100,13 +100,14 @@ def connect_voter(context: BoxContext, voter: str, contest: str, holder: str | N
     """
     verify_not_cancelled(context.election)
     verify_unrestricted(context.directory, failure=NotOpen)
-    if holder is None:  # even if refused below: the proxy may yet be revoked
+    is_open = context.phase == Phase.OPEN
+    if holder is None and is_open:  # even if refused below: the proxy may yet be revoked
         note_connection(context, voter, contest, in_person=True)
     verify_may_act(context, voter, contest, holder)
     right = context.entitlement(voter, contest)
     verify_has_candidates(context, contest)
     verify_not_suspended(context, contest)
-    if right.state == Attendance.NONE and context.phase == Phase.OPEN:
+    if right.state == Attendance.NONE and is_open:
         if holder is not None:
             note_connection(context, voter, contest, in_person=False)
         context.register.connect(voter, contest, floor_to_minute(context.clock()))

@@ -13,7 +13,6 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import ClassVar, Final, Literal
 
-from evote.box.election_phase import Phase
 from evote.box.proxies import holder_of, read_proxies
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.interfaces import Attendance, Entitlement
@@ -49,12 +48,12 @@ def _parse(data: bytes) -> Mapping[tuple[str, str], bool]:
 
 
 def note_connection(context: BoxContext, voter: str, contest: str, *, in_person: bool) -> None:
-    """While the vote is open, note who asks for a giver's slot. Other voters need no note."""
+    """Note who has connected for a giver's ballot before the closing time. Other voters need no note."""
     noted = _read(context).get((voter, contest))
     is_giver = noted is not None or voter in read_proxies(context.private)  # a new letter deletes the proxy
     if not is_giver or noted in (True, in_person):
         return
-    if context.phase != Phase.OPEN or contest not in context.rights(voter):
+    if contest not in context.rights(voter):
         return
     if context.election.is_suspended(contest) or not context.manifest.contest(contest).has_candidates:
         return

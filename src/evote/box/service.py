@@ -33,6 +33,7 @@ from evote.box.proxies import Proxy, read_proxies, revoke_proxy
 from evote.box.reference_lookup import check_reference
 from evote.box.roll_proofs import cache_missing_trees
 from evote.box.shared_box_resources import BoxContext
+from evote.box.signed_in_voters import connect_signed_in
 from evote.box.store_consistency import verify_at_start
 from evote.box.stores.database_locations import StoreLocations
 from evote.box.stores.encrypted_ballot_store import short_gil_interval
@@ -179,6 +180,20 @@ class BallotBox:
         Spec: BOX-8, BOX-16, WGT-4
         """
         return casting.connect_voter(self._context, voter, contest, holder)
+
+    def connect(self, voter: str, *, signed_in_at: float) -> None:
+        """Let a voter who is signed in at the closing time cast all their ballots and proxies in the grace period.
+
+        `slot` does this for one ballot. The closing then waits for them, so call it only shortly before the closing
+        time, or after it. It does nothing for a voter who signed in later, or where no ballot can be cast.
+
+        Args:
+            voter: Authenticated by the caller.
+            signed_in_at: When their present session began, in POSIX seconds by the server's clock.
+
+        Spec: BOX-8, PRX-3
+        """
+        connect_signed_in(self._context, voter, signed_in_at)
 
     def cast(
         self, voter: str, ballot: bytes, *, holder: str | None = None, signature: bytes = b""

@@ -17,6 +17,7 @@ from evote.box import BallotBox
 from evote.frontend.tables import write_table
 from evote.office import Exchange
 from voting_site.accounts.models import active_accounts
+from voting_site.accounts.signed_in_voters import signed_in_voters
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.asset_digests import grouped_hex
 from voting_site.desk import encrypted_election_transfer, second_round, views
@@ -148,6 +149,9 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
     if "contact" in offered:
         context["support_email"] = contact_form.shown_address(request, status)
         context["lacks_contact"] = progress.stage != "ended" and not support_for(status.vote)
+    if "close-early" in offered and status.vote:
+        with using_vote(status.vote):  # with those who have voted, so that the number tells nothing of that
+            context["signed_in"] = len(signed_in_voters(until=time.time()))
     if "lots" in offered:
         context["draws"] = lots_form.ties_to_draw(desk_election)
         context["provisional"] = lots_form.provisional_results(desk_election)

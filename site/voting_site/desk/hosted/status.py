@@ -200,8 +200,9 @@ def _while_voting(status: ElectionStatus) -> str:
                 return _("Online voting is over.")
             return _("Voting is over. The server is closing the ballot box.")
         return _(
-            "The closing time has passed, but some voters had begun and have not finished. They may finish, even if "
-            "they have signed out. The count can start when the last has voted, and at %(count)s at the latest."
+            "The closing time has passed, but some voters were signed in or had begun, and have not finished. They "
+            "may finish, even if they have signed out. The count can start when the last has voted, and at %(count)s "
+            "at the latest."
         )
     if status.progress.act and status.progress.server_held:
         return _("The server is putting your change into force.")

@@ -18,7 +18,7 @@ from evote.errors import EvoteError
 from evote.languages import describe_error, translate
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
-from evote.office.remote.steps import Steps
+from evote.office.remote.steps import BeforeClosing, Steps
 from evote.office.remote.stored_state import Failure, exchange_folder, read_state, set_state
 from evote.office.remote.used_keys import UsedKeys
 from evote.phrases import Phrase
@@ -34,8 +34,10 @@ log = logging.getLogger("evote.office")
 class Advance:
     """One call of `Exchange.advance`, which holds its lock."""
 
-    def __init__(self, office: Office[Location], used_keys: UsedKeys) -> None:
-        self._office, self._used_keys = office, used_keys
+    def __init__(
+        self, office: Office[Location], used_keys: UsedKeys, before_closing: BeforeClosing | None = None
+    ) -> None:
+        self._office, self._used_keys, self._before_closing = office, used_keys, before_closing
         self._unfinished = exchange_folder(office.folder) / "unfinished-step"
         self._stored = read_state(office.folder).failures
         self._failures = {failure.step: failure for failure in self._stored}
@@ -90,7 +92,7 @@ class Advance:
     def _find_due_steps(self) -> None:
         self._due = {}
         snapshot = Snapshot(self._office.folder, self._office.clock())
-        self._due = dict(Steps(self._office, snapshot, self._used_keys).due())
+        self._due = dict(Steps(self._office, snapshot, self._used_keys, self._before_closing).due())
 
     def _is_postponed(self, name: str) -> bool:
         """Tell whether a step has just failed. Any progress since an earlier failure may have removed its cause."""

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import ClassVar
 
 from evote._internal.clock import Clock, system_clock
+from evote.box import BallotBox
 from evote.errors import EvoteError, ParameterError, StateError
 from evote.languages import display_zone, zone_by_name
 from evote.office.organiser_api import Office
@@ -59,6 +60,8 @@ class Exchange:
         zone: The IANA name of the time zone in which trustees read times; by default that of `evote.languages`.
         used_keys: A folder that all the server's elections share, so that a key opens only one of them (RMT-22). For an
             election on a disk, the default is in the user's state folder; in other storages there is none.
+        before_closing: Called with the ballot box before the closing is proposed in the grace period, to
+            `BallotBox.connect` the voters who were signed in at the closing time. The closing then waits for them.
     """
 
     STATION: ClassVar[str] = STATION
@@ -73,6 +76,7 @@ class Exchange:
         clock: Clock = system_clock,
         zone: str = "",
         used_keys: LocationLike | None = None,
+        before_closing: Callable[[BallotBox], object] | None = None,
     ) -> None:
         directory = as_location(folder)
         if used_keys is None:
@@ -81,6 +85,7 @@ class Exchange:
             ) / "used-keys"
         self._office: Office[Location] = Office(directory, actor, signed=True, workers=workers, clock=clock)
         self._used_keys = UsedKeys(as_location(used_keys))
+        self._before_closing = before_closing
         self._zone = (zone_by_name(zone) if zone else display_zone()).key
 
     @property
@@ -107,7 +112,10 @@ class Exchange:
         Spec: RMT-18
         """
         with lock_file(lock_path(self._office.folder, "advance")) as acquire:
-            return Advance(self._office, self._used_keys).run() if acquire(wait=wait) else []
+            return self._take_due_steps() if acquire(wait=wait) else []
+
+    def _take_due_steps(self) -> list[str]:
+        return Advance(self._office, self._used_keys, self._before_closing).run()
 
     def idle_until(self) -> float:
         """Return the POSIX time before which no step, duty or alert arises, unless a file of the folder changes.
@@ -293,7 +301,7 @@ class Exchange:
                     check="ACT-7",
                 )
             act = propose()
-            Advance(self._office, self._used_keys).run()
+            self._take_due_steps()
         return act
 
     def abandon_vote(self, *, reason: str) -> Event:

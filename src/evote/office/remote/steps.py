@@ -44,6 +44,7 @@ from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree
 
 Step = tuple[str, Callable[[], object]]
+BeforeClosing = Callable[[BallotBox], object]
 _COMPARISON_SECONDS: Final = 3600
 _RECOMPARISON_SECONDS: Final = 60  # while something differs, so that the alert ends soon after the repair
 
@@ -55,6 +56,7 @@ class Steps:
     office: Office[Location]
     snapshot: Snapshot
     used_keys: UsedKeys
+    before_closing: BeforeClosing | None = None
 
     def due(self) -> Iterator[Step]:
         """Yield the name and function of each step that is due, most urgent first."""
@@ -232,7 +234,12 @@ class Steps:
             yield "propose-closing", self._propose_closing
 
     def _propose_closing(self) -> None:
-        with BallotBox.open(self.office.folder, clock=self.office.clock) as box:
+        office, hours = self.office, self.snapshot.election.timetable
+        with BallotBox.open(office.folder, clock=office.clock) as box:
+            if self.before_closing and office.clock() < hours.grace_ends:
+                self.before_closing(box)
+                if voters_finishing(hours, office.clock(), office.connected_voters):
+                    return
             box.propose_closing()
 
     # The count
