@@ -163,6 +163,8 @@ class HostedElection:
             self.desk_election.desk_path("publication-mail-due.json"),
         )
         if not is_published(folder):
+            # The stage is "ended" just before the last checkpoint is written, perhaps by a request in another worker.
+            self.desk_election.exchange.advance(wait=True)
             write_json(mail_due, True)
             if not publish(folder):
                 raise FormError(

@@ -8,13 +8,15 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Callable
+from functools import partial
 from typing import Final
 
 from evote.board.file_repair import repair_acts
 from evote.board.log_writer import open_log
+from evote.board.record_folder import ElectionFolder
 from evote.box import locks
 from evote.box.stores.database_locations import private_folder
-from evote.errors import EvoteError
+from evote.errors import CouldNotCheck, EncodingError, EvoteError, VerificationError
 from evote.languages import describe_error, translate
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
@@ -27,6 +29,7 @@ from evote.storage.files import exists, remove_file, write_durably
 
 _RETRY_SECONDS: Final = 30  # a failing step may take minutes, and must not run after every request
 _MAX_STEPS: Final = 50  # twice what a whole election takes with a server-held key
+_READINGS: Final = 3
 _READ, _RECOVER = "read", "recover"  # can fail like a step, but are none
 log = logging.getLogger("evote.office")
 
@@ -60,7 +63,7 @@ class Advance:
             if not is_marked:
                 write_durably(self._unfinished, b"", mode=0o600)
                 is_marked = True
-            if self._attempt(name, self._due[name]):
+            if self._attempt(name, partial(self._despite_other_writers, self._due[name])):
                 self._taken.append(name)
         remaining = tuple(
             failure
@@ -93,6 +96,24 @@ class Advance:
         self._due = {}
         snapshot = Snapshot(self._office.folder, self._office.clock())
         self._due = dict(Steps(self._office, snapshot, self._used_keys, self._before_closing).due())
+
+    def _despite_other_writers(self, step: Callable[[], object]) -> None:
+        """Take a step, and again at once if the log has grown while the step was reading the record.
+
+        Steps verify the record without its lock, so a publication or a logged operation may come in between.
+        """
+        folder = ElectionFolder(self._office.folder)
+        for readings_left in reversed(range(_READINGS)):
+            head = folder.record.head()
+            try:
+                step()
+            except (CouldNotCheck, EncodingError, VerificationError):
+                with locks.sequencer_lock(folder.private, handed_over_too=True):  # wait for the writer
+                    has_grown = folder.record.head() != head
+                if not (has_grown and readings_left):
+                    raise
+            else:
+                return
 
     def _is_postponed(self, name: str) -> bool:
         """Tell whether a step has just failed. Any progress since an earlier failure may have removed its cause."""
