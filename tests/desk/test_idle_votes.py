@@ -27,7 +27,7 @@ ADMIN = "admin@example.org"
 def look_once(site: Site, moment: float | None = None) -> int:
     """Let the scheduler look exactly once, and return how many jobs it ran."""
     if moment:
-        site._clock.move_to(moment)
+        site.clock.move_to(moment)
     threads = site.scheduler.tick()
     for thread in threads:
         thread.join()

@@ -45,7 +45,7 @@ class Site:
     def __init__(self, desk: Desk, clock: time_machine.Traveller) -> None:
         from voting_site.desk.hosted.scheduler import Scheduler
 
-        self.desk, self._clock, self.scheduler = desk, clock, Scheduler()
+        self.desk, self.clock, self.scheduler = desk, clock, Scheduler()
 
     def tick(self) -> None:
         """Let the scheduler run until mail has followed the other steps."""
@@ -61,7 +61,7 @@ class Site:
 
     def move_to(self, moment: float) -> None:
         """Let time pass with nobody online."""
-        self._clock.move_to(moment)
+        self.clock.move_to(moment)
         self.tick()
 
     def return_at(self, moment: float) -> Desk:

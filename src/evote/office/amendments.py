@@ -53,7 +53,7 @@ from evote.storage.signing_key_files import load_key, save_key
 NEW_KEY_FILE: Final = "reference.key.new"
 _MAX_DETAIL: Final = 800  # characters of an event's detail
 _SIGNING_SECONDS: Final = 300  # for trustees who are at hand
-_SERVER_SIGNING_SECONDS: Final = 10
+SERVER_SIGNING_SECONDS: Final = 10
 _AMENDABLE: Final = (LogPhase.SEALED, LogPhase.VOTING, LogPhase.CLOSED)
 
 
@@ -70,13 +70,13 @@ def propose_reference_key(directory: Location, *, cause: Cause, reason: str, now
     Spec: BOX-14
     """
 
-    def make(election: PublicElection) -> Change:
+    def make(election: PublicElection, _now: float) -> Change:
         path = ElectionFolder(directory).private / NEW_KEY_FILE
         if not exists(path):
             save_key(path, NoteSigner.generate(f"{election.manifest.origin}/reference"))
         return ReferenceKeyChange.make(key=load_key(path, NoteSigner).note_key.to_text(), cause=cause)
 
-    return _propose(directory, make, reason, now)
+    return _propose(directory, make, reason, lambda: now)
 
 
 def propose_continuation(directory: Location, *, now: float) -> Amendment:
@@ -103,26 +103,31 @@ def propose_change(directory: Location, change: Change, *, reason: str, now: flo
     Spec: BOX-14, AMD
     """
     version = 4 if change.what == "hours" and change.paper else 1
-    return _propose(directory, lambda _: change, reason, now, version)
+    return _propose(directory, lambda _election, _now: change, reason, lambda: now, version)
 
 
-def propose_early_closing(directory: Location, closes: int | None, *, reason: str, now: float) -> Amendment:
+def propose_early_closing(
+    directory: Location, closes: int | None, *, reason: str, clock: Clock, time_to_sign: int = 0
+) -> Amendment:
     """Propose to bring the closing forward; see `Office.close_early`.
+
+    Without `closes`, the vote closes as soon as possible, but not within `time_to_sign` seconds.
 
     Spec: AMD-1
     """
 
-    def make(election: PublicElection) -> Change:
-        hours, new = election.timetable, soonest_closing(election, now) if closes is None else closes
+    def make(election: PublicElection, now: float) -> Change:
+        soonest = max(soonest_closing(election, now), int(now) + time_to_sign)
+        hours, new = election.timetable, soonest if closes is None else closes
         return HoursChange.make(closes=new, grace_ends=new + hours.grace_ends - hours.closes)
 
-    return _propose(directory, make, reason, now, version=4)
+    return _propose(directory, make, reason, clock, version=4)
 
 
 def soonest_closing(election: PublicElection, now: float) -> int:
     """Return the earliest closing time that leaves time to sign, since the amendment lapses then."""
     if election.manifest.policy.is_server_held:
-        return int(now) + _SERVER_SIGNING_SECONDS
+        return int(now) + SERVER_SIGNING_SECONDS
     return -(-(int(now) + _SIGNING_SECONDS) // 60) * 60
 
 
@@ -132,19 +137,24 @@ def propose_cancellation(directory: Location, *, reason: str, now: float) -> Ame
     Spec: CAN-1, CAN-4
     """
 
-    def make(election: PublicElection) -> Change:
+    def make(election: PublicElection, _now: float) -> Change:
         endings.verify_cancellable(directory, election, now)
         return CancelChange.make()
 
-    return _propose(directory, make, reason, now, version=4)
+    return _propose(directory, make, reason, lambda: now, version=4)
 
 
 def _propose(
-    directory: Location, make: Callable[[PublicElection], Change], reason: str, now: float, version: int = 1
+    directory: Location,
+    make: Callable[[PublicElection, float], Change],
+    reason: str,
+    clock: Clock,
+    version: int = 1,
 ) -> Amendment:
     """Propose the election's next amendment and return it; an identical pending proposal is kept instead.
 
-    `make` builds the amendment's change while the lock is held.
+    `make` builds the amendment's change while the lock is held. `clock` is read only then, since an integrity check
+    may hold that lock for minutes.
     """
     private, record = private_folder(directory), ElectionFolder(directory).record
     with locks.sequencer_lock(private):
@@ -154,7 +164,7 @@ def _propose(
         verify_not_cancelled(election)  # this also verifies the earlier amendments
         with open_log(directory) as log:
             endings.verify_amendments_logged(election, log)
-        number = len(election.amendments) + 1
+        number, now = len(election.amendments) + 1, clock()
         folder, name = ActsFolder(directory), amendment_name(number)
         act = Amendment.make(
             version=version,
@@ -162,7 +172,7 @@ def _propose(
             number=number,
             time=int(now),
             reason=reason,
-            change=make(election),
+            change=make(election, now),
             signatures=(),
         )
         act = folder.first_not_withdrawn(name, lambda time: act.replace(time=time), int(now))

@@ -544,10 +544,11 @@ class Office(Generic[LocationT_co]):
         """Propose to bring the closing forward, if the manifest has `early_closing`; `amend` applies it (AMD-1).
 
         The proposal lapses at the new time. By default that is in five minutes, rounded up to the minute, or in ten
-        seconds if the server holds the key. The grace period keeps its length.
+        seconds if the server holds the key; `Exchange.advance` allows more if it needs more (RMT-21). The grace period
+        keeps its length.
         """
         new = None if closes is None else _seconds(closes)
-        return amendments.propose_early_closing(self.folder, new, reason=reason, now=self.clock())
+        return amendments.propose_early_closing(self.folder, new, reason=reason, clock=self.clock)
 
     def continue_vote(self) -> Amendment:
         """Propose to continue a vote that a restore has halted; the bureau signs, and `amend` applies it (BAK-7).

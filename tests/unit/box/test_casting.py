@@ -207,6 +207,19 @@ def test_only_already_connected_voters_can_cast_in_grace_period(world: World) ->
     assert box.cast("ada-lovelace", connected) == receipt
 
 
+def test_connecting_takes_a_sign_in_before_the_closing_and_ends_with_the_grace_period(world: World) -> None:
+    box = world.enter()
+    world.clock.now = GRACE_ENDS + 1
+    box.connect("bea", signed_in_at=CLOSES - 1)
+    world.clock.now = GRACE_ENDS
+    box.connect("bea", signed_in_at=CLOSES)
+    box.connect("nobody", signed_in_at=CLOSES - 1)
+    assert set(box.status("bea").values()) == {"not voted"}
+    box.connect("bea", signed_in_at=CLOSES - 1)
+    assert set(box.status("bea").values()) == {"in progress"}
+    box.cast("bea", encrypt(box, "bea", "board").to_bytes())
+
+
 def test_cast_before_opening_raises_not_open(world_of: Callable[[Path], World], sealed: Path) -> None:
     world = world_of(sealed)
     box = world.enter()

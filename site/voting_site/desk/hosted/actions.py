@@ -20,8 +20,9 @@ from voting_site.desk.hosted.scheduler import retry_now
 from voting_site.desk.hosted.status import SIGNING_MINUTES, is_checking
 from voting_site.desk.paper.entry import locked_entry
 from voting_site.desk.prepare import paper_fields, timetable_form
+from voting_site.desk.rendering import DISPLAYED_ERRORS
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError, collect_errors, parse_text
+from voting_site.form_validation import FormError, as_form_error, collect_errors, parse_text
 from voting_site.mailings.control import repeat_invitations
 from voting_site.outbox import status as outbox
 from voting_site.result_publishing import show_provisional_result, shows_provisional_result
@@ -181,7 +182,14 @@ def _close_early(status: ElectionStatus, form: Form) -> None:
         closes = (math.ceil(time.time() / 60) + int(minutes)) * 60
         if closes >= status.desk_election.office.election.timetable.closes:
             raise FormError(_("The vote closes by itself before then."), "close-in")
-    status.desk_election.exchange.close_early(closes, reason=reason)
+    office = status.desk_election.office
+    before = office.election.timetable.closes
+    try:
+        status.desk_election.exchange.close_early(closes, reason=reason)
+    except DISPLAYED_ERRORS as error:
+        if office.election.timetable.closes == before and time.time() < before:
+            raise FormError(_("The vote is still open.") + f" {as_form_error(error)}") from None
+        raise
 
 
 def _cancel(status: ElectionStatus, form: Form) -> None:

@@ -60,6 +60,12 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
         text = f"{failing} {detail}" if detail else alert_text(alert, progress)
         if not (is_missed and alert.kind == "late"):
             yield DeskAlert(text, _remedy_for(alert, status, offered))
+    if progress.closing_lapsed and not progress.restriction:
+        text = _(
+            "The early closing did not take effect in time. The vote is still open, and closes on %(closes)s."
+        )
+        again = Remedy("", _("Close now"), link="#close-early-reason")
+        yield DeskAlert(text % status.hours, again if "close-early" in offered else Remedy("", ""))
     restored = read_restored(desk_election.folder)
     if restored and restored.cause and restored.outcome == "ended":
         yield DeskAlert(describe_backup(desk_election), Remedy("", ""))

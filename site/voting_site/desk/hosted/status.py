@@ -14,6 +14,7 @@ from evote.office import Alert, ElectionStage, ExchangeStatus
 from voting_site.counting_notices import period_in_words
 from voting_site.desk.election_folders import LAPTOP, STEPS
 from voting_site.desk.hosted.after_restore import next_after_restore
+from voting_site.desk.hosted.amendment_text import pending_amendment
 from voting_site.desk.hosted.paper_steps import describe_paper_step
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus, NextStep, add_missing_keys
@@ -205,6 +206,8 @@ def _while_voting(status: ElectionStatus) -> str:
             "at the latest."
         )
     if status.progress.act and status.progress.server_held:
+        if (amendment := pending_amendment(status)) and amendment.closes_early:
+            return _("The vote is still open. The server is checking and signing the early closing.")
         return _("The server is putting your change into force.")
     if status.progress.act:
         return _("The vote closes on %(closes)s. An amendment is waiting to be signed.")

@@ -280,8 +280,14 @@ class Exchange:
                 write_durably(organiser_remarks_path(self._office.folder), labelled.encode(), mode=0o600)
 
     def close_early(self, closes: datetime | int | None = None, *, reason: str) -> Amendment:
-        """Do `Office.close_early`, and advance: a server that holds the key signs and applies the act at once."""
-        return self._amend(lambda: self._office.close_early(closes, reason=reason))
+        """Do `Office.close_early`, and advance: a server that holds the key signs and applies the act at once.
+
+        If that takes it past the closing time, it proposes a later one (RMT-21), and that act is returned. If the vote
+        stays open all the same, `status` has `closing_lapsed`.
+        """
+        proposed = self._amend(lambda: self._office.close_early(closes, reason=reason))
+        applied = self._office.election.amendments[proposed.number - 1 :]
+        return applied[0].replace(signatures=()) if applied else proposed
 
     def cancel_vote(self, *, reason: str) -> Amendment:
         """Do `Office.cancel_vote`, and advance: a server that holds the key signs and applies the act at once."""

@@ -17,6 +17,7 @@ from evote.languages import Language
 from evote.office import endings
 from evote.office.amendments import soonest_closing
 from evote.office.lifecycle import PROJECTIONS, ElectionStage, ExchangeStage
+from evote.office.remote.lapsed_amendments import has_closing_lapsed
 from evote.office.remote.snapshot import Participant, RemoteDuty, Snapshot
 from evote.office.remote.used_keys import KEY_ALREADY_USED
 from evote.phrases import Phrase
@@ -118,6 +119,8 @@ class ExchangeStatus:
         restriction: What a restore still imposes: `halted`, `cancel-only`, `read-only` or "".
         paper: Whether the paper count is `awaited`, it or a correction is `proposed`, or it is `counted`; else "".
         sheets_fetched: Whether anybody has obtained the attendance list for the paper vote.
+        closing_lapsed: Whether the vote is still open because an early closing did not take effect in time. It stays
+            so until another change of hours is proposed.
     """
 
     stage: ExchangeStage
@@ -148,6 +151,7 @@ class ExchangeStatus:
     restriction: str = ""
     paper: str = ""
     sheets_fetched: bool = False
+    closing_lapsed: bool = False
 
 
 def read_status(snapshot: Snapshot) -> ExchangeStatus:
@@ -200,6 +204,7 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
         restriction=snapshot.restriction,
         paper=_paper_state(snapshot) if snapshot.has_paper_votes else "",
         sheets_fetched=snapshot.has_paper_votes and snapshot.sheets_fetched,
+        closing_lapsed=has_closing_lapsed(snapshot),
     )
 
 

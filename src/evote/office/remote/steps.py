@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial, reduce
 from typing import Final
@@ -31,6 +32,7 @@ from evote.office.count.paper_acts import apply_paper, is_obsolete
 from evote.office.lifecycle import SHARE_CHECK_SECONDS, ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote import key_meeting, remarks, server_key, submission
+from evote.office.remote.lapsed_amendments import drop_lapsed_amendment
 from evote.office.remote.relay import relay_folder
 from evote.office.remote.snapshot import RemoteDuty, Snapshot
 from evote.office.remote.status import read_status
@@ -178,14 +180,27 @@ class Steps:
                 yield "discard-act", partial(acts.clear, pending)
         if snapshot.is_proposed(name):
             if is_too_late(acts, snapshot.election, acts.read(name, Amendment), snapshot.now):
-                yield "withdraw-amendment", partial(self.office.withdraw, name)
+                yield "withdraw-amendment", partial(drop_lapsed_amendment, self.office, snapshot)
             elif snapshot.has_quorum(name):
                 yield "amend", self._amend
 
     def _amend(self) -> None:
         if self.snapshot.state.difference:  # the amendment may accept the software
             set_state(self.office.folder, compared_at=0)
-        self.office.amend()
+        with self._unless_lapsed():
+            self.office.amend()
+
+    @contextmanager
+    def _unless_lapsed(self) -> Iterator[None]:
+        """End a step quietly if its amendment lapses meanwhile. That is no failure: the next step deals with it."""
+        try:
+            yield
+        except StateError as error:
+            acts, name = self.snapshot.acts, self.snapshot.next_amendment
+            if error.check != "AMD-1" or not acts.has(name):
+                raise
+            if not is_too_late(acts, self.snapshot.election, acts.read(name, Amendment), self.office.clock()):
+                raise
 
     # Opening and closing. The times are checked here, because in mode TEST the box itself would act at once.
 
@@ -314,5 +329,6 @@ class Steps:
             trustee.drill()
             return
         name = duty.act or duty.step
-        task = prepare_duty(office.folder, name, trustee.file, workers=office.workers, clock=office.clock)
-        trustee.perform(reduce(meet_need, server_key.WAIVED_NEEDS, task), common_machine=True)
+        with self._unless_lapsed():
+            task = prepare_duty(office.folder, name, trustee.file, workers=office.workers, clock=office.clock)
+            trustee.perform(reduce(meet_need, server_key.WAIVED_NEEDS, task), common_machine=True)

@@ -67,6 +67,7 @@ class StoredState(Document):
         difference: What differed from the seal at `compared_at`.
         key_registered: Whether the key is in the server's list of used keys.
         sums_published: Whether the count has started.
+        lapsed_closing: The number of the last early closing that did not take effect in time, if any.
     """
 
     max_bytes: ClassVar[int] = 4 << 20
@@ -91,6 +92,7 @@ class StoredState(Document):
     hold: bool = False
     key_registered: bool = False
     sums_published: bool = False
+    lapsed_closing: Count | None = None
     remarks: tuple[TrusteeRemarks, ...] = ()
     remarks_closed: bool = False
     failures: tuple[Failure, ...] = ()

@@ -129,6 +129,8 @@ def note_signers(folder: ActsFolder, name: str) -> None:
     if not isinstance(act, Amendment | PaperAct):
         return
     election = folder.record.election()
+    if isinstance(act, Amendment) and act.closes_early and election.manifest.policy.is_server_held:
+        return  # the server has only been too slow for its own deadline, and proposes it again (RMT-21)
     if act.election == election.id and _may_change_minutes(folder.directory, election):
         signers = folder.signatures_received(name, election.keys).act.signers
         lines = [UnrecordedAct.of(election, signer, act).statement for signer in signers]

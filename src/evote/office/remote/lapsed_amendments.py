@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a server does with an amendment that has come too late, and how it tells of an early closing that has.
+
+An act states its closing time before it is checked and signed, and nobody knows in advance how long that takes.
+
+Spec: AMD-1, RMT-18, RMT-21
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from evote.office.amendments import SERVER_SIGNING_SECONDS, propose_early_closing
+from evote.office.lifecycle import ElectionStage
+from evote.office.organiser_api import Office
+from evote.office.remote.snapshot import Snapshot
+from evote.office.remote.stored_state import set_state
+from evote.record import Amendment
+from evote.storage.file_location_type import Location
+
+_MAX_SIGNING_SECONDS: Final = 300
+"""After a longer delay, such as an outage, the organiser must decide again."""
+
+
+def drop_lapsed_amendment(office: Office[Location], snapshot: Snapshot) -> None:
+    """Withdraw the proposed amendment. A server that holds the key replaces an early closing with a later one."""
+    name = snapshot.next_amendment
+    act = snapshot.acts.read(name, Amendment)
+    if act.closes_early:  # first, so that no crash or failure leaves the organiser without a word
+        set_state(office.folder, lapsed_closing=act.number)
+    seconds = _time_for_another_attempt(snapshot, act)
+    if not seconds or snapshot.acts.is_signed(
+        name, snapshot.election.keys
+    ):  # an unsigned one is just replaced
+        office.withdraw(name)
+    if seconds:
+        propose_early_closing(
+            office.folder, None, reason=act.reason, clock=office.clock, time_to_sign=seconds
+        )
+
+
+def _time_for_another_attempt(snapshot: Snapshot, act: Amendment) -> int:
+    """Return how many seconds the server allows itself to sign an early closing again; 0 if it does not try."""
+    is_open = snapshot.stage is ElectionStage.VOTING and not snapshot.restriction
+    elapsed = max(0, int(snapshot.now) - act.time)
+    if not (act.closes_early and snapshot.is_server_held and is_open) or elapsed >= _MAX_SIGNING_SECONDS:
+        return 0
+    seconds = min(SERVER_SIGNING_SECONDS + 2 * elapsed, _MAX_SIGNING_SECONDS)
+    return seconds if snapshot.now + seconds < snapshot.election.timetable.closes else 0
+
+
+def has_closing_lapsed(snapshot: Snapshot) -> bool:
+    """Tell whether voting goes on although an early closing was proposed, and no change of hours has followed it."""
+    number = snapshot.state.lapsed_closing
+    if number is None or snapshot.stage is not ElectionStage.VOTING:
+        return False
+    later = list(snapshot.election.amendments[number - 1 :])
+    if snapshot.is_proposed(snapshot.next_amendment):
+        later.append(snapshot.acts.read(snapshot.next_amendment, Amendment))
+    return not any(act.change.what == "hours" for act in later)
