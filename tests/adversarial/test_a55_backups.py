@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A55 and A56 on backups: the attacker has one after every cast, their key, and every disk after the count."""
+"""A55 and A56 on backups: the attacker has one after every cast, their key, the spare folder without its
+slot key, and every disk after the count.
+"""
 
 from __future__ import annotations
 
@@ -14,6 +16,7 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, audit_record
+from evote.storage import read_files
 from support import honest_server, site_stages
 from support.backed_up_site import make_site
 from support.byte_search import MIN_CASTS, ByteSearch
@@ -48,6 +51,13 @@ def test_no_byte_holds_a_slot_key_or_a_link_after_the_count(tmp_path: Path, engi
                 ballot = honest_server.encrypt(box, voter, "cspm-1", "blank").to_bytes()
                 search.note_cast([voter], ballot, str(box.cast(voter, ballot).reference))
                 back_up(str(number))
+                box.check_integrity()
+                for file in (tmp_path / "spare").rglob("*"):
+                    if file.is_file() and file.name != "slot.key":
+                        search.add(f"{file} after cast {number}", file.read_bytes())
+            copies = {file.name: file.read_bytes() for file in (tmp_path / "spare").rglob("events/*")}
+            assert len(copies) == len(VOTERS)
+            assert copies.items() < read_files(site / "election/record/events").items()
             (careless := deepcopy(search)).add_folder(tmp_path / "spare")
             box.publish(forced=True)
         back_up("published")

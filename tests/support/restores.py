@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from evote import BallotBox
 from evote.frontend.files import load_snapshot, restore_election, snapshot_election, write_durably
 from support.hosted import HostedElection
 
@@ -20,6 +21,12 @@ def back_up(hosted: HostedElection, root: Path) -> HostedElection:
     snapshot_election(hosted.folder, keep)
     load_snapshot(root / "election")
     return HostedElection(root, hosted.clock.now)
+
+
+def check(hosted: HostedElection):
+    """Check the integrity, which also lengthens the log."""
+    with BallotBox.open(hosted.folder, clock=hosted.clock) as box:
+        return box.check_integrity()
 
 
 def restore(new: HostedElection, *spares: Path, **more) -> str:

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Final
 from evote.board.handed_over_marker import verify_not_handed_over
 from evote.board.record_folder import RecordFolder
 from evote.board.restore_marker import verify_may_record
+from evote.board.routine_events import copy_routine_events
 from evote.errors import REFUSALS, EvoteError, StateError, VerificationError, concerning
 from evote.record import paths
 from evote.record.log_entry import Entry, Kind, LogPhase
@@ -104,6 +105,13 @@ class Journal:
         numbers = range(_count_events(self.folder), 0, -1)
         events = (read_document(self.folder / f"{number}.json", Event) for number in numbers)
         return next((event for event in events if event.operation == operation), None)
+
+    def unpublished(self, record: RecordFolder) -> Iterator[Event]:
+        """Yield the events that the record lacks, latest first and without verifying the chain."""
+        for number in range(_count_events(self.folder), 0, -1):
+            if record.has(paths.event_path(number)):
+                return
+            yield read_document(self.folder / f"{number}.json", Event)
 
     def chain(self) -> Iterator[tuple[Event, bytes]]:
         """Yield every journal event with its bytes; raise StateError if the hash chain is broken.
@@ -209,8 +217,9 @@ def publish_events(record: RecordFolder, journal: Journal, log: LogWriter) -> in
     if log.phase not in _PUBLISHING_PHASES:
         return 0
     logged = [entry.digest for entry in log.acts() if entry.kind == Kind.EVENT]
-    known, missing = 0, []
+    known, events, missing = 0, [], []
     for event, data in journal.chain():
+        events.append(event)
         entry = Entry.of(Kind.EVENT, data)
         if event.number > len(logged):
             missing.append((paths.event_path(event.number), entry, data))
@@ -224,8 +233,9 @@ def publish_events(record: RecordFolder, journal: Journal, log: LogWriter) -> in
             known=known,
             check="EVT-1",
         )
-    for name, _, data in missing:
-        write_durably(record.path / name, data)
     if missing:
+        copy_routine_events(journal.folder.parent, events)  # before the spare learns the new root (BAK-8)
+        for name, _, data in missing:
+            write_durably(record.path / name, data)
         log.append([(entry, b"") for _, entry, _ in missing])
     return len(missing)

@@ -52,6 +52,11 @@ def _mounted_spare(private: Location) -> Path | None:
     return None
 
 
+def is_spare_away(private: Location) -> bool:
+    """Tell whether the election has a subfolder that cannot be seen."""
+    return configured_spare(private) is not None and _mounted_spare(private) is None
+
+
 def writable_spare(private: Location) -> Path | None:
     """Return the subfolder, unless it is unmounted or a restored copy of the election has taken it over."""
     spare = _mounted_spare(private)

@@ -13,6 +13,8 @@ from typing import Final
 from evote.board import Kind
 from evote.board.acts_awaiting_signatures import amendment_name
 from evote.board.file_repair import EVIDENCE
+from evote.board.operations_journal import SERVICE, Journal
+from evote.board.spare_folder import is_spare_away
 from evote.box import locks
 from evote.box.attendance_and_turnout import Marks, marks_by_unit
 from evote.box.election_phase import Phase
@@ -59,9 +61,11 @@ def check_integrity(context: BoxContext, *, actor: str, reason: str) -> Integrit
         time, alerts = int(context.clock()), _run_checks(context)
         try:
             if context.phase != Phase.TALLIED:
-                context.record_operation("integrity-checked", actor=actor, reason=reason)
+                journal, now = Journal(context.private), context.clock()
+                journal.record("integrity-checked", actor=actor, now=now, reason=reason)
                 for kind in dict.fromkeys(alert.kind for alert in alerts):
-                    context.record_operation("alert", detail=kind.value)
+                    journal.record("alert", actor=SERVICE, now=now, detail=kind.value)
+                _publish_unless_spare_is_away(context)
         except StateError as error:
             alerts.append(Alert(AlertKind.CHECK_NOT_NOTED, "events", error.phrase))
         except StorageError as error:
@@ -77,6 +81,17 @@ def check_integrity(context: BoxContext, *, actor: str, reason: str) -> Integrit
     return IntegrityReport(time, tuple(alerts))
 
 
+def _publish_unless_spare_is_away(context: BoxContext) -> None:
+    """Leave events in the journal while the spare cannot learn of them: a restore would sign others in their place.
+
+    A cancelled vote is never continued, and has no later operation that would publish them.
+
+    Spec: BAK-1
+    """
+    if context.phase == Phase.CANCELLED or not is_spare_away(context.private):
+        context.publish_operations()
+
+
 def _run_checks(context: BoxContext) -> list[Alert]:
     """Run every integrity check and return the alerts.
 
@@ -88,7 +103,7 @@ def _run_checks(context: BoxContext) -> list[Alert]:
         with suppress(*REFUSALS):  # unrepaired damage is reported below
             with context.log() as log:
                 repair_log(log, context.ballots)
-            context.publish_operations()
+            _publish_unless_spare_is_away(context)
     except CouldNotCheck as error:
         unchecked.append(error)
         checks = [_check_stores, _check_keys, _check_machine]  # a half-written record must not be judged

@@ -49,6 +49,10 @@ class HighWaterMark:
         with hold_lock(self._path):
             return self._number()
 
+    def read_offline(self) -> int:
+        """Like `read`, in a folder that nobody serves. It takes no lock, so the disk may be read-only."""
+        return self._number()
+
     def add(self) -> None:
         """Add one to the counter of stored ballots."""
         self._change(lambda most: most + 1)

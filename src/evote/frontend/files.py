@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     )
     from evote.board.spare_folder import configured_spare, writable_spare
     from evote.office.restore import restore_election
+    from evote.office.restore_sources import count_old_ballots, is_sealed_elsewhere
     from evote.office.spare import attach_spare, unused_spares
     from evote.office.spare_erasure import detach_spare
     from evote.office.election_snapshot import (
@@ -62,6 +63,7 @@ __all__ = [
     "client_folder",
     "configured_spare",
     "continuation",
+    "count_old_ballots",
     "decrypt_with_key",
     "decrypt_with_password",
     "detach_spare",
@@ -75,6 +77,7 @@ __all__ = [
     "is_destruction_requested",
     "is_file",
     "is_folder",
+    "is_sealed_elsewhere",
     "is_voter_data_purged",
     "last_continuation",
     "load_snapshot",

@@ -14,6 +14,7 @@ from evote.board.handed_over_marker import HANDED_OVER_FILE
 from evote.board.log_writer_state import writer_lock
 from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder, RecordFolder
+from evote.board.routine_events import RECEIVED
 from evote.board.spare_folder import SPARE_FILE, read_log_head, writable_spare
 from evote.box import locks
 from evote.box.election_phase import log_phase
@@ -29,7 +30,6 @@ from evote.record.log_entry import LogPhase
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_bounded, remove_file, write_durably
 
-_RECEIVED: Final = "The election was received from another machine."
 _MAX_KEY_BYTES: Final = 4096
 
 
@@ -64,7 +64,7 @@ def take_over(directory: Location, previous: Location | None, actor: str, clock:
     take_back(directory)  # only now: a copy that is refused must stay unable to write a second history
     if folder.is_sealed and log_phase(folder.private) != LogPhase.ENDED:
         with BoxContext.open(directory, clock=clock) as context:
-            check_and_log_reception(context, actor, _RECEIVED)
+            check_and_log_reception(context, actor, RECEIVED)
 
 
 def check_and_log_reception(context: BoxContext, actor: str, reason: str) -> None:

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The restore table: whether an election may continue from a backup, and making it do so.
 
-Spec: BAK-4, BAK-5
+Spec: BAK-4, BAK-5, BAK-9
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
@@ -26,24 +26,29 @@ from evote.board.restore_marker import (
     RESTORED_SIZE_FILE,
     Restored,
     RestoreOutcome,
+    read_restored,
     restriction,
 )
-from evote.board.spare_folder import SPARE_FILE, SPARE_MARK, claim_spares, configured_spare, read_log_head
+from evote.board.routine_events import RESTORED
+from evote.board.spare_folder import SPARE_FILE, SPARE_MARK, claim_spares, read_log_head
 from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.board.witness.client import verify_no_rollback
 from evote.box.election_phase import Phase, phase_of
+from evote.box.integrity_problem_types import AlertKind
 from evote.box.service_keys import KEY_FILES, SECRETS_KEY, create_service_keys
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.ballot_sealing_key import SlotKey, slot_keys_in
 from evote.box.stores.database_locations import STORES_FILE, StoresFile
-from evote.crypto.merkle import tree_root
-from evote.errors import BoardInconsistency, CouldNotCheck, StateError
+from evote.errors import BoardInconsistency, CouldNotCheck, StateError, StorageError
 from evote.manifest.trustee_threshold_policy import SERVER
+from evote.office.event_replay import ReplayedLog
 from evote.office.move_between_machines import check_and_log_reception
 from evote.office.remote.server_key import copy_server_key, holds_server_key
 from evote.office.remote.stored_state import read_state, set_state
+from evote.office.restore_sources import find_sources
+from evote.office.spare import has_alert_awaiting_spare
+from evote.phrases import printable
 from evote.record.checkpoint import Checkpoint
-from evote.record.log_tiles import TILE_BYTES, tile_nodes
 from evote.storage.file_location_type import Location
 from evote.storage.files import (
     is_file,
@@ -55,7 +60,6 @@ from evote.storage.files import (
     write_durably,
 )
 
-_RESTORED: Final = "The election was restored from a backup."
 _CONTINUING: Final = ("closed", "not-open", "halted")
 
 
@@ -70,7 +74,8 @@ def restore_election(
 ) -> RestoreOutcome:
     """Decide what becomes of an election that `load_snapshot` has loaded, and apply that. Safe to repeat.
 
-    Switch the old machine off first, and take a new snapshot afterwards: the log is then longer than the old one's.
+    Switch the old machine off first, and ask `count_old_ballots` what would be left behind. Take a new snapshot
+    afterwards: the log is then longer than the old one's.
 
     Args:
         directory: The restored folder.
@@ -83,9 +88,10 @@ def restore_election(
 
     Raises:
         CouldNotCheck: The vote is closed, and needs its spare or `assume_latest` (BAK-4).
+        StorageError: The spare folder cannot be written (BAK-1).
     """
     folder = ElectionFolder(directory)
-    sources = list(_sources(folder.private, spares))
+    sources = find_sources(folder.private, spares)
     outcome: RestoreOutcome
     if is_handed_over(folder.private):
         outcome = "away"
@@ -95,14 +101,20 @@ def restore_election(
         outcome = "draft"
     else:
         with BoxContext.open(directory, clock=clock) as context:
-            outcome = _decide(context, sources)
-            if outcome == "closed" and not (assume_latest or _any_followed_log(context, sources)):
+            replayed = ReplayedLog(folder, sources)
+            outcome = _decide(context, sources, replayed)
+            is_count = outcome in _CONTINUING and _is_closed(context)
+            if is_count and not (assume_latest or _followers(context, sources)):
                 raise CouldNotCheck(
                     "The backup's log has {size} entries, and no spare folder shows whether more followed.",
                     size=_backup_log_size(context),
                     check="BAK-4",
                 )
+            if outcome != "read-only":
+                _verify_writable(sources)
             if not dry_run:
+                if outcome in _CONTINUING:
+                    replayed.write()
                 _apply(context, outcome, sources, backup_time)
         return outcome
     if not dry_run:
@@ -118,35 +130,57 @@ def restore_election(
     return outcome
 
 
-def _sources(private: Location, spares: Sequence[Path]) -> Iterator[Path]:
-    """Yield the election's spare subfolders and old private folders that can be reached."""
-    if known := configured_spare(private):
-        yield from (one for one in (*(s / known.name for s in spares), known) if is_file(one / SPARE_MARK))
-    if place := _place(private):
-        olds = (one / "private" for one in spares if _place(one / "private") == place)
-        # The restored folder must not vouch for itself.
-        yield from (old for old in olds if not (isinstance(private, Path) and old.samefile(private)))
+def _verify_writable(sources: Sequence[Path]) -> None:
+    for source in sources:
+        if is_file(source / SPARE_MARK) and not os.access(source, os.W_OK):
+            raise StorageError(
+                "{folder} cannot be written: mount the spare folder for writing, and give it to this user.",
+                folder=printable(source),
+                check="BAK-1",
+            )
 
 
-def _place(private: Location) -> bytes:
-    return read_bounded(private / "place", 64) if is_file(private / "place") else b""
-
-
-def _decide(context: BoxContext, sources: Sequence[Path]) -> RestoreOutcome:
+def _decide(context: BoxContext, sources: Sequence[Path], replayed: ReplayedLog) -> RestoreOutcome:
     earlier = restriction(context.directory)
-    if earlier == "read-only" or _is_outdated(context, sources) or _lacks_server_key(context, sources):
+    if (
+        earlier == "read-only"
+        or _is_outdated(context, sources, replayed)
+        or _lacks_server_key(context, sources)
+    ):
         return "read-only"
-    if context.phase in (Phase.CLOSING, Phase.CLOSED) and not any(context.ballots.store.sealed_heads()):
-        return "closed"
-    lacks_key = context.ballots.store.state().slot_key and not _slot_key(context, sources)
-    if earlier == "cancel-only" or lacks_key or not _any_followed_log(context, sources):
-        return "cancel-only"
+    if _is_closed(context):
+        # A server that finds ballots lost halts even a closed vote, which no restore may undo.
+        if any(event.detail == AlertKind.BALLOT_LOST for event in replayed.events):
+            return "read-only"
+        return "halted" if earlier == "halted" else "closed"
+    # A publication time without ballots replaces the key and logs nothing. No ballot is waiting in such a backup.
+    lacks_key = any(context.ballots.store.sealed_heads()) and not _slot_key(context, sources)
+    if earlier == "cancel-only" or lacks_key or not _followers(context, sources):
+        # Without the replay, a cancellation would fork the log. With it, this backup could not be tried again.
+        return "read-only" if replayed.events else "cancel-only"
     return "not-open" if context.phase == Phase.SEALED else "halted"
 
 
-def _any_followed_log(context: BoxContext, sources: Sequence[Path]) -> bool:
-    """A source that lags behind the backup was cut off before it, and cannot show that nothing was signed later."""
-    return any(head and head.size >= _backup_log_size(context) for head in map(read_log_head, sources))
+def _is_closed(context: BoxContext) -> bool:
+    return context.phase in (Phase.CLOSING, Phase.CLOSED) and not any(context.ballots.store.sealed_heads())
+
+
+def _followers(context: BoxContext, sources: Sequence[Path]) -> list[Path]:
+    """Return the sources that would know of a later log. One that lags was cut off before the backup."""
+    size, was_away = _backup_log_size(context), has_alert_awaiting_spare(context.directory)
+
+    def has_followed(source: Path) -> bool:
+        head = read_log_head(source)
+        if is_file(source / SPARE_MARK):
+            return head is not None and head.size >= (size + 1 if was_away else size)
+        restored = read_restored(source.parent)  # a folder that could not continue is no witness of the log
+        if is_file(source / RESTORE_PENDING_FILE) or (
+            restored and restored.outcome in ("read-only", "cancel-only")
+        ):
+            return False
+        return head is not None and head.size >= size
+
+    return [source for source in sources if has_followed(source)]
 
 
 def _backup_log_size(context: BoxContext) -> int:
@@ -155,17 +189,9 @@ def _backup_log_size(context: BoxContext) -> int:
     return context.record.log(context.election).checkpoint.size
 
 
-def _is_outdated(context: BoxContext, sources: Sequence[Path]) -> bool:
-    """Tell whether a spare, a surviving box or a witness knows log entries that the backup lacks."""
+def _is_outdated(context: BoxContext, sources: Sequence[Path], replayed: ReplayedLog) -> bool:
+    """Tell whether a spare, a surviving box or a witness knows log entries that the backup lacks, even if replayed."""
     own, record = read_log_head(context.private), context.record
-
-    def is_prefix(size: int, root: bytes) -> bool:
-        # By the writer's state: the checkpoint lags behind it if a full disk interrupted an append.
-        if not own or not 0 < size <= own.size:
-            return not size
-        nodes = tile_nodes(own.size, lambda name: read_bounded(record.path / name, TILE_BYTES))
-        return tree_root(size, nodes) == root
-
     log = record.log(context.election)
     try:
         log.verify_log()
@@ -174,16 +200,15 @@ def _is_outdated(context: BoxContext, sources: Sequence[Path]) -> bool:
             raise
     if own and log.checkpoint.size > own.size:
         return True
-    for head in filter(None, map(read_log_head, sources)):
-        if head != own and not (own and head.log == own.log and is_prefix(head.size, head.root)):
-            return True
+    if not all(map(replayed.extends_head, filter(None, map(read_log_head, sources)))):
+        return True
     state = context.ballots.store.state()
-    if not is_prefix(state.log_size, state.log_root) or any(map(is_handed_over, sources)):
+    if not replayed.extends(state.log_size, state.log_root) or any(map(is_handed_over, sources)):
         return True
     if context.phase == Phase.SEALED:  # a witness that saw this log could not follow a resealing
         return False
     try:
-        verify_no_rollback(context.record, context.election, context.private)
+        verify_no_rollback(record, context.election, context.private, replayed_size=replayed.size)
     except StateError:
         return True
     return False
@@ -216,19 +241,22 @@ def _apply(context: BoxContext, outcome: RestoreOutcome, sources: Sequence[Path]
         _forget_stores_spare(folder.private)
     if source := _server_key_source(context, sources):
         copy_server_key(source, folder.private)
-    _choose_spare(folder.private, sources)
+    # Unless the restore logs itself, a lagging spare that it brought up to date would vouch for this backup next time.
+    _choose_spare(folder.private, sources if outcome in _CONTINUING else _followers(context, sources))
     remove_file(folder.private / RESTORE_PENDING_FILE)
     with open_log(folder.path):  # finishes or undoes an interrupted append
         folder.record.log(context.election).verify_log()
     if outcome not in _CONTINUING:
         return
+    if context.phase != Phase.SEALED:  # only now can the witnesses compare a replayed root with theirs
+        verify_no_rollback(context.record, context.election, context.private)
     state = ballots.store.state()
     if key := _slot_key(context, sources):
         ballots.keys.prepare(key)
-    elif state.slot_key:  # closed: no ballot is sealed, so any key will do
+    elif state.slot_key:  # no ballot is sealed, so any key will do
         head = Checkpoint(context.manifest.origin, state.log_size, state.log_root)
         ballots.rotate_key(frozenset(), state.published_until, head)
-    check_and_log_reception(context, SERVICE, _RESTORED)
+    check_and_log_reception(context, SERVICE, RESTORED)
 
 
 def _mark(folder: ElectionFolder, outcome: RestoreOutcome, time: int, ballots: int, amendments: int) -> None:

@@ -16,6 +16,7 @@ from pathlib import Path
 from evote.board.file_closure_markers import is_destruction_requested, is_voter_data_purged
 from evote.board.handed_over_marker import is_handed_over
 from evote.board.log_writer_state import writer_lock
+from evote.board.operations_journal import Journal
 from evote.board.record_folder import ElectionFolder
 from evote.board.restore_marker import restriction
 from evote.board.spare_folder import (
@@ -29,6 +30,7 @@ from evote.board.spare_folder import (
 )
 from evote.box import locks
 from evote.box.election_phase import Phase, phase_of
+from evote.box.integrity_problem_types import AlertKind
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.ballot_sealing_key import SlotKeyFiles, mark_spare, slot_keys_in
 from evote.box.stores.database_locations import private_folder
@@ -67,8 +69,22 @@ def attach_spare(directory: Location, spare: Path) -> None:
     ):
         return
     own = writable_spare(private)
-    if own and own.parent == spare and _is_up_to_date(own, private):
-        return
+    if not (own and own.parent == spare and _is_up_to_date(own, private)):
+        _update_spare(directory, spare)
+    if has_alert_awaiting_spare(directory):
+        with BoxContext.open(directory) as context, locks.sequencer_lock(private):
+            context.publish_operations()
+
+
+def has_alert_awaiting_spare(directory: Location) -> bool:
+    """Tell whether an integrity check found the spare away, and nothing was published since (BAK-1)."""
+    folder = ElectionFolder(directory)
+    waiting = Journal(folder.private).unpublished(folder.record)
+    return any((event.operation, event.detail) == ("alert", AlertKind.SPARE_AWAY) for event in waiting)
+
+
+def _update_spare(directory: Location, spare: Path) -> None:
+    private = private_folder(directory)
     with ExitStack() as held:
         if is_folder(exchange_folder(directory)):
             held.enter_context(advance_lock(directory))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Restores with damaged files, crashes, witnesses and an old machine that still runs (BAK-2, BAK-3, BAK-4, BAK-6)."""
+"""Restores with damaged files, crashes and an old machine that still runs (BAK-2, BAK-3, BAK-4, BAK-6)."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from evote import BallotBox, Choice, KeyPolicy, encrypt_ballot
-from evote.errors import StateError
-from evote.frontend.files import FileClosure, attach_spare, restriction, unused_spares
+from evote.errors import CouldNotCheck, StateError
+from evote.frontend.files import FileClosure, attach_spare, record_channel_change, restriction, unused_spares
 from evote.office.archive.purge import delete_due
 from evote.storage import read_files
 from support.dying import Died, SimulatedDying
@@ -19,8 +19,7 @@ from support.folders import copy_folder
 from support.hosted import GRACE_ENDS, HostedElection, hosted_draft
 from support.hosted_crashes import _Imaging
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
-from support.restores import back_up, restore
-from support.witnesses import name_witnesses, reserved_ports, serving
+from support.restores import back_up, check, restore
 
 # ruff: noqa: F811 - that fixture
 
@@ -35,12 +34,6 @@ def spare(tmp_path: Path) -> Path:
 def old(hosted_at, spare: Path) -> HostedElection:
     attach_spare((hosted := hosted_at("voting")).folder, spare)
     return hosted
-
-
-def check(hosted: HostedElection):
-    """Check the integrity, which also lengthens the log."""
-    with BallotBox.open(hosted.folder, clock=hosted.clock) as box:
-        return box.check_integrity()
 
 
 def test_backup_of_an_interrupted_append_is_restored(old, tmp_path) -> None:
@@ -59,7 +52,7 @@ def test_old_machine_gives_no_receipt_and_cannot_take_the_spare_back(old, spare,
             box.cast("1", ballot.to_bytes())
         away = spare.rename(tmp_path / "unmounted")
         for _ in range(2):  # its log is now the longer one
-            box.check_integrity()
+            record_channel_change(old.folder, "mail-server-changed", actor="organiser")
         before = read_files(away.rename(spare))
     with pytest.raises(StateError, match="restored elsewhere"):
         attach_spare(old.folder, spare)
@@ -68,6 +61,7 @@ def test_old_machine_gives_no_receipt_and_cannot_take_the_spare_back(old, spare,
 
 @pytest.mark.parametrize("name", ["log-head.json", "slot.key"])
 def test_damaged_spare_stops_neither_vote_nor_restore_and_is_repaired(name, old, spare, tmp_path) -> None:
+    old.cast(["renewal"])
     new = back_up(old, tmp_path / "new")
     next(spare.rglob(name)).write_bytes(b"x" * 100)
     assert restore(new, dry_run=True) == "cancel-only"
@@ -84,7 +78,7 @@ def test_damaged_slot_key_does_not_replace_its_spare_copy(old, spare) -> None:
 
 def test_read_only_vote_has_its_keys_reported_and_its_file_closed(old, spare, tmp_path) -> None:
     new = back_up(old, tmp_path / "new")
-    check(old)
+    old.office.take_over()
     assert restore(new) == "read-only"
     assert (unused_spares(spare, [old.folder]), unused_spares(spare, [new.folder])) == (
         [],
@@ -126,20 +120,6 @@ def test_damaged_server_key_counts_as_gone_and_only_a_whole_one_is_copied(spare,
 
 
 @pytest.mark.e2e
-def test_witness_knows_a_later_log_that_the_spare_missed(spare, tmp_path) -> None:
-    (port,) = reserved_ports(1)
-    named = name_witnesses(tmp_path, [f"http://127.0.0.1:{port}"])
-    old = HostedElection.create(tmp_path / "old", hosted_draft(witnesses=named, witness_quorum=1))
-    attach_spare(old.run_until("opening").folder, spare)
-    with serving(tmp_path / "w0", old.office.record, port=port):
-        new = back_up(old.run_until("voting"), tmp_path / "new")
-        away = spare.rename(tmp_path / "unmounted")
-        assert restore(new, away, dry_run=True) == "halted"
-        check(old)
-        assert restore(new, away) == "read-only"
-
-
-@pytest.mark.e2e
 @pytest.mark.parametrize(
     ("stage", "outcome"), [("seal", "draft"), ("voting", "halted"), ("closing", "closed")]
 )
@@ -149,6 +129,8 @@ def test_restore_can_be_repeated_after_a_crash_at_any_step(stage, outcome, hoste
     (root / "spare").mkdir(parents=True)
     attach_spare(old.folder, root / "spare")
     new = back_up(old, root)
+    if outcome != "draft":
+        check(old)  # the restore replays it
 
     def take(where: str) -> None:
         if where.startswith("after"):
@@ -166,6 +148,10 @@ def test_restore_can_be_repeated_after_a_crash_at_any_step(stage, outcome, hoste
             assert not (again.folder / "private/frozen").exists(), where
         else:
             assert not check(again).alerts, where
+            assert (
+                read_files(old.folder / "record/events").items()
+                < read_files(again.folder / "record/events").items()
+            )
             keys = {file.read_bytes() for file in root.rglob("*slot.key*")}
             assert keys == {again.read("private/slot.key")} != {old.read("private/slot.key")}, where
 
@@ -174,6 +160,26 @@ def test_spare_that_was_disconnected_before_the_backup_proves_nothing(old, spare
     away = spare.rename(tmp_path / "unmounted")
     check(old)
     assert restore(back_up(old, tmp_path / "new"), away) == "cancel-only"
+
+
+@pytest.mark.e2e
+def test_restore_does_not_make_a_lagging_spare_look_current(old, spare, tmp_path) -> None:
+    away = spare.rename(tmp_path / "unmounted")
+    record_channel_change(old.folder, "mail-server-changed", actor="organiser")
+    before = read_files(away)
+    assert restore(back_up(old, tmp_path / "new"), away) == "cancel-only"
+    assert read_files(away) == before
+
+
+@pytest.mark.e2e
+def test_read_only_folder_does_not_vouch_for_a_closed_vote(hosted_at, spare, tmp_path) -> None:
+    attach_spare((old := hosted_at("decryption")).folder, spare)
+    first, second = back_up(old, tmp_path / "first"), back_up(old, tmp_path / "second")
+    old.office.take_over()
+    assert restore(first) == "read-only"
+    shutil.rmtree(spare)
+    with pytest.raises(CouldNotCheck, match="no spare folder"):
+        restore(second, first.folder)
 
 
 @pytest.mark.e2e

@@ -294,7 +294,12 @@ def cosign_record(witness: LocalWitness, record: RecordFolder, election: PublicE
 
 
 def verify_no_rollback(
-    record: RecordFolder, election: PublicElection, private: Location, *, seconds: float = SECONDS
+    record: RecordFolder,
+    election: PublicElection,
+    private: Location,
+    *,
+    seconds: float = SECONDS,
+    replayed_size: int = 0,
 ) -> None:
     """Raise StateError if a witness has cosigned a longer or different log, as after restoring an old backup.
 
@@ -304,6 +309,7 @@ def verify_no_rollback(
     Args:
         record: The office's own record; the vote is open or closed.
         seconds: Timeout for each part of a witness's answer; twice this in total.
+        replayed_size: The size to which a restore will bring the log; a witness may know that many entries.
 
     Raises:
         StateError: A witness reports such a log (BRD-18).
@@ -318,7 +324,7 @@ def verify_no_rollback(
     with suppress(*REFUSALS):  # a damaged closing checkpoint is reported by whatever needs it
         asked = _past_the_closing(record, election, asked, seconds)
     replies = ask_witnesses(record, election, CHECKPOINT, asked, seconds)
-    others = Joined("; ", (reply.failure for reply in replies if reply.ahead or reply.conflict))
+    others = Joined("; ", (one.failure for one in replies if one.ahead > replayed_size or one.conflict))
     if others:
         raise StateError(
             "The log refuses to sign: {others} Was a backup restored? Restore the latest state. A faulty "
