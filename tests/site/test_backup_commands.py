@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`evote-site backup`, `backup-key` and `restore`: BAK-13, BAK-14, BAK-15, BAK-17, BAK-18, BAK-19."""
+"""`evote-site backup`, `backup-key` and `restore`: BAK-13, BAK-14, BAK-15, BAK-17, BAK-18, BAK-19, BAK-29, BAK-30."""
 
 from __future__ import annotations
 
@@ -17,7 +17,9 @@ from unittest.mock import patch
 import pytest
 import time_machine
 
+from evote import BallotBox
 from evote.frontend.files import write_durably
+from support import honest_server
 from support.django_in_process import configured
 from support.folders import copy_folder
 from support.site_commands import evote_site
@@ -74,13 +76,18 @@ def sql(database: Path, query: str) -> list[tuple]:
 def test_interrupted_restore_of_open_vote_is_no_site_until_repeated(site, tmp_path) -> None:
     assert "Ballots: 2" in evote_site("backup", site, tmp_path / "file")
     new = tmp_path / "new"
+    with BallotBox.open(site.parent / "election") as box:
+        box.cast("1002", honest_server.encrypt(box, "1002", "csn", "blank").to_bytes())
     with patch("voting_site.backup.restoring.load_snapshot", side_effect=DISK_FULL):
         assert "No space left" in restore(tmp_path, "--spare", site, status=1)
     assert "repeat evote-site restore" in evote_site("serve", new, status=1)
     (tmp_path / "other").write_bytes(packed({}))
     assert "another backup" in evote_site("restore", tmp_path / "other", new, typed=TYPED, status=1)
 
-    said = restore(tmp_path, "--spare", site, typed=f" {TYPED.upper()}\r\n".encode("utf-16"))
+    refusal = restore(tmp_path, status=1)  # the old folder is found without --spare
+    assert "would lose: 1." in refusal
+    assert "--accept-loss" in refusal
+    said = restore(tmp_path, "--spare", site, "--accept-loss", typed=f" {TYPED.upper()}\r\n".encode("utf-16"))
     assert "halted" in said.lower()
     assert f"evote-site serve {new}" in said
     assert tomllib.loads((new / "settings.toml").read_text())["ELECTIONS"] == ["external/election"]
@@ -99,6 +106,9 @@ def test_dry_run_changes_nothing_but_the_record_that_it_passed(site, tmp_path) -
     (site / "backup.key").unlink()
     assert "backup-key" in evote_site("backup", site, tmp_path / "file")
     key, before = evote_site("backup-key", site), files()
+    assert "cannot continue: external/election" in evote_site(
+        "restore", tmp_path / "file", site, "--dry-run", typed=key, status=1
+    )
     assert not dry_run_passed(site)
     said = evote_site("restore", tmp_path / "file", site, "--dry-run", "--spare", site, typed=key)
     assert "halted" in said.lower()
@@ -203,7 +213,7 @@ def test_backup_of_earlier_release_is_migrated_and_of_later_release_refused(site
         for name, migrations in {"file": earlier, "later": [("outbox", "9999_later")]}.items():
             with patch.multiple(site_rows, apps=models, last_migrations=migrations.copy):
                 writing.back_up(tmp_path / name)
-    restore(tmp_path)
+    restore(tmp_path, "--spare", site)
     assert sql(tmp_path / "new/site.db", "SELECT subject, includes_givers IS NULL FROM outbox_mailing") == [
         ("Ours", 0)
     ]

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each row of the restore table through `evote-site restore`, and a restore on PostgreSQL (BAK-16, BAK-17)."""
+"""Each row of the restore table through `evote-site restore`, and its dry run; a restore on PostgreSQL (BAK-16, BAK-17)."""
 
 from __future__ import annotations
 
+import errno
 import os
 import re
 import shutil
@@ -16,20 +17,37 @@ import pytest
 import time_machine
 
 from evote import verify_record
+from evote.board.file_repair import EVIDENCE
 from evote.errors import StateError
-from evote.frontend.files import attach_spare, load_snapshot, snapshot_election, write_durably
+from evote.frontend.files import (
+    ElectionFolder,
+    attach_spare,
+    count_old_ballots,
+    load_snapshot,
+    snapshot_election,
+    write_durably,
+)
 from evote.manifest import KeyPolicy
-from support.hosted import HostedElection, hosted_draft
+from evote.storage import read_files
+from support.django_in_process import configured
+from support.hosted import GRACE_ENDS, HostedElection, hosted_draft
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
 from support.postgres import PASSWORDS, Cluster
+from support.second_verifier import second_report
 from support.site_commands import environment, evote_site
 from support.waiting import DEADLINE
+from voting_site.backup.file import BackupWriter
+from voting_site.backup.scheduled_process import attempt_backup
+from voting_site.backup_state import ScheduleState
+from voting_site.configuration import FOLDER
+from voting_site.integrity_check_subprocess import examine
 from voting_site.restore_notices import restore_state
 
 # ruff: noqa: F811 - that fixture
 
 pytestmark = pytest.mark.e2e
 KEY = "5" * 64
+STOPPED = ("read-only", "can only be cancelled", "a draft, with new service keys, but")
 ASSUMED = ("--assume-latest", "desk/election")
 
 
@@ -60,11 +78,25 @@ class Machine:
         self.run("backup", self.old, self.file)
         return self
 
-    def restore(self, outcome: str, *more: object) -> HostedElection:
-        """Lose the old folder, restore, and check what is said of the election."""
+    def restore(self, outcome: str, *more: object, predicted: bool = True) -> HostedElection:
+        """Lose the old folder and restore. The dry run must say the same of the election, and exit alike."""
         shutil.rmtree(self.old, ignore_errors=True)
-        assert f"desk/election: {outcome}" in self.run("restore", self.file, self.new, *more)
+        status = int(outcome in STOPPED)
+        for dry_run in (["--dry-run"], [])[not predicted :]:
+            said = self.run("restore", self.file, self.new, *more, *dry_run, status=status)
+            assert f"desk/election: {outcome}" in said
+        assert "The site is restored." in said
+        assert ("Keep the old site's disk" in said, "Once this one works, erase" in said) == (
+            status,
+            not status,
+        )
         return HostedElection(self.new / "desk", self.hosted.clock.now)
+
+    def refuses(self, reason: str, *more: object, into: Path | None = None) -> None:
+        """Check that the dry run and the restore both refuse, for this reason."""
+        for dry_run in (["--dry-run"], []):
+            said = self.run("restore", self.file, into or self.new, *more, *dry_run, status=1)
+            assert reason in said.partition("Error: ")[2]
 
 
 def verify_no_cast(hosted: HostedElection) -> None:
@@ -76,6 +108,17 @@ def test_ended_election_continues_without_a_spare(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("ended")).back_up()
     shutil.rmtree(machine.spare)
     verify_record(machine.restore("ended").office.record)
+
+
+def test_election_that_was_handed_over_is_unchanged(hosted_at, tmp_path) -> None:
+    (machine := Machine(tmp_path, hosted_at("voting"))).hosted.office.hand_over()
+    verify_no_cast(machine.back_up().restore("handed over"))
+
+
+def test_draft_that_was_sealed_after_the_backup_fails_the_restore(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("seal")).back_up()
+    machine.hosted.run_until("voting")
+    assert machine.restore("a draft, with new service keys, but").stage == "ready"
 
 
 def test_draft_gets_new_service_keys_and_is_submitted_again(hosted_at, tmp_path) -> None:
@@ -97,7 +140,7 @@ def test_server_held_key_comes_only_from_the_spare(outcome, tmp_path) -> None:
     machine = Machine(tmp_path, hosted.run_until("voting")).back_up()
     if outcome == "read-only":
         shutil.rmtree(machine.spare)
-        assert "create it empty" in machine.run("restore", machine.file, machine.new, status=1)
+        machine.refuses("create it empty")
         machine.spare.mkdir()
     assert (machine.restore(outcome).folder / "private/exchange/server-key/code").exists() == (
         outcome == "halted"
@@ -113,7 +156,7 @@ def test_closed_vote_is_counted_without_a_spare_only_on_the_operators_word(
     shutil.rmtree(machine.spare)
     machine.spare.mkdir()
     command, signed = ("restore", machine.file, machine.new), machine.hosted.read("record/checkpoint")
-    assert " ".join(ASSUMED) in machine.run(*command, "--dry-run")
+    machine.refuses(" ".join(ASSUMED))
     assert f"log has {int(signed.splitlines()[1])} entries" in machine.run(*command, status=1)
     assert "no election another" in machine.run(*command, "--assume-latest", "another", status=1)
     assert (machine.new / "desk/election/record/checkpoint").read_bytes() == signed
@@ -124,9 +167,8 @@ def test_closed_vote_is_not_forked_while_its_spare_is_unmounted(hosted_at, tmp_p
     machine = Machine(tmp_path, hosted_at("decryption")).back_up()
     machine.hosted.run_until("ended")
     away = machine.spare.rename(tmp_path / "away")
-    assert f"{machine.spare} is missing" in machine.run(
-        "restore", machine.file, machine.new, *ASSUMED, status=1
-    )
+    shutil.rmtree(machine.old)
+    machine.refuses(f"{machine.spare} is missing", *ASSUMED)
     away.rename(machine.spare)
     restored = machine.restore("read-only")
     assert restore_state(restored.folder, restored.office.election) == ""  # no ballot was lost
@@ -143,7 +185,9 @@ def test_outdated_copy_of_the_old_folder_is_no_spare(stage, said, hosted_at, tmp
     machine.back_up()
     for lost in (machine.spare, machine.old):
         shutil.rmtree(lost)
-    assert said in machine.run("restore", machine.file, machine.new, "--spare", outdated, "--dry-run")
+    assert said in machine.run(
+        "restore", machine.file, machine.new, "--spare", outdated, "--dry-run", status=1
+    )
 
 
 @pytest.mark.parametrize("stage", ["scheduled", "voting"])
@@ -154,7 +198,7 @@ def test_file_continues_a_vote_only_once_even_without_a_spare(stage, hosted_at, 
     machine.run("restore", machine.file, machine.new, "--spare", machine.old)
     again = ("restore", machine.file, tmp_path / "again")
     for more in (("--spare", machine.old), ()):
-        assert "has a longer log" in machine.run(*again, *more, status=1)
+        machine.refuses("has a longer log", *more, into=tmp_path / "again")
     (written,) = tmp_path.glob("restored-*")
     written.write_bytes(written.read_bytes()[:-100])
     assert "If it is damaged" in machine.run(*again, status=1)
@@ -192,8 +236,8 @@ def test_without_a_spare_a_newer_backup_keeps_the_log_from_forking(stage, hosted
     machine.run("backup", machine.old, newer := tmp_path / "later.evote-backup")
     shutil.rmtree(machine.spare)
     machine.spare.mkdir()
-    assert f"{newer} is newer" in machine.run("restore", machine.file, machine.new, "--dry-run")
-    assert f"{newer} is newer" in machine.run("restore", machine.file, machine.new, status=1)
+    shutil.rmtree(machine.old)
+    machine.refuses(f"{newer} is newer")
 
 
 def test_open_vote_without_a_spare_can_only_be_cancelled(hosted_at, tmp_path) -> None:
@@ -206,7 +250,7 @@ def test_open_vote_without_a_spare_can_only_be_cancelled(hosted_at, tmp_path) ->
 def test_restore_waits_for_a_spare_that_is_not_mounted(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("voting")).back_up()
     away = machine.spare.rename(tmp_path / "away")
-    assert f"{machine.spare} is missing" in machine.run("restore", machine.file, machine.new, status=1)
+    machine.refuses(f"{machine.spare} is missing")
     away.rename(machine.spare)
     machine.restore("halted")
 
@@ -215,7 +259,8 @@ def test_older_backup_of_the_same_log_is_refused_so_that_no_ballot_is_lost(hoste
     machine = Machine(tmp_path, hosted_at("voting")).back_up()
     machine.hosted.cast(["renewal"])
     machine.run("backup", machine.old, newer := tmp_path / "later.evote-backup")
-    assert f"{newer} is newer" in machine.run("restore", machine.file, tmp_path / "first", status=1)
+    shutil.rmtree(machine.old)
+    machine.refuses(f"{newer} is newer", into=tmp_path / "first")
     machine.file = newer
     machine.restore("halted. Ballots kept: 1")
 
@@ -246,10 +291,10 @@ def test_open_vote_is_halted_even_if_interrupted_and_only_the_new_backup_serves_
     machine.back_up().hosted.cast(["renewal"], first=4)
     key = machine.hosted.read("private/slot.key")
     with patch("voting_site.command.backup_commands.record_dry_run", side_effect=KeyboardInterrupt):
-        machine.run("restore", machine.file, machine.new, status=1)
-    verify_no_cast(restored := machine.restore("halted"))
+        machine.run("restore", machine.file, machine.new, "--accept-loss", status=1)
+    verify_no_cast(restored := machine.restore("halted", predicted=False))
     assert next(machine.spare.rglob("slot.key")).read_bytes() == restored.read("private/slot.key") != key
-    assert "read-only" in machine.run("restore", machine.file, tmp_path / "other", "--dry-run")
+    assert "read-only" in machine.run("restore", machine.file, tmp_path / "other", "--dry-run", status=1)
     shutil.rmtree(machine.new)
     (machine.file,) = tmp_path.glob("restored-*")
     verify_no_cast(machine.restore("halted"))
@@ -264,20 +309,130 @@ def test_mistyped_spare_gets_no_keys_and_a_broken_election_can_be_left_out(hoste
     assert "Correct --spare" in machine.run(*command, "--spare", wrong, status=1)
     assert not [*wrong.iterdir()]
     assert "desk/broken: " in machine.run(*command, "--dry-run", status=1)
-    assert "desk/election: halted" in machine.run(*command, status=1)
+    assert "desk/broken: " in machine.run(*command, status=1)
     (machine.new / "desk/broken").rename(tmp_path / "broken")
     said = machine.run(*command, "--spare", machine.old)
     assert f"{(broken / 'private/spare').read_text()} holds keys" in said
-    assert f"erase {machine.old}" in said
+    assert "Keep the old site's disk" in said
 
 
 def test_outdated_backup_is_refused_while_a_newer_one_lies_beside_it(hosted_at, tmp_path) -> None:
     machine = Machine(tmp_path, hosted_at("voting")).back_up()
     machine.hosted.run_until("decryption")
     machine.run("backup", machine.old, newer := tmp_path / "later.evote-backup")
-    assert f"{newer} is newer" in machine.run("restore", machine.file, machine.new, status=1)
+    machine.refuses(f"{newer} is newer", "--accept-loss")
     newer.unlink()
     machine.restore("read-only")
+
+
+@pytest.mark.parametrize("box", ["whole", "damaged", "lost"])
+def test_ballots_of_an_old_folder_that_has_moved_are_dropped_only_on_request(
+    box, hosted_at, tmp_path
+) -> None:
+    machine = Machine(tmp_path, hosted_at("voting")).back_up()
+    machine.hosted.cast()
+    moved = machine.old.rename(tmp_path / "an old disk #1")
+    if box == "damaged":
+        (moved / "desk/election/private/box.db").write_bytes(b"damaged" * 100)
+    if box == "lost":
+        (moved / "desk/election/private/box.db").unlink()
+    else:
+        before = read_files(moved)
+        machine.refuses("would lose: 3.", "--spare", moved)
+        assert read_files(moved) == before
+    machine.restore("halted. Ballots kept: 0", "--spare", moved, *["--accept-loss"] * (box != "lost"))
+
+
+def test_old_folder_in_place_shows_a_closing_that_the_spare_missed(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting"))
+    machine.hosted.cast()
+    machine.back_up()
+    away = machine.spare.rename(tmp_path / "away")
+    machine.hosted.clock.now = GRACE_ENDS
+    machine.hosted.exchange.advance()
+    away.rename(machine.spare)
+    machine.refuses("desk/election cannot continue from this backup, but the old site has it")
+    assert "read-only" in machine.run("restore", machine.file, machine.new, "--accept-loss", status=1)
+
+
+def test_damaged_old_folder_in_place_does_not_stop_the_restore(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting")).back_up()
+    (machine.hosted.folder / "private/log.json").write_bytes(b"damaged")
+    assert "halted" in machine.run("restore", machine.file, machine.new)
+
+
+def test_vote_created_after_the_backup_is_given_up_only_on_request(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("ended")).back_up()
+    hosted_at("voting").folder.rename(machine.old / "desk/later")
+    assert "passed" in machine.run("restore", machine.file, machine.old, "--dry-run")
+    machine.refuses("desk/later cannot continue")
+    for more in (["--dry-run"], []):
+        said = machine.run("restore", machine.file, machine.new, "--accept-loss", *more, status=1)
+        assert "cannot continue: desk/later." in said
+    assert "Keep the old site's disk" in said
+
+
+def test_surviving_folder_is_served_on_another_machine_with_every_ballot(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting")).back_up()
+    machine.hosted.cast()
+    machine.refuses("would lose: 3.")
+    subprocess.run(["cp", "-a", machine.old.rename(tmp_path / "old-disk"), machine.old], check=True)
+    machine.hosted.cast(["together"], first=4)
+    verify_record(machine.hosted.run_until("ended", votes=()).office.record)
+    assert "Ballots: 4" in machine.run("backup", machine.old, machine.file)
+
+
+def test_old_folder_that_turns_up_after_a_failed_restore_keeps_every_ballot(hosted_at, tmp_path) -> None:
+    machine = Machine(tmp_path, hosted_at("voting"))
+    machine.hosted.cast(["together"])
+    machine.back_up().hosted.cast(["together", "renewal"], first=2)
+    next(machine.spare.rglob("slot.key")).unlink()
+    found = machine.old.rename(tmp_path / "found")
+    machine.restore("can only be cancelled")
+    machine.file, machine.new = tmp_path / "last.evote-backup", tmp_path / "again"
+    assert "Ballots: 3" in machine.run(
+        "backup", found, machine.file, status=1
+    )  # the spare is no longer its own
+    machine.restore("halted. Ballots kept: 3", "--spare", found)
+
+
+def test_vote_goes_on_after_three_hours_without_room_for_a_backup(hosted_at, tmp_path) -> None:
+    (backups := tmp_path / "backups").mkdir()
+    machine = Machine(tmp_path, hosted_at("voting"), 'BACKUP_TO = "../backups"')
+    old, full = machine.hosted, OSError(errno.ENOSPC, "No space left on device")
+    old.cast(["together", "renewal"])
+    with time_machine.travel(old.clock.now, tick=False) as clock, configured({FOLDER: str(machine.old)}):
+        from voting_site.backup.schedule import BackupSchedule
+
+        schedule = BackupSchedule(machine.old)
+        with patch("voting_site.backup.schedule.back_up_in_subprocess", attempt_backup):
+            schedule.tick()
+            old.cast(["renewal"], first=3)
+            write_durably(old.folder / "private" / EVIDENCE / "file", b"Every check raises an alert for it.")
+            with patch.object(BackupWriter, "finish", side_effect=full):
+                for _ in range(3):
+                    clock.shift(3600)
+                    old.at(old.clock.now + 3600)
+                    assert [found["kind"] for found in examine(str(old.folder), "service")] == [
+                        "record-wrong"
+                    ]
+                    schedule.tick()
+    state = ScheduleState.read(machine.old)
+    assert (state.failures, "No space left" in state.failure) == (3, True)
+    served = ElectionFolder(old.folder).record.log(old.office.election).checkpoint
+    (machine.file,) = backups.iterdir()
+
+    new = machine.restore("halted. Ballots kept: 2")
+    new.exchange.continue_vote()
+    new.play("alice", "bruno", "chloe")
+    new.cast(["renewal", "together", "together"], first=3)
+    record = new.run_until("ended", votes=()).office.record
+    verify_record(record)
+    assert second_report(record).findings == []
+    log = ElectionFolder(new.folder).record.log(new.office.election)
+    log.verify_extends(served)
+    assert sum(item.entry.kind == "ballot" for item in log.items()) == 5
+    assert sum(b'"alert"' in event for event in read_files(record / "events").values()) == 3
 
 
 def test_backup_warns_without_a_spare_and_refuses_root_in_the_site_of_another(hosted_at, tmp_path) -> None:
@@ -322,12 +477,17 @@ def test_postgresql_is_filled_if_empty_and_kept_if_it_survived(
     machine.hosted.cast()
     run("backup", machine.old, machine.file)
     machine.hosted.cast(["renewal"], first=4)
+    counted = [
+        count_old_ballots(hosted.folder, [machine.hosted.folder], on_server=on) for on in (True, False)
+    ]
+    assert counted == [4, 0]
     if not survives:
         for database in (register, box, accounts):
             for (table,) in postgres.sql(
                 "SELECT relid::regclass::text FROM pg_stat_user_tables", database=database
             ):
                 postgres.sql(f"DROP TABLE {table} CASCADE", database=database)
+        assert count_old_ballots(hosted.folder, [machine.hosted.folder]) == 0
         assert "dry run passed" in machine.run("restore", machine.file, machine.old, "--dry-run")
     shutil.rmtree(machine.old)
 

@@ -21,7 +21,7 @@ import pytest
 
 from evote import verify_record
 from evote.errors import CouldNotCheck
-from evote.frontend.files import attach_spare, restriction, write_durably
+from evote.frontend.files import attach_spare, count_old_ballots, restriction, write_durably
 from evote.standby import Mirror, SharedFolder
 from support.hosted import HostedElection
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
@@ -292,7 +292,7 @@ def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
     run("backup", old, file, now=now)
     upgrade = ("restore", file, first, "--postgresql", services("evote"))
     spare.rename(tmp_path / "unmounted")
-    assert f"--spare {old}" in run(*upgrade, "--dry-run", now=now)
+    assert f"--spare {old}" in run(*upgrade, "--dry-run", now=now, status=1)
     assert f"--spare {old}" in run(*upgrade, now=now, status=1)
     assert "other databases" in evote_site(*upgrade[:3], typed=KEY, status=1)
     assert "unfinished" in evote_site("share", first, tmp_path / "join", status=1)
@@ -319,6 +319,7 @@ def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
         assert SharedFolder(first).site_key().hex().encode() not in chunk
     shutil.rmtree(first)
     assert "halted" in run("restore", file, second, "--dry-run", now=now)
+    assert count_old_ballots(hosted.folder, [second / "desk/election"]) == 3
 
     for name, more in {"single": (), "again": ("--postgresql", services("again"))}.items():
         for earlier in tmp_path.glob("restored-*"):  # these are alternatives: a file serves only once
@@ -330,7 +331,7 @@ def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
     latest = max(tmp_path.glob("restored-*"))
     shutil.copy(tmp_path / "again/desk/election/private/slot.key", second / "desk/election/private")
     shutil.rmtree(tmp_path / "again")
-    assert "only be cancelled" in run("restore", latest, second, "--dry-run", now=now)
+    assert "only be cancelled" in run("restore", latest, second, "--dry-run", now=now, status=1)
 
 
 @pytest.mark.e2e

@@ -1,15 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Makes a working site of an unpacked backup: fills its databases, and applies the restore table to each election.
 
-Spec: BAK-16, BAK-17
+Spec: BAK-16, BAK-17, BAK-29, BAK-30
 """
 
 from __future__ import annotations
 
 import os
 import shlex
-from collections.abc import Callable, Collection
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable, Collection, Iterable
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Final
 
@@ -17,11 +19,19 @@ from django.conf import settings
 from django.core.management import call_command
 
 from evote.errors import CouldNotCheck, EvoteError
-from evote.frontend.files import is_file, is_folder, load_snapshot, remove_file, restore_election
+from evote.frontend.files import (
+    is_file,
+    is_folder,
+    is_sealed_elsewhere,
+    load_snapshot,
+    remove_file,
+    restore_election,
+)
 from voting_site.backup import site_rows
 from voting_site.backup.file import BackupError
 from voting_site.backup.index import ROWS_FILE, Index, IndexedElection
 from voting_site.backup.newer_files import LEAVE_OUT, NewerFiles
+from voting_site.backup.old_site import OldSite
 from voting_site.backup.spare import leftover_key_warnings
 from voting_site.backup.unpacking import change_settings
 from voting_site.configuration import FILE
@@ -35,7 +45,10 @@ _OUTCOMES: Final = {
     "away": "handed over to another machine. Nothing to do.",
     "draft": "a draft, with new service keys. The organiser submits it again. If it had been sealed since, look "
     "for a later backup.",
-    "read-only": "read-only: its log went on after this backup, or its server-held key is gone. Try a later backup. "
+    "sealed-since": "a draft, with new service keys, but it was sealed after this backup. Try a later backup. "
+    "Failing that, the organiser submits it again, and any ballot is lost.",
+    "read-only": "read-only: its log went on after this backup in a way that cannot be replayed, or a key is gone. "
+    "Try a later backup. "
     'Failing that, see "Count a copy of the record" in docs/how-to/backup.md, or vote again.',
     "closed": "closed, with every ballot. The count goes on.",
     "unconfirmed": "closed, but continuing could publish a second, different log. {doubt} Restore with --spare if "
@@ -48,17 +61,25 @@ _OUTCOMES: Final = {
     "halted": "halted. Ballots kept: {ballots}; any other cast since the backup is lost. The organiser and the "
     "committee decide whether to continue.",
 }
+_CONTINUING: Final = ("closed", "not-open", "halted")
+_STOPPED: Final = ("sealed-since", "read-only", "cancel-only")
 
 
 @dataclass
 class Restoration:
-    """The steps of a restore that follow the unpacking, with Django set up for `site`. Each is safe to repeat."""
+    """The steps of a restore that follow the unpacking, with Django set up for `site`. Each is safe to repeat.
+
+    A dry run takes the same steps, and so fails where the restore would.
+    """
 
     site: Path
     index: Index
     spare: Path | None
     say: Callable[[str], None]
+    old: OldSite
     assume_latest: Collection[str] = ()
+    accept_loss: bool = False
+    _stopped: list[str] = field(default_factory=list)
     _doubts: dict[str, str] = field(default_factory=dict)
     _ballots: dict[str, int] = field(default_factory=dict)
 
@@ -86,17 +107,40 @@ class Restoration:
 
     def verify_latest(self, newer: NewerFiles) -> None:
         """Refuse to lose a vote or ballots, or to fork a log, for want of the spare or of the newest file."""
-        for election in filter(self._has, self.index.elections):
-            try:
-                outcome = self._outcome(election, dry_run=True)
-            except EvoteError:  # reported when it is restored
-                continue
-            if outcome in ("read-only", "cancel-only", "unconfirmed") and not self.spare:
+        outcomes: dict[IndexedElection, str] = {}
+
+        def decide(election: IndexedElection) -> None:
+            if self._has(election) and (outcome := self._outcome(election, dry_run=True)) not in (
+                "ended",
+                "away",
+            ):
+                outcomes[election] = outcome
+
+        self._for_each(decide)
+        self._verify_loss_is_accepted(
+            self.old.dropped_ballots(one, self._ballots[one.name]) for one in outcomes
+        )
+        for election, outcome in outcomes.items():
+            if (outcome in ("read-only", "cancel-only") or election.name in self._doubts) and not self.spare:
                 self._verify_spare_is_lost(election)
-            if outcome not in ("ended", "away", "draft"):
+            if outcome not in ("draft", "sealed-since"):
                 newer.verify_none_is_better(self.site, election.name)
-            if outcome == "unconfirmed" and election.name not in self.assume_latest:
+            if outcome == "unconfirmed":
                 raise BackupError(self._describe(election, outcome))
+        # Now, since the old site must not be served once any other vote has continued here.
+        stopped = [one.name for one in outcomes if outcomes[one] in _STOPPED and self.old.could_continue(one)]
+        self._verify_loss_is_accepted(
+            f"{name} cannot continue from this backup, but the old site has it."
+            for name in (*stopped, *self.old.newer_elections())
+        )
+
+    def _verify_loss_is_accepted(self, losses: Iterable[str]) -> None:
+        if not self.accept_loss and (found := [loss for loss in losses if loss]):
+            advice = (
+                'Serve the old folder instead: see "If the folder survives" in docs/how-to/backup.md. Only if it '
+                "cannot be served, repeat this command with --accept-loss."
+            )
+            raise BackupError("\n".join([*found, advice]))
 
     def _verify_spare_is_lost(self, election: IndexedElection) -> None:
         if settings.SPARE and not is_folder(settings.SPARE):
@@ -107,26 +151,43 @@ class Restoration:
             )
 
     def preview_elections(self, newer: NewerFiles) -> None:
-        """Say what would become of each election, and why a real restore would refuse."""
-        self._for_each(lambda election: self._restore(election, dry_run=True))
+        """Say what would become of each election, and raise whatever a real restore would refuse with."""
+        self._restore_all(dry_run=True)
         try:
-            # Any need for --assume-latest was just stated.
-            replace(self, assume_latest=self._ballots.keys()).verify_latest(newer)
+            self.verify_latest(newer)
         except BackupError as refusal:
-            self.say(f"A real restore would refuse: {refusal}")
+            raise BackupError(f"The dry run failed. A real restore would refuse: {refusal}") from None
+
+    def verify_votes_continue(self, verdict: str) -> None:
+        """Fail, with this sentence first, if an election cannot go on. Call it after the preview or the restore."""
+        if self._stopped:
+            raise BackupError(
+                f"{verdict} From this backup, these cannot continue: {', '.join(self._stopped)}."
+            )
 
     def resume_elections(self) -> None:
         """Apply the restore table to each election, and say what became of it."""
         if self.spare and is_folder(self.spare) and not is_file(self.spare / FILE):
             settings.SPARE = self.spare.absolute()
             change_settings(self.site, {"SPARE": str(settings.SPARE)})
-        self._for_each(lambda election: self._restore(election, dry_run=False))
-        for warning in leftover_key_warnings():
+        self._restore_all(dry_run=False)
+        for warning in (warnings := leftover_key_warnings()):
             self.say(warning)
         old = self.spare if self.spare and is_file(self.spare / FILE) else "the old machine's disk"
-        self.say(
-            f"Never start the old site again. Once this one works, erase {old}, which holds secret keys."
+        self._advise_on_old_site(
+            f"Once this one works, erase {old}, which holds secret keys.", has_unused_keys=bool(warnings)
         )
+
+    def _advise_on_old_site(self, erasure: str, *, has_unused_keys: bool = False) -> None:
+        """Advise erasing only if every vote continues. Unused keys may be those of a vote newer than the backup."""
+        if self._stopped or has_unused_keys or not all(map(self._has, self.index.elections)):
+            self.say(
+                "Keep the old site's disk and the spare folder: they may hold the only copy of a vote that can "
+                "continue. Erase that disk once nothing more is needed from it. "
+                "Never run the old site and this one together."
+            )
+        else:
+            self.say(f"Never start the old site again. {erasure}")
 
     def _verify_spare(self) -> None:
         """Refuse a mistyped folder, which would become SPARE and receive the keys."""
@@ -153,34 +214,56 @@ class Restoration:
         if failures:
             raise BackupError("\n".join([*failures, f"Correct this and repeat the command. {LEAVE_OUT}"]))
 
-    def _outcome(self, election: IndexedElection, *, dry_run: bool, assume_latest: bool = False) -> str:
-        spares = [self.spare, self.spare / election.name] if self.spare else []
-        if self.spare and is_file(self.spare / FILE):  # the old site, whose election may have lain outside it
-            spares.append(Path(election.original))
+    def _outcome(self, election: IndexedElection, *, dry_run: bool) -> str:
+        spares, olds = self.old.named_folders(election), self.old.folders(election)
+        # A folder that the operator did not name may be an earlier copy: it can stop a vote, but not vouch for one.
+        if olds != spares and self._apply_table(election, spares, dry_run=True) in _CONTINUING:
+            with suppress(EvoteError):  # its damage may be the reason for this restore
+                self._apply_table(election, olds, dry_run=True)
+                spares = olds
         folder = self.site / election.name
+        is_sealed = is_sealed_elsewhere(folder, spares)  # first: a restored draft forgets such a spare
+        outcome = self._apply_table(election, spares, dry_run=dry_run)
+        if outcome == "draft" and (is_sealed or self.old.could_continue(election)):
+            return "sealed-since"
+        return outcome
+
+    def _apply_table(self, election: IndexedElection, spares: list[Path], *, dry_run: bool) -> str:
+        apply = partial(restore_election, self.site / election.name, spares, backup_time=election.time)
         try:
-            return restore_election(
-                folder, spares, backup_time=election.time, dry_run=dry_run, assume_latest=assume_latest
-            )
+            return apply(dry_run=dry_run)
         except CouldNotCheck as error:
-            if dry_run and error.check == "BAK-4":
-                self._doubts[election.name] = str(error.phrase)
-                return "unconfirmed"
-            raise
+            if error.check != "BAK-4":
+                raise
+            self._doubts[election.name] = str(error.phrase)
+        if election.name in self.assume_latest:
+            return apply(dry_run=dry_run, assume_latest=True)
+        return "unconfirmed"
 
     def _describe(self, election: IndexedElection, outcome: str) -> str:
         name = election.name
         facts = {"name": shlex.quote(name), "ballots": self._ballots[name], "doubt": self._doubts.get(name)}
         return f"{name}: {_OUTCOMES[outcome].format(**facts)}"
 
+    def _restore_all(self, *, dry_run: bool) -> None:
+        self._for_each(lambda election: self._restore(election, dry_run=dry_run))
+        for name in self.old.newer_elections():
+            self.say(f"{name}: not in this backup. It was created afterwards.")
+            self._stopped.append(name)
+
     def _restore(self, election: IndexedElection, *, dry_run: bool) -> None:
         if election.problem:
             self.say(f"{election.name}: not in this backup. {election.problem}")
+            self._stopped.append(election.name)
             return
         if not self._has(election):
             self.say(f"{election.name}: left out, since its folder was removed.")
             return
-        outcome = self._outcome(election, dry_run=dry_run, assume_latest=election.name in self.assume_latest)
+        outcome = self._outcome(election, dry_run=dry_run)
         self.say(self._describe(election, outcome))
+        if outcome == "unconfirmed" and not dry_run:  # the spare was still there for `verify_latest`
+            raise BackupError(self._describe(election, outcome))
+        if outcome in _STOPPED:
+            self._stopped.append(election.name)
         if self._ballots[election.name] > election.ballots:
             self.say("  Its box has survived, with the ballots cast since the backup.")

@@ -6,17 +6,19 @@ Spec: SRV-31
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 from typing import Final
 
-from evote.frontend.files import detach_spare, is_file, write_durably
+from evote.frontend.files import detach_spare, is_file, read_bounded, write_durably
 from voting_site.backup.file import BackupError
 from voting_site.backup.index import WORK_FOLDER, IndexedElection
 from voting_site.backup.newer_files import NewerFiles
 from voting_site.backup.restoring import Restoration
 from voting_site.configuration import FILE
 
-_RESUMED: Final = f"{WORK_FOLDER}/resumed"
+_RESUMED: Final = f"{WORK_FOLDER}/resumed"  # lists the elections that cannot continue
+_MAX_BYTES: Final = 1 << 20
 
 
 class SharedRestoration(Restoration):
@@ -31,12 +33,12 @@ class SharedRestoration(Restoration):
         """Apply the restore table to each election, and say what became of it."""
         # Once a subfolder is erased, the table would no longer let its vote continue.
         if not is_file(self.site / _RESUMED):
-            self._for_each(lambda election: self._restore(election, dry_run=False))
-            write_durably(self.site / _RESUMED, b"")
+            self._restore_all(dry_run=False)
+            write_durably(self.site / _RESUMED, json.dumps(self._stopped).encode())
+        self._stopped = json.loads(read_bounded(self.site / _RESUMED, _MAX_BYTES) or b"[]")
         self._for_each(self._detach)
-        self.say(
-            "Never start the old site again. Once this one has its standby, erase the old folders, databases and "
-            "spare folder, which hold secrets."
+        self._advise_on_old_site(
+            "Once this one has its standby, erase the old folders, databases and spare folder, which hold secrets."
         )
 
     def _verify_spare_is_lost(self, election: IndexedElection) -> None:

@@ -451,6 +451,9 @@ def backup_key(folder: Path) -> None:
     "--assume-latest", metavar="ELECTION", multiple=True,
     help="Continue this election's count without the spare folder. Only if nobody has a longer log than the backup.",
 )  # fmt: skip
+@click.option(
+    "--accept-loss", is_flag=True, help="Restore although the old site's folder holds more ballots."
+)
 @shared_option
 def restore(
     file: Path,
@@ -458,24 +461,20 @@ def restore(
     spare: Path | None,
     dry_run: bool,
     assume_latest: tuple[str, ...],
+    accept_loss: bool,
     postgresql: str,
 ) -> None:
     """Restore the backup FILE into an empty FOLDER. Switch the old machine off first.
 
     Asks for the backup key, or reads it from standard input. If it is interrupted, repeat it.
+    Exits with 1 if a vote under way cannot continue. If the old site's folder survives, serve it instead.
     """
-    from voting_site.command.backup_commands import restore_site, try_backup
+    from voting_site.command.backup_commands import RestoreOptions, restore_site, try_backup
 
     with as_click_errors():
         run = try_backup if dry_run else restore_site
-        run(
-            file,
-            folder.absolute(),
-            spare and spare.absolute(),
-            partial(django_for, restoring=True),
-            postgresql,
-            assume_latest,
-        )
+        options = RestoreOptions(spare and spare.absolute(), postgresql, assume_latest, accept_loss)
+        run(file, folder.absolute(), partial(django_for, restoring=True), options)
 
 
 @main.command()

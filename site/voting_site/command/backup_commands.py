@@ -8,10 +8,11 @@ import shlex
 import sys
 from collections.abc import Callable
 from contextlib import AbstractContextManager, ExitStack
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import IO
+from typing import IO, TYPE_CHECKING
 
 import click
 
@@ -30,13 +31,27 @@ from voting_site.backup.key import (
     record_dry_run,
 )
 from voting_site.backup.newer_files import NewerFiles
-from voting_site.backup.unpacking import change_settings, unpacked, verify_restorable
+from voting_site.backup.old_site import OldSite
+from voting_site.backup.unpacking import change_settings, is_unfinished, unpacked, verify_restorable
 from voting_site.command.sharing.creation import as_first_server, shared_site
 from voting_site.command.sharing.databases import verify_empty_databases
 from voting_site.configuration import FILE
 from voting_site.standby.supervisor_lock import is_served
 
+if TYPE_CHECKING:
+    from voting_site.backup.restoring import Restoration
+
 _SetUp = Callable[[Path], AbstractContextManager[None]]
+
+
+@dataclass(frozen=True)
+class RestoreOptions:
+    """The options of `restore`. With `service`, the backup becomes a shared site."""
+
+    spare: Path | None
+    service: str
+    assume_latest: tuple[str, ...]
+    accept_loss: bool
 
 
 def _command(*words: object) -> str:
@@ -101,15 +116,27 @@ def _introduce(index: Index) -> None:
     click.echo(f"Backup of {index.site}, made {datetime.fromtimestamp(index.time, UTC):%Y-%m-%d %H:%M} UTC.")
 
 
-def restore_site(
-    file: Path, site: Path, spare: Path | None, set_up: _SetUp, service: str, assume_latest: tuple[str, ...]
-) -> None:
+def _restoration(
+    site: Path, index: Index, options: RestoreOptions, *, is_rehearsal: bool = False
+) -> Restoration:
+    """Return the steps that a restore and its dry run share. Django must be set up."""
+    from voting_site.backup.restoring import Restoration
+    from voting_site.backup.shared_restoring import SharedRestoration
+
+    old = OldSite(
+        site, index, options.spare, is_rehearsal, keeps_databases=not (options.service or index.is_shared)
+    )
+    return (SharedRestoration if options.service else Restoration)(
+        site, index, options.spare, click.echo, old, options.assume_latest, options.accept_loss
+    )
+
+
+def restore_site(file: Path, site: Path, set_up: _SetUp, options: RestoreOptions) -> None:
     """Restore a backup, say what becomes of each election, and back up again.
 
-    With `service`, it becomes a shared site.
-
-    Spec: BAK-17, SRV-31
+    Spec: BAK-17, BAK-30, SRV-31
     """
+    spare, service = options.spare, options.service
     _verify_user(site)
     verify_restorable(site)
     if spare and is_served(SharedFolder(spare)):
@@ -125,12 +152,7 @@ def restore_site(
             if service:
                 django.enter_context(as_first_server(site, service))
             django.enter_context(set_up(site))
-            from voting_site.backup.restoring import Restoration
-            from voting_site.backup.shared_restoring import SharedRestoration
-
-            restoration = (SharedRestoration if service else Restoration)(
-                site, index, spare, click.echo, assume_latest
-            )
+            restoration = _restoration(site, index, options)
             restoration.load_databases()
             restoration.verify_latest(NewerFiles(file, key))
             restoration.resume_elections()
@@ -145,6 +167,7 @@ def restore_site(
         except EvoteError as error:
             again = _command("backup", site, "FILE")
             raise BackupError(f"{error}\nThe old file cannot serve a second time, so run: {again}") from None
+    restoration.verify_votes_continue("The site is restored, but not every vote.")
 
 
 def _trial_parent(site: Path) -> Path | None:
@@ -154,19 +177,19 @@ def _trial_parent(site: Path) -> Path | None:
     return site if is_file(site / FILE) else None
 
 
-def try_backup(
-    file: Path, site: Path, spare: Path | None, set_up: _SetUp, service: str, assume_latest: tuple[str, ...]
-) -> None:
+def try_backup(file: Path, site: Path, set_up: _SetUp, options: RestoreOptions) -> None:
     """Restore a backup into a temporary folder on SQLite, and say what a real restore would do.
 
     Spec: BAK-19
     """
     _verify_user(site)
-    is_site = is_file(site / FILE)
-    if service:
-        verify_empty_databases(service)
-    if is_site and shared_site(site):
-        spare = spare or site
+    is_site = is_file(site / FILE) and not is_unfinished(site)
+    if not is_site:
+        verify_restorable(site)
+    if options.service:
+        verify_empty_databases(options.service)
+    if is_site and shared_site(site) and not options.spare:  # its folder stands in for the standby's
+        options = replace(options, spare=site, accept_loss=True)
     with open_plain(file) as backup:
         key = _ask_key(backup)
         with (
@@ -177,16 +200,12 @@ def try_backup(
             change_settings(trial, {"SITE_POSTGRESQL": ""})
             os.environ.pop("SITE_POSTGRESQL", None)
             with set_up(trial):
-                from voting_site.backup.restoring import Restoration
-                from voting_site.backup.shared_restoring import SharedRestoration
-
-                restoration = (SharedRestoration if service else Restoration)(
-                    trial, index, spare, click.echo, assume_latest
-                )
+                restoration = _restoration(trial, index, options, is_rehearsal=is_site)
                 restoration.load_databases(lambda _folder: ("", ""))
                 restoration.preview_elections(NewerFiles(file, key))
-    if any(election.problem for election in index.elections):
-        raise BackupError("The dry run failed: this backup lacks an election.")
-    click.echo("\nThe dry run passed: the key opens this backup, and it is whole. Nothing was restored.")
+    restoration.verify_votes_continue("The dry run failed.")
     if is_site and not record_dry_run(site, key):
         raise BackupError(f"The site in {site} has another backup key: test one of its own backups.")
+    click.echo(
+        "\nThe dry run passed: the key opens this backup, and every vote could continue from it. Nothing was restored."
+    )
