@@ -181,7 +181,6 @@ def test_publication_time_without_ballots_replaces_the_slot_key_but_loses_nothin
     assert restore(new) == "halted"
     new.exchange.continue_vote()
     new.play("alice", "bruno", "chloe")
-    new.cast()
     verify_record(new.run_until("ended").office.record)
 
 
