@@ -129,6 +129,7 @@ def test_read_only_vote_can_only_be_held_again_and_have_its_file_closed(sealed: 
     restore = backed_up(sealed.return_at(OPENS).office.folder, tmp_path)
     shutil.rmtree(tmp_path / "spare")
     assert restore() == "read-only"
+    (sealed.desk.office.folder / "private/exchange/unfinished-step").touch()  # copied in the middle of a step
     desk = sealed.look()
     assert "Cancel this vote" not in desk.text
     assert "keeps trying" not in desk.text

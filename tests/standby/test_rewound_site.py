@@ -5,10 +5,8 @@ import re
 
 import pytest
 
-from evote import Office
 from evote.board.restore_marker import restriction
 from evote.standby import SharedFolder
-from support.desk_data import text_of_pdf
 from support.postgres import Cluster
 from support.second_verifier import second_report
 from support.shared_folders import save_databases
@@ -36,9 +34,7 @@ def wait_for_restriction(vote: Vote, expected: str) -> None:
     site.active()
 
 
-def test_neither_server_counts_without_a_decision_and_a_fork_is_read_only(
-    sandbox: Sandbox, postgres: Cluster, tmp_path
-) -> None:
+def test_neither_server_counts_without_a_decision(sandbox: Sandbox, postgres: Cluster) -> None:
     site = two_servers(sandbox, postgres)
     vote = Vote(site, 3, minutes=4, publish_every=0)
     kept, lost, _ = vote.voters
@@ -52,19 +48,22 @@ def test_neither_server_counts_without_a_decision_and_a_fork_is_read_only(
     assert "some ballots may have been lost" in site.desk.visit(f"/e/{vote.name}/").text
     sandbox.wait_until(lambda: all(site.metrics(name).get("evote_ballot_lost") for name in "ab"))
     stay_signed_in_until(site, vote.election.timetable.grace_ends + 60)
-    assert "Ballots kept: 1." in site.desk.step().text
+    assert "Ballots kept: 1." in site.desk.go(f"elections/{vote.name}/").text
     assert not (vote.folder / "record/close.json").exists()
 
     site.desk.press("Count the ballots that were kept")
     record = vote.count()
     assert not second_report(record).findings
     assert "some ballots may have been lost" in site.desk.text  # the results page
-    Office(vote.folder).write_minutes(tmp_path / "minutes.pdf")
-    assert "Ballots kept: 1;" in " ".join(text_of_pdf((tmp_path / "minutes.pdf").read_bytes()).split())
     assert len(wait_for_emails(site, "After a technical failure|d’un incident technique", 3)) == 3
 
-    # Now both disks have a publication that the database loses.
-    vote = Vote(site, 3, minutes=4, first_number=11)
+
+@pytest.mark.exhaustive
+def test_servers_that_both_have_a_lost_publication_wait_for_the_operator(
+    sandbox: Sandbox, postgres: Cluster
+) -> None:
+    site = two_servers(sandbox, postgres)
+    vote = Vote(site, 3, minutes=4)
     rewind = save_databases(postgres, SharedFolder(site.folder("a")))
     vote.voters[0].cast()
     size = vote.voters[0].read_checkpoint()

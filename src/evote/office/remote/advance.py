@@ -87,7 +87,8 @@ class Advance:
         """Finish a write to the log that was interrupted: its step may look done, while the record is still torn."""
         directory = self._office.folder
         repair_acts(directory)
-        if Snapshot(directory, self._office.clock()).is_sealed:  # a sealing finishes its own log
+        snapshot = Snapshot(directory, self._office.clock())
+        if snapshot.is_sealed and snapshot.restriction != "read-only":  # a sealing finishes its own log
             with locks.sequencer_lock(private_folder(directory)), open_log(directory):
                 pass
         remove_file(self._unfinished)
