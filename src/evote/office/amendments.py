@@ -106,17 +106,30 @@ def propose_change(directory: Location, change: Change, *, reason: str, now: flo
     return _propose(directory, lambda _election, _now: change, reason, lambda: now, version)
 
 
+class NoLongerProposed(Exception):
+    """The amendment that was to be replaced has been withdrawn."""
+
+
 def propose_early_closing(
-    directory: Location, closes: int | None, *, reason: str, clock: Clock, time_to_sign: int = 0
+    directory: Location,
+    closes: int | None,
+    *,
+    reason: str,
+    clock: Clock,
+    time_to_sign: int = 0,
+    replacing: bool = False,
 ) -> Amendment:
     """Propose to bring the closing forward; see `Office.close_early`.
 
     Without `closes`, the vote closes as soon as possible, but not within `time_to_sign` seconds.
+    With `replacing`, it raises `NoLongerProposed` unless an amendment is still waiting.
 
     Spec: AMD-1
     """
 
     def make(election: PublicElection, now: float) -> Change:
+        if replacing and not ActsFolder(directory).has(amendment_name(len(election.amendments) + 1)):
+            raise NoLongerProposed
         soonest = max(soonest_closing(election, now), int(now) + time_to_sign)
         hours, new = election.timetable, soonest if closes is None else closes
         return HoursChange.make(closes=new, grace_ends=new + hours.grace_ends - hours.closes)

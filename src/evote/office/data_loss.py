@@ -60,13 +60,14 @@ def restrict_after_loss(directory: Path, losses: Sequence[Loss], *, ballots: int
     folder, amendments = ElectionFolder(directory), 0
     # A later time tells every server that the voters are being told, whatever the clocks say.
     time = max(now, *(loss.last_loss + 1 for loss in losses))
-    outcome: RestoreOutcome | None
+    outcome: RestoreOutcome | None = "read-only"  # until the log is known not to have forked
     try:
         time = max(time, last_loss(directory) + 1)
         outcome = _decide(directory, losses)
         if not outcome:
             return
         if outcome == "draft":
+            outcome = "read-only"  # unless its keys, which may have signed a log, can be replaced
             restore_election(directory, [], backup_time=time)
             return
         amendments = len(folder.election().amendments)
@@ -78,8 +79,7 @@ def restrict_after_loss(directory: Path, losses: Sequence[Loss], *, ballots: int
     except (
         REFUSALS
     ) as error:  # damage must neither let this vote go on, nor keep the others from being served
-        log_for_operator(f"{directory} is halted after a loss, and cannot go on as it is. {error}")
-        outcome = "halted"
+        log_for_operator(f"{directory} cannot go on as it is after the loss. {error}")
     marker = Restored.make(
         outcome=outcome, backup_time=time, ballots=ballots, amendments=amendments, cause="database"
     )

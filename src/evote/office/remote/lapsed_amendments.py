@@ -8,9 +8,10 @@ Spec: AMD-1, RMT-18, RMT-21
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Final
 
-from evote.office.amendments import SERVER_SIGNING_SECONDS, propose_early_closing
+from evote.office.amendments import SERVER_SIGNING_SECONDS, NoLongerProposed, propose_early_closing
 from evote.office.lifecycle import ElectionStage
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
@@ -29,14 +30,20 @@ def drop_lapsed_amendment(office: Office[Location], snapshot: Snapshot) -> None:
     if act.closes_early:  # first, so that no crash or failure leaves the organiser without a word
         set_state(office.folder, lapsed_closing=act.number)
     seconds = _time_for_another_attempt(snapshot, act)
-    if not seconds or snapshot.acts.is_signed(
-        name, snapshot.election.keys
-    ):  # an unsigned one is just replaced
+    is_replaced = bool(seconds) and not snapshot.acts.is_signed(name, snapshot.election.keys)
+    if not is_replaced:
         office.withdraw(name)
     if seconds:
-        propose_early_closing(
-            office.folder, None, reason=act.reason, clock=office.clock, time_to_sign=seconds
-        )
+        with suppress(NoLongerProposed):  # the organiser has withdrawn it meanwhile
+            propose_early_closing(
+                office.folder,
+                None,
+                reason=act.reason,
+                clock=office.clock,
+                time_to_sign=seconds,
+                replacing=is_replaced,
+            )
+        set_state(office.folder, lapsed_closing=None)
 
 
 def _time_for_another_attempt(snapshot: Snapshot, act: Amendment) -> int:

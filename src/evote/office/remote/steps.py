@@ -192,11 +192,17 @@ class Steps:
 
     @contextmanager
     def _unless_lapsed(self) -> Iterator[None]:
-        """End a step quietly if its amendment lapses meanwhile. That is no failure: the next step deals with it."""
+        """End a step quietly if its amendment lapses or is withdrawn meanwhile. That is no failure."""
+        if not self.snapshot.is_sealed:
+            yield
+            return
+        acts, name = self.snapshot.acts, self.snapshot.next_amendment
+        was_proposed = acts.has(name)
         try:
             yield
         except StateError as error:
-            acts, name = self.snapshot.acts, self.snapshot.next_amendment
+            if error.check == "ACT-8" and was_proposed and not acts.has(name):
+                return
             if error.check != "AMD-1" or not acts.has(name):
                 raise
             if not is_too_late(acts, self.snapshot.election, acts.read(name, Amendment), self.office.clock()):

@@ -12,7 +12,7 @@ import pytest
 from evote import KeyPolicy, Trustee
 from evote.box import locks
 from evote.frontend.files import record_channel_change
-from evote.office.remote import steps
+from evote.office.remote import lapsed_amendments, steps
 from evote.verify import audit
 from support.hosted import CLOSES, OPENS, HostedElection, hosted_draft
 from support.shared import built_once
@@ -76,6 +76,28 @@ def test_early_closing_that_lapses_for_good_is_told_until_another_is_proposed(ho
     hosted.at(OPENS + 3020)
     assert hosted.office.election.timetable.closes == OPENS + 3070
     assert not hosted.exchange.status().closing_lapsed
+
+
+@pytest.mark.parametrize(
+    "moment",
+    [(lapsed_amendments, "propose_early_closing"), (steps, "prepare_duty")],
+    ids=["before", "during"],
+)
+def test_closing_that_the_organiser_withdraws_is_not_tried_again(
+    hosted: HostedElection, monkeypatch: pytest.MonkeyPatch, moment: tuple
+) -> None:
+    real = getattr(*moment)
+
+    def after_a_withdrawal(*arguments: object, **named: object) -> object:
+        hosted.office.withdraw("amend-1")
+        return real(*arguments, **named)
+
+    hosted.office.close_early(reason=REASON)
+    monkeypatch.setattr(*moment, after_a_withdrawal)
+    hosted.at(OPENS + 20)
+    status = hosted.exchange.status()
+    assert (status.act, status.alerts, status.closing_lapsed) == ("", (), False)
+    assert hosted.office.election.timetable.closes == CLOSES
 
 
 def test_server_that_is_always_too_slow_stops_trying(
