@@ -51,6 +51,12 @@ def test_git_autocrlf_checkout_leaves_record_bytes_unchanged(tmp_path: Path) -> 
         assert (tmp_path / "windows/record" / name).read_bytes() == (tmp_path / "record" / name).read_bytes()
 
 
+def test_paths_marked_as_generated_exist() -> None:
+    patterns = re.findall(r"(?m)^/(\S+) linguist-generated", read(".gitattributes"))
+    assert "src/evote/web/trustee.html" in patterns
+    assert [pattern for pattern in patterns if not any(ROOT.glob(pattern))] == []
+
+
 @pytest.mark.smoke
 @pytest.mark.parametrize("script", ["demo.sh", "desk.sh", "server.sh", "voting_site.sh"])
 def test_launcher_scripts_run_in_callers_working_directory(script: str, tmp_path: Path) -> None:
