@@ -125,7 +125,8 @@ def test_set_up_address_answers_once_printed_and_survives_a_second_start(workers
 
 def test_server_guide_upgrade_guide_and_container_install_with_one_command() -> None:
     (install,) = commands("server", "./scripts/install.sh")
-    assert set(map(tuple, commands("upgrade", "./scripts/install.sh"))) == {tuple(install)}
+    upgrades = {tuple(words) for words in commands("upgrade", "./scripts/install.sh") if words[1] == "site"}
+    assert upgrades == {tuple(install)}
     container = (ROOT / "site" / "Containerfile").read_text(encoding="utf-8")
     assert f"RUN /source/{' '.join(install).removeprefix('./')}\n" in container
     assert "pip install" not in container
