@@ -41,7 +41,11 @@ EXTRAS='.[dev]' SITE=1
 . "$(dirname "$0")/parts/environment.sh"
 wait
 require_programs $programs_for
-[ $programs_for != all ] || install_patroni
+if [ $programs_for = all ]; then
+    install_patroni
+    # These tests often wait for servers and leases, so one more worker keeps the processors busy.
+    export PYTEST_XDIST_AUTO_NUM_WORKERS="${PYTEST_XDIST_AUTO_NUM_WORKERS:-$(($(getconf _NPROCESSORS_ONLN) + 1))}"
+fi
 [ -z "$with_coq" ] || [ -z "$(missing_packages proofs)" ] || { echo "The proofs were not checked." >&2 && exit 1; }
 [ -z "$missing" ] || complete= # what skipped tests cover would be missed
 

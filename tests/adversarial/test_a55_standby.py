@@ -41,7 +41,7 @@ from voting_site.backup.key import backup_key
 from voting_site.backup_state import ScheduleState
 
 # ruff: noqa: F811
-pytestmark = pytest.mark.e2e
+pytestmark = pytest.mark.exhaustive
 
 
 def delivery_keys(site: Site) -> list[EncryptionKey]:

@@ -96,7 +96,7 @@ def test_unlawful_ballot_fails_only_in_its_clauses_and_is_refused(box, second, n
     assert box.turnout() == before
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_record_with_unlawful_ballot_is_refused_by_command_second_verifier_and_trustee_page(
     tmp_path: Path,
 ) -> None:

@@ -133,7 +133,7 @@ def test_every_equation_of_the_manual_converts_to_mathml() -> None:
     assert all(to_mathml(equation).startswith("<math") for equation in equations)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_documentation_site_builds_with_all_pages_and_no_dead_links(site: Path) -> None:
     assert faults(site) == []
 

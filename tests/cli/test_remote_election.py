@@ -44,7 +44,7 @@ def remarks_of(hosted: HostedElection) -> str:
     return MinutesAct.from_bytes(hosted.read("record/minutes.json")).remarks
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_three_command_line_trustees_hold_whole_election_in_at_most_ten_screens(call: Call) -> None:
     hosted = call.hosted
     hosted.exchange.open_key_meeting()
@@ -164,7 +164,7 @@ def sync(call: Call, name: str, *options: str) -> list[list[str]]:
     return [shlex.split(line) for line in re.findall(r"(?m)^    evote (.*)$", terminal.text)]
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_commands_that_sync_prints_lead_through_the_whole_election(call: Call) -> None:
     hosted, used = call.hosted, list[str]()
     (code_file := call.root / "code").write_text(CODE)

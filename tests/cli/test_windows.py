@@ -405,7 +405,7 @@ def test_trustee_commands_work_on_windows_from_key_drill_to_key_share_destructio
     run_election(at("undrilled"), tmp_path, on_windows)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_trustee_wizard_completes_on_windows_without_echoing_activation_code(
     windows: WindowsMachine, at, tmp_path: Path
 ) -> None:
@@ -484,7 +484,7 @@ def test_participant_on_windows_can_commit_and_reveal_in_drawing_of_lots(
     assert "The order drawn for one" in succeed("draw", "finish", office)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_dkg_on_windows_gives_key_shares_to_participants_and_absent_trustee(
     windows: WindowsMachine, tmp_path: Path
 ) -> None:
@@ -514,7 +514,7 @@ def test_dkg_on_windows_gives_key_shares_to_participants_and_absent_trustee(
     assert sorted(file.name for file in (tmp_path / "safe").iterdir()) == [f"h{n}.share" for n in range(1, 5)]
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_trustee_on_windows_signs_on_a_server_guided_and_by_commands(
     windows: WindowsMachine, tmp_path: Path
 ) -> None:

@@ -24,7 +24,7 @@ from support.site_browser import chromium
 from support.waiting import DEADLINE
 from support.web_api import HOST, current_plan, serve
 
-pytestmark = pytest.mark.e2e
+pytestmark = pytest.mark.exhaustive
 TOOLS = Path(__file__).parent / "bundlers"
 SECRET = "shared by the portal and the service"
 PORTAL = """
@@ -201,7 +201,6 @@ def vote_in_french_by_keyboard_and_lose_the_receipt(portal: Portal, axe: Path) -
         assert (page.url, page.evaluate("sessionStorage.length")) == (f"{portal.url}/r", 0)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("major", [5, 6, 7])
 def test_js_client_builds_and_votes_with_older_vite(
     portal: Portal, clone: Path, project: Path, major: int
@@ -211,7 +210,6 @@ def test_js_client_builds_and_votes_with_older_vite(
     portal.vote("ada", "one")
 
 
-@pytest.mark.exhaustive
 def test_js_client_builds_and_votes_with_nextjs(portal: Portal, clone: Path, project: Path) -> None:
     install(project, packed(clone), "next@16", "react@19", "react-dom@19")
     (project / "app").mkdir()

@@ -63,7 +63,7 @@ def test_sample_of_the_selftest_is_judged_rightly(selftest, tmp_path: Path) -> N
     assert judge(folder, sample, tmp_path) == []
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_selftest_is_judged_rightly_apart_from_seats_and_lots(selftest, tmp_path: Path) -> None:
     folder, specimens = selftest
     accepted = judge(folder, [one for one in specimens if one.name != "real"], tmp_path)

@@ -50,6 +50,7 @@ def count_with_bruno(hosted: HostedElection, alice: BrowserTrustee) -> None:
     hosted.play("bruno")
 
 
+@pytest.mark.exhaustive
 def test_whole_election_takes_at_most_twelve_screens_and_leaks_no_secret(
     tmp_path: Path,
     stack: ExitStack,

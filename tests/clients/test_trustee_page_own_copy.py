@@ -65,7 +65,7 @@ def end_log(hosted: HostedElection, committee: list[BrowserTrustee]) -> None:
     assert not second_report(hosted.office.record).findings
 
 
-@pytest.mark.parametrize("engine", ["chromium", "firefox"])
+@pytest.mark.parametrize("engine", ["chromium", pytest.param("firefox", marks=pytest.mark.exhaustive)])
 def test_whole_election_runs_from_the_files_that_the_links_offer(
     engine: str, browser: Browser, hosted: HostedElection, serve: Callable, stack: ExitStack, tmp_path: Path
 ) -> None:

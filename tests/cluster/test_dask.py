@@ -159,6 +159,7 @@ def test_killing_dask_workers_does_not_change_verdict(
     assert any("workers were lost" in note for note in notes) == (victims == len(cluster.workers))
 
 
+@pytest.mark.exhaustive
 def test_dask_workers_reading_bundles_from_another_path_give_same_verdict(
     world, expected, cluster, tmp_path
 ) -> None:
@@ -197,6 +198,7 @@ for one in distributed.Worker._instances:
     one.status = distributed.Status.paused"""
 
 
+@pytest.mark.exhaustive
 def test_mismatched_or_paused_dask_workers_do_not_change_verdict(world, expected, cluster) -> None:
     with client_of(cluster.address) as client:
         newer, older = client.nthreads()

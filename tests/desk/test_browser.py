@@ -26,6 +26,7 @@ def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Laptop]:
         yield started
 
 
+@pytest.mark.exhaustive
 def test_desk_runs_works_council_from_spreadsheets_to_minutes_in_browser(
     browser: Browser, tmp_path: Path
 ) -> None:

@@ -17,7 +17,7 @@ from support.desk_data import text_of_pdf
 from support.hosted_preparation import VOTERS, download_minutes, wait_for_stage
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_club_copies_closes_early_and_publishes_in_nine_screens(browser: Browser, tmp_path: Path) -> None:
     """The long way: candidates and electors both change, and the organiser signs in again on the day."""
     with ExitStack() as stack:

@@ -20,7 +20,7 @@ from support.dkg import bureau_of
 from support.waiting import DEADLINE, wait_until
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_dkg_completes_over_desk_relay_with_desk_and_cli_trustees(
     at: Laptop, tmp_path: Path, monkeypatch
 ) -> None:

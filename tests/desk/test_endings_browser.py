@@ -99,6 +99,7 @@ def test_restored_vote_is_continued_from_the_overview(site: BrowserSite, axe: Pa
     expect(page.locator("#heading")).to_contain_text("Vote ouvert")
 
 
+@pytest.mark.exhaustive
 def test_silent_trustees_and_lost_codes_end_in_abandonment_or_a_result(
     site: BrowserSite, voter: Page, axe: Path
 ) -> None:
@@ -177,6 +178,7 @@ def test_silent_trustees_and_lost_codes_end_in_abandonment_or_a_result(
     examine(page, axe, "closed-file")
 
 
+@pytest.mark.exhaustive
 def test_cancelled_vote_is_held_again_and_closed_early_with_no_ballot(
     site: BrowserSite, voter: Page, axe: Path
 ) -> None:

@@ -28,7 +28,7 @@ def press(page: Page, button: str, **typed: str) -> None:
         page.locator(button).first.click()
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_organiser_without_password_or_authenticator_ends_a_real_vote(
     browser: Browser,
     axe: Path,  # noqa: F811

@@ -193,6 +193,7 @@ def screens_without_paper(browser: Browser, folder: Path) -> tuple[int, list[int
         return len(screens), [one.screens - seen for one, seen in zip(trustees, before, strict=True)]
 
 
+@pytest.mark.exhaustive
 def test_worked_example_elects_a2_a3_b1_c1_with_few_extra_screens(
     browser: Browser, tmp_path: Path, axe: Path
 ) -> None:

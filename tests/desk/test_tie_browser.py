@@ -17,7 +17,7 @@ from support.hosted_desk import HOUR
 from support.hosted_preparation import VOTERS, download_minutes, wait_for_stage
 
 __all__ = ["axe"]
-pytestmark = pytest.mark.e2e
+pytestmark = pytest.mark.exhaustive
 KEY_SECONDS = 400
 
 

@@ -18,7 +18,7 @@ from support.hosted_preparation import VOTERS, wait_for_stage
 from support.new_server import NewServer, Screens
 from support.site_browser import Person
 
-pytestmark = pytest.mark.e2e
+pytestmark = pytest.mark.exhaustive
 ALERT = "was used to sign in"
 
 

@@ -19,7 +19,6 @@ from support.dkg import bureau_of
 from support.network_namespace import Hall
 from support.waiting import DEADLINE
 
-pytestmark = pytest.mark.e2e
 LONGEST = 3 * DEADLINE  # for a key of real size
 SECOND = Path(__file__).parents[2] / "tools" / "verify_record.py"
 
@@ -36,7 +35,8 @@ def verdicts(machines: CeremonyProcesses, record: Path) -> list[list[str]]:
     return [[failure["check"] for failure in one["failures"]][:1] for one in reports]
 
 
-@pytest.mark.parametrize("parameters", ["toy-512", pytest.param("evote-3072", marks=pytest.mark.exhaustive)])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("parameters", ["toy-512", "evote-3072"])
 def test_six_trustee_dkg_election_verifies_despite_absent_trustees(tmp_path: Path, parameters: str) -> None:
     draft = bureau_of(6, parameters).replace(policy=sample_key_policy())
     president, secretary, first, second, third, absent = everybody = [

@@ -208,10 +208,7 @@ def check_split(seed: int) -> set[str]:
     return seen.union(*(changed_by_paper(one, without[one.id], seats[one.id]) for one in manifest.contests))
 
 
-@pytest.mark.parametrize(
-    "number",
-    [25, pytest.param(400, marks=pytest.mark.e2e), pytest.param(10_000, marks=pytest.mark.exhaustive)],
-)
+@pytest.mark.parametrize("number", [25, pytest.param(10_000, marks=pytest.mark.exhaustive)])
 def test_result_does_not_depend_on_the_split_between_channels(number: int) -> None:
     seen = set().union(*map(check_split, range(number)))
     assert seen >= {

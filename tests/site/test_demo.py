@@ -60,7 +60,7 @@ def test_site_demo_creates_and_serves_election(mocks: SimpleNamespace, tmp_path:
         assert box.turnout()["referendum"] > 10  # so that the result does not tell how the four voted
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_demo_with_credentials_prints_voting_codes_that_work_and_protect_nothing(
     mocks: SimpleNamespace, tmp_path: Path
 ) -> None:

@@ -86,6 +86,8 @@ def walk(
         yield Walk(serve_site("sections", **openid), browser, request.param, tmp_path)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.exhaustive
 def test_every_voter_guide_page_works_without_console_errors(walk: Walk) -> None:
     site = walk.site
     anna, hugo, paul = (walk.person(name) for name in ("anna", "hugo", "paul"))

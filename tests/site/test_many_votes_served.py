@@ -28,7 +28,7 @@ from support.waiting import DEADLINE, wait_until
 from voting_site.demo import VOTERS
 from voting_site.votes import Vote, put_online
 
-pytestmark = pytest.mark.e2e
+pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture

@@ -54,6 +54,7 @@ def test_vote_survives_the_death_of_its_primary_database(sandbox: Sandbox) -> No
     print(f"Longest gap between receipts: {vote.seen.longest_gap:.1f} s; repeated: {vote.seen.repeats}")
 
 
+@pytest.mark.exhaustive
 def test_busy_primary_rejoins_after_a_failover(sandbox: Sandbox) -> None:
     databases = Databases(sandbox, quick=True)
     databases.sql("ALTER SYSTEM SET checkpoint_timeout = '1d'", "SELECT pg_reload_conf()")
@@ -65,6 +66,7 @@ def test_busy_primary_rejoins_after_a_failover(sandbox: Sandbox) -> None:
     assert databases.wait_for_standby() == "a"
 
 
+@pytest.mark.exhaustive
 def test_each_broken_promise_is_noticed_in_a_vote_with_trustees(sandbox: Sandbox) -> None:
     vote = Vote(one_server(sandbox), 8, trustees=True)
     absent, *others = vote.voters

@@ -18,7 +18,7 @@ from support.standby.site import Site
 from support.standby.two_disks import differences, stay_signed_in_until, two_servers, wait_for_equal_disks
 from support.standby.vote import Vote
 
-pytestmark = pytest.mark.e2e
+pytestmark = pytest.mark.exhaustive
 LOGO = b'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 2 2"><circle r="1"/></svg>'
 SCHEMAS = "SELECT nspname FROM pg_namespace WHERE nspname LIKE 'election%'"
 FIRST = 774_100_930

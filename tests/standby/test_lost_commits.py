@@ -136,7 +136,7 @@ def test_loss_that_later_ballots_hide_halts_the_vote_until_the_bureau_continues(
     assert not restriction(first.vote)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_takeovers_publications_and_the_count_are_no_loss(both) -> None:
     first, second = both
     shares = open_vote(first.vote)
@@ -200,7 +200,7 @@ def test_loss_noticed_after_the_closing_stops_the_count_and_reopens_nothing(both
     verify_record(second.vote / "record")
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_loss_noticed_after_the_count_is_noted_and_changes_no_record(both) -> None:
     first, second = both
     shares = open_vote(first.vote)
@@ -298,7 +298,7 @@ def test_nothing_is_signed_if_one_of_two_reports_shows_a_fork(both, save) -> Non
     assert (restriction(second.vote), contents(second.vote / "record")) == ("read-only", record)
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_servers_resume_without_a_halt_if_the_lost_database_comes_back(both, save) -> None:
     first, second = both
     open_vote(first.vote)
@@ -316,7 +316,7 @@ def test_servers_resume_without_a_halt_if_the_lost_database_comes_back(both, sav
     first.cast("v2")
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_draft_whose_sealing_was_lost_gets_new_keys(both, save) -> None:
     first, _ = both
     office = new_election(first.vote)

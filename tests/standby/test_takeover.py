@@ -75,6 +75,7 @@ def test_vote_survives_the_death_of_the_active_server_and_a_handover(sandbox: Sa
     print(f"Gap after a death: {times[1] - times[0]:.1f} s; in a handover: {times[3] - times[2]:.1f} s")
 
 
+@pytest.mark.exhaustive
 def test_demonstration_survives_the_loss_of_a_server_and_then_of_one_with_the_database() -> None:
     for program in ("etcd", "patroni", "haproxy"):
         require(program)

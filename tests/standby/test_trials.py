@@ -21,7 +21,7 @@ def assert_all_pass(runner: Runner, trials: Sequence[Trial]) -> None:
     assert not failures, "\n".join(failures)
 
 
-@pytest.mark.resilience
+@pytest.mark.exhaustive
 def test_sample_passes_and_trials_fail_without_fence_or_catching_up(sandbox: Sandbox) -> None:
     """One test, since the cluster and the votes cost as much as the trials."""
     runner = Runner(sandbox, lanes=3)

@@ -27,7 +27,7 @@ def tutorial_session() -> str:
     return script
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 @pytest.mark.skipif(shutil.which("bash") is None, reason="the session is typed into a POSIX shell")
 def test_first_election_tutorial_runs_as_printed(tmp_path) -> None:
     (tmp_path / "bin").mkdir()

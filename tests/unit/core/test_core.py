@@ -387,7 +387,7 @@ def test_consistency_check_with_checkpoints_in_reverse_order_raises_parameter_er
     raised(errors.ParameterError, verify.verify_consistency, new, old, log.prove_consistency(old, new))
 
 
-@pytest.mark.e2e
+@pytest.mark.exhaustive
 def test_real_example_refuses_early_and_small_counts_without_io_in_at_most_50_lines(capsys) -> None:
     example = EXAMPLE.with_name("core_real.py")
     assert len(example.read_text(encoding="utf-8").splitlines()) <= 50
