@@ -107,7 +107,6 @@ def test_page_keys_pass_all_vectors_and_long_fuzzing(monkeypatch) -> None:
 
 
 @pytest.mark.exhaustive
-@pytest.mark.exhaustive
 def test_page_refuses_every_cheat_and_python_blames_the_cheater_from_its_openings() -> None:
     outcomes = json.loads(run("node", TESTS / "run-cheats.js"))
     assert {outcome["check"] for outcome in outcomes} == {f"DKG-{number}" for number in range(1, 10)}

@@ -70,7 +70,6 @@ def test_election_recovers_from_crash_at_durable_write(tmp_path: Path, holder: s
 
 
 @pytest.mark.exhaustive
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("holder", ["server", "trustees"])
 def test_election_ends_although_every_advance_is_killed_repeatedly(tmp_path: Path, holder: str) -> None:
     command = [sys.executable, hosted_crashes.__file__, str(tmp_path / "root"), holder, "23"]
