@@ -48,7 +48,7 @@ _OUTCOMES: Final = {
     "sealed-since": "a draft, with new service keys, but it was sealed after this backup. Try a later backup. "
     "Failing that, the organiser submits it again, and any ballot is lost.",
     "read-only": "read-only: its log went on after this backup in a way that cannot be replayed, or a key is gone. "
-    "Try a later backup. "
+    "If the spare folder is missing or empty, find it and add --spare. Otherwise try a later backup. "
     'Failing that, see "Count a copy of the record" in docs/how-to/backup.md, or vote again.',
     "closed": "closed, with every ballot. The count goes on.",
     "unconfirmed": "closed, but continuing could publish a second, different log. {doubt} Restore with --spare if "
@@ -137,8 +137,9 @@ class Restoration:
     def _verify_loss_is_accepted(self, losses: Iterable[str]) -> None:
         if not self.accept_loss and (found := [loss for loss in losses if loss]):
             advice = (
-                'Serve the old folder instead: see "If the folder survives" in docs/how-to/backup.md. Only if it '
-                "cannot be served, repeat this command with --accept-loss."
+                'Serve the old folder instead: see "If the folder survives" in docs/how-to/backup.md. Then erase any '
+                "unfinished restore, which holds secret keys. Only if the old folder cannot be served, repeat this "
+                "command with --accept-loss."
             )
             raise BackupError("\n".join([*found, advice]))
 

@@ -47,7 +47,10 @@ def is_unfinished(site: Path) -> bool:
 def verify_restorable(site: Path) -> None:
     """Refuse a folder that is neither empty nor that of an unfinished restore."""
     if _contents(site) and not is_unfinished(site):
-        raise BackupError(f"{site} is not empty, and a restore overwrites nothing: name a new folder.")
+        refusal = f"{site} is not empty, and a restore overwrites nothing: name a new folder."
+        if is_file(site / FILE):
+            refusal += " But if this is the site that stopped, serve it instead: it has every ballot."
+        raise BackupError(refusal)
 
 
 def _contents(site: Path) -> list[Path]:

@@ -209,3 +209,8 @@ def try_backup(file: Path, site: Path, set_up: _SetUp, options: RestoreOptions) 
     click.echo(
         "\nThe dry run passed: the key opens this backup, and every vote could continue from it. Nothing was restored."
     )
+    if is_site:
+        click.echo(
+            f"This test took {site} as lost. If that folder survives a failure, serve it and restore nothing: it also "
+            "has the ballots cast since the backup."
+        )

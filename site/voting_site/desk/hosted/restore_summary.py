@@ -25,7 +25,7 @@ def describe_backup(desk_election: DeskElection) -> str:
     if restored.cause:
         sentences = [_("The database has lost data, which was noticed on %(time)s.") % time]
     else:
-        sentences = [_("Backup restored: %(time)s.") % time]
+        sentences = [_("Restored from the backup of %(time)s.") % time]
     if restored.cause and restored.outcome == "ended":
         sentences.append(_("The votes were already counted, so the result may lack ballots."))
     if restored.outcome == "halted":
