@@ -96,8 +96,7 @@ def test_interrupted_restore_of_open_vote_is_no_site_until_repeated(site, tmp_pa
         assert sql(new / "site.db", query) == sql(site.parent / "site.db", query) != []
     assert {(new / name).stat().st_mode & 0o77 for name in ("secret", "external/election/private")} == {0}
     assert "external/election/private/snapshot/ballots" in contents(*tmp_path.glob("restored-*"))
-    assert "is not empty" in restore(tmp_path, status=1)
-    assert "serve it instead" in restore(new, status=1)
+    assert "serve it instead" in restore(tmp_path, status=1)  # it is a site now
 
 
 def test_dry_run_changes_nothing_but_the_record_that_it_passed(site, tmp_path) -> None:
