@@ -16,7 +16,7 @@ from support.standby.vote import Vote
 from support.standby.voter import Voter, voting
 
 AT_ONCE = 8
-VOTERS_PER_FREEZE = 1 + 6 * AT_ONCE
+VOTERS_PER_FREEZE = 2 + 4 * AT_ONCE
 
 
 def wait_for_receipts(vote: Vote, voters: Sequence[Voter], count: int) -> None:
@@ -37,10 +37,11 @@ def note_checkpoints(vote: Vote) -> None:
         vote.seen.checkpoints.add(file.read_text(encoding="utf-8"))
 
 
-def publish(vote: Vote, reader: Voter) -> None:
-    size = reader.read_checkpoint()
+def cast_and_publish(vote: Vote, voter: Voter) -> None:
+    ballot, size = voter.prepare(), voter.read_checkpoint()
+    voter.cast(ballot)
     vote.publish()
-    vote.site.sandbox.wait_until(lambda: reader.read_checkpoint() > size)
+    vote.site.sandbox.wait_until(lambda: voter.read_checkpoint() > size)
 
 
 def freeze_and_thaw(vote: Vote, databases: Databases, voters: Sequence[Voter]) -> str:
@@ -48,11 +49,12 @@ def freeze_and_thaw(vote: Vote, databases: Databases, voters: Sequence[Voter]) -
     site, receipts = vote.site, vote.seen.receipts
     old, leader, new = site.active(), databases.primary(), site.wait_for_standby()
     machine = (site.servers[old], databases.nodes[leader], databases.etcd[leader])
-    late, around_freeze, around_thaw = voters[0], voters[1::2], voters[2::2]
+    late, published, *crowd = voters
+    around_freeze, around_thaw = crowd[::2], crowd[1::2]
     ballot, second_ballot = late.prepare(), late.prepare()
 
     with voting(around_freeze, at_once=AT_ONCE):
-        wait_for_receipts(vote, around_freeze, AT_ONCE)
+        wait_for_receipts(vote, around_freeze, AT_ONCE // 2)
         vote.publish()
         for program in machine:
             program.freeze()
@@ -62,10 +64,10 @@ def freeze_and_thaw(vote: Vote, databases: Databases, voters: Sequence[Voter]) -
         wait_for_receipts(vote, around_freeze, len(around_freeze))
     assert site.is_ready(new)
     assert databases.primary() != leader
+    cast_and_publish(vote, published)  # a checkpoint that the frozen machine knows nothing of
 
     with voting(around_thaw, at_once=AT_ONCE):
         wait_for_receipts(vote, around_thaw, 1)
-        publish(vote, late)  # a checkpoint that the frozen machine knows nothing of
         thawed, during = time.monotonic(), len(receipts) - before
         for program in machine:
             program.signal(signal.SIGCONT)
