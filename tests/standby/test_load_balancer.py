@@ -7,6 +7,7 @@ import socket
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
+from functools import partial
 from http.server import ThreadingHTTPServer
 from pathlib import Path
 from threading import Event, Thread
@@ -173,6 +174,34 @@ def test_form_of_an_officer_is_never_sent_twice(start: Callable, fault: str) -> 
     servers.take_over()
     expect(anna.page.locator("[name=password]")).to_be_visible()
     assert [request.method for request in anna.sent].count("POST") == 1
+
+
+@pytest.mark.resilience
+def test_ballot_too_large_for_haproxy_to_repeat_gets_a_status_that_clients_repeat(sandbox: Sandbox) -> None:
+    balancer = Balancer(sandbox)
+    servers = Servers(balancer, "")
+    sandbox.callback(servers.stop)
+    received = []
+
+    def hang_on_first_server(handler: Server) -> None:
+        received.append(handler.rfile.read(int(handler.headers["Content-Length"])))
+        if handler.server.server_port == balancer.ports["a"]:
+            handler.server.over.wait(DEADLINE)
+        else:
+            handler.send_response_only(200)
+            handler.end_headers()
+
+    sandbox.callback(servers.cut.set)
+    ballot = bytes(40_000)
+    send = partial(httpx.post, f"{balancer.url}/vote/1/v1/ballot", content=ballot, timeout=DEADLINE)
+    with patch.object(Server, "do_POST", hang_on_first_server), ThreadPoolExecutor() as pool:
+        sandbox.wait_until(lambda: httpx.get(f"{balancer.url}/?echo", timeout=DEADLINE).is_success)
+        first = pool.submit(send)
+        sandbox.wait_until(lambda: received)
+        servers.take_over()
+        assert first.result().status_code == 503
+        assert send().status_code == 200
+    assert received == [ballot, ballot]
 
 
 @pytest.mark.resilience
