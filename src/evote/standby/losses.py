@@ -23,7 +23,15 @@ from evote.encoding import Count, Document
 from evote.errors import REFUSALS, EvoteError
 from evote.office.data_loss import Loss, is_beyond_loss, last_loss, restrict_after_loss
 from evote.standby.takeover import count_ballots
-from evote.storage.files import is_file, read_document, remove_file, storing, write_durably
+from evote.storage.files import (
+    is_file,
+    is_folder,
+    is_link,
+    read_document,
+    remove_file,
+    storing,
+    write_durably,
+)
 from evote.storage.mirror.disk import Disk, names_in
 from evote.storage.mirror.names import is_mirrored
 from evote.storage.mirror.rows import Tables
@@ -160,8 +168,8 @@ class LossWatch:
             return 0
 
     def _save_heartbeat(self, heartbeat: int) -> None:
-        # After the commit, and not durably: an older number notices less, but never invents a loss.
-        with suppress(OSError):
+        """Call this after the commit. It need not be durable."""
+        with suppress(OSError):  # an older number notices less, but never invents a loss
             self._disk.files.overwrite(_HEARTBEAT_FILE, b"%020d" % heartbeat, sync=False)
 
 
@@ -229,13 +237,13 @@ def _elections(root: Path) -> dict[str, Path]:
     with storing(root):
         while folders:
             folder = folders.pop()
-            if (folder / "private" / STORES_FILE).is_file():
+            if is_file(folder / "private" / STORES_FILE):
                 found[folder.relative_to(root).as_posix()] = folder
                 continue
             with suppress(FileNotFoundError):  # deleted meanwhile
                 for path in (folder / name for name in names_in(folder)):
                     is_shared = is_mirrored(path.relative_to(root).as_posix(), is_folder=True)
-                    if is_shared and path.is_dir() and not path.is_symlink():
+                    if is_shared and is_folder(path) and not is_link(path):
                         folders.append(path)
     return found
 
@@ -245,7 +253,7 @@ def _skipping_failure(directory: Path) -> Iterator[None]:
     """One damaged vote must not stop a takeover, nor hide another's loss."""
     try:
         yield
-    except (EvoteError, OSError) as error:
+    except (EvoteError, OSError) as error:  # no verdict: the next check tries again
         log_for_operator(f"The ballots of {directory} could not be counted. {error}")
 
 

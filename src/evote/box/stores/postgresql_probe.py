@@ -55,7 +55,7 @@ def probe_own_databases(elections: Iterable[Path], site: str = "") -> ProbeRepor
     for folder in elections:
         try:
             databases += _stores_of(folder)
-        except EvoteError as error:
+        except EvoteError as error:  # reported as "could not be checked"
             unreadable.append(f"The databases of {folder.name} could not be checked: {error}")
     report = _probe(databases)
     return ProbeReport([*unreadable, *report.problems], report.advice)
