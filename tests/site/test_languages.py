@@ -132,7 +132,8 @@ def pdf_text(pdf: bytes) -> str:
 
 
 def latin_words(text: str) -> set[str]:
-    """Return the words in Latin letters, outside addresses and codes."""
+    """Return the words in Latin letters, outside addresses, codes and the names of downloads."""
+    text = re.sub(r"\b(record\.tar|trustee\.html)\b", "", text)
     text = re.sub(r"\b[0-9a-f]{4,}(\s+[0-9a-f]{4,})+\b", "0", text)  # any group may lack a digit
     return set(re.findall(r"[A-Za-zÀ-ÿ]{2,}", re.sub(r"\S*[/@\d]\S*", "", text)))
 
