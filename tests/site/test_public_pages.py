@@ -13,6 +13,7 @@ import pypdfium2
 import pytest
 from django.test import override_settings
 
+from evote.frontend.files import read_trustee_page
 from support.form_client import text_of
 from support.local_site import LocalSite
 from support.site_browser import PEOPLE
@@ -171,3 +172,9 @@ def test_checksums_and_integrity_attributes_match_served_scripts(site: LocalSite
         served = visitor.http.get(one["src"]).content
         assert one["integrity"] == f"sha384-{b64encode(sha384(served).digest()).decode()}"
         assert sha256(served).hexdigest() in sums
+
+
+def test_page_that_verifies_a_record_is_a_download_as_released(site: LocalSite) -> None:
+    response = Stranger(site).http.get("/results/trustee.html")
+    assert response.content == read_trustee_page()
+    assert response.headers["Content-Disposition"] == 'attachment; filename="trustee.html"'
