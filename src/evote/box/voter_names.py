@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The names of a sealed election's voters, for the pages that greet them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+from weakref import WeakKeyDictionary
+
+from evote.board.file_closure_markers import is_voter_data_purged
+from evote.box.service import BallotBox
+
+_KNOWN: Final = WeakKeyDictionary[BallotBox, tuple[bytes, Mapping[str, str]]]()
+
+
+def voter_names(box: BallotBox) -> Mapping[str, str]:
+    """Return the name of everybody on the roll, by voter id; a name may be "". It is empty after a purge.
+
+    The roll is read once for each box and seal. Raises `StateError` before the sealing (ACT-1).
+    """
+    context = box._context  # noqa: SLF001 - part of the box, but kept out of its public methods
+    if is_voter_data_purged(context.directory):
+        _KNOWN.pop(box, None)
+        return {}
+    election = context.election.id
+    known = _KNOWN.get(box)
+    if known is None or known[0] != election:
+        known = _KNOWN[box] = election, {voter.id: voter.name for voter in context.register.voters()}
+    return known[1]
