@@ -108,15 +108,15 @@ def test_vote_command_writes_qr_code_that_check_command_accepts(tmp_path) -> Non
     folder = office.open_office(tmp_path / "election", current_plan())
     drawn = tmp_path / "code.png"
     vote = ["vote", str(folder), "--voter", "ada", "--contest", "one", "--choice", "a", "--qr", str(drawn)]
-    refused = CliRunner().invoke(main, [*vote, "--host", "vote.example.org/proof"])
+    refused = CliRunner().invoke(main, [*vote, "--host", "vote.example.org/proof#"])
     assert refused.exit_code == 1
     assert "REF-8" in refused.output
-    done = CliRunner().invoke(main, [*vote, "--host", HOST])
+    done = CliRunner().invoke(main, [*vote, "--host", f"{HOST}/votes/agm"])
     assert done.exit_code == 0, done.output
     printed = re.search(r"^Reference: (\S+)$", done.output, re.MULTILINE)
     assert printed is not None
     text = scan(drawn.read_bytes())
-    assert text == f"https://{HOST}/r#{printed.group(1)}"
+    assert text == f"https://{HOST}/votes/agm/r#{printed.group(1)}"
     checked = CliRunner().invoke(main, ["check", text, "--record", str(folder / "record")])
     assert checked.exit_code == 0, checked.output
     assert "The signature is valid" in checked.output

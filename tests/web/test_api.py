@@ -408,6 +408,12 @@ def test_api_returns_voter_section_and_weight_and_same_receipt_as_ballot_box(sit
     }
 
 
+def test_receipt_url_is_below_the_path_of_the_host(site_of) -> None:
+    dan = site_of(host="http://localhost:8000/votes/agm/").device("dan")
+    answer = dan.post("/ballot", dan.encrypt("two").to_bytes()).json()
+    assert answer["url"] == f"http://localhost:8000/votes/agm/r#{answer['reference']}"
+
+
 def test_turnout_endpoint_lists_hours_chronologically(site, monkeypatch) -> None:
     monkeypatch.setattr(BallotBox, "turnout_by_hour", lambda _: {"one": {OPENS + 3600: 2, OPENS: 5}})
     one, two = site.bureau().get("/turnout").json()["contests"]

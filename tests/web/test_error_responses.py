@@ -42,9 +42,9 @@ def test_library_error_in_hook_returns_500_without_leaking_message(site_of) -> N
     assert "secret" not in answer.text
 
 
-def test_create_app_rejects_host_with_path() -> None:
+def test_create_app_rejects_host_with_query() -> None:
     with pytest.raises(ParameterError) as caught:
-        create_app(Mock(), authenticate=authenticate, host="vote.example.org/check")
+        create_app(Mock(), authenticate=authenticate, host="vote.example.org/check?vote=1")
     assert caught.value.check == "REF-8"
 
 

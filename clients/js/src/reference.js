@@ -32,7 +32,8 @@ const COMPACT = /A[Q-Za-f][\w-]{61}AAA[\w-]{93}/g;
  * @returns {Promise<Reference>}
  */
 export async function readReference(election, typed) {
-  const text = typed.replace(/[^\w-]/g, "").match(COMPACT)?.pop() ?? "";
+  // The fragment comes first: a URL's path, read together with the start of the reference, can have the same form.
+  const text = lastReferenceIn(typed.slice(typed.lastIndexOf("#") + 1)) ?? lastReferenceIn(typed) ?? "";
   const data = decoded(text);
   require(data?.length === LENGTH && data[0] === 1, "REF-1", "This is not a reference, or it is incomplete.");
   const found = election.inForce.referenceKeys.find((one) => equal(one.key.id, data.subarray(1, 5)));
@@ -46,6 +47,9 @@ export async function readReference(election, typed) {
   require(right, "REF-3", "This election has not signed the reference, or it was mistyped.");
   return { text, contest, leafHash, publishBy: Number(publishBy), withdrawn: found.withdrawn };
 }
+
+/** @param {string} text */
+const lastReferenceIn = (text) => text.replace(/[^\w-]/g, "").match(COMPACT)?.pop();
 
 /** @param {string} text */
 function decoded(text) {
@@ -123,11 +127,13 @@ export function readCode(typed) {
  * Spec: REF-8
  *
  * @param {string} reference Compact form.
- * @param {string} host The page's host name or origin. For a trial without TLS, include `http://`.
+ * @param {string} host The page's host name or origin, then the path before `/r`, if any. For a trial without TLS, include `http://`.
  */
 export function qrText(reference, host) {
-  const part = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";
-  const found = host.match(new RegExp(`^(https?://)?(${part}(\\.${part})*(:[1-9][0-9]{0,4})?)/?$`));
-  require(found && found[2].length <= 253, "REF-8", "This is not a host name.");
-  return `${found[1] ?? "https://"}${found[2]}/r#${reference}`;
+  const label = "[a-z0-9](?:[a-z0-9-]*[a-z0-9])?";
+  const segment = "/(?!\\.\\.?(?:/|$))(?:[\\w.~!$&'()*+,;=:@-]|%[0-9A-Fa-f]{2})+"; // of RFC 3986, but neither . nor ..
+  const address = new RegExp(`^(https?://)?(${label}(?:\\.${label})*(?::[1-9][0-9]{0,4})?)((?:${segment})*)/?$`);
+  const [, scheme = "https://", name, path] = host.match(address) ?? [];
+  require(name && name.length <= 253 && path.length <= 255, "REF-8", "This is not a host name, with or without a path.");
+  return `${scheme}${name}${path}/r#${reference}`;
 }

@@ -44,7 +44,7 @@ export function readCode(typed: string): string;
  * Spec: REF-8
  *
  * @param {string} reference Compact form.
- * @param {string} host The page's host name or origin. For a trial without TLS, include `http://`.
+ * @param {string} host The page's host name or origin, then the path before `/r`, if any. For a trial without TLS, include `http://`.
  */
 export function qrText(reference: string, host: string): string;
 export type Election = import("./election.js").Election;

@@ -18,8 +18,12 @@ if TYPE_CHECKING:
     from segno import QRCode
 
 _LABEL: Final = r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?"
-_HOST: Final = re.compile(rf"(https?://)?({_LABEL}(?:\.{_LABEL})*(?::[1-9][0-9]{{0,4}})?)/?", re.ASCII)
+_HOST: Final = rf"{_LABEL}(?:\.{_LABEL})*(?::[1-9][0-9]{{0,4}})?"
+# A segment of RFC 3986, but neither `.` nor `..`, which a browser would remove.
+_SEGMENT: Final = r"/(?!\.\.?(?:/|$))(?:[\w.~!$&'()*+,;=:@-]|%[0-9A-Fa-f]{2})+"
+_ADDRESS: Final = re.compile(rf"(?P<scheme>https?://)?(?P<host>{_HOST})(?P<path>(?:{_SEGMENT})*)/?", re.ASCII)
 _MAX_HOST_LENGTH: Final = 253
+_MAX_PATH_LENGTH: Final = 255
 _QUIET_ZONE: Final = 4
 
 
@@ -30,31 +34,50 @@ def verify_site_host(host: str) -> None:
 
     Spec: REF-8
     """
-    _origin(host)
-
-
-def _origin(host: str) -> str:
-    """Return the scheme and host of the URL in a ballot receipt's QR code."""
-    found = _HOST.fullmatch(host)
-    if found is None or len(found[2]) > _MAX_HOST_LENGTH:
+    found = _match_address(host)
+    if found is None or found["path"]:
         raise ParameterError(
             "Invalid host name: use lower case and no path, as in vote.example.org.", check="REF-8"
         )
-    return f"{found[1] or 'https://'}{found[2]}"
+
+
+def base_url(host: str) -> str:
+    """Return the URL below which `/r` checks references, with its scheme and without a final slash.
+
+    Args:
+        host: As for `verify_site_host`, but a path may follow.
+
+    Spec: REF-8
+    """
+    found = _match_address(host)
+    if found is None:
+        raise ParameterError(
+            "Invalid address: use a lower-case host name and, if needed, a path in ASCII, "
+            "as in club.example.org/votes/agm.",
+            check="REF-8",
+        )
+    return f"{found['scheme'] or 'https://'}{found['host']}{found['path']}"
+
+
+def _match_address(text: str) -> re.Match[str] | None:
+    found = _ADDRESS.fullmatch(text)
+    if found is None or len(found["host"]) > _MAX_HOST_LENGTH or len(found["path"]) > _MAX_PATH_LENGTH:
+        return None
+    return found
 
 
 def reference_url(reference: Reference, host: str) -> str:
-    """Return the URL that the QR code of a ballot reference holds: `https://<host>/r#<compact form>`.
+    """Return the URL that the QR code of a ballot reference holds: `https://<host><path>/r#<compact form>`.
 
     Browsers do not send the fragment to the server.
 
     Args:
         reference: From a checked receipt.
-        host: The site that checks references; see `verify_site_host`.
+        host: The site that checks references; see `base_url`.
 
     Spec: REF-8
     """
-    return f"{_origin(host)}/r#{reference}"
+    return f"{base_url(host)}/r#{reference}"
 
 
 def qr_svg(reference: Reference, host: str) -> bytes:
@@ -90,7 +113,7 @@ def verify_qr_options(name: str, host: str) -> None:
     """
     if not name.lower().endswith((".svg", ".png")):
         raise ParameterError("The QR code's file name must end in .svg or .png.", check="REF-8")
-    verify_site_host(host)
+    base_url(host)
     _import_make_qr()
 
 

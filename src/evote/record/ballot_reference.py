@@ -94,7 +94,9 @@ def _extract_reference(text: str) -> str:
 
     Spec: REF-1
     """
-    found = _REFERENCE.findall(_symbols_of(text))
+    # The fragment comes first: a URL's path, read together with the start of the reference, can have the same form.
+    fragment = text.rpartition("#")[2]
+    found = _REFERENCE.findall(_symbols_of(fragment)) or _REFERENCE.findall(_symbols_of(text))
     return found[-1] if found else re.split("[:#]", "".join(text.split()))[-1]
 
 

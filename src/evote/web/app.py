@@ -17,7 +17,7 @@ from starlette.datastructures import Headers, MutableHeaders
 from starlette.exceptions import HTTPException
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from evote.ballot.receipt_qr_code import verify_site_host
+from evote.ballot.receipt_qr_code import base_url
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox
 from evote.errors import EvoteError
@@ -79,7 +79,8 @@ def create_app(
         box: The ballot box; stays open as long as the application is used.
         authenticate: Given the request, returns the voter's id on the roll, or raises `NotSignedIn`. A plain
             function is called in a worker thread.
-        host: The host name, and port if any, of the page that checks references; it appears in QR codes.
+        host: The host name, with a port and a path if needed, as in `club.example.org/votes/agm`. A receipt's `url`
+            leads to `/r` below it, where you serve a page that checks references.
         bureau: Given the request, returns the bureau member's id, or raises `BureauOnly`. Without it, nobody can read
             the bureau's data until the vote is closed.
         record: The record to serve, in any storage; by default it is not served.
@@ -89,12 +90,11 @@ def create_app(
         body_seconds: Time for a request's body to arrive; it is extended while a large ballot keeps coming (WEB-3).
 
     Raises:
-        ParameterError: `host` is not a host name (REF-8).
+        ParameterError: `host` is not such an address (REF-8).
 
     Spec: WEB
     """
-    verify_site_host(host)
-
+    address = base_url(host)
     app = FastAPI(
         title="evote",
         summary="A ballot box for verifiable elections: evote/1.",
@@ -108,7 +108,7 @@ def create_app(
         telemetry=SILENT,
     )
     folder = None if record is None else RecordFolder(record)
-    app.state.service = Service(box, authenticate, bureau, host, folder, threads)
+    app.state.service = Service(box, authenticate, bureau, address, folder, threads)
     for router in (api_routes.voter_router, api_routes.public_router, api_routes.file_router):
         app.include_router(router, prefix=_PREFIX)
     for kind in (EvoteError, HTTPException, RequestValidationError):

@@ -101,11 +101,18 @@ def test_reference_url_accepts_bare_host_or_base_url(host) -> None:
     assert reference_url(REFERENCE, f"http://{host}") == f"http://{host}/r#{REFERENCE}"
 
 
+def test_reference_url_may_have_path_but_site_host_may_not() -> None:
+    address = "http://testserver/votes/agm"
+    assert reference_url(REFERENCE, address) == f"{address}/r#{REFERENCE}"
+    with pytest.raises(ParameterError, match="no path"):
+        verify_site_host(address)
+
+
 @pytest.mark.parametrize(
     "host",
     [
         "", ".", "vote..example.org", "vote.example.org.", "-vote.example.org", "vote-.example.org", "Vote.example.org",
-        "vote.example.org//", "vote.example.org/r", "https:vote.example.org", "ftp://vote.example.org", "ada@vote.example.org", "vote example.org",
+        "vote.example.org//", "vote.example.org/./r", "https:vote.example.org", "ftp://vote.example.org", "ada@vote.example.org", "vote example.org",
         "vote.example.org#", "vote.example.org?", "vote.example.org:", "vote.example.org:0", "vote.example.org:123456",
         "élection.fr", "vote.example.org\n", "vote.example.org\u0662", "[::1]", "a" * 64, ".".join(["a" * 60] * 5),
     ],

@@ -216,6 +216,11 @@ def references() -> VectorFile:
     file.accept("in lines", election="toy-512", text=f" {broken}\n")
     file.accept("scanned", election="toy-512", text=f"https://vote.example.org/r#{text}")
     file.accept("scanned, of a trial", election="toy-512", text=f"http://localhost:8000/r#{text}")
+    file.accept(
+        "scanned, with a path", election="toy-512", text=f"https://club.example.org/votes/agm/r#{text}"
+    )
+    lookalike = f"https://club.example.org/Admin/{'a' * 58}AAA/r#{text}"
+    file.accept("scanned, with a path that begins like a reference", election="toy-512", text=lookalike)
     file.accept("with its label", election="toy-512", text=f"Référence du bulletin\u00a0: {text}")
     quoted = broken.replace("\n", "\n> ")
     saved = f"Code\nDJJK-XMZX-XEQE\nBallot reference\n{quoted}\nhttps://vote.example.org/proof/\n"
@@ -288,9 +293,17 @@ def qr_codes() -> VectorFile:
     file.accept("of a trial without TLS", host="http://localhost:8000", reference=text)
     file.accept("an address", host="https://vote.example.org/", reference=text)
     file.accept("a host", host="vote.example.org", reference=text)
+    file.accept("with a path", host="https://club.example.org/votes/agm_2-b", reference=text)
+    file.accept("with a port and a path", host="http://localhost:8000/~Club/v1.0/%C3%A9/r/", reference=text)
     for change, host in {
         "a capital letter": "Vote.example.org",
-        "a path": "vote.example.org/x",
+        "an empty segment": "vote.example.org/votes//agm",
+        "a segment of two dots": "vote.example.org/votes/..",
+        "a space in the path": "vote.example.org/our votes",
+        "a letter that is not percent-encoded": "vote.example.org/élections",
+        "half a percent-encoding": "vote.example.org/%C",
+        "a path of 256 characters": "vote.example.org/" + "a" * 255,
+        "a query": "vote.example.org/votes?name=agm",
         "another scheme": "ftp://vote.example.org",
         "a user": "me@vote.example.org",
         "a fragment": "vote.example.org#",

@@ -179,7 +179,8 @@ def _receipts(cases: Cases) -> None:
     found, second, lost = test.receipt(0), test.receipt(4), test.dropped("lost")
     forged = lost[:120] + ("B" if lost[120] == "A" else "A") + lost[121:]
     quoted = "\r\n".join(f"> {lost[start : start + 60]}" for start in range(0, 159, 60))
-    letter = f"Reference: “{found}”.\nhttps://vote.example.org/r#{second}\n\nShe wrote:\n{quoted}\nRegards"
+    page = f"https://club.example.org/Admin/{'a' * 58}AAA/r"  # its path begins like a reference
+    letter = f"Reference: “{found}”.\n{page}#{second}\n\nShe wrote:\n{quoted}\nRegards"
     texts = {
         "the first and the last ballot": ([found, second], [["found"], ["found"]]),
         "a changed signature": ([forged], [["invalid"]]),
