@@ -257,8 +257,11 @@ class Office(Generic[LocationT_co]):
         """Replace the electoral roll with a table: the path, bytes or text of a CSV file or workbook, or dictionaries.
 
         The columns are `voter_id`, `name` and, with several colleges, `contests` or `college`. A bad row imports
-        nothing (BOX-1); errors count the header as line 1. To apply eligibility rules, or to see the effect first, pass
-        the result of `evote.office.read_roll`.
+        nothing (BOX-1); errors in a file count the header as line 1. To apply eligibility rules, or to see the effect
+        first, pass the result of `evote.office.read_roll`.
+
+        Dictionaries escape the checks made on spreadsheets, and their errors name the voter. An id is a text, an
+        integer or a UUID, and its letter case counts. The name is optional, and is cleaned but never refused.
 
         With `keep_salt` the roll salt stays (ATT-1), so a change to a sealed roll can be undone without a new seal.
         `keys` is as in `import_keys`; without it, voters keep any keys and notes that they have.

@@ -140,7 +140,7 @@ def electors(rules: str, *values: str) -> list[str]:
 
 
 def test_unknown_value_does_not_slip_past_an_exclusion_and_is_named_once() -> None:
-    with pytest.raises(ParameterError, match=r"imported: line 2: no rule covers X = 'Stage'\.$"):
+    with pytest.raises(ParameterError, match=r"imported: voter '0': no rule covers X = 'Stage'\.$"):
         electors("Stagiaire,none\nCDI,board", *["Stage"] * 2000)
     assert electors("Stagiaire,none\n*,board", "STAGIAIRES", "CDI") == ["CDI"]
 

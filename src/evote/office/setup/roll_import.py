@@ -27,13 +27,15 @@ from evote.office.setup.contest_names import (
 from evote.office.setup.date_order import DateOrder
 from evote.office.setup.eligibility_rules import EligibilityRule, EligibilityRules
 from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
+from evote.office.setup.program_rows import ProgramRows
 from evote.office.setup.roll_columns import ROLL_COLUMNS
 from evote.office.setup.stray_rows import StrayRows, is_total_row
-from evote.office.setup.table_input import Table, table_reader
+from evote.office.setup.table_input import Table, list_rows, table_reader
 from evote.phrases import Phrase
 from evote.record.attendance import MAX_VOTER_ID_LENGTH
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter, Roll
+from evote.storage.file_location_type import Location
 from evote.tables import BadLine, Column, Faults, TableReader, read_id, read_sex, whole_number
 from evote.tables.cell_text_cleaning import Verbatim
 
@@ -247,7 +249,7 @@ def read_roll(
     """Read an electoral roll, and change nothing: look at the result, then give it to `Office.import_roll`.
 
     Args:
-        table: At most 256 MiB; untrusted.
+        table: At most 256 MiB; untrusted. Dictionaries are read as by `Office.import_roll`.
         rules: Decide who is an elector, and for which ballots.
         numbering: Number the voters from 1001 if no column even resembles their ids, or none is chosen.
         verbatim: Leave ids and names untidied, to compare them with a roll imported that way.
@@ -259,9 +261,45 @@ def read_roll(
 
     Spec: BOX-1
     """
-    faults, reader = roll_faults(), table_reader(table, MAX_ROLL_BYTES)
     builder = RollBuilder(election, rules, month_first=month_first)
-    columns = builder.columns
+    if not (verbatim or isinstance(table, TableReader | Location | str | bytes | bytearray)):
+        table = list_rows(table)
+        if not table:
+            raise roll_faults().error(Phrase("it names no voter"))
+        rows = ProgramRows(table, builder.columns)
+        if not numbering or "voter_id" in rows.reader.header.positions:
+            return _read_program_rows(rows, builder)
+    return _read_file(table_reader(table, MAX_ROLL_BYTES), builder, numbering=numbering, verbatim=verbatim)
+
+
+def _read_program_rows(rows: ProgramRows, builder: RollBuilder) -> PreparedRoll:
+    faults, header = roll_faults(), rows.reader.header
+    header.missing += ["voter_id"] * ("voter_id" not in header.positions)
+    header.missing += ["contests"] * builder.lacks_colleges(rows.reader)
+    rows.verify_keys(faults)
+    bad: dict[int, BadLine] = {}
+    seen: set[str] = set()
+    for number in rows.numbers():
+        voter_id = ""
+        try:
+            row = rows.read(number)
+            voter_id = row["voter_id"]
+            if len(name := person_name(row)) > _MAX_NAME:
+                row.update(first_name="", name=Verbatim(name[:_MAX_NAME].rstrip()))
+            builder.add(number + header.line, row, exact_id=True)
+        except BadLine as fault:
+            is_repeated = fault.column == "voter_id" and voter_id and voter_id in seen
+            bad[number] = BadLine("this id is given twice") if is_repeated else fault
+        seen.add(voter_id)
+    rows.refuse_if_any(bad, faults)
+    prepared = builder.result()
+    _verify_result(prepared, faults)
+    rows.note_changed_ids()
+    return prepared
+
+
+def _read_file(reader: TableReader, builder: RollBuilder, *, numbering: bool, verbatim: bool) -> PreparedRoll:
+    faults, columns = roll_faults(), builder.columns
     if verbatim:
         columns = [replace(column, tidy=lambda cell: Verbatim(cell.strip())) for column in columns]
     rows, header = reader.open(columns, faults, MAX_ROLL_BYTES), reader.header
@@ -284,6 +322,14 @@ def read_roll(
                 faults.add(line, fault)
     prepared = builder.result()
     strays.refuse(faults, [person.line for person in prepared.excluded])
+    _verify_result(prepared, faults)
+    if is_numbered:
+        _note_numbering(prepared.roll)
+    return prepared
+
+
+def _verify_result(prepared: PreparedRoll, faults: Faults) -> None:
+    """Note doubtful dates; refuse a roll that had bad lines or has nobody on it."""
     if dates := prepared.describe_dates():
         notice("{remark} To choose, add --month-first or --day-first.", remark=dates)
     faults.refuse_if_any()
@@ -291,9 +337,6 @@ def read_roll(
         raise faults.error(
             Phrase("the rules exclude everybody") if prepared.excluded else Phrase("it names no voter")
         )
-    if is_numbered:
-        _note_numbering(prepared.roll)
-    return prepared
 
 
 def _verify_address(cell: str, line: int, lines: dict[str, int]) -> None:

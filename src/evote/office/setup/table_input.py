@@ -26,10 +26,16 @@ def table_reader(table: Table, limit: int) -> TableReader:
         return TableReader(table.encode())
     if isinstance(table, str | Location):
         return TableReader(read_bounded(table, limit))
-    rows, text = list(table), io.StringIO()
-    if not all(isinstance(row, Mapping) for row in rows):
-        raise ParameterError("Give each row as a dictionary whose keys name the columns.")
+    rows, text = list_rows(table), io.StringIO()
     writer = csv.DictWriter(text, list(dict.fromkeys(key for row in rows for key in row)))
     writer.writeheader()
     writer.writerows(rows)
     return TableReader(text.getvalue().encode())
+
+
+def list_rows(table: Iterable[Mapping[str, object]]) -> list[Mapping[str, object]]:
+    """Return a program's rows as a list; raise `ParameterError` unless they are dictionaries."""
+    rows = list(table)
+    if not all(isinstance(row, Mapping) for row in rows):
+        raise ParameterError("Give each row as a dictionary whose keys name the columns.")
+    return rows
