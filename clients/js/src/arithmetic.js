@@ -1,33 +1,68 @@
 // SPDX-License-Identifier: Apache-2.0
 // Numbers modulo n and n². JavaScript has no constant-time arithmetic: see the README.
 
+/** @param {bigint} value Non-negative. */
+export function bitLength(value) {
+  const digits = value.toString(16);
+  return 4 * (digits.length - 1) + 32 - Math.clz32(parseInt(digits[0], 16));
+}
+
+/** Doubles hold sums of two numbers of this length exactly, and never round their quotient up to a whole number. */
+const LEADING_BITS = 50;
+
 /**
- * @param {bigint} a
- * @param {bigint} b
+ * Return the greatest common divisor of two public numbers, by Lehmer's algorithm (Knuth, 4.5.2 L).
+ *
+ * The leading bits of the two numbers determine about 15 quotients at a time, which are then applied at once.
+ *
+ * @param {bigint} a Positive.
+ * @param {bigint} b Non-negative.
+ * @param {(quotient: number) => void} [onQuotient] Gets each quotient of Euclid's algorithm on a and b mod a, modulo 4.
  */
-export function gcd(a, b) {
-  while (b) [a, b] = [b, a % b];
+export function gcd(a, b, onQuotient) {
+  b %= a;
+  for (let shift = bitLength(a); b; ) {
+    const length = Math.ceil(Math.log2(Number(a >> BigInt(shift)) + 1));
+    shift = Math.max(0, (length ? shift + length : bitLength(a)) - LEADING_BITS);
+    let [x, y] = [Number(a >> BigInt(shift)), Number(b >> BigInt(shift))];
+    let [A, B, C, D] = [1, 0, 0, 1];
+    while (y + C > 0 && y + D > 0) {
+      const quotient = Math.floor((x + A) / (y + C));
+      if (quotient !== Math.floor((x + B) / (y + D))) break;
+      onQuotient?.(quotient % 4);
+      [A, B, C, D] = [C, D, A - quotient * C, B - quotient * D];
+      [x, y] = [y, x - quotient * y];
+    }
+    if (B) {
+      [a, b] = [BigInt(A) * a + BigInt(B) * b, BigInt(C) * a + BigInt(D) * b];
+    } else {
+      const quotient = a / b;
+      onQuotient?.(Number(quotient & 3n));
+      [a, b] = [b, a - quotient * b];
+    }
+  }
   return a;
 }
 
 /**
- * Return the Jacobi symbol of a modulo n.
+ * Return the Jacobi symbol of a public number, from the quotients of Euclid's algorithm (Schönhage; Möller, 2019).
  *
- * @param {bigint} a Non-negative.
+ * @param {bigint} value Non-negative.
  * @param {bigint} n Odd.
  */
-export function jacobi(a, n) {
-  let sign = 1;
-  a %= n;
-  while (a) {
-    while (!(a & 1n)) {
-      a >>= 1n;
-      if ((n & 7n) === 3n || (n & 7n) === 5n) sign = -sign;
+export function jacobi(value, n) {
+  // The symbol is sign·(b|a) or sign·(a|b), for the current remainders a > b. They are needed modulo 4 only.
+  let [a, b, sign, belowIsA] = [Number(n & 3n), Number((value % n) & 3n), 1, true];
+  const divisor = gcd(n, value, (quotient) => {
+    if (belowIsA && b & 1) {
+      if (a === 3 && b === 3) sign = -sign; // quadratic reciprocity
+      belowIsA = false;
+    } else if (b === 2 && (quotient * (a >> 1) + (quotient >> 1)) & 1) {
+      sign = -sign; // (b|a) has the period 4b in a, and for b = 0 modulo 4 the period b
     }
-    if ((a & 3n) === 3n && (n & 3n) === 3n) sign = -sign;
-    [a, n] = [n % a, a];
-  }
-  return n === 1n ? sign : 0;
+    [a, b, belowIsA] = [b, (a - quotient * b) & 3, !belowIsA];
+  });
+  return divisor === 1n ? sign : 0;
 }
 
 /**

@@ -40,7 +40,7 @@ export async function hashToUnit(n, label, index) {
       framedDigest("evote/v1/hash-to-unit", [...items, u32be(t)]),
     );
     const value = readNumber(concat(...(await Promise.all(digests))).slice(0, width + 16)) % n;
-    if (gcd(value, n) === 1n) return value;
+    if (gcd(n, value) === 1n) return value;
   }
 }
 

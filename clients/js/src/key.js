@@ -86,7 +86,7 @@ export class PublicKey {
 
   /** Return whether a number is in its range and invertible modulo n². @param {bigint} x */
   isUnit(x) {
-    return x > 0n && x < this.square && gcd(x, this.n) === 1n;
+    return x > 0n && x < this.square && gcd(this.n, x) === 1n;
   }
 }
 
@@ -114,7 +114,9 @@ export async function verifyModulus({ n, bits }, certificate) {
     require(bytes.length === bits / 8, "PAR-3", wrong);
     return readNumber(bytes);
   });
-  for (const x of numbers) require(x > 0n && x < n && gcd(x, n) === 1n, "MOD-6", wrong);
+  for (const x of numbers) require(x > 0n && x < n, "MOD-6", wrong);
+  const product = numbers.reduce((total, x) => (total * x) % n); // a unit exactly if each of them is one
+  require(gcd(n, product) === 1n, "MOD-6", wrong);
   for (let i = 1; i <= ROOTS; i++)
     require(power(numbers[i - 1], n, n) === (await hashToUnit(n, utf8("gcd"), i)), "MOD-7", wrong);
   const values = unitsWithSymbol(n, "blum", 1);

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import * as plain from "../../src/arithmetic.js";
+import { oddPrimes, power } from "../../src/arithmetic.js";
 import { readNumber, utf8 } from "../../src/bytes.js";
 import * as hashes from "../../src/hashes.js";
 import { karatsuba } from "../../trustee/keys/dkg/long-multiplication.js";
@@ -30,6 +30,25 @@ test("numbers are read and written in big-endian bytes, and never truncated", ()
   assert.deepEqual([0n, 1n, 15n, 16n, 1n << 3072n].map(bitLength), [0, 1, 4, 5, 3073]);
 });
 
+function plainGcd(a, b) {
+  while (b) [a, b] = [b, a % b];
+  return a;
+}
+
+function plainJacobi(a, n) {
+  let sign = 1;
+  a %= n;
+  while (a) {
+    while (!(a & 1n)) {
+      a >>= 1n;
+      if ((n & 7n) === 3n || (n & 7n) === 5n) sign = -sign;
+    }
+    if ((a & 3n) === 3n && (n & 3n) === 3n) sign = -sign;
+    [a, n] = [n % a, a];
+  }
+  return n === 1n ? sign : 0;
+}
+
 test("Lehmer's gcd and the Jacobi symbol agree with the plain algorithms", () => {
   const pairs = range(40).flatMap((n) => range(90).map((value) => [BigInt(value), BigInt(2 * n + 1)]));
   for (let i = 0; i < 600; i++) {
@@ -41,8 +60,8 @@ test("Lehmer's gcd and the Jacobi symbol agree with the plain algorithms", () =>
   let fibonacci = [1n, 1n];
   while (fibonacci[1] < 1n << 700n || !(fibonacci[1] & 1n)) fibonacci = [fibonacci[1], fibonacci[0] + fibonacci[1]];
   for (const [value, n] of [...pairs, fibonacci]) {
-    assert.equal(gcd(n, value), plain.gcd(n, value), `${value} ${n}`);
-    assert.equal(jacobi(value, n), plain.jacobi(value, n), `${value} ${n}`);
+    assert.equal(gcd(n, value), plainGcd(n, value), `${value} ${n}`);
+    assert.equal(jacobi(value, n), plainJacobi(value, n), `${value} ${n}`);
   }
 });
 
@@ -62,7 +81,7 @@ test("powers with public and secret exponents are right", () => {
     const [modulus, base] = [new Modulus(n), n - number(size - 9)];
     for (const bits of [1, 6, 41, 401, 2001]) {
       const exponents = [0n, 1n << BigInt(bits - 1), (1n << BigInt(bits)) - 1n, number(bits)];
-      const expected = exponents.map((exponent) => plain.power(base, exponent, n));
+      const expected = exponents.map((exponent) => power(base, exponent, n));
       assert.deepEqual(exponents.map((exponent) => modulus.power(base, exponent)), expected);
       assert.deepEqual(modulus.secretPowers(base, exponents, bits), expected);
       assert.equal(modulus.multiPower(exponents.map((exponent) => [base, exponent])), product(expected) % n);
@@ -90,13 +109,13 @@ test("Karatsuba's product is right whatever length is announced", () => {
 });
 
 test("a chunk is the product of the primes in its range", () => {
-  const primes = plain.oddPrimes(30_000).filter((prime) => prime > 4096);
+  const primes = oddPrimes(30_000).filter((prime) => prime > 4096);
   assert.equal(primeProduct(4096, 30_000), product(primes.map(BigInt)));
 });
 
 test("RMT-2: trial division finds a factor at every border, and multiplies no number longer than 2^19 bits", async () => {
   const [bits, bound] = [4096, 2 ** 21];
-  const primes = plain.oddPrimes(bound + 100);
+  const primes = oddPrimes(bound + 100);
   const around = (border) => [primes.findLast((prime) => prime < border), primes.find((prime) => prime > border)];
   const factors = [3, ...[2 ** 12, 2 ** 12 + 180_000, 2 ** 20, 2 ** 20 + 180_000, bound].flatMap(around), ...range(130).map(() => 1)];
   const large = 2n ** 127n - 1n;
