@@ -75,7 +75,7 @@ export class BackgroundClient {
   vote = (contest, choice, options) => this.#call("vote", [contest, choice], options);
   /** Verify a reference and look for its ballot in the log. @type {Client["check"]} */
   check = (given, options) => this.#call("check", [given], options);
-  /** Return the published ballots that have a short code. @type {Client["find"]} */
+  /** Look for the published ballots that have a short code. @type {Client["find"]} */
   find = (typed, options) => this.#call("find", [typed], options);
   /** Return those of some short codes that are in the log. @type {Client["findInLog"]} */
   findInLog = (typed, options) => this.#call("findInLog", [typed], options);

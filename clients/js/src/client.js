@@ -52,6 +52,29 @@ const MOVED = "The service changed the voter, counting unit or weight of this vo
  * @property {string} [section] Where the ballot is counted, in the service's words; only if it was asked, and names one.
  */
 
+/**
+ * A published ballot that has a given short code. Only `confirmed`, `closingSigner` and `closingUnread` are this device's own
+ * findings; the rest is the service's word.
+ *
+ * @typedef {object} FoundBallot
+ * @property {string} contest
+ * @property {string} unit The counting unit.
+ * @property {string} college
+ * @property {string} section
+ * @property {number} index Position in the log, or -1 while the log is not public.
+ * @property {boolean} confirmed As in a `Verdict`; false before `open`.
+ * @property {import("./closed-box.js").ClosingSigner} [closingSigner] As in a `Verdict`; absent before `open`.
+ * @property {boolean} [closingUnread] As in a `Verdict`; absent before `open`.
+ */
+
+/**
+ * The result of looking for a short code.
+ *
+ * @typedef {object} Found
+ * @property {string} code In its printed form.
+ * @property {FoundBallot[]} ballots Empty if the service names none.
+ */
+
 /** @typedef {import("./ballot.js").Prepared} Prepared */
 /** @typedef {import("./cancel.js").CallOptions} CallOptions */
 /** @typedef {import("./ballot.js").Slot} Slot */
@@ -422,13 +445,11 @@ export class Client {
   }
 
   /**
-   * Return the published ballots that have a short code. A code is only a label, never evidence.
-   *
-   * Each has `confirmed`, `closingSigner` and `closingUnread`, as a `Verdict` does. None is confirmed before `open`.
+   * Look for the published ballots that have a short code. A code is only a label, never evidence.
    *
    * @param {string} typed
    * @param {CallOptions} [options]
-   * @returns {Promise<Record<string, any>>}
+   * @returns {Promise<Found>}
    * @throws {Refused} REF-5: it is mistyped. Or as for `check`.
    */
   async find(typed, { signal } = {}) {
@@ -439,7 +460,7 @@ export class Client {
     if (!Array.isArray(ballots)) throw notUnderstood(200);
     const own = this.#election && ballots.length ? await this.#log.confirm(service, code, ballots) : [];
     // What the service says about the closing is only its word.
-    return { ...found, ballots: ballots.map((ballot, i) => ({ ...ballot, ...(own[i] ?? { confirmed: false }) })) };
+    return { ...found, code, ballots: ballots.map((ballot, i) => ({ ...ballot, ...(own[i] ?? { confirmed: false }) })) };
   }
 
   /**

@@ -17,6 +17,8 @@ export { qrText, readCode, readReference, verifyReceipt } from "./reference.js";
 /** @typedef {import("./ballot.js").Prepared} Prepared */
 /** @typedef {import("./client.js").Receipt} Receipt */
 /** @typedef {import("./client.js").Verdict} Verdict */
+/** @typedef {import("./client.js").Found} Found */
+/** @typedef {import("./client.js").FoundBallot} FoundBallot */
 /** @typedef {import("./kinds.js").Manifest} Manifest */
 /** @typedef {import("./kinds.js").Contest} Contest */
 /** @typedef {import("./kinds.js").Question} Question */

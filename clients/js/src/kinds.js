@@ -139,7 +139,8 @@ const UNIT = object({
 /**
  * How a question is decided. Under `ranking` and `judgment`, voters rank or grade the options instead of marking them.
  *
- * @typedef {{ rule: "seats", seats: number, quorum: Threshold, struck: "behind" | "by-votes" | "",
+ * @typedef {{ rule: "seats", seats: number, method: string, tie_rule: string[], incomplete: "vacant" | "second",
+ *     quorum: Threshold, struck: "behind" | "by-votes" | "",
  *     reserved?: { category: string, seats: number }[], reserved_to?: "oldest-candidate" | "most-votes" }
  *   | { rule: "most-votes", seats: number, majority: Threshold, of: Base, none_of_the_above?: string }
  *   | { rule: "answer", majority: Threshold, of: Base, quorum: Threshold, abstentions?: string[], quorum_of?: "people" }
@@ -159,7 +160,7 @@ const UNIT = object({
  * @property {number} most
  * @property {boolean} blank Marking none is an answer of its own.
  * @property {boolean} strike Names on the marked list may be struck out.
- * @property {Result} [result] Absent where `questionsOf` describes a contest of lists.
+ * @property {Result} result
  */
 
 /**
@@ -173,6 +174,9 @@ const UNIT = object({
  * @property {"list" | "questions"} [ballot]
  * @property {BallotList[]} lists In a contest of lists only.
  * @property {number} seats In a contest of lists only.
+ * @property {string} method In a contest of lists only.
+ * @property {string[]} tie_rule In a contest of lists only.
+ * @property {"vacant" | "second"} incomplete In a contest of lists only.
  * @property {Question[]} [questions] In a contest of questions only.
  * @property {{ id: string, name: string }[]} sections
  * @property {string} [substitutes_of] In a contest of substitutes, the id of the full members' contest.

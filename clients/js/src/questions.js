@@ -73,22 +73,25 @@ function plus(left, right, times) {
 const sumOf = (forms) => forms.reduce((total, form) => plus(total, form, 1n), ZERO);
 
 /** @param {Question} question */
-export const isRanked = ({ result, options }) => result?.rule === "ranking" && options.length > 0;
+export const isRanked = ({ result, options }) => result.rule === "ranking" && options.length > 0;
 
 /** Return the grades of a majority judgment, best first; any other question has none. @param {Question} question */
-export const scaleOf = ({ result, options }) => (result?.rule === "judgment" && options.length ? result.grades : []);
+export const scaleOf = ({ result, options }) => (result.rule === "judgment" && options.length ? result.grades : []);
 
 /** Return whether voters rank or grade the options instead of marking them. @param {Question} question */
 export const isPreferential = (question) => isRanked(question) || scaleOf(question).length > 0;
 
 /**
- * Return the questions of any contest. A contest of lists is one question that has the contest's id.
+ * Return the questions of any contest. A contest of lists is one question that has the contest's id, and the rule `seats`.
  *
  * @param {Contest} contest
  * @returns {Question[]}
  */
-export function questionsOf({ questions, id, title, lists }) {
-  return questions ?? [{ id, title, options: lists, least: 1, most: 1, blank: true, strike: false }];
+export function questionsOf({ questions, id, title, lists, seats, method, tie_rule, incomplete }) {
+  if (questions) return questions;
+  /** @type {Question["result"]} */
+  const result = { rule: "seats", seats, method, tie_rule, incomplete, quorum: { numerator: 0, denominator: 1 }, struck: "" };
+  return [{ id, title, options: lists, least: 1, most: 1, blank: true, strike: false, result }];
 }
 
 /**
@@ -184,16 +187,16 @@ export function verifyQuestions(questions) {
   require(new Set(questions.map((one) => one.id)).size === questions.length, "QST-1", "Two questions have the same id.");
   for (const { id, options, least, most, blank, strike, result } of questions) {
     const wrong = `Question ${id} cannot be asked as it is written.`;
-    if (options.length && (result?.rule === "ranking" || result?.rule === "judgment")) {
+    if (options.length && (result.rule === "ranking" || result.rule === "judgment")) {
       require(options.length >= Math.max(2, result.seats) && least === 1 && most === 1 && blank, "RNK-1", wrong);
       require(result.rule === "ranking" || new Set(result.grades).size === result.grades.length, "RNK-1", wrong);
     }
     require(least <= most && most <= Math.max(options.length, 1), "QST-1", wrong);
     require(!blank || least > 0, "QST-2", wrong);
     require(blank || least < options.length, "QST-3", wrong);
-    require(!strike || (blank && result?.rule === "seats"), "QST-4", wrong);
+    require(!strike || (blank && result.rule === "seats"), "QST-4", wrong);
     require(!strike || most === 1, "QST-7", wrong);
-    const fillsSeats = result !== undefined && "seats" in result;
+    const fillsSeats = "seats" in result;
     require(options.length > 0 || (questions.length === 1 && fillsSeats && blank), "QST-9", wrong);
   }
 }

@@ -178,7 +178,9 @@ test("QST-8 is explained in both languages", () => {
 });
 
 test("a contest of lists is one question, and an unknown list breaks MAN-1", () => {
-  const [{ id, options }] = questionsOf(COUNCIL);
+  const [{ id, options, result }] = questionsOf(COUNCIL);
+  const { seats, method, tie_rule, incomplete } = COUNCIL;
+  assert.deepEqual(result, { rule: "seats", seats, method, tie_rule, incomplete, quorum: { numerator: 0, denominator: 1 }, struck: "" });
   assert.deepEqual(readChoice(COUNCIL, { [id]: [options[1].id] }), readChoice(COUNCIL, options[1].id));
   assert.throws(() => readChoice(COUNCIL, "secret"), { check: "MAN-1" });
   assert.throws(() => readChoice(COUNCIL, { [id]: { list: options[0].id, struck: [1] } }), { check: "QST-8" });

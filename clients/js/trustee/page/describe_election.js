@@ -203,12 +203,12 @@ export function rulesOf(manifest, contest, question) {
     question.blank && t("They may vote blank."),
     question.strike && t("They may strike out names."),
   );
-  return [voting, ...describeRule(question.result ?? { ...contest, rule: "seats" }, options, weight !== voters)].filter(Boolean);
+  return [voting, ...describeRule(question.result, options, weight !== voters)].filter(Boolean);
 }
 
 /** @param {Contest} contest @param {import("../../src/kinds.js").Question} question @param {Phrase[]} rules A paragraph each. */
 export function describeQuestion(contest, question, rules) {
-  const [{ options }, { seats }] = [question, /** @type {{ seats?: number }} */ (question.result ?? contest)];
+  const [{ options }, { seats }] = [question, /** @type {{ seats?: number }} */ (question.result)];
   return [
     question.title !== contest.title && h3(question.title),
     ...(question.details ?? []).map((paragraph) => p(paragraph)),
@@ -413,14 +413,14 @@ function describeOutcome(contest, { options, result }, { lists, winners = [], ti
   const names = listed(winners.map(nameOf));
   const whoIsElected = t("Elected: {names}", { names });
   const describeTier = (/** @type {string[]} */ ids) => sentences(listed(ids.map(nameOf)), ids.length > 1 && t("(equal)"));
-  const isRunOff = tied.length > 0 && /** @type {any} */ (result)?.tie_rule?.includes("run-off");
+  const isRunOff = tied.length > 0 && /** @type {any} */ (result).tie_rule?.includes("run-off");
   const lines = [
     quorum === false && t("The quorum is not reached."),
     ...filled.map(({ list, elected }) => t("Elected from {list}: {names}", { list: nameOf(list), names: listed(elected) })),
-    result?.rule === "most-votes" && winners.length > 0 && whoIsElected,
+    result.rule === "most-votes" && winners.length > 0 && whoIsElected,
     order && winners.length > 0 &&
       (options.every(({ id, candidates }) => candidates.length || !winners.includes(id)) ? whoIsElected : t("Chosen: {names}", { names })),
-    result?.rule === "answer" &&
+    result.rule === "answer" &&
       (winners.length ? t("The answer is: {answer}", { answer: nameOf(winners[0]) }) : t("No answer is adopted.")),
     median.length > 0 && t("Median grade: {grade}", { grade: nameOf(median[0]) }),
     isRunOff && t("Tied: {names}. A run-off must decide between them.", { names: listed(tied.map(nameOf)) }),

@@ -57,9 +57,9 @@ function statesCounts(seats, { contest }, result) {
   const stated = seats.questions ?? [{ ...seats, question: contest.id, votes: seats.lists.map((list) => list.votes), struck: [] }];
   const expected = questions.map(({ options, result: rule }, q) => {
     const { blank, votes } = counts[q];
-    const abstentions = rule?.rule === "answer" ? (rule.abstentions ?? []) : [];
+    const abstentions = rule.rule === "answer" ? (rule.abstentions ?? []) : [];
     const abstained = total(votes.filter((_, i) => abstentions.includes(options[i].id)));
-    const lists = !rule || rule.rule === "seats" ? options.map((option, i) => [option.id, votes[i]]) : [];
+    const lists = rule.rule === "seats" ? options.map((option, i) => [option.id, votes[i]]) : [];
     return { ...counts[q], valid: result.weight - blank - abstained, lists };
   });
   const found = stated.map(({ question, blank, votes, struck, table, votes_cast: valid, lists }) => ({
