@@ -94,6 +94,11 @@ export class BackgroundClient {
    * @returns {Promise<typeof import("./dispatch.js").dispatcher>}
    */
   async fallback() {
+    // The voter is told to try another browser, so the console must name the cause that only the site can remove.
+    console.warn(
+      `@evote/client: the worker did not start. Serve the client's scripts from the page's own origin, ${location.origin}, ` +
+        "and allow worker-src 'self' in its Content-Security-Policy.",
+    );
     throw unsupported();
   }
 

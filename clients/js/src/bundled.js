@@ -11,7 +11,8 @@ export class BackgroundClient extends WorkerClient {
   async fallback() {
     console.warn(
       "@evote/client: the worker did not start, so encryption will block the page. " +
-        'Bundle "@evote/client/worker" as a second entry point and pass it as the `worker` option.',
+        'Bundle "@evote/client/worker" as a second entry point and pass it as the `worker` option. ' +
+        "It must come from the page's own origin.",
     );
     return (await import("./dispatch.js")).dispatcher;
   }

@@ -111,6 +111,17 @@ test("a worker that never starts is reported, and so is rendering on a server", 
   assert.deepEqual(await timed(new BackgroundClient(API, { worker }).verifyDevice()), [60, "Unsupported"]);
 });
 
+test("the console says that a refused worker must come from the page's origin", async (context) => {
+  globalThis.location = new URL(API);
+  globalThis.Worker = function () {
+    throw new DOMException("The script cannot be accessed from this origin.", "SecurityError");
+  };
+  context.after(() => delete globalThis.location && delete globalThis.Worker);
+  const warn = context.mock.method(console, "warn", () => {});
+  await assert.rejects(new BackgroundClient(API).verifyDevice(), { kind: "Unsupported" });
+  assert.ok(warn.mock.calls[0].arguments[0].includes(`the page's own origin, ${location.origin}`));
+});
+
 test("plain HTTP and missing features are found before the form", async () => {
   for (const [place, name, value] of [[globalThis, "isSecureContext", false], [Object, "hasOwn"], [String.prototype, "replaceAll"]]) {
     const before = place[name];
