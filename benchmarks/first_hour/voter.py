@@ -65,7 +65,6 @@ class Voter:
             with self._waiting("pages"):
                 await self._call(f"{api}/slot", question)
             with self._waiting("receipt"):
-                await self._call(f"{api}/slot", question)
                 await self._call(f"{api}/record/checkpoint", expected=403)  # the log is not public yet
                 self.receipt = json.loads((await self._call(f"{api}/ballot", self.ballot)).text)
 

@@ -9,7 +9,7 @@ import { deriveCredential, readVotingCode, signMark, verifyOwnPlace } from "./cr
 import { verifyDevice } from "./device.js";
 import { Election } from "./election.js";
 import { CouldNotCheck, ServiceError, require } from "./errors.js";
-import { LogReader, readAmendments } from "./log-reader.js";
+import { LogReader, fetchAmendments, readAmendments } from "./log-reader.js";
 import { isRare, verifyPlace } from "./place.js";
 import { readCode, readReference, verifyReceipt } from "./reference.js";
 import { Service } from "./service.js";
@@ -20,6 +20,8 @@ export { ServiceError }; // the first release exported it from here
 
 const WITHOUT_RECEIPTS = ["closed", "tallied"];
 const MOVED = "The service changed the voter, counting unit or weight of this vote.";
+/** Milliseconds for which `prepare` uses the answer to `place`. Later it asks again: the session or the vote may have changed. */
+const PLACE_LIFETIME = 10_000;
 
 /**
  * @typedef {object} Receipt
@@ -124,6 +126,8 @@ export class Client {
   #sent = new Map();
   /** The place shown to the voter, by contest. @type {Map<string, Slot>} */
   #told = new Map();
+  /** The last answer to `place`, until `prepare` takes it. @type {{ slot: Slot, expires: number } | undefined} */
+  #recent;
 
   /**
    * @param {string} api URL of the web API, including `/v1`.
@@ -164,12 +168,16 @@ export class Client {
     const service = this.#service.until(signal);
     await verifyDevice();
     const names = ["seal.json", "manifest.json", "keys.json"];
-    const [seal, manifest, keys] = await Promise.all(names.map((name) => service.file(name)));
+    const files = Promise.all(names.map((name) => service.file(name)));
+    const amendments = fetchAmendments(service);
+    amendments.catch(() => {}); // awaited below, so that a failed request does not hide an altered election
+    const [seal, manifest, keys] = await files;
     const announced = expected === undefined ? undefined : readHex(expected);
     const election = await Election.read({ seal, manifest, keys }, announced);
-    await readAmendments(service, election);
+    await election.amend(await amendments);
     election.key.prepare();
     this.#election = election;
+    this.#recent = undefined; // it was verified against the election that was open before
     return { id: hex(election.id), manifest: election.manifest, inForce: election.inForce };
   }
 
@@ -191,7 +199,7 @@ export class Client {
    */
   async prepare(contest, choice, progress, { signal } = {}) {
     const service = this.#service.until(signal);
-    const slot = await this.#slot(service, contest);
+    const slot = this.#takeRecentSlot(contest) ?? (await this.#slot(service, contest));
     require(isSame(this.#told.get(contest) ?? slot, slot), "BAL-3", MOVED);
     return cancellable(signal, () => this.#unsent.prepare(this.#opened, slot, choice, { progress, signal, helpers: this.#helpers }));
   }
@@ -270,8 +278,11 @@ export class Client {
    */
   async place(contest, { signal } = {}) {
     const service = this.#service.until(signal);
+    this.#recent = undefined;
     const slot = await this.#slot(service, contest);
     this.#told.set(contest, slot);
+    // If the page does not name its voter, only another request shows that somebody else has signed in.
+    if (this.#voter !== undefined) this.#recent = { slot, expires: Date.now() + PLACE_LIFETIME };
     const sections = sectionsOf(this.#opened, slot);
     return { voter: slot.voter || this.#voter || "", sections, weight: slot.weight, rare: isRare(this.#opened, slot) };
   }
@@ -288,10 +299,24 @@ export class Client {
     const own = this.#voter === undefined || [undefined, this.#voter].includes(slot.voter);
     require(own, "WGT-4", "The service returned another voter's entry on the roll.");
     if (this.#opened.manifest.version > 1) await verifyPlace(this.#opened, slot);
+    this.#verifySameAsSent(contest, slot);
+    return { ...slot, contest };
+  }
+
+  /** Return the slot that `place` has just verified, if any, and only once. @param {string} contest */
+  #takeRecentSlot(contest) {
+    const recent = this.#recent;
+    this.#recent = undefined;
+    if (recent?.slot.contest !== contest || Date.now() > recent.expires) return undefined;
+    this.#verifySameAsSent(contest, recent.slot); // a ballot may have been restored since
+    return recent.slot;
+  }
+
+  /** Check that a slot counts as the voter's ballot that has no receipt yet. @param {string} contest @param {Slot} slot */
+  #verifySameAsSent(contest, slot) {
     const sent = this.#sent.get(contest);
     const same = !sent || (sent.unit === slot.unit && sent.weight === slot.weight);
     require(same || this.#isOfAnother(sent, slot), "BAL-3", MOVED);
-    return { ...slot, contest };
   }
 
   /** Return whether the next voter has taken over a shared page. @param {Prepared} sent @param {Slot} slot */

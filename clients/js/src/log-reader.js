@@ -21,11 +21,16 @@ const PRESENCES = ["found", "pending", "missing", "unknown"];
 /** Ballots with one tracking code that are looked up; honest voters' codes hardly ever collide. */
 const MOST_MATCHES = 8;
 
-/** Read all amendments. @param {Service} service @param {Election} election */
-export async function readAmendments(service, election) {
+/** Fetch the files of all amendments, unchecked. @param {Service} service */
+export async function fetchAmendments(service) {
   const { amendments } = await service.json("election");
   const numbers = Array.from({ length: Math.min(amendments, MOST_AMENDMENTS) }, (_, i) => i + 1);
-  await election.amend(await Promise.all(numbers.map((number) => service.file(`record/amendments/${number}.json`))));
+  return Promise.all(numbers.map((number) => service.file(`record/amendments/${number}.json`)));
+}
+
+/** Fetch all amendments, check them, and put them into force. @param {Service} service @param {Election} election */
+export async function readAmendments(service, election) {
+  await election.amend(await fetchAmendments(service));
 }
 
 export class LogReader {

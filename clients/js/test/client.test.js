@@ -628,6 +628,47 @@ test("what a voter was shown, and what a copied ballot counted as, is what is en
   assert.equal((await client.prepare("council", "together")).voter, "ada");
 });
 
+test("the amendments are asked for with the election's files, and their failure hides no altered file", async () => {
+  const service = await Service.open();
+  let askedMeanwhile;
+  service.instead("keys.json", async (honest) => {
+    await new Promise(setImmediate);
+    askedMeanwhile = [...service.asked];
+    return damaged(honest);
+  });
+  service.instead("election", () => refusal(404, "NotFound"));
+  await assert.rejects(visit(service), { name: "Refused" });
+  assert.deepEqual(askedMeanwhile, ["seal.json", "manifest.json", "keys.json", "election"]);
+});
+
+test("prepare uses the place that was just shown, once, and still compares it with a sent ballot", async () => {
+  const service = await Service.open();
+  let [now, weight] = [Date.now(), 2];
+  mock.method(Date, "now", () => now);
+  service.instead("slot", (honest) => ({ ...honest, weight }));
+  const client = new Client(API, service.fetch, { voter: "ada" });
+  await client.open(hex(service.id));
+  const requests = () => service.asked.splice(0).filter((path) => path === "slot").length;
+  await client.place("council");
+  const heavy = await client.prepare("council", "together");
+  assert.deepEqual([heavy.weight, requests()], [2, 1]);
+  await client.prepare("council", "together");
+  assert.equal(requests(), 1);
+
+  await client.place("committee");
+  await client.prepare("council", "together");
+  assert.equal(requests(), 2);
+  await client.place("council");
+  now += 11_000;
+  await client.prepare("council", "together");
+  assert.equal(requests(), 2);
+
+  weight = 1;
+  await client.place("council");
+  await client.restore(heavy.bytes);
+  await assert.rejects(client.prepare("council", "together"), { name: "Refused", check: "BAL-3" });
+});
+
 test("every request of a voter names them", async () => {
   const service = await Service.open();
   const named = [];
