@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import gzip
 import hashlib
 import threading
 from functools import partial
@@ -120,7 +121,7 @@ def test_authentication_hook_may_be_any_callable_returning_awaitable(site_of) ->
 @pytest.mark.on_disk
 def test_api_serves_seal_manifest_and_keys_identical_to_record(site) -> None:
     for name in ("seal.json", "manifest.json", "keys.json"):
-        answer = site.device().get(f"/{name}")
+        answer = site.device().get(f"/{name}", headers={"Accept-Encoding": "identity"})
         data = (site.folder / "record" / name).read_bytes()
         assert answer.content == data
         assert answer.headers["content-type"] == "application/json"
@@ -131,6 +132,33 @@ def test_api_serves_seal_manifest_and_keys_identical_to_record(site) -> None:
             again = site.device().get(f"/{name}", headers={"If-None-Match": sent})
             assert (again.status_code, again.content) == (304, b"")
         assert site.device().get(f"/{name}", headers={"If-None-Match": '"other"'}).status_code == 200
+
+
+def test_sealed_documents_are_compressed_once_for_clients_that_accept_gzip(site, monkeypatch) -> None:
+    monkeypatch.setattr(gzip, "compress", compress := Mock(wraps=gzip.compress))
+    device = site.device()
+    for name in ("/manifest.json", "/keys.json"):
+        for refusing in ("", "br", "gzip;q=0", "br, gzip ; q=0.000"):
+            plain = device.get(name, headers={"Accept-Encoding": refusing})
+            assert "content-encoding" not in plain.headers
+        for accepting in ("gzip", "br, GZIP;q=0.5"):
+            packed = device.get(name, headers={"Accept-Encoding": accepting})
+            assert (packed.headers["content-encoding"], packed.content) == ("gzip", plain.content)
+            assert int(packed.headers["content-length"]) < len(plain.content)
+        tag = packed.headers["etag"]
+        again = device.get(name, headers={"Accept-Encoding": "gzip", "If-None-Match": tag})
+        assert (again.status_code, again.headers["etag"], tag) == (304, tag, f"W/{plain.headers['etag']}")
+        assert {one.headers["vary"] for one in (plain, packed, again)} == {"Accept-Encoding"}
+    assert compress.call_count == 2
+
+
+def test_sealed_documents_follow_a_new_seal(site, monkeypatch) -> None:
+    device, former = site.device(), site.box.public
+    assert device.get("/seal.json").content == former.seal.to_bytes()
+    seal = former.seal.replace(reason="A list was withdrawn.")
+    resealed = Mock(id=hashlib.sha256(seal.to_bytes()).digest(), seal=seal)
+    monkeypatch.setattr(BallotBox, "public", resealed)
+    assert device.get("/seal.json").content == seal.to_bytes()
 
 
 def test_election_endpoint_returns_phase_and_timetable(site) -> None:

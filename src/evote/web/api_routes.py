@@ -7,7 +7,6 @@ Spec: WEB-1, WEB-4, WEB-5, WEB-7
 
 from __future__ import annotations
 
-import hashlib
 import io
 from collections.abc import Callable
 from dataclasses import asdict, replace
@@ -20,7 +19,7 @@ from starlette.responses import PlainTextResponse, Response
 
 from evote.ballot.receipt_qr_code import reference_url
 from evote.board.record_folder import RecordFolder
-from evote.encoding import Document, encode_base64url
+from evote.encoding import encode_base64url
 from evote.errors import WrongFile
 from evote.record import paths
 from evote.record.ballot_reference import Receipt, parse_code
@@ -29,6 +28,7 @@ from evote.record.log_tiles import CHECKPOINT, MAX_ENTRY_BUNDLE_BYTES, narrow_ti
 from evote.storage.files import open_plain
 from evote.verify.file_inventory import is_known_file
 from evote.web import schemas
+from evote.web.document_response import REVALIDATE
 from evote.web.errors import NotFound
 from evote.web.file_response import OpenFileResponse
 from evote.web.route_dependencies import Body, CurrentService, Place, Signature, Voter
@@ -45,7 +45,6 @@ _CLAIMED: Final = (
 )
 _SEALED_FILES: Final = frozenset({paths.SEAL, *paths.SET_UP_FILES, paths.CIRCLE, paths.README})
 _CACHE_FOREVER: Final = "public, max-age=31536000, immutable"
-_REVALIDATE: Final = "public, no-cache"
 _DEVICE_FILE: Final[dict[int | str, dict[str, Any]]] = {
     **schemas.error_responses(),
     200: {
@@ -225,30 +224,19 @@ async def turnout(service: CurrentService, request: Request) -> schemas.TurnoutA
 @file_router.get("/seal.json", responses=_DEVICE_FILE, response_class=Response)
 async def seal(service: CurrentService, request: Request) -> Response:
     """Return the seal; its SHA-256 is the election id."""
-    return _document(request, (await service.election()).seal)
+    return (await service.document("seal")).response(request)
 
 
 @file_router.get("/manifest.json", responses=_DEVICE_FILE, response_class=Response)
 async def manifest(service: CurrentService, request: Request) -> Response:
     """Return the sealed manifest; the seal names its SHA-256."""
-    return _document(request, (await service.election()).manifest)
+    return (await service.document("manifest")).response(request)
 
 
 @file_router.get("/keys.json", responses=_DEVICE_FILE, response_class=Response)
 async def keys(service: CurrentService, request: Request) -> Response:
     """Return the key record; the seal names its SHA-256."""
-    return _document(request, (await service.election()).keys)
-
-
-def _document(request: Request, document: Document) -> Response:
-    """Respond with a document's canonical bytes and their digest as the ETag, or with 304 if it is unchanged."""
-    data = document.to_bytes()
-    tag = f'"{encode_base64url(hashlib.sha256(data).digest())}"'
-    headers = {"ETag": tag, "Cache-Control": _REVALIDATE}
-    known = request.headers.get("if-none-match", "").split(",")
-    if tag in [other.strip().removeprefix("W/") for other in known]:
-        return Response(status_code=304, headers=headers)
-    return Response(data, media_type="application/json", headers=headers)
+    return (await service.document("keys")).response(request)
 
 
 @file_router.get(
@@ -312,4 +300,4 @@ def _caching(name: str) -> str:
     """Return the Cache-Control value for a file of the public record; the log's full files never change."""
     if name.startswith(("tile/", "ballots/")) and ".p/" not in name:
         return _CACHE_FOREVER
-    return "no-store" if name == CHECKPOINT else _REVALIDATE
+    return "no-store" if name == CHECKPOINT else REVALIDATE

@@ -12,7 +12,7 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Annotated, Any, Final, TypeVar, cast
+from typing import Annotated, Any, Final, Literal, TypeVar, cast
 from urllib.parse import unquote
 
 from anyio import CapacityLimiter, sleep
@@ -25,6 +25,7 @@ from evote.box import BallotBox, Phase, log_for_operator
 from evote.encoding import decode_base64url
 from evote.errors import EncodingError, EvoteError, StateError, StorageError, VerificationError
 from evote.record.sealed_election_data import PublicElection
+from evote.web.document_response import ServedDocument
 from evote.web.errors import (
     VOTING_ERRORS,
     AnotherVoter,
@@ -59,6 +60,7 @@ class Service:
     def __post_init__(self) -> None:
         self._voters = CapacityLimiter(self.threads)
         self._lookups = CapacityLimiter(_LOOKUP_THREADS)
+        self._documents: dict[str, tuple[bytes, ServedDocument]] = {}
 
     async def call(self, function: Callable[..., _Result], *arguments: object, absent: str = "") -> _Result:
         """Call the ballot box in a worker thread; once started, the call completes even if the client disconnects.
@@ -102,6 +104,18 @@ class Service:
     async def election(self) -> PublicElection:
         """Return the sealed election's seal, manifest and keys."""
         return await self.call(lambda: self.box.public)
+
+    async def document(self, name: Literal["seal", "manifest", "keys"]) -> ServedDocument:
+        """Return one of the sealed election's documents, ready to be sent."""
+        return await self.call(self._document, name)
+
+    def _document(self, name: str) -> ServedDocument:
+        election = self.box.public
+        election_id, served = self._documents.get(name, (b"", None))
+        if served is None or election_id != election.id:  # until the opening, it can be sealed again
+            served = ServedDocument(getattr(election, name))
+            self._documents[name] = (election.id, served)
+        return served
 
     async def is_public(self, *, record: bool) -> bool:
         """Tell whether anyone may read the election's record (if `record` is set) or else its turnout.
