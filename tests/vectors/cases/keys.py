@@ -18,7 +18,7 @@ from evote.record.key_share import ShareCheck, ShareDestruction, sign_statement
 from vectors.cases import format_version_3
 from vectors.cases.elections import CLOSES, OPENS, ORIGIN, STAGES, TOY
 from vectors.cases.file import VectorFile
-from vectors.cases.seeded_random import SOURCE
+from vectors.cases.seeded_random import PRIMES, SOURCE
 from vectors.library_outputs import ELECTIONS, plain, text_of
 
 WIDTH = 64  # bytes of a number modulo n of toy-512
@@ -290,6 +290,7 @@ def key_records() -> VectorFile:
     modulus("MOD-4", "a modulus with a small factor", small * _prime_above((2**512 - 2**500) // small))
     file.reject("MOD-5", "seven n-th roots", [*roots, 7])
     file.reject("MOD-6", "a root that is 0", [*squares, 0], number(0))
+    file.reject("MOD-6", "a root that divides n", [*squares, 64], number(int(PRIMES["toy-512"][0], 16)))
     file.reject("MOD-7", "another n-th root", [*roots, 0], number(2))
     file.reject("MOD-8", "another square root", [*squares, 127], number(2))
     file.reject(
