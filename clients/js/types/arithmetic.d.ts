@@ -1,15 +1,22 @@
+/** @param {bigint} value Non-negative. */
+export function bitLength(value: bigint): number;
 /**
- * @param {bigint} a
- * @param {bigint} b
- */
-export function gcd(a: bigint, b: bigint): bigint;
-/**
- * Return the Jacobi symbol of a modulo n.
+ * Return the greatest common divisor of two public numbers, by Lehmer's algorithm (Knuth, 4.5.2 L).
  *
- * @param {bigint} a Non-negative.
+ * The leading bits of the two numbers determine about 15 quotients at a time, which are then applied at once.
+ *
+ * @param {bigint} a Positive.
+ * @param {bigint} b Non-negative.
+ * @param {(quotient: number) => void} [onQuotient] Gets each quotient of Euclid's algorithm on a and b mod a, modulo 4.
+ */
+export function gcd(a: bigint, b: bigint, onQuotient?: (quotient: number) => void): bigint;
+/**
+ * Return the Jacobi symbol of a public number, from the quotients of Euclid's algorithm (Schönhage; Möller, 2019).
+ *
+ * @param {bigint} value Non-negative.
  * @param {bigint} n Odd.
  */
-export function jacobi(a: bigint, n: bigint): number;
+export function jacobi(value: bigint, n: bigint): number;
 /**
  * Return the odd primes below a bound.
  *

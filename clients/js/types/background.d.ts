@@ -37,7 +37,7 @@ export class BackgroundClient {
     vote: Client["vote"];
     /** Verify a reference and look for its ballot in the log. @type {Client["check"]} */
     check: Client["check"];
-    /** Return the published ballots that have a short code. @type {Client["find"]} */
+    /** Look for the published ballots that have a short code. @type {Client["find"]} */
     find: Client["find"];
     /** Return those of some short codes that are in the log. @type {Client["findInLog"]} */
     findInLog: Client["findInLog"];

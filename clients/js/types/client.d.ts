@@ -28,6 +28,27 @@ export { ServiceError };
  * @property {true} [keyLost] The key that signed was replaced as lost, as it is after a restore from a backup (BAK-28).
  * @property {string} [section] Where the ballot is counted, in the service's words; only if it was asked, and names one.
  */
+/**
+ * A published ballot that has a given short code. Only `confirmed`, `closingSigner` and `closingUnread` are this device's own
+ * findings; the rest is the service's word.
+ *
+ * @typedef {object} FoundBallot
+ * @property {string} contest
+ * @property {string} unit The counting unit.
+ * @property {string} college
+ * @property {string} section
+ * @property {number} index Position in the log, or -1 while the log is not public.
+ * @property {boolean} confirmed As in a `Verdict`; false before `open`.
+ * @property {import("./closed-box.js").ClosingSigner} [closingSigner] As in a `Verdict`; absent before `open`.
+ * @property {boolean} [closingUnread] As in a `Verdict`; absent before `open`.
+ */
+/**
+ * The result of looking for a short code.
+ *
+ * @typedef {object} Found
+ * @property {string} code In its printed form.
+ * @property {FoundBallot[]} ballots Empty if the service names none.
+ */
 /** @typedef {import("./ballot.js").Prepared} Prepared */
 /** @typedef {import("./cancel.js").CallOptions} CallOptions */
 /** @typedef {import("./ballot.js").Slot} Slot */
@@ -204,16 +225,14 @@ export class Client {
      */
     check(given: string | Prepared, { signal }?: CallOptions): Promise<Verdict>;
     /**
-     * Return the published ballots that have a short code. A code is only a label, never evidence.
-     *
-     * Each has `confirmed`, `closingSigner` and `closingUnread`, as a `Verdict` does. None is confirmed before `open`.
+     * Look for the published ballots that have a short code. A code is only a label, never evidence.
      *
      * @param {string} typed
      * @param {CallOptions} [options]
-     * @returns {Promise<Record<string, any>>}
+     * @returns {Promise<Found>}
      * @throws {Refused} REF-5: it is mistyped. Or as for `check`.
      */
-    find(typed: string, { signal }?: CallOptions): Promise<Record<string, any>>;
+    find(typed: string, { signal }?: CallOptions): Promise<Found>;
     /**
      * Return those of some short codes that are in the log. The whole log is read, so the service can deny none of them.
      *
@@ -301,6 +320,48 @@ export type Verdict = {
      * Where the ballot is counted, in the service's words; only if it was asked, and names one.
      */
     section?: string | undefined;
+};
+/**
+ * A published ballot that has a given short code. Only `confirmed`, `closingSigner` and `closingUnread` are this device's own
+ * findings; the rest is the service's word.
+ */
+export type FoundBallot = {
+    contest: string;
+    /**
+     * The counting unit.
+     */
+    unit: string;
+    college: string;
+    section: string;
+    /**
+     * Position in the log, or -1 while the log is not public.
+     */
+    index: number;
+    /**
+     * As in a `Verdict`; false before `open`.
+     */
+    confirmed: boolean;
+    /**
+     * As in a `Verdict`; absent before `open`.
+     */
+    closingSigner?: import("./closed-box.js").ClosingSigner | undefined;
+    /**
+     * As in a `Verdict`; absent before `open`.
+     */
+    closingUnread?: boolean | undefined;
+};
+/**
+ * The result of looking for a short code.
+ */
+export type Found = {
+    /**
+     * In its printed form.
+     */
+    code: string;
+    /**
+     * Empty if the service names none.
+     */
+    ballots: FoundBallot[];
 };
 export type Prepared = import("./ballot.js").Prepared;
 export type CallOptions = import("./cancel.js").CallOptions;

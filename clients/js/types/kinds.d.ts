@@ -85,6 +85,9 @@ export type Base = "valid" | "voters" | "registered";
 export type Result = {
     rule: "seats";
     seats: number;
+    method: string;
+    tie_rule: string[];
+    incomplete: "vacant" | "second";
     quorum: Threshold;
     struck: "behind" | "by-votes" | "";
     reserved?: {
@@ -150,10 +153,7 @@ export type Question = {
      * Names on the marked list may be struck out.
      */
     strike: boolean;
-    /**
-     * Absent where `questionsOf` describes a contest of lists.
-     */
-    result?: Result | undefined;
+    result: Result;
 };
 /**
  * `questionsOf` reads both kinds of contest alike.
@@ -172,6 +172,18 @@ export type Contest = {
      * In a contest of lists only.
      */
     seats: number;
+    /**
+     * In a contest of lists only.
+     */
+    method: string;
+    /**
+     * In a contest of lists only.
+     */
+    tie_rule: string[];
+    /**
+     * In a contest of lists only.
+     */
+    incomplete: "vacant" | "second";
     /**
      * In a contest of questions only.
      */

@@ -1,4 +1,6 @@
-/** Read all amendments. @param {Service} service @param {Election} election */
+/** Fetch the files of all amendments, unchecked. @param {Service} service */
+export function fetchAmendments(service: Service): Promise<Uint8Array<ArrayBuffer>[]>;
+/** Fetch all amendments, check them, and put them into force. @param {Service} service @param {Election} election */
 export function readAmendments(service: Service, election: Election): Promise<void>;
 export class LogReader {
     /** @param {() => Election} election Returns the election that is open. */

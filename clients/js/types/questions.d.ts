@@ -1,10 +1,10 @@
 /**
- * Return the questions of any contest. A contest of lists is one question that has the contest's id.
+ * Return the questions of any contest. A contest of lists is one question that has the contest's id, and the rule `seats`.
  *
  * @param {Contest} contest
  * @returns {Question[]}
  */
-export function questionsOf({ questions, id, title, lists }: Contest): Question[];
+export function questionsOf({ questions, id, title, lists, seats, method, tie_rule, incomplete }: Contest): Question[];
 /**
  * Read a voter's choice. Messages never repeat it.
  *
