@@ -128,7 +128,7 @@ class Databases:
         self.standby = servers.standby_of(self.server)
 
     def rows(self, statement: str) -> list[tuple]:
-        return self.server.sql(statement, database=self.box)
+        return self.server.store_sql(statement, database=self.box)
 
     def seen(self) -> Seen:
         keys, digests = self.rows("SELECT key FROM sealed"), self.rows("SELECT digest FROM ballots")
@@ -136,7 +136,7 @@ class Databases:
 
     def marks(self) -> list[tuple[str, str]]:
         statement = "SELECT voter, contest FROM entitlements WHERE state = 2 ORDER BY xmin::text::bigint"
-        return self.server.sql(statement, database=self.register)
+        return self.server.store_sql(statement, database=self.register)
 
     def ordered(self, by: str) -> list[bytes]:
         return [digest for (digest,) in self.rows(f"SELECT digest FROM ballots ORDER BY {by}")]

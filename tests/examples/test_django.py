@@ -251,7 +251,8 @@ def election_in_postgresql(servers, tmp_path, environment) -> tuple[Cluster, Pat
     server = servers.new("bare", bare=True)
     server.psql(statements("deploy.md", "databases"), f"{PASSWORD}\n" * 4)
     urls = [url_of(role, role, server, password=PASSWORD) for role in ("evote_register", "evote_box")]
-    folder = office.open_office(tmp_path / "in-postgresql", current_plan(), stores=(urls[0], urls[1]))
+    register = f"{urls[0]}&options=-csearch_path%3Dpublic"
+    folder = office.open_office(tmp_path / "in-postgresql", current_plan(), stores=(register, urls[1]))
     server.psql(statements("django.md", "site"), f"{PASSWORD}\n" * 2)
     passwords = tmp_path / "pgpass"
     passwords.write_text(f"*:*:*:site:{PASSWORD}\n")

@@ -159,7 +159,7 @@ def test_recovery_waits_for_in_flight_commit_of_killed_process(
     register, box = stores = postgres.fresh_urls()
     folder = polling_place(tmp_path / "e", VOTERS, stores)
     place = make_url(register if table == "entitlements" else box).database
-    postgres.sql(SLOW_COMMITS.format(table), database=place)
+    postgres.store_sql(SLOW_COMMITS.format(table), database=place)
     steps = crash(folder, where, 1, 1, "commit sent")
     assert set(steps) == {"commit sent"}
     assert len(steps) >= fewest

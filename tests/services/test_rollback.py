@@ -124,7 +124,7 @@ def test_periodic_ballot_count_check_detects_in_place_database_rollback(
         monkeypatch.setattr(rollback_detection, "_SECONDS_BETWEEN_COUNTS", 0.0)
         monkeypatch.setattr(rollback_detection, "_SECONDS_TO_WAIT", DEADLINE)
         lost = "UPDATE entitlements SET state = 0, voted_at = 0 WHERE voter = %s"
-        postgres.sql(lost, [name(0)], database=make_url(urls[0]).database)
+        postgres.store_sql(lost, [name(0)], database=make_url(urls[0]).database)
         with pytest.raises(StateError) as caught:
             box.cast(name(2), ballots[2])
     assert caught.value.check == "BOX-4"
@@ -166,11 +166,13 @@ def test_ballot_insert_never_uses_generic_postgresql_query_plan(tmp_path, postgr
     with BallotBox.open(folder, clock=Clock(OPENS + 60)) as box:
         database = box._context.ballots.store
         with database.transaction() as connection:
-            connection.exec_driver_sql("ANALYZE ballots")
+            connection.exec_driver_sql(f"ANALYZE {database.schema}.ballots")
         for number, ballot in enumerate(encrypted(folder, 20)):
             box.cast(name(number), ballot)
         with database.transaction() as connection:
-            kept = "SELECT generic_plans FROM pg_prepared_statements WHERE statement ~ '^INSERT INTO sealed'"
+            kept = (
+                "SELECT generic_plans FROM pg_prepared_statements WHERE statement ~ '^INSERT INTO .*sealed '"
+            )
             assert connection.exec_driver_sql(kept).all() == [(0,)]
 
 

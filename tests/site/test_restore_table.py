@@ -494,6 +494,6 @@ def test_postgresql_is_filled_if_empty_and_kept_if_it_survived(
     said = run("restore", machine.file, machine.new)
     assert "halted" in said
     assert said.count("survived") == 2 * survives
-    assert postgres.sql("SELECT count(*) FROM sealed", database=box) == [(3 + survives,)]
+    assert postgres.store_sql("SELECT count(*) FROM sealed", database=box) == [(3 + survives,)]
     assert postgres.sql("SELECT * FROM auth_user", database=accounts) == users
     assert postgres.sql("SELECT nextval('auth_user_id_seq')", database=accounts) == [(2,)]

@@ -25,8 +25,9 @@ from evote import (
     verify_record,
 )
 from evote.box.shared_box_resources import BoxContext
+from evote.box.stores.election_schemas import schema_lock
 from evote.box.stores.shared_locations import shared_schema
-from evote.box.stores.shared_pools import SharedSchema
+from evote.box.stores.shared_pools import pool_for_folder
 from evote.cli import main
 from evote.frontend.files import (
     drop_shared_stores,
@@ -137,9 +138,9 @@ def test_elections_share_their_pools_but_not_their_locks(tmp_path) -> None:
     """SRV-18"""
     folder = SharedFolder.create(tmp_path, "evote")
     folder.write_term(Term(1, "0" * 32))
-    one, other = (SharedSchema(folder, "register", name) for name in ("one", "other"))
+    one, other = (pool_for_folder(folder, "register") for _ in range(2))
     assert one.engine is other.engine is not one.lock_engine is other.lock_engine
-    assert one.lock != other.lock
+    assert schema_lock("one") != schema_lock("other")
 
 
 @pytest.mark.smoke

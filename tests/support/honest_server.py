@@ -16,7 +16,7 @@ from evote.board.unsealed_key_record_reader import ceremony_folder
 from evote.box import BallotBox
 from evote.box.service_keys import create_service_keys
 from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.connect import open_stores, save_locations
+from evote.box.stores.connect import open_stores
 from evote.box.stores.database_locations import StoreLocations
 from evote.box.stores.encrypted_ballot_store import SealedBallots
 from evote.credentials import VoterKeys
@@ -62,7 +62,7 @@ def set_up(
     plan = plan or two_contests()
     setup.create_election_folder(folder, plan)
     if any(stores):
-        save_locations(folder / "private", *stores, spare="")
+        setup.configure_stores(folder, *stores, spare="")
     write_durably(folder / "professions" / "a.txt", PROFESSION)
     setup.import_roll(folder, roll.encode())
     deal, _, drill = dealt(plan.parameters, plan.policy, plan.mode)

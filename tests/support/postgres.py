@@ -310,6 +310,16 @@ class Cluster:
             cursor = connection.execute(statement, values or None)
             return cursor.fetchall() if cursor.description else []
 
+    def store_sql(self, statement: str, values: Sequence[object] = (), *, database: str) -> list[tuple]:
+        """Run a statement like `sql`, on the tables of the only election that a database holds."""
+        with self._connect(database) as connection:
+            ((schema,),) = connection.execute(
+                "SELECT schemaname FROM pg_tables WHERE tablename = 'evote_store'"
+            )
+            connection.execute(f"SET search_path = {schema}")
+            cursor = connection.execute(statement, values or None)
+            return cursor.fetchall() if cursor.description else []
+
     def _connect(self, database: str) -> psycopg.Connection[tuple]:
         return psycopg.connect(
             host=str(self._servers.folder), port=self.port, user="postgres", dbname=database, autocommit=True

@@ -207,6 +207,7 @@ def load_snapshot(directory: Location, *, register: str | None = None, box: str 
     rows = private / _ROWS
     is_pending = is_file(rows / _COUNTS)
     with _opened_stores(private, create=is_pending) as stores:
+        _note_schemas(private, stores)
         if is_pending:
             counts = read_document(rows / _COUNTS, _Counts)
             for store in _empty_stores(private, stores, counts):
@@ -245,6 +246,13 @@ def _choose_stores(private: Location, register: str | None, box: str | None) -> 
         )
     elif register or box:
         save_locations(private, register or "", box or "", "")
+
+
+def _note_schemas(private: Location, stores: tuple[Database, Database]) -> None:
+    """Save which stores have a schema of their own, since the databases may not be those of the snapshot."""
+    if is_file(private / STORES_FILE) and not shared_schema(private):
+        saved = read_document(private / STORES_FILE, StoresFile)
+        save_locations(private, saved.register_url, saved.box_url, saved.spare_folder, stores)
 
 
 def _empty_stores(private: Location, stores: tuple[Database, Database], counts: _Counts) -> list[Database]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import sqlite3
 import threading
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import Final, TypeVar, cast
 from weakref import WeakKeyDictionary, finalize
@@ -20,10 +20,12 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from evote.box.stores import postgresql
 from evote.box.stores.database import Database
+from evote.box.stores.database_errors import commit, database_error
 from evote.box.stores.database_locations import STORES_FILE, StoreLocations, StoresFile, database_owner_id
+from evote.box.stores.election_schemas import schema_name
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.box.stores.shared_locations import shared_locations
-from evote.box.stores.shared_pools import SharedSchema
+from evote.box.stores.shared_pools import pool_for_folder, pool_for_url
 from evote.box.stores.sql_box import SqlBox
 from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import CouldNotCheck, ParameterError
@@ -45,16 +47,25 @@ _LOCK: Final = threading.Lock()
 _DATABASES: Final[WeakKeyDictionary[Storage, dict[tuple[type, str], Database]]] = WeakKeyDictionary()
 
 
-def save_locations(private: Location, register: str, box: str, spare: str) -> None:
+def save_locations(
+    private: Location, register: str, box: str, spare: str, opened: tuple[object, object] = (None, None)
+) -> None:
     """Save the database URLs of the voter register and the ballot store, and the spare key folder, in `stores.json`.
 
-    Raises `ParameterError` for an unsupported URL.
+    `opened` are the two stores at those URLs, whose schemas are noted. Raises `ParameterError` for an unsupported URL.
 
     Spec: BOX-2
     """
     for url in filter(None, (register, box)):
         read_url(url)
     found = StoresFile.make(register_url=register, box_url=box, spare_folder=spare)
+    schemas = tuple(
+        kind
+        for kind, store in zip(("register", "box"), opened, strict=True)
+        if kind in found.urls() and isinstance(store, Database) and store.schema
+    )
+    if schemas:
+        found = found.replace(version=3, schemas=schemas)
     write_durably(private / STORES_FILE, found.to_bytes(), mode=0o600)
 
 
@@ -125,11 +136,14 @@ def open_stores(
 
     def open_store(kind: type[_Sql], where: str | sa.Engine | _Adapter) -> _Sql | _Adapter:
         if locations.shared:
-            folder, name = locations.shared
-            schema = SharedSchema(folder, "register" if kind is SqlRegister else "box", name)
-            return kind(schema.engine, owner, create=create, schema=schema)
+            folder, schema = locations.shared
+            pool = pool_for_folder(folder, "register" if kind is SqlRegister else "box")
+            return kind(pool.engine, owner, create=create, pool=pool, schema=schema)
         if not isinstance(where, str | sa.Engine):
             return where
+        if where and isinstance(where, str) and (url := read_url(where)).get_backend_name() == _POSTGRESQL:
+            pool = pool_for_url(url, connect)
+            return kind(pool.engine, owner, create=create, pool=pool)
         if where:
             return kind(_engine(where), owner, create=create)
         return memory_database(locate(private)[0], kind, owner, create=create)
@@ -140,6 +154,30 @@ def open_stores(
         box: BoxStore = open_store(SqlBox, locations.box)
         opened.pop_all()
     return register, box
+
+
+def drop_schemas(private: Location, stores: StoresFile) -> None:
+    """Drop the schemas that `stores.json` lists, with all their tables. Safe to repeat.
+
+    Raises `CouldNotCheck` if a database fails.
+
+    Spec: BOX-2
+    """
+    owner = database_owner_id(private, create=False)
+    for kind, text in stores.urls().items():
+        if kind not in (stores.schemas or ()) or (url := read_url(text)).get_backend_name() != _POSTGRESQL:
+            continue
+        name = printable(url.database or "")
+        with closing(pool_for_url(url, connect)) as pool:
+            try:
+                with pool.engine.connect() as connection:
+                    connection.execute(
+                        sa.schema.DropSchema(schema_name(kind, owner), cascade=True, if_exists=True)
+                    )
+                    postgresql.write_wal_marker(connection)  # an earlier attempt may have missed the standby
+                    commit(connection, name)
+            except SQLAlchemyError as error:
+                raise database_error(name, error) from None
 
 
 def read_url(url: str) -> URL:

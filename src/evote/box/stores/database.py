@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import sqlite3
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from pathlib import Path
 from typing import Any, ClassVar, Final, LiteralString
 from weakref import WeakSet
@@ -19,14 +19,14 @@ from weakref import WeakSet
 import sqlalchemy as sa
 from sqlalchemy.dialects.postgresql import TEXT
 from sqlalchemy.exc import SQLAlchemyError
-from sqlalchemy.exc import TimeoutError as PoolTimeout
 
 from evote.box.stores import postgresql, sqlite_replacement_check
-from evote.box.stores.shared_pools import SharedSchema
-from evote.errors import CouldNotCheck, StorageError, WrongFile, storage_error
+from evote.box.stores.database_errors import commit, database_error, unavailable
+from evote.box.stores.election_schemas import find_schema, schema_lock
+from evote.box.stores.shared_pools import SharedPool
+from evote.errors import StorageError, WrongFile, storage_error
 from evote.phrases import printable
 from evote.storage.files import hold_lock, is_file, make_folder
-from evote.storage.postgresql_failover import SET_UP_ERRORS
 
 _POSTGRESQL: Final = "postgresql"
 _LOCK: Final = 0x65766F7465  # "evote"
@@ -41,10 +41,25 @@ CODE_POINTS: Final = sa.Text().with_variant(TEXT(collation="C"), _POSTGRESQL)
 """Text that sorts by code points, whatever the server's locale."""
 
 
+def _configure_sqlite(connection: Any, _: object) -> None:
+    """Configure a new SQLite connection to commit durably and leave as few traces as it can."""
+    if isinstance(connection, sqlite3.Connection):
+        connection.isolation_level = None  # `transaction` issues BEGIN itself
+    try:
+        cursor = connection.cursor()
+        for setting in sqlite_replacement_check.SESSION:
+            cursor.execute(setting)
+        cursor.close()
+    except BaseException:
+        connection.close()  # it is not in the pool yet
+        raise
+
+
 class Database:
     """The base class of the SQL voter register and ballot store; safe across threads and processes.
 
-    `engine` is private; `name` holds no secret and appears in messages.
+    `engine` is private; `name` holds no secret and appears in messages. `schema` holds the tables in PostgreSQL, and
+    is "" for the default schema and for SQLite. SQL that is written as text must use `postgresql.qualified_name`.
     """
 
     _kind: ClassVar[str]  # tells a register from a box
@@ -58,7 +73,8 @@ class Database:
         *,
         create: bool = True,
         in_memory: bool = False,
-        schema: SharedSchema | None = None,
+        pool: SharedPool | None = None,
+        schema: str = "",
     ) -> None:
         """Open the database, and create its tables if they are missing.
 
@@ -67,62 +83,48 @@ class Database:
             owner: Identifies the election folder. It is stored with the tables, and must match from then on.
             create: Whether an empty database is acceptable.
             in_memory: The engine comes from `memory_database`: it has no file, and only this object writes to it.
-            schema: In a shared folder, the election's schema. The engine is then its own, and already configured.
+            pool: The engine is this pool's instead, which other elections use too.
+            schema: In a shared folder, the election's schema. Elsewhere `find_schema` chooses it.
 
         Raises:
             StorageError: It cannot be opened, is another kind of store, or is empty when it must not be (BOX-2).
         """
-        self.engine = engine
         self._owner = owner
-        self._schema = schema
-        self._advisory_lock = schema.lock if schema else _LOCK
+        self._pool = pool
         self._counted_in = ""  # the server and database that the guard last counted
         self._is_postgresql = engine.dialect.name == _POSTGRESQL
         self._in_memory = in_memory
         self._path = None if self._is_postgresql or in_memory else Path(engine.url.database or "")
         self.name = printable(self._path or engine.url.database or self._kind)
-        self._readers = (
-            engine.execution_options(isolation_level="AUTOCOMMIT") if self._is_postgresql else engine
-        )
         self._guard: Callable[[Callable[[], int]], None] | None = None
-        if self._is_postgresql and not schema:
-            postgresql.configure_failover(engine)
-        elif self._path is not None:
+        if self._path is not None:
             sqlite_replacement_check.reconnect_on_replacement(engine, self._path)
             self._fingerprint = sqlite_replacement_check.FileFingerprint(self._path, self._lock)
-        if not schema:
-            sa.event.listen(engine, "connect", self._configure)
+        if not self._is_postgresql:
+            sa.event.listen(engine, "connect", _configure_sqlite)
+        elif not pool:
+            postgresql.configure(engine)
+        self.engine = self._readers = engine
+        self.schema = schema
+        self._advisory_lock = _LOCK
         try:
             with self._converting_errors():
+                if self._is_postgresql:
+                    self._use_schema()
                 self._prepare(create=create)
         except BaseException:
             self.close()
             raise
 
-    def _configure(self, connection: Any, _: object) -> None:
-        """Configure a new database connection to commit durably and leave as few traces as the database can."""
-        if isinstance(connection, sqlite3.Connection):
-            connection.isolation_level = None  # `transaction` issues BEGIN itself
-        try:
-            cursor = connection.cursor()
-            for setting in postgresql.SESSION if self._is_postgresql else sqlite_replacement_check.SESSION:
-                cursor.execute(setting)
-            cursor.close()
-            if self._is_postgresql:
-                connection.commit()
-        except BaseException:
-            connection.close()  # it is not in the pool yet
-            raise
-
-    def _connect(self, engine: sa.Engine) -> sa.Connection:
-        connection = engine.connect()
-        if self._schema:
-            try:
-                self._schema.select(connection)
-            except BaseException:
-                connection.close()
-                raise
-        return connection
+    def _use_schema(self) -> None:
+        """Find the election's schema in PostgreSQL, and have every later statement name it."""
+        if self._owner and not self.schema:
+            with self.engine.connect() as connection:
+                self.schema = find_schema(connection, self._kind, self._owner)
+        if self.schema:
+            self.engine = self.engine.execution_options(schema_translate_map={None: self.schema})
+            self._advisory_lock = schema_lock(self.schema)
+        self._readers = self.engine.execution_options(isolation_level="AUTOCOMMIT")
 
     def _prepare(self, *, create: bool) -> None:
         """Check that the database is this election's register or ballot store, as expected; if empty, create tables."""
@@ -131,10 +133,20 @@ class Database:
         with self.transaction() as connection:
             if self._is_postgresql:  # two processes may start at once
                 connection.execute(sa.text(f"SELECT pg_advisory_xact_lock({self._advisory_lock + 1})"))
-            if sa.inspect(connection).has_table(_KIND.name):
+            if sa.inspect(connection).has_table(_KIND.name, self.schema or None):
                 found = [tuple(row) for row in connection.execute(sa.select(_KIND)).all()]
                 if [kind for kind, _ in found] != [self._kind]:
                     raise self._wrong_database("{name}: is not the store expected here.")
+                if (
+                    found != [(self._kind, self._owner)]
+                    and self._is_postgresql
+                    and create
+                    and not self.schema
+                ):
+                    raise self._wrong_database(
+                        "{name}: holds another election, and this role cannot create a schema; grant it CREATE on "
+                        "the database."
+                    )
                 if found != [(self._kind, self._owner)]:
                     raise self._wrong_database(
                         "{name}: belongs to another election's folder; give each election its own databases."
@@ -145,8 +157,8 @@ class Database:
                 raise self._wrong_database(
                     "{name}: is empty, but the election is sealed and needs its store: restore it."
                 )
-            if self._schema:
-                self._schema.create(connection)
+            if self.schema:
+                connection.execute(sa.schema.CreateSchema(self.schema, if_not_exists=True))
             _KIND.create(connection)
             connection.execute(sa.insert(_KIND).values(kind=self._kind, owner=self._owner))
             self._tables.create_all(connection)
@@ -169,10 +181,6 @@ class Database:
         """Return the error for a database that is not the expected one."""
         return WrongFile(sentence, name=self.name, check="BOX-2", subject=self.name, **values)
 
-    def _unavailable(self, sentence: LiteralString, /, **values: object) -> StorageError:
-        """Return the error for a database that failed or timed out."""
-        return CouldNotCheck(sentence, name=self.name, check="BOX-2", subject=self.name, **values)
-
     def _system_error(self, error: OSError) -> StorageError:
         return storage_error(error, "{name}: {reason}.", name=self.name, check="BOX-2", subject=self.name)
 
@@ -182,36 +190,11 @@ class Database:
         try:
             yield
         except SQLAlchemyError as error:
-            raise self._failed(error) from None
+            raise database_error(self.name, error) from None
         except StorageError:
             raise
         except OSError as error:
             raise self._system_error(error) from None
-
-    def _failed(self, error: SQLAlchemyError) -> StorageError:
-        """Translate an SQLAlchemy error into a `StorageError` that quotes no data."""
-        cause = getattr(error, "orig", None)
-        if isinstance(cause, sqlite3.Error):
-            return self._unavailable("{name}: {reason}.", reason=str(cause))
-        if isinstance(error, PoolTimeout):
-            return self._unavailable(
-                "{name}: all connections of this process are busy. A commit waiting for its standby ties up "
-                "one; {setting} sets their number.",
-                setting=postgresql.POOL_SIZE_VARIABLE,
-            )
-        if cause is not None and getattr(error, "statement", None) is None:  # while connecting
-            if postgresql.is_connection_limit(str(cause)):
-                return self._unavailable(
-                    "{name}: the server accepts no more connections. Lower {setting}, which applies per "
-                    "process and database, or raise the server's max_connections.",
-                    setting=postgresql.POOL_SIZE_VARIABLE,
-                )
-            first_line = str(cause).strip().partition("\n")[0]
-            return self._unavailable("{name}: {reason}.", reason=first_line.rstrip("."))
-        state = getattr(cause, "sqlstate", None) or type(cause or error).__name__
-        if state in SET_UP_ERRORS:  # trying again would not help
-            return self._unavailable("{name}: {reason}.", reason=str(cause).partition("\n")[0])
-        return self._unavailable("{name}: the database failed ({state}); try again.", state=state)
 
     def guard(self, verify: Callable[[Callable[[], int]], None]) -> None:
         """Register a rollback check, to run before the next change whenever others may have written to the database."""
@@ -224,18 +207,25 @@ class Database:
         hosts = url.normalized_query.get("host", (f"{url.host or ''}:{url.port or ''}",))
         return f"{url.username or ''}@{','.join(hosts)}" if self._is_postgresql else ""
 
+    def identity(self) -> str:
+        """Return a value that two stores share if they are in one PostgreSQL database, or "" for SQLite."""
+        if not self._is_postgresql:
+            return ""
+        with self._converting_errors(), self._readers.connect() as connection:
+            return postgresql.server_identity(connection)
+
     @contextmanager
     def transaction(self) -> Iterator[sa.Connection]:
         """Yield a connection for writing; commit at the end, or roll back on any exception.
 
         Raises `StorageError` on failure or after a minute's wait for a lock. A failed commit may have taken effect.
         """
-        with self._converting_errors(), self._write_lock(), self._connect(self.engine) as connection:
+        with self._converting_errors(), self._write_lock(), self.engine.connect() as connection:
             if not self._is_postgresql:
                 connection.exec_driver_sql("BEGIN IMMEDIATE")
             is_verified = self._verify_no_rollback(connection)
             yield connection
-            self._commit(connection)
+            commit(connection, self.name)
             if is_verified and self._path is not None:
                 self._fingerprint.renew()
 
@@ -255,14 +245,6 @@ class Database:
             connection.info.setdefault(_VERIFIED, WeakSet()).add(self)  # it may serve several elections
             is_verified = True
         return is_verified
-
-    def _commit(self, connection: sa.Connection) -> None:
-        if not self._is_postgresql:
-            connection.commit()
-        elif not postgresql.commit(connection, self.name):
-            raise self._unavailable(
-                "{name}: the wait for the standby was cancelled, so it may not have the data; try again."
-            )
 
     def _write_lock(self) -> AbstractContextManager[None]:
         """Return the lock file that queues an SQLite file's writers; SQLite's own busy handler is slow and unfair."""
@@ -291,7 +273,7 @@ class Database:
             number = self.count()
             yield lambda: number
             return
-        with self._converting_errors(), self._connect(self.engine) as connection:
+        with self._converting_errors(), self.engine.connect() as connection:
             connection.execute(sa.text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY"))
             connection.execute(sa.select(1))  # the first query takes the snapshot
             yield self._converting_errors()(lambda: int(connection.execute(self._counted).scalar_one()))
@@ -303,12 +285,12 @@ class Database:
 
     def rows(self, statement: sa.Executable, **values: object) -> Sequence[sa.Row[Any]]:
         """Return all rows of a query, given the values of its bound parameters."""
-        with self._converting_errors(), self._connect(self._readers) as connection:
+        with self._converting_errors(), self._readers.connect() as connection:
             return connection.execute(statement, values).all()
 
     def first_row(self, statement: sa.Executable) -> sa.Row[Any] | None:
         """Return the first row of a query, or None."""
-        with self._converting_errors(), self._connect(self._readers) as connection:
+        with self._converting_errors(), self._readers.connect() as connection:
             return connection.execute(statement).first()
 
     @contextmanager
@@ -317,14 +299,16 @@ class Database:
         if not self._is_postgresql:
             yield
             return
-        with self._converting_errors():
-            connection = (self._schema.lock_engine if self._schema else self._readers).connect()
-        try:
+        engine = self._pool.lock_engine if self._pool else self.engine
+        with ExitStack() as held:
             with self._converting_errors():
+                if self._pool:
+                    held.enter_context(self._pool.holding_lock())
+                connection = engine.connect()
+                held.callback(postgresql.release_advisory_lock, connection, self._advisory_lock)
+                connection.execution_options(isolation_level="AUTOCOMMIT")
                 connection.execute(sa.text(f"SELECT pg_advisory_lock({self._advisory_lock})"))
             yield
-        finally:
-            postgresql.release_advisory_lock(connection, self._advisory_lock)
 
     def wait_for_others(self) -> None:
         """Wait until every transaction that wrote to one of the tables is committed or rolled back.
@@ -337,9 +321,10 @@ class Database:
         """
         if self._is_postgresql:
             with self.transaction() as connection:
-                if not postgresql.wait_for_writers(connection, self._tables.tables):
-                    raise self._unavailable(
-                        "{name}: another transaction has been under way for a minute; try again."
+                if not postgresql.wait_for_writers(connection, self.tables):
+                    raise unavailable(
+                        "{name}: another transaction has been under way for a minute; try again.",
+                        name=self.name,
                     )
                 postgresql.write_wal_marker(connection)
 
@@ -359,18 +344,18 @@ class Database:
         if self._is_postgresql:
             with (
                 self.transaction() as connection,
-                self._schema.allowing_slow_statements(connection) if self._schema else nullcontext(),
+                self._pool.allowing_slow_statements(connection) if self._pool else nullcontext(),
             ):
                 for table in self._tables.sorted_tables:
                     postgresql.rewrite(connection, table)
             return
-        with self._converting_errors(), self._write_lock(), self._connect(self.engine) as connection:
+        with self._converting_errors(), self._write_lock(), self.engine.connect() as connection:
             connection.exec_driver_sql(f"PRAGMA temp_store={'FILE' if on_disk and self._path else 'MEMORY'}")
             connection.exec_driver_sql("VACUUM")
 
     def close(self) -> None:
-        """Close all connections. A database in memory stays open for its other users."""
-        if self._schema:
-            self._schema.close()
+        """Close all connections. A shared pool or a database in memory stays open for its other users."""
+        if self._pool:
+            self._pool.close()
         elif not self._in_memory:
             self.engine.dispose()

@@ -44,10 +44,16 @@ class StoresFile(Document):
     """`private/stores.json`: the secret locations of the voter register and ballot store, if not the default files."""
 
     type: Literal["evote/stores"] = "evote/stores"
-    version: Literal[1, 2] = 1  # 2 names a schema of the shared databases (SRV-17)
+    version: Literal[1, 2, 3] = 1  # 2 names a schema of the shared databases (SRV-17); 3 has `schemas`
     register_url: Annotated[str, Field(max_length=_MAX_URL)]
     box_url: Annotated[str, Field(max_length=_MAX_URL)]
     spare_folder: Annotated[str, Field(max_length=_MAX_URL)]
+    # The stores that have a schema of their own in PostgreSQL, which is dropped with the election.
+    schemas: Annotated[tuple[Literal["register", "box"], ...], Field(max_length=2)] | None = None
+
+    def urls(self) -> dict[str, str]:
+        """Return the URL of "register" and of "box", each unless it is the default file."""
+        return {kind: url for kind, url in (("register", self.register_url), ("box", self.box_url)) if url}
 
 
 @dataclass(frozen=True, slots=True)

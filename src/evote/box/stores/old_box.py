@@ -15,7 +15,8 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from evote.box.stores import postgresql
 from evote.box.stores.connect import connect, read_url, sqlite_url
-from evote.box.stores.database_locations import STORES_FILE, StoresFile
+from evote.box.stores.database_locations import STORES_FILE, StoresFile, database_owner_id, has_database_owner
+from evote.box.stores.election_schemas import find_schema
 from evote.box.stores.shared_locations import shared_schema
 from evote.errors import CouldNotCheck
 from evote.storage.files import is_file, read_document
@@ -35,20 +36,23 @@ def count_old_box(private: Path, *, on_server: bool) -> int | None:
     named = read_document(stores, StoresFile).box_url if is_file(stores) else ""
     url = read_url(named) if named else sqlite_url(private / "box.db")
     if url.get_backend_name() != "sqlite":
-        return _count_on_server(url) if on_server else 0
+        return _count_on_server(url, private) if on_server else 0
     if not is_file(file := Path(url.database or "").absolute()):
         return 0
     return _count(sa.create_engine(url.set(database=file.as_uri(), query={"mode": "ro", "uri": "true"})))
 
 
-def _count_on_server(url: sa.URL) -> int:
+def _count_on_server(url: sa.URL, private: Path) -> int:
+    owner = database_owner_id(private, create=False) if has_database_owner(private) else ""
     postgresql.configure_failover(engine := connect(url))  # it sets the timeouts
-    return _count(engine) or 0
+    return _count(engine, owner) or 0
 
 
-def _count(engine: sa.Engine) -> int | None:
+def _count(engine: sa.Engine, owner: str = "") -> int | None:
     try:
         with engine.connect() as connection:
+            if owner and (schema := find_schema(connection, "box", owner)):
+                connection.execute(sa.text(f"SET LOCAL search_path = {schema}"))
             return int(connection.execute(sa.text(_COUNT)).scalar_one())
     except SQLAlchemyError:
         return None

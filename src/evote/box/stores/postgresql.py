@@ -64,6 +64,23 @@ def is_connection_limit(reason: str) -> bool:
     return bool(_CONNECTION_LIMIT.search(reason))
 
 
+def configure(engine: sa.Engine) -> None:
+    """Give an engine's new connections the timeouts and the settings that a store needs."""
+    configure_failover(engine)
+
+    @sa.event.listens_for(engine, "connect")
+    def apply_settings(connection: Any, _: object) -> None:
+        try:
+            cursor = connection.cursor()
+            for setting in SESSION:
+                cursor.execute(setting)
+            cursor.close()
+            connection.commit()
+        except BaseException:
+            connection.close()  # it is not in the pool yet
+            raise
+
+
 def configure_failover(engine: sa.Engine) -> None:
     """Configure an engine to abandon an unresponsive PostgreSQL server within seconds and find its standby.
 
@@ -114,12 +131,18 @@ def server_identity(connection: sa.Connection) -> str:
     return str(connection.execute(sa.text(query)).scalar_one())
 
 
-def wait_for_writers(connection: sa.Connection, tables: Iterable[str]) -> bool:
+def qualified_name(connection: sa.Connection, table: sa.Table) -> str:
+    """Return a table's name for SQL that is written as text, to which SQLAlchemy does not add the election's schema."""
+    schema = connection.schema_for_object(table)
+    return f"{schema}.{table.name}" if schema else table.name
+
+
+def wait_for_writers(connection: sa.Connection, tables: Iterable[sa.Table]) -> bool:
     """Wait for other transactions that wrote to these tables to end; return False after a minute.
 
     A table lock would also wait for vacuums, and block all writers meanwhile.
     """
-    names = ", ".join(f"'{table}'::regclass::oid" for table in tables)
+    names = ", ".join(f"'{qualified_name(connection, table)}'::regclass::oid" for table in tables)
     writers = sa.text(
         f"SELECT count(*) FROM pg_locks WHERE relation IN ({names}) AND pid IS DISTINCT FROM pg_backend_pid() "  # noqa: S608 - names of our own
         "AND mode IN ('RowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock') AND granted AND database = "
@@ -146,7 +169,8 @@ def replace_rows(connection: sa.Connection, table: sa.Table, rows: Sequence[Mapp
     connection.execute(table.delete().where(key >= b""))
     names = table.columns.keys()
     arrays = ", ".join(f"%b::{column.type.compile(connection.dialect)}[]" for column in table.columns)
-    statement = f"INSERT INTO {table.name} ({', '.join(names)}) SELECT * FROM unnest({arrays})"  # noqa: S608 - names of our own
+    target = qualified_name(connection, table)
+    statement = f"INSERT INTO {target} ({', '.join(names)}) SELECT * FROM unnest({arrays})"  # noqa: S608 - names of our own
     for first in range(0, len(rows), _ROWS_AT_ONCE):
         batch = rows[first : first + _ROWS_AT_ONCE]
         connection.exec_driver_sql(statement, [tuple([row[name] for row in batch] for name in names)])
@@ -154,10 +178,11 @@ def replace_rows(connection: sa.Connection, table: sa.Table, rows: Sequence[Mapp
 
 def rewrite(connection: sa.Connection, table: sa.Table) -> None:
     """Rewrite a table in key order into new files, keeping its name and grants."""
-    name, keys = table.name, ", ".join(column.name for column in table.primary_key)
+    name, copy = qualified_name(connection, table), f"pg_temp.{table.name}_old"
+    keys = ", ".join(column.name for column in table.primary_key)
     for statement in (
-        f"CREATE TEMPORARY TABLE {name}_old ON COMMIT DROP AS SELECT * FROM {name}",  # noqa: S608 - names of our own
+        f"CREATE TEMPORARY TABLE {copy} ON COMMIT DROP AS SELECT * FROM {name}",  # noqa: S608 - names of our own
         f"TRUNCATE {name}",
-        f"INSERT INTO {name} SELECT * FROM {name}_old ORDER BY {keys}",  # noqa: S608
+        f"INSERT INTO {name} SELECT * FROM {copy} ORDER BY {keys}",  # noqa: S608
     ):
         connection.execute(sa.text(statement))

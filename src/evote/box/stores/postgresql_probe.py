@@ -65,9 +65,8 @@ def _stores_of(folder: Path) -> Iterator[_Database]:
     private = ElectionFolder(folder).private
     if not has_stores_file(private):
         return
-    stores = read_document(private / STORES_FILE, StoresFile)
-    for name, text in (("register", stores.register_url), ("box", stores.box_url)):
-        if text and (url := read_url(text)).get_backend_name() == "postgresql":
+    for name, text in read_document(private / STORES_FILE, StoresFile).urls().items():
+        if (url := read_url(text)).get_backend_name() == "postgresql":
             _, options = connect(url).dialect.create_connect_args(url)  # it makes no connection
             yield _Database(f"{name} of {folder.name}", options, _STORE_FUNCTIONS)
 

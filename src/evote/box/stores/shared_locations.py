@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Giving each election in a shared folder a schema for its register and its box, and dropping it.
+"""Giving each election in a shared folder a schema for its register and its box, and dropping any election's schemas.
 
 Spec: SRV-17, SRV-19
 """
@@ -33,7 +33,7 @@ def shared_schema(private: Location) -> str:
     """Return the name of an election's schema in the shared databases, or "" if it has none."""
     if (
         not has_stores_file(private)
-        or (found := read_document(private / STORES_FILE, StoresFile)).version == 1
+        or (found := read_document(private / STORES_FILE, StoresFile)).version != 2
     ):
         return ""
     if found.register_url != found.box_url or not (match := _SCHEMA_URL.fullmatch(found.box_url)):
@@ -42,8 +42,11 @@ def shared_schema(private: Location) -> str:
 
 
 def has_own_databases(private: Location) -> bool:
-    """Tell whether an operator chose an election's databases, and so has to delete them; give its private folder."""
-    return has_stores_file(private) and not shared_schema(private)
+    """Tell whether an operator has to delete an election's databases by hand; give its private folder."""
+    if not has_stores_file(private) or shared_schema(private):
+        return False
+    stores = read_document(private / STORES_FILE, StoresFile)
+    return not stores.schemas or set(stores.schemas) != set(stores.urls())
 
 
 def assign_schema(private: Location) -> None:
@@ -90,24 +93,41 @@ def prepare_shared_stores(private: Location) -> None:
 
 
 def drop_shared_stores(directory: Location) -> None:
-    """Destroy the register and box of every election in or under a folder, before that folder is deleted.
+    """Drop the PostgreSQL schemas of every election in or under a folder, before that folder is deleted.
 
-    It does nothing outside a shared folder, and is safe to repeat.
+    It leaves SQLite files and tables in a database's default schema alone, and is safe to repeat.
 
     Raises:
         CouldNotCheck: This server is the standby, or a database failed. Keep the folder and try again.
 
-    Spec: SRV-19
+    Spec: BOX-2, SRV-19
     """
-    if not (folder := SharedFolder.find(directory)):
+    folder = SharedFolder.find(directory)
+    for entry in walk_files(directory, leftovers=True):
+        private = entry.path.parent
+        if (private.name, entry.name) != ("private", STORES_FILE):
+            continue
+        if folder:
+            _drop_in_shared_folder(folder, shared_schema(private))
+        elif has_database_owner(private):  # a purge removes that file once it has dropped the schemas
+            _drop_in_chosen_databases(private)
+
+
+def _drop_in_shared_folder(folder: SharedFolder, schema: str) -> None:
+    if not schema:
         return
     require_driver()
     from evote.storage.shared_connections import connect, database_errors, wait_for_standby
 
-    for entry in walk_files(directory, leftovers=True):
-        private = entry.path.parent
-        if (private.name, entry.name) == ("private", STORES_FILE) and (schema := shared_schema(private)):
-            for database in ("register", "box"):
-                with database_errors(database), closing(connect(folder, database)) as connection:
-                    connection.execute(f"DROP SCHEMA IF EXISTS {schema} CASCADE")
-                    wait_for_standby(connection)  # an earlier attempt may have dropped it on the primary only
+    for database in ("register", "box"):
+        with database_errors(database), closing(connect(folder, database)) as connection:
+            connection.execute(f"DROP SCHEMA IF EXISTS {schema} CASCADE")
+            wait_for_standby(connection)  # an earlier attempt may have dropped it on the primary only
+
+
+def _drop_in_chosen_databases(private: Location) -> None:
+    stores = read_document(private / STORES_FILE, StoresFile)
+    if stores.schemas:
+        from evote.box.stores.connect import drop_schemas  # loads SQLAlchemy
+
+        drop_schemas(private, stores)

@@ -1,48 +1,122 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An election's schema in a shared database, reached through connections that all elections of a process share.
+"""Connections to a PostgreSQL database that all elections of a process share.
 
-Spec: SRV-17, SRV-18
+A connection belongs to no election: every statement names its schema, so nothing is set or reset between two uses.
+
+Spec: BOX-2, SRV-18
 """
 
 from __future__ import annotations
 
 import os
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager
-from hashlib import sha256
 from typing import Any, Final
 from weakref import WeakSet, WeakValueDictionary
 
 import sqlalchemy as sa
+from sqlalchemy.exc import TimeoutError as PoolTimeout
 
 from evote.box.stores import postgresql
 from evote.storage.server_term import Term, not_active
 from evote.storage.shared_folder import SharedFolder, require_driver
 
-_SELECTED: Final = "evote_schema"
 _WAIT_SECONDS: Final = 60
 _REWRITE_SECONDS: Final = 3600
 
 
 class _Pools:
-    """A process's connections to one database, in one term."""
+    """A process's connections to one database: `locks` for those that only hold an advisory lock, `work` for the rest.
 
-    def __init__(self, folder: SharedFolder, database: str, term: Term) -> None:
-        size = postgresql.postgresql_pool_size()
-        self.work = _engine(folder, database, term, pool_size=size, max_overflow=0)
-        # In one pool, the holders of several elections' locks could take every connection, then wait for another.
-        self.locks = _engine(
-            folder, database, term, pool_size=1, max_overflow=size - 1, isolation_level="AUTOCOMMIT"
-        )
-        self.users: WeakSet[SharedSchema] = WeakSet()
+    The two may be one engine. The holders of several elections' locks could then take every connection and wait for
+    another, so `lock_holders` must be less than its size.
+    """
+
+    def __init__(self, work: sa.Engine, locks: sa.Engine, lock_holders: int) -> None:
+        self.work, self.locks = work, locks
+        self.lock_holders = threading.BoundedSemaphore(lock_holders)
+        self.users: WeakSet[SharedPool] = WeakSet()
 
 
 _LOCK: Final = threading.Lock()
-_POOLS: Final[WeakValueDictionary[tuple[object, ...], _Pools]] = WeakValueDictionary()
+_POOLS: Final[WeakValueDictionary[tuple[int, Hashable], _Pools]] = WeakValueDictionary()
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(before=_LOCK.acquire, after_in_parent=_LOCK.release, after_in_child=_LOCK.release)
 
 
-def _engine(folder: SharedFolder, database: str, term: Term, **settings: Any) -> sa.Engine:
+class SharedPool:
+    """One store's access to the connections of its process, which stay open until the last store is closed.
+
+    Attributes:
+        engine: Shared with the other elections, and already configured.
+        lock_engine: The same, for connections that only hold an advisory lock; use it inside `holding_lock`.
+    """
+
+    def __init__(self, database: Hashable, make: Callable[[], _Pools]) -> None:
+        key = (os.getpid(), database)  # a forked process must not use its parent's connections
+        with _LOCK:
+            self._pools = _POOLS[key] = _POOLS.get(key) or make()
+            self._pools.users.add(self)
+        self.engine, self.lock_engine = self._pools.work, self._pools.locks
+
+    @contextmanager
+    def holding_lock(self) -> Iterator[None]:
+        """Wait up to a minute until a connection can be spared for an advisory lock."""
+        if not self._pools.lock_holders.acquire(timeout=_WAIT_SECONDS):
+            raise PoolTimeout
+        try:
+            yield
+        finally:
+            self._pools.lock_holders.release()
+
+    @contextmanager
+    def allowing_slow_statements(self, connection: sa.Connection) -> Iterator[None]:
+        """Wait longer than usual for answers, as rewriting a large table requires."""
+        driver: Any = connection.connection.driver_connection
+        if not hasattr(driver, "timeout"):  # only a shared folder's connections have a limit
+            yield
+            return
+        usual, driver.timeout = driver.timeout, _REWRITE_SECONDS
+        try:
+            yield
+        finally:
+            driver.timeout = usual
+
+    def close(self) -> None:
+        """Close the connections, unless another store of this process uses them."""
+        with _LOCK:
+            self._pools.users.discard(self)
+            if not self._pools.users:
+                self.engine.dispose()
+                self.lock_engine.dispose()
+
+
+def pool_for_url(url: sa.URL, connect: Callable[[sa.URL], sa.Engine]) -> SharedPool:
+    """Return the connections to a database that an operator chose; `connect` makes their engine if there is none."""
+
+    def make() -> _Pools:
+        engine = connect(url)
+        postgresql.configure(engine)
+        return _Pools(engine, engine, postgresql.postgresql_pool_size() - 1)
+
+    return SharedPool(url, make)
+
+
+def pool_for_folder(folder: SharedFolder, database: str) -> SharedPool:
+    """Return the connections to one of a shared folder's databases, in the current term."""
+    term = folder.term()
+
+    def make() -> _Pools:
+        size = postgresql.postgresql_pool_size()
+        work = _fenced_engine(folder, database, term, pool_size=size, max_overflow=0)
+        locks = _fenced_engine(folder, database, term, pool_size=1, max_overflow=size - 1)
+        return _Pools(work, locks, size)
+
+    return SharedPool((folder, database, term), make)
+
+
+def _fenced_engine(folder: SharedFolder, database: str, term: Term, **settings: Any) -> sa.Engine:
     require_driver()
     from evote.storage.shared_connections import connect, connection_options, database_errors
 
@@ -69,53 +143,3 @@ def _engine(folder: SharedFolder, database: str, term: Term, **settings: Any) ->
         return connection
 
     return engine
-
-
-class SharedSchema:
-    """The place of one election's register or box.
-
-    Attributes:
-        engine: Shared with the other elections; call `select` on each of its connections.
-        lock_engine: The same, for connections that only hold the advisory lock.
-        lock: The election's advisory lock. It is even, so that the next number is the election's too.
-    """
-
-    def __init__(self, folder: SharedFolder, database: str, name: str) -> None:
-        term = folder.term()
-        key = (os.getpid(), folder, database, term)
-        with _LOCK:
-            self._pools = _POOLS[key] = _POOLS.get(key) or _Pools(folder, database, term)
-            self._pools.users.add(self)
-        self._name = name
-        self.engine, self.lock_engine = self._pools.work, self._pools.locks
-        self.lock = int.from_bytes(sha256(name.encode()).digest()[:7]) * 2
-
-    def select(self, connection: sa.Connection) -> None:
-        """Make a connection that was just taken from the pool see this election's tables, and no others."""
-        if connection.info.get(_SELECTED) != self._name:
-            connection.info.pop(_SELECTED, None)
-            connection.exec_driver_sql(f"SET search_path = {self._name}")
-            connection.commit()  # or a rollback would bring back another election's tables
-            connection.info[_SELECTED] = self._name
-
-    def create(self, connection: sa.Connection) -> None:
-        """Create the schema unless it exists."""
-        connection.exec_driver_sql(f"CREATE SCHEMA IF NOT EXISTS {self._name}")
-
-    @contextmanager
-    def allowing_slow_statements(self, connection: sa.Connection) -> Iterator[None]:
-        """Wait longer than usual for answers, as rewriting a large table requires."""
-        driver: Any = connection.connection.driver_connection
-        usual, driver.timeout = driver.timeout, _REWRITE_SECONDS
-        try:
-            yield
-        finally:
-            driver.timeout = usual
-
-    def close(self) -> None:
-        """Close the connections, unless another election of this process uses them."""
-        with _LOCK:
-            self._pools.users.discard(self)
-            if not self._pools.users:
-                self.engine.dispose()
-                self.lock_engine.dispose()

@@ -20,6 +20,7 @@ import sqlalchemy as sa
 
 from evote.box.stores.database import CODE_POINTS, Database
 from evote.box.stores.interfaces import Attendance, Attendee, Entitlement, InFlight, MarkCount
+from evote.box.stores.postgresql import qualified_name
 from evote.errors import StateError
 from evote.manifest import Unit
 from evote.record.ballot import Slot
@@ -113,11 +114,12 @@ class SqlRegister(Database):
 
     def _migrate(self, connection: sa.Connection) -> None:
         """Add the columns of voting codes to the register of an earlier release, which can still read it."""
-        present = {column["name"] for column in sa.inspect(connection).get_columns(_RIGHTS.name)}
+        columns = sa.inspect(connection).get_columns(_RIGHTS.name, self.schema or None)
+        present, table = {column["name"] for column in columns}, qualified_name(connection, _RIGHTS)
         for column in _RIGHTS.columns:
             if column.nullable and column.name not in present:
                 kind = column.type.compile(connection.dialect)
-                connection.exec_driver_sql(f"ALTER TABLE {_RIGHTS.name} ADD COLUMN {column.name} {kind}")
+                connection.exec_driver_sql(f"ALTER TABLE {table} ADD COLUMN {column.name} {kind}")
 
     # The roll
 

@@ -32,7 +32,11 @@ from evote.office.setup.roll_details import forget_details, save_details
 from evote.office.setup.roll_import import read_roll, roll_faults
 from evote.office.setup.sealing import verify_not_opened
 from evote.office.setup.table_input import Table
-from evote.office.setup.validation import plan_with_roll, verify_separate_database_users
+from evote.office.setup.validation import (
+    plan_with_roll,
+    shared_database_warnings,
+    verify_separate_database_users,
+)
 from evote.office.setup.voter_keys import store_roll, stored_keys, verify_new_keys
 from evote.phrases import Phrase, printable
 from evote.record.log_entry import LogPhase
@@ -102,7 +106,9 @@ def configure_stores(directory: LocationLike, register: str, box: str, spare: st
     places = StoreLocations(register, box, spare)
     with BoxContext.open(directory, places) as context:
         verify_separate_database_users(context)
-    save_locations(private, register, box, spare)
+        for doubt in shared_database_warnings(context):
+            notice("{doubt}.", doubt=doubt)
+        save_locations(private, register, box, spare, (context.register, context.ballots.store))
 
 
 def import_roll(

@@ -41,10 +41,12 @@ from evote.office.setup.ballot_box_size import large_box_warnings
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.first_round_winners import reelection_warnings, verify_none_barred
 from evote.office.setup.validation import (
+    are_in_one_database,
     build_manifest,
     plan_with_roll,
     read_attachments,
     read_ceremony,
+    shared_database_warnings,
     verify_closing_time,
     verify_no_votes,
     verify_separate_database_users,
@@ -216,7 +218,7 @@ def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
         (Phrase("Counting plan"), _describe_counting_plan, ()),
         (Phrase("Software"), lambda *_: Phrase("digest {digest}", digest=software().digest.hex()[:16]), ()),
         (Phrase("Box and attendance list"), _check_empty, ()),
-        (Phrase("Register and box separate"), _check_separate_databases, ()),
+        (Phrase("Register and box separate"), _check_separate_databases, shared_database_warnings(context)),
     ]
     if list(describe_voting_options(draft)):
         checks.append((Phrase("Voting options"), _check_voting_options, ()))
@@ -414,6 +416,8 @@ def _check_empty(context: BoxContext, _draft: Draft) -> Phrase:
 
 
 def _check_separate_databases(context: BoxContext, _draft: Draft) -> Phrase:
-    """Check that the voter and ballot databases have different database users."""
+    """Check that the voter and ballot databases have different database users, and say how far apart they are."""
     verify_separate_database_users(context)
+    if are_in_one_database(context):
+        return Phrase("one database, with two schemas and two roles")
     return Phrase("two databases")

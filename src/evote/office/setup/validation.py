@@ -7,6 +7,7 @@ Spec: BOX-12, ACT-1
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Iterator
 
 from evote.board import ElectionFolder, read_bounded
 from evote.board.manifest_draft_file import read_draft
@@ -20,6 +21,7 @@ from evote.manifest.candidate_checks import verify_candidates
 from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES
 from evote.office.setup.first_round_winners import verify_none_barred
 from evote.office.setup.voter_keys import verify_keys_sealable
+from evote.phrases import Phrase
 from evote.protocol.manifest_and_seal_building import commit_to_roll, make_manifest
 from evote.record import paths
 from evote.software import software
@@ -108,6 +110,29 @@ def verify_separate_database_users(context: BoxContext) -> None:
             "The register and the box share one database user, {role}: give each its own role.",
             role=role,
             check="BOX-2",
+        )
+
+
+def are_in_one_database(context: BoxContext) -> bool:
+    """Tell whether the register and the box are two schemas of one PostgreSQL database."""
+    from evote.box.stores.database import Database  # loads SQLAlchemy
+
+    register, box = context.register, context.ballots.store
+    if not (isinstance(register, Database) and isinstance(box, Database)):
+        return False
+    identity = register.identity()
+    return bool(identity) and identity == box.identity()
+
+
+def shared_database_warnings(context: BoxContext) -> Iterator[Phrase]:
+    """Yield a warning if the register and the box are in one database.
+
+    Spec: BOX-2
+    """
+    if are_in_one_database(context):
+        yield Phrase(
+            "the register and the box are in one database, so a single dump or a mistaken grant exposes both, which "
+            "can show who cast an encrypted ballot; use two databases"
         )
 
 
