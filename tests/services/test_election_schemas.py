@@ -13,7 +13,8 @@ from sqlalchemy import create_engine, make_url, text
 from evote import BallotBox, Office
 from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.connect import save_locations
-from evote.box.stores.shared_locations import drop_shared_stores, has_own_databases
+from evote.box.stores.schema_removal import drop_shared_stores
+from evote.box.stores.shared_locations import has_own_databases
 from evote.errors import CouldNotCheck, StorageError
 from evote.notices import collect_notices
 from evote.office.archive.purge import delete_due, delete_voter_data

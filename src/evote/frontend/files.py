@@ -9,7 +9,8 @@ if TYPE_CHECKING:
     from evote.board import DRAFT_FILE, ElectionFolder
     from evote.box.channel_changes import record_channel_change
     from evote.box.stores import STORES_FILE
-    from evote.box.stores.shared_locations import drop_shared_stores, has_own_databases
+    from evote.box.stores.schema_removal import drop_shared_stores
+    from evote.box.stores.shared_locations import has_own_databases
     from evote.crypto import (
         STANDARD_COST, TOY_COST, PasswordBox, PasswordCost, decrypt_with_key, decrypt_with_password,
         encrypt_with_key, encrypt_with_password,

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import sqlite3
 import threading
-from contextlib import ExitStack, closing
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Final, TypeVar, cast
 from weakref import WeakKeyDictionary, finalize
@@ -20,9 +20,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from evote.box.stores import postgresql
 from evote.box.stores.database import Database
-from evote.box.stores.database_errors import commit, database_error
 from evote.box.stores.database_locations import STORES_FILE, StoreLocations, StoresFile, database_owner_id
-from evote.box.stores.election_schemas import schema_name
 from evote.box.stores.interfaces import BoxStore, RegisterStore
 from evote.box.stores.shared_locations import shared_locations
 from evote.box.stores.shared_pools import pool_for_folder, pool_for_url
@@ -154,30 +152,6 @@ def open_stores(
         box: BoxStore = open_store(SqlBox, locations.box)
         opened.pop_all()
     return register, box
-
-
-def drop_schemas(private: Location, stores: StoresFile) -> None:
-    """Drop the schemas that `stores.json` lists, with all their tables. Safe to repeat.
-
-    Raises `CouldNotCheck` if a database fails.
-
-    Spec: BOX-2
-    """
-    owner = database_owner_id(private, create=False)
-    for kind, text in stores.urls().items():
-        if kind not in (stores.schemas or ()) or (url := read_url(text)).get_backend_name() != _POSTGRESQL:
-            continue
-        name = printable(url.database or "")
-        with closing(pool_for_url(url, connect)) as pool:
-            try:
-                with pool.engine.connect() as connection:
-                    connection.execute(
-                        sa.schema.DropSchema(schema_name(kind, owner), cascade=True, if_exists=True)
-                    )
-                    postgresql.write_wal_marker(connection)  # an earlier attempt may have missed the standby
-                    commit(connection, name)
-            except SQLAlchemyError as error:
-                raise database_error(name, error) from None
 
 
 def read_url(url: str) -> URL:

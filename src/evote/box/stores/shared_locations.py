@@ -1,14 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Giving each election in a shared folder a schema for its register and its box, and dropping any election's schemas.
+"""Giving each election in a shared folder a schema for its register and its box.
 
-Spec: SRV-17, SRV-19
+Spec: SRV-17
 """
 
 from __future__ import annotations
 
 import re
 import secrets
-from contextlib import closing
 from typing import Final
 
 from evote.board.file_repair import damaged_file_error
@@ -23,8 +22,8 @@ from evote.box.stores.database_locations import (
 from evote.errors import CouldNotCheck, ParameterError
 from evote.phrases import printable
 from evote.storage.file_location_type import Location
-from evote.storage.files import hold_lock, read_document, walk_files, write_durably
-from evote.storage.shared_folder import SharedFolder, require_driver
+from evote.storage.files import hold_lock, read_document, write_durably
+from evote.storage.shared_folder import SharedFolder
 
 _SCHEMA_URL: Final = re.compile(r"schema:(election_[0-9a-f]{32})")
 
@@ -90,44 +89,3 @@ def prepare_shared_stores(private: Location) -> None:
     if SharedFolder.find(private):
         assign_schema(private)
         database_owner_id(private, create=True)
-
-
-def drop_shared_stores(directory: Location) -> None:
-    """Drop the PostgreSQL schemas of every election in or under a folder, before that folder is deleted.
-
-    It leaves SQLite files and tables in a database's default schema alone, and is safe to repeat.
-
-    Raises:
-        CouldNotCheck: This server is the standby, or a database failed. Keep the folder and try again.
-
-    Spec: BOX-2, SRV-19
-    """
-    folder = SharedFolder.find(directory)
-    for entry in walk_files(directory, leftovers=True):
-        private = entry.path.parent
-        if (private.name, entry.name) != ("private", STORES_FILE):
-            continue
-        if folder:
-            _drop_in_shared_folder(folder, shared_schema(private))
-        elif has_database_owner(private):  # a purge removes that file once it has dropped the schemas
-            _drop_in_chosen_databases(private)
-
-
-def _drop_in_shared_folder(folder: SharedFolder, schema: str) -> None:
-    if not schema:
-        return
-    require_driver()
-    from evote.storage.shared_connections import connect, database_errors, wait_for_standby
-
-    for database in ("register", "box"):
-        with database_errors(database), closing(connect(folder, database)) as connection:
-            connection.execute(f"DROP SCHEMA IF EXISTS {schema} CASCADE")
-            wait_for_standby(connection)  # an earlier attempt may have dropped it on the primary only
-
-
-def _drop_in_chosen_databases(private: Location) -> None:
-    stores = read_document(private / STORES_FILE, StoresFile)
-    if stores.schemas:
-        from evote.box.stores.connect import drop_schemas  # loads SQLAlchemy
-
-        drop_schemas(private, stores)

@@ -23,7 +23,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.board.restore_marker import RESTORED_FILE
 from evote.box.service_keys import KEY_FILES
 from evote.box.stores.database_locations import STORES_FILE
-from evote.box.stores.shared_locations import drop_shared_stores
+from evote.box.stores.schema_removal import drop_shared_stores
 from evote.errors import ParameterError, StateError
 from evote.manifest.trustee_threshold_policy import is_civil_service
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
