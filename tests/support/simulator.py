@@ -530,13 +530,14 @@ class World:
             )
 
     def tally(self, trustees: Sequence[str] = LAWFUL):
-        """Run the tally to its end."""
-        start_tally(self.folder, lambda *_: None)
-        self.decrypt(trustees)
-        outcome = finish_tally(self.folder, lambda *_: None, signed=bool(self.signers))
-        if self.signers:
-            post_signatures(self.folder, "minutes", self.shares, self.signers)
-            outcome = finish_tally(self.folder, lambda *_: None)
+        """Run the tally to its end, under the name of the invented software that was sealed."""
+        with patch("evote.board.other_software.software", lambda: self.election.software):
+            start_tally(self.folder, lambda *_: None)
+            self.decrypt(trustees)
+            outcome = finish_tally(self.folder, lambda *_: None, signed=bool(self.signers))
+            if self.signers:
+                post_signatures(self.folder, "minutes", self.shares, self.signers)
+                outcome = finish_tally(self.folder, lambda *_: None)
         return outcome
 
     def reader(self) -> LogReader:

@@ -13,7 +13,8 @@ from typing import cast
 from evote._internal.translatable_count_phrases import ballots_in_words, marks_in_words
 from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN
-from evote.board.operations_journal import SERVICE, election_detail
+from evote.board.operations_journal import SERVICE, Journal, election_detail
+from evote.board.other_software import record_other_software
 from evote.board.record_folder import RecordFolder
 from evote.board.restore_marker import verify_unrestricted
 from evote.box import locks
@@ -331,6 +332,7 @@ def _log_closing(context: BoxContext, act: Closing, actor: str) -> None:
     """
     if log_phase(context.private) == LogPhase.VOTING:
         # Recorded first, because the checkpoint that is kept must end with the closing.
+        record_other_software(Journal(context.private), context.election, "Closed", context.clock())
         context.record_operation("closed", actor=actor, detail=election_detail(act.election), once=True)
         with context.log() as log:
             log.append([(Entry.of(Kind.CLOSE, act.to_bytes()), b"")])

@@ -8,6 +8,7 @@ Spec: DOC-5, DOC-6
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from typing import Final, get_args
 
@@ -55,6 +56,7 @@ from evote.record.reseal_and_amendment_incidents import Incident, incidents, inc
 from evote.record.sealed_election_data import PublicElection
 
 _LATE_SECONDS: Final = 300  # a shorter delay in opening shows in the times, and is no incident
+_OTHER_SOFTWARE: Final = re.compile(r"(Closed|Counted) by other software, .+ [0-9a-f]{16}\.")
 
 
 def operations_chapter(reading: RecordContents) -> Chapter:
@@ -315,7 +317,7 @@ def _incident_blocks(reading: RecordContents, contest: str) -> Iterator[Block]:
 
 
 def _alert_blocks(reading: RecordContents) -> Iterator[Block]:
-    """Spell out each change of a service that voters sign in through (BOX-23) and each loss; count the other alerts."""
+    """Spell out each change of a sign-in service (BOX-23), loss, and use of other software; count the other alerts."""
     alerts = 0
     for event in reading.events:
         if event.operation != "alert":
@@ -331,6 +333,8 @@ def _alert_blocks(reading: RecordContents) -> Iterator[Block]:
                 "On {time}, the voting service reported that ballots may have been lost.",
                 time=DateTime(event.time),
             )
+        elif _OTHER_SOFTWARE.fullmatch(event.detail):
+            yield prose("{remark}", remark=translate_event_detail(event.detail, DateTime))
         else:
             alerts += 1
     if alerts:

@@ -44,6 +44,8 @@ from evote.verify.tally_checks import read_ties
 class QuestionResult:
     """A ballot question together with its counted outcome, as documents show it.
 
+    If its `ContestResult` `is_withheld`, nothing was counted, and every option reads as zero votes.
+
     Attributes:
         drawing: The drawing of lots that broke a tie, if any.
         registered: The total weight of the contest's roll; without weights, the number of registered voters.
@@ -127,6 +129,8 @@ class QuestionResult:
 @dataclass(frozen=True, slots=True)
 class ContestResult:
     """A contest together with its published result, as documents show it.
+
+    Check `is_withheld` first: a withheld result was never decrypted, and reads as zero votes for everybody.
 
     Attributes:
         minutes: Its published minutes, with the numbers of registered and actual voters.
@@ -312,6 +316,8 @@ def read_record(path: Location, report: Report) -> RecordContents:
 
 def read_contest_result(folder: RecordFolder, election: PublicElection, contest: AnyContest) -> ContestResult:
     """Read a contest's result from a counted record, without verifying the record.
+
+    A withheld result reads as zero votes, so check `is_withheld`.
 
     Raises:
         StateError: The minutes belong to another election or contest (DOC-4).

@@ -185,7 +185,8 @@ def verify_drawn(election: Election) -> None:
         raise refuse_contest(
             "MAN-14",
             name,
-            "{contest}: the order of the lists has not been drawn by lot; draw it: evote draw --help",
+            "{contest}: the order of the lists has not been drawn by lot; draw it with Office.draw_by_hand in Python, "
+            "or: evote draw --help",
         )
 
 

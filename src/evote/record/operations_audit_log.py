@@ -143,6 +143,16 @@ _TRANSLATIONS: Final[dict[str, _Translator]] = {
             seconds=found[2],
         )
     ),
+    r"Closed by other software, (.+) ([0-9a-f]{16})\.": lambda found, _: Phrase(
+        "The vote was closed by software that is not the sealed one: release {release}, digest {digest}.",
+        release=found[1],
+        digest=found[2],
+    ),
+    r"Counted by other software, (.+) ([0-9a-f]{16})\.": lambda found, _: Phrase(
+        "The vote was counted by software that is not the sealed one: release {release}, digest {digest}.",
+        release=found[1],
+        digest=found[2],
+    ),
     r"Proxies in force: (\d+)\.": lambda found, _: Phrase("Proxies in force: {count}.", count=found[1]),
     r"Election ([0-9a-f]{16})\.": lambda found, _: Phrase("Election {id}.", id=found[1]),
     r"Key ([0-9a-f]{16})\.": lambda found, _: Phrase("Key {id}.", id=found[1]),

@@ -17,6 +17,7 @@ from evote._internal.clock import Clock
 from evote.board.file_repair import restore_signed_file
 from evote.board.log_writer import LogWriter, open_log
 from evote.board.operations_journal import Journal, publish_events
+from evote.board.other_software import record_other_software
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
 from evote.encoding import Document
@@ -24,7 +25,7 @@ from evote.errors import REFUSALS, EvoteError, StateError
 from evote.record import paths
 from evote.record.log_entry import Entry, Kind
 from evote.record.operations_audit_log import Operation
-from evote.record.sealed_election_data import verify_not_cancelled
+from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.storage.files import remove_tree
 
 
@@ -110,4 +111,10 @@ class CountLog:
         """Record an event of the count in the private journal and in the public log, unless an earlier run did."""
         journal = Journal(self.folder.private)
         journal.record(operation, actor=self.actor, now=self.clock(), detail=detail, once=True)
+        publish_events(self.folder.record, journal, self.writer)
+
+    def record_other_software(self, election: PublicElection) -> None:
+        """Publish an alert if the software that counts is not the election's, unless an earlier run did."""
+        journal = Journal(self.folder.private)
+        record_other_software(journal, election, "Counted", self.clock())
         publish_events(self.folder.record, journal, self.writer)

@@ -59,7 +59,8 @@ class Outcome(Generic[LocationT_co]):
     """The result of counting an election; it is truthy only once the minutes are adopted and the log has `ended`.
 
     Attributes:
-        seats: Votes, seats and elected candidates, by contest id; see their `questions`.
+        seats: Votes, seats and elected candidates, by contest id; see their `questions`. One that is `withheld` was
+            not counted, and reads as zero votes.
         results: The opened sums, by group of counting units.
         refused: One sentence for each posted file that was wrong.
         ended: Whether the minutes are adopted and the log has ended.
@@ -253,6 +254,8 @@ def _publish_sums(log: CountLog, closing: VerifiedClosing) -> None:
         len(log.logged(Kind.PAPER)) != len(closing.paper) or ActsFolder(log.folder.path).paper_proposal()
     ):
         raise StateError("A correction of the paper count has just been entered; count again.", check="PAP-3")
+    if not log.logged(Kind.RESULT):
+        log.record_other_software(closing.election)
     if not log.logged(Kind.SUM):
         log.record_operation("tally-started", election_detail(closing.election.id))
     log.publish(Kind.SUM, _sum_files(closing))

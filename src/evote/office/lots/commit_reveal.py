@@ -330,7 +330,8 @@ class DrawingTable:
     def _verify_not_drawn(self) -> None:
         if (drawn := self.drawn()) and drawn.method == "by-hand":
             raise StateError(
-                'Lots for {contest} are already drawn. To correct them, add --correct "why" to: evote draw by-hand',
+                "Lots for {contest} are already drawn. To correct them, use Office.correct_drawing in Python, or "
+                'add --correct "why" to: evote draw by-hand',
                 contest=self.subject.contest,
                 check="LOT-6",
             )

@@ -121,6 +121,8 @@ class ExchangeStatus:
         sheets_fetched: Whether anybody has obtained the attendance list for the paper vote.
         closing_lapsed: Whether the vote is still open because an early closing did not take effect in time. It stays
             so until another change of hours is proposed.
+        ties: In stage `tie`, the contests or questions that wait for lots. Nobody is `awaited`, and there is no alert:
+            the organiser reads `Office.open_ties`, and gives each of these names to `Office.draw_by_hand`.
     """
 
     stage: ExchangeStage
@@ -152,6 +154,7 @@ class ExchangeStatus:
     paper: str = ""
     sheets_fetched: bool = False
     closing_lapsed: bool = False
+    ties: tuple[str, ...] = ()
 
 
 def read_status(snapshot: Snapshot) -> ExchangeStatus:
@@ -205,6 +208,7 @@ def read_status(snapshot: Snapshot) -> ExchangeStatus:
         paper=_paper_state(snapshot) if snapshot.has_paper_votes else "",
         sheets_fetched=snapshot.has_paper_votes and snapshot.sheets_fetched,
         closing_lapsed=has_closing_lapsed(snapshot),
+        ties=tuple(tie.subject.contest for tie in snapshot.open_ties) if stage == "tie" else (),
     )
 
 

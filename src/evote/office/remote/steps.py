@@ -9,6 +9,7 @@ Spec: RMT-15, RMT-16, RMT-18, RMT-21
 
 from __future__ import annotations
 
+import logging
 import math
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -42,6 +43,7 @@ from evote.office.remote.used_keys import UsedKeys
 from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.task import meet_need
 from evote.record import Amendment, Opening, paths
+from evote.software import software
 from evote.storage.file_location_type import Location
 from evote.storage.files import remove_tree
 
@@ -49,6 +51,9 @@ Step = tuple[str, Callable[[], object]]
 BeforeClosing = Callable[[BallotBox], object]
 _COMPARISON_SECONDS: Final = 3600
 _RECOMPARISON_SECONDS: Final = 60  # while something differs, so that the alert ends soon after the repair
+_SOFTWARE_COMPARED: Final = set[tuple[str, bytes]]()
+"""The folder and id of each election whose software this process has compared with its own."""
+log = logging.getLogger("evote.office")
 
 
 @dataclass(frozen=True)
@@ -156,8 +161,22 @@ class Steps:
             yield from self._closing()
         elif snapshot.phase == Phase.CLOSED:
             yield from self._counting()
-        if not state.compared_at <= snapshot.now < self._next_comparison:
+        if not state.compared_at <= snapshot.now < self._next_comparison or self._is_software_new():
             yield "compare", self._compare
+
+    def _is_software_new(self) -> bool:
+        """Tell whether this process has started with other software than the last comparison found."""
+        snapshot = self.snapshot
+        if self._election_key in _SOFTWARE_COMPARED:
+            return False
+        if (software() != snapshot.election.software) != (snapshot.state.difference == "software"):
+            return True
+        _SOFTWARE_COMPARED.add(self._election_key)
+        return False
+
+    @property
+    def _election_key(self) -> tuple[str, bytes]:
+        return str(self.snapshot.directory), self.snapshot.election.id
 
     @property
     def _next_comparison(self) -> int:
@@ -167,6 +186,7 @@ class Steps:
     def _compare(self) -> None:
         difference = submission.find_difference(self.snapshot)
         set_state(self.office.folder, difference=difference, compared_at=int(self.snapshot.now))
+        _SOFTWARE_COMPARED.add(self._election_key)
 
     # Amendments, and proposals that can no longer take effect
 
@@ -306,6 +326,7 @@ class Steps:
         except StateError as error:
             if error.check != "SEA-6":
                 raise
+            log.warning("The count waits: %s", error)
         else:
             if outcome.unlogged:
                 raise outcome.unlogged

@@ -54,7 +54,7 @@ def test_finish_tally_without_start_tally_logs_all_stages(world) -> None:
     outcome = finish_tally(world.folder, silent)
     assert outcome.ended
     assert kinds(world) == [
-        Kind.EVENT,
+        *[Kind.EVENT] * 2,  # the simulator seals invented software, so the first is an alert
         *[Kind.SUM] * 3,
         *[Kind.SHARE] * 9,
         *[Kind.RESULT] * 3,
@@ -62,14 +62,14 @@ def test_finish_tally_without_start_tally_logs_all_stages(world) -> None:
         Kind.END,
     ]
     noted = [(one.operation, one.actor) for one in Journal(world.private).events()]
-    assert noted == [("tally-started", "service"), ("tally-finished", "service")]
+    assert noted == [("alert", "service"), ("tally-started", "service"), ("tally-finished", "service")]
     assert audit_record(world.record.path).verified
 
 
 def test_start_tally_and_finish_tally_are_idempotent(world) -> None:
     for _ in range(2):
         start_tally(world.folder, silent, actor="the secretary")
-        assert kinds(world) == [Kind.EVENT] + [Kind.SUM] * 3
+        assert kinds(world) == [Kind.EVENT] * 2 + [Kind.SUM] * 3
     size = len(kinds(world))
     finish_tally(world.folder, silent)
     done = kinds(world)
