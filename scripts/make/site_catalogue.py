@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The French of the voting site: extract its texts, update `django.po`, compile `django.mo`.
+"""The French of the voting site and of the library's screens: update `django.po` and `screens.po`, and compile them.
 
     python scripts/make/site_catalogue.py          update and compile; print what lacks a translation
     python scripts/make/site_catalogue.py --check  change nothing; fail if a text lacks one, or a file would change
@@ -16,13 +16,26 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from babel.messages.extract import extract_from_file
-from catalogues import Message, Texts, missing, mo_bytes, po_bytes, read_catalogue_file, updated
+from catalogues import (
+    LOCALE,
+    SOURCES,
+    Message,
+    Texts,
+    missing,
+    mo_bytes,
+    po_bytes,
+    read_catalogue_file,
+    updated,
+)
 from django.conf import settings
 from django.utils.translation.template import templatize
+from jinja2 import Environment
+from jinja2.ext import extract_from_ast
 
 ROOT = Path(__file__).parents[2]
 SITE = ROOT / "site" / "voting_site"
-CATALOGUE = SITE / "locale" / "fr" / "LC_MESSAGES" / "django.po"
+SCREENS = SOURCES / "web"
+CATALOGUES = {SITE: SITE / "locale/fr/LC_MESSAGES/django.po", SCREENS: LOCALE / "fr/LC_MESSAGES/screens.po"}
 KEYWORDS = {"_": None, "gettext": None, "gettext_lazy": None, "ngettext": (1, 2), "ngettext_lazy": (1, 2)}
 _LITERAL = r"""u?('(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*")"""
 _CALL = re.compile(rf"\b(?:_|n?gettext)\({_LITERAL}(?:, *{_LITERAL})?")
@@ -33,44 +46,57 @@ def messages_of(path: Path) -> Iterator[Message]:
     if path.suffix == ".py":
         yield from (found[1] for found in extract_from_file("python", path, KEYWORDS))
         return
+    if path.is_relative_to(SCREENS):
+        template = Environment(extensions=["jinja2.ext.i18n"], autoescape=True)
+        template.newstyle_gettext = True  # as when it is rendered: every % is doubled
+        parsed = template.parse(path.read_text(encoding="utf-8"))
+        for _, _, texts in extract_from_ast(parsed, babel_style=False):
+            yield texts if len(texts) > 1 else texts[0]
+        return
     if not settings.configured:
         settings.configure()
     for one, more in _CALL.findall(templatize(path.read_text(encoding="utf-8"))):
         yield (ast.literal_eval(one), ast.literal_eval(more)) if more else ast.literal_eval(one)
 
 
-def source_files() -> list[Path]:
-    """Return the site's modules and templates."""
-    return sorted([*SITE.rglob("*.py"), *(SITE / "templates").rglob("*.*")])
+def source_files(package: Path) -> list[Path]:
+    """Return the modules and templates of the site, or of the library's screens."""
+    return sorted([*package.rglob("*.py"), *package.glob("**/templates/**/*.*")])
 
 
-def extract() -> Texts:
-    """Return every text of the site."""
+def extract(package: Path = SITE) -> Texts:
+    """Return every text of the site, or of the library's screens."""
     texts = Texts()
-    for path in source_files():
+    for path in source_files(package):
         for message in messages_of(path):
             texts.places.setdefault(message, []).append((path.relative_to(ROOT).as_posix(), 0))
     return texts
 
 
-def main(arguments: list[str]) -> int:
-    """Update the files, or check them."""
-    texts = extract()
-    catalogue = updated(read_catalogue_file(CATALOGUE, "fr"), texts, "fr")
+def update(package: Path, *, check: bool) -> bool:
+    """Update one catalogue, or check it, and tell whether all is well."""
+    texts, source = extract(package), CATALOGUES[package]
+    catalogue = updated(read_catalogue_file(source, "fr"), texts, "fr")
     lacking = missing(catalogue, texts)
     for message in lacking:
-        print(f"without a translation: {message!r}", file=sys.stderr)
+        print(f"without a translation in {source.name}: {message!r}", file=sys.stderr)
     stale = False
-    for path, data in ((CATALOGUE, po_bytes(catalogue)), (CATALOGUE.with_suffix(".mo"), mo_bytes(catalogue))):
+    for path, data in ((source, po_bytes(catalogue)), (source.with_suffix(".mo"), mo_bytes(catalogue))):
         if path.is_file() and path.read_bytes() == data:
             continue
-        stale = True
-        if "--check" in arguments:
+        if check:
+            stale = True
             print(f"{path.relative_to(ROOT)} is not up to date", file=sys.stderr)
         else:
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(data)
-    return 1 if lacking or (stale and "--check" in arguments) else 0
+    return not (lacking or stale)
+
+
+def main(arguments: list[str]) -> int:
+    """Update the files, or check them."""
+    results = [update(package, check="--check" in arguments) for package in CATALOGUES]
+    return 0 if all(results) else 1
 
 
 if __name__ == "__main__":

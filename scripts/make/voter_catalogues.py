@@ -20,6 +20,7 @@ from babel.messages.catalog import Catalog
 from catalogues import ROOT, Plain, Texts, missing, mo_bytes, po_bytes, read_catalogue_file
 from voter_texts import extract
 
+_SCREENS = "src/evote/web/"
 _PLACEHOLDER = re.compile(r"%\(\w+\)[sd]|%%|\{[^{}]*\}|<[^<>]+>|[%{}<>\[\]\"]")
 """Stray signs count too: they would break the formatting, or the HTML attribute that holds the text."""
 
@@ -78,10 +79,11 @@ def _placeholders(text: str) -> list[str]:
 def outputs(language: str, catalogue: Catalog, root: Path = ROOT) -> dict[Path, bytes]:
     """Return a catalogue's file, and what is compiled from it for the site, the library, the checker and the client."""
 
-    def part(*folders: str) -> Catalog:
+    def part(folder: str, *, without: str = "") -> Catalog:
         selected = _empty_copy(language, catalogue)
         for message in catalogue:
-            if any(path.startswith(folders) for path, _ in message.locations):
+            paths = (path for path, _ in message.locations if not (without and path.startswith(without)))
+            if any(path.startswith(folder) for path in paths):
                 selected.add(message.id, message.string)
         return selected
 
@@ -92,7 +94,8 @@ def outputs(language: str, catalogue: Catalog, root: Path = ROOT) -> dict[Path, 
     return {
         root / f"translations/{language}.po": po_bytes(catalogue),
         root / f"site/voting_site/locale/{language}/LC_MESSAGES/django.mo": mo_bytes(part("site/")),
-        root / f"src/evote/locale/{language}/LC_MESSAGES/evote.mo": mo_bytes(part("src/")),
+        root / f"src/evote/locale/{language}/LC_MESSAGES/evote.mo": mo_bytes(part("src/", without=_SCREENS)),
+        root / f"src/evote/locale/{language}/LC_MESSAGES/screens.mo": mo_bytes(part(_SCREENS)),
         root / f"src/evote/locale/{language}/checker.json": as_json("clients/js/checker/"),
         root / f"clients/js/locales/{language}.json": as_json("clients/js/src/"),
     }

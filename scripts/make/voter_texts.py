@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the texts that voters read, in the site, the library, the checker and the browser client.
+"""Finds the texts that voters read, in the site, the library and its screens, the checker and the browser client.
 
 Every file of the site is taken to speak to voters unless `STAFF_ONLY` matches it, so a new page cannot be forgotten.
 """
@@ -7,7 +7,6 @@ Every file of the site is taken to speak to voters unless `STAFF_ONLY` matches i
 from __future__ import annotations
 
 import ast
-import calendar
 import json
 import re
 from collections.abc import Iterator
@@ -16,7 +15,7 @@ from functools import cache
 from pathlib import Path
 
 from catalogues import ROOT, SOURCES, Message, Texts, literals_of
-from site_catalogue import SITE, messages_of, source_files
+from site_catalogue import SCREENS, SITE, messages_of, source_files
 
 CLIENT = ROOT / "clients" / "js"
 STAFF_ONLY = (
@@ -43,8 +42,8 @@ STAFF_ONLY = (
 )
 _SHARED_WITH_STAFF = ("templates/office/parts/bureau-title.html",)
 _LANGUAGE_NAME = "Name of this language"
-_OF_DJANGO = (*calendar.day_name, *calendar.month_name[1:], "This field is required.")
-"""Django has these in French, but not in every language."""
+_OF_DJANGO = "This field is required."
+"""Django has this in French, but not in every language."""
 _STRING = r'("(?:[^"\\]|\\.)*")'
 _CHECKER_TEXT = re.compile(rf"\bt\(\s*{_STRING}")
 _CLIENT_TEXT = re.compile(rf": \[\s*{_STRING},\s*\"")
@@ -57,9 +56,10 @@ def extract() -> Texts:
     """Return every text that voters read."""
     files = [
         path
-        for path in source_files()
+        for path in source_files(SITE)
         if not any(fnmatch(path.relative_to(SITE).as_posix(), pattern) for pattern in STAFF_ONLY)
     ] + [SITE / name for name in _SHARED_WITH_STAFF]
+    files += source_files(SCREENS / "_hosting") + source_files(SCREENS / "elections")
     texts = Texts()
     for message, path in (*_of_site(files), *_of_library(files), *_of_scripts()):
         texts.places.setdefault(message, []).append((path.relative_to(ROOT).as_posix(), 0))
@@ -67,7 +67,8 @@ def extract() -> Texts:
 
 
 def _of_site(files: list[Path]) -> Found:
-    yield from ((message, SITE / "languages.py") for message in (_LANGUAGE_NAME, *_OF_DJANGO))
+    yield from ((message, SITE / "languages.py") for message in (_LANGUAGE_NAME, _OF_DJANGO))
+    yield _LANGUAGE_NAME, SCREENS / "_hosting/screens/page_locale.py"
     for path in files:
         yield from ((message, path) for message in messages_of(path))
     for path in sorted(SITE.glob("texts/*.en.md")):
@@ -76,7 +77,7 @@ def _of_site(files: list[Path]) -> Found:
 
 
 def _of_library(site_files: list[Path]) -> Found:
-    """Yield the phrases of the functions that those files import from `frontend.text`, and of whatever these use."""
+    """Yield the phrases of the functions that those files import for their sentences, and of whatever these use."""
     modules = {
         ".".join(path.relative_to(SOURCES.parent).with_suffix("").parts).removesuffix(".__init__"): path
         for path in (*SOURCES.glob("documents/*.py"), SOURCES / "languages.py", SOURCES / "frontend/text.py")
@@ -86,7 +87,7 @@ def _of_library(site_files: list[Path]) -> Found:
     pending = [
         (module, name)
         for source in sources
-        if "evote.frontend.text" in source
+        if "evote.frontend.text" in source or "page_locale" in source
         for module, name in _imports(ast.parse(source)).values()
         if not name.startswith("render_")  # documents are in English and French
     ]

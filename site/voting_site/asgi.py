@@ -26,7 +26,7 @@ pages = PageThreads(get_wsgi_application(), threads=16)
 
 import voting_site.urls  # noqa: E402, F401 - now, and not for the first voter
 from evote.web import advancing  # noqa: E402
-from voting_site.asset_digests import FOLDERS  # noqa: E402
+from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
 from voting_site.backup.schedule import scheduled_backups  # noqa: E402
 from voting_site.desk.hosted.rehearsal import remove_old_rehearsals  # noqa: E402
 from voting_site.desk.hosted.scheduler import advancing_elections  # noqa: E402
@@ -36,14 +36,13 @@ from voting_site.elections.channel_changes import log_changed_settings  # noqa: 
 from voting_site.elections.integrity_alert_emails import run_in_background  # noqa: E402
 from voting_site.elections.integrity_scheduler import scheduled_checks  # noqa: E402
 from voting_site.elections.mounts import election_mounts, web_api_of  # noqa: E402
-from voting_site.elections.registry import ServedElection, proof_pool  # noqa: E402
+from voting_site.elections.registry import SiteElection, proof_pool  # noqa: E402
 from voting_site.elections.time_to_finish import WATCH_SECONDS, ClosingWatch  # noqa: E402
 from voting_site.health.worker import reporting_health  # noqa: E402
 from voting_site.overload.waiting_room import WaitingRoom  # noqa: E402
-from voting_site.security_headers import CSP_HEADER, HEADERS, PUBLISHED_POLICY  # noqa: E402
 from voting_site.sending.sender import sending_messages  # noqa: E402
 from voting_site.sign_in.sessions import periodic_cleanup  # noqa: E402
-from voting_site.static_files import serve_static_file  # noqa: E402
+from voting_site.static_files import static_mounts  # noqa: E402
 from voting_site.votes import REHEARSAL_PREFIX, split_path  # noqa: E402
 
 INDEXED_PATHS = (
@@ -79,7 +78,7 @@ class ResultDownloads(StaticFiles):
         return response
 
 
-async def downloads_of(served: ServedElection) -> ASGIApp:
+async def downloads_of(served: SiteElection) -> ASGIApp:
     """Return the application that serves an election's result files."""
     return ResultDownloads(directory=served.published, check_dir=False)
 
@@ -132,7 +131,7 @@ application = Starlette(
     lifespan=lifespan,
     middleware=[Middleware(NoIndexMiddleware), Middleware(WaitingRoom)],
     routes=[
-        *(Mount(f"/static/{name}", serve_static_file) for name in FOLDERS),
+        *static_mounts(),
         *election_mounts("vote", web_api_of),
         *election_mounts("published", downloads_of),
         Mount("/trustee/{name}", TrusteeAppRouter()),

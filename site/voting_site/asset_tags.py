@@ -14,16 +14,15 @@ from django.conf import settings
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString, mark_safe
 
-from voting_site.asset_digests import grouped_hex, script_names, sri_digest, static_file, style_sheet
+from evote.web._hosting.screens.assets import integrity_of, style_sheet
+from voting_site.asset_digests import script_names, static_files
 
 register = template.Library()
-register.filter(grouped_hex)
 
 
-@cache
 def integrity(name: str) -> str:
     """Return the Subresource Integrity digest of a static file such as `site/vote.js`."""
-    return sri_digest(static_file(name).read_bytes())
+    return integrity_of(static_files()[name])
 
 
 @register.simple_tag

@@ -23,8 +23,10 @@ from evote.errors import REFUSALS
 from evote.manifest import Manifest, Software
 from evote.record import Amendment, Seal, paths
 from evote.software import software
-from voting_site.asset_digests import grouped_hex, script_names, site_digest, static_file, style_sheet
-from voting_site.security_headers import CSP_HEADER, page_policy
+from evote.web._hosting.screens.assets import style_sheet
+from evote.web._hosting.screens.number_formatting import grouped_hex
+from evote.web._hosting.security_headers import CSP_HEADER, page_policy
+from voting_site.asset_digests import script_names, site_digest, static_files
 
 _VOTE_PATH = re.compile("/e/([a-z0-9_-]+)/")
 _MAX_LISTED_VOTES = 500
@@ -130,7 +132,7 @@ def verify_served(address: str, election: str, session: str = "") -> int:
 
     def compare(names: Iterable[str]) -> None:
         for name in names:
-            if fetch(f"/static/{name}") != static_file(name).read_bytes():
+            if fetch(f"/static/{name}") != static_files()[name].read_bytes():
                 raise SiteAltered(f"/static/{name} is not of the published program.")
 
     names = (*script_names(), "site/receipt.css")  # all, since a script can import one that no page names

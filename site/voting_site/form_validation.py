@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from evote.errors import EvoteError
 from evote.frontend.tables import BadLine, Faults
 from evote.frontend.text import Phrase, describe_error, is_visible, strip_invisible_marks, translate
-from voting_site.time_formatting import language
+from evote.web._hosting.screens.page_locale import language
 
 _MAX_TEXT_LENGTH: Final = 200
 _LETTERS_FILE: Final = re.compile(rb"\W*voter_id\W+name\W+code\b.*\b\w{4}-\w{4}-\w{4}\b", re.DOTALL)

@@ -18,7 +18,7 @@ from django.conf.locale import LANG_INFO
 from django.utils.translation import get_language, get_language_info, gettext, override
 from django.utils.translation.trans_real import parse_accept_lang_header
 
-from evote.frontend.text import Phrase, plain_words, translate
+from evote.frontend.text import plain_words
 from voting_site.votes import Vote, current_vote
 
 LANGUAGE_HEADINGS: Final = ("language", "langue", "sprache", "idioma", "lingua", "taal")
@@ -73,16 +73,6 @@ def if_offered(code: str) -> str:
 def preferring(code: str) -> AbstractContextManager[None]:
     """Write in a voter's language from the roll if it is offered, and otherwise in the active one."""
     return override(if_offered(code) or get_language())
-
-
-def active_language() -> str:
-    """Return the language of the page or message that is being written."""
-    return get_language() or "en"
-
-
-def translated(text: Phrase | str) -> str:
-    """Return a phrase of the library in the active language."""
-    return translate(active_language(), text)
 
 
 def language_column(headings: Sequence[str]) -> int | None:

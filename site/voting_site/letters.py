@@ -19,11 +19,12 @@ from django.conf import settings
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from evote.web._hosting.screens.page_locale import active_language
+from evote.web._hosting.screens.time_formatting import day_and_time
 from voting_site.asset_digests import PACKAGE
-from voting_site.languages import active_language
+from voting_site.bilingual_settings import in_language
 from voting_site.setting_dependent_phrases import organiser_name
 from voting_site.support import help_line
-from voting_site.time_formatting import day_and_time, in_language
 from voting_site.votes import current_vote
 
 _BATCH_SIZE: Final = 20

@@ -11,12 +11,12 @@ from django.utils import translation
 from django.utils.cache import patch_vary_headers
 from django.utils.http import escape_leading_slashes
 
+from evote.web._hosting.screens.rendering import TEXT_SIZES
+from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, page_policy
 from voting_site.languages import offered_languages, preferred_language, staff_languages
-from voting_site.security_headers import CSP_HEADER, HEADERS, page_policy
 
 ANONYMOUS_PATHS = ("/proof/", "/proof/offline.html", "/proof/units.json", "/r", "/attendance/")
 """Pages on which session cookies are ignored, so that the site cannot know who checks a ballot."""
-TEXT_SIZES = ("1", "2", "3")
 _STAFF_PATHS = ("/office/", "/bureau/", "/help-desk/")
 
 

@@ -14,7 +14,7 @@ from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.middleware.gzip import GZipMiddleware, re_accepts_gzip
 from django.utils.cache import patch_vary_headers
 
-from voting_site.asset_digests import style_sheet
+from evote.web._hosting.screens.assets import style_sheet
 
 _HEADER: Final = b"\x1f\x8b\x08\x08\0\0\0\0\0\xff"  # RFC 1952: deflate, a file name follows, no time
 

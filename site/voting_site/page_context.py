@@ -3,157 +3,39 @@
 
 from __future__ import annotations
 
-import json
 import time
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from contextlib import suppress
-from dataclasses import dataclass
-from datetime import datetime
-from functools import cached_property
 from typing import Any, cast
 
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.http import HttpRequest
 from django.template.loader import render_to_string
-from django.urls import reverse
 from django.utils.crypto import salted_hmac
 from django.utils.html import format_html
 from django.utils.timezone import get_current_timezone_name
 
-from evote.box import Phase
-from evote.errors import NotEligible
-from evote.frontend.wizards import is_past_grace
 from evote.manifest import AnyContest
+from evote.web._hosting.screens import voter_contests as library_contests
+from evote.web._hosting.screens.contexts import election_context, voter_context
+from evote.web._hosting.screens.question_text import Subject, subject_of
+from evote.web._hosting.screens.rendering import TEXT_SIZES
+from evote.web._hosting.screens.suspended_contests import suspension_reasons
+from evote.web._hosting.screens.time_formatting import zone_words
+from evote.web._hosting.screens.vote_status import PHASES, VOTING_PHASES, VoteStatus, vote_status_of
+from evote.web._hosting.screens.voter_contests import VoterContest, is_closing_near
 from voting_site import site_settings
 from voting_site.accounts.signed_in_voters import signed_in_at
-from voting_site.accounts.voter_usernames import full_name_of, voter_id
-from voting_site.counting_notices import checking_notice, counting_notices
-from voting_site.elections.registry import ServedElection, served_elections
-from voting_site.elections.time_to_finish import is_closing_near
-from voting_site.endings import Ending, early_closing_reason, ending_of
-from voting_site.middleware import TEXT_SIZES
-from voting_site.page_memo import once_per_page
-from voting_site.paper_notices import PaperNotices
-from voting_site.question_text import Subject, subject_of
-from voting_site.restore_notices import RestoreState, restore_notice, restore_state
-from voting_site.result_publishing import shows_provisional_result
+from voting_site.accounts.voter_usernames import voter_id
+from voting_site.bilingual_settings import in_language
+from voting_site.elections.registry import served_elections
 from voting_site.setting_dependent_phrases import organiser_name, provider_name, support_contact
 from voting_site.support import support_for
-from voting_site.suspended_contests import is_wholly_suspended, suspension_reasons
-from voting_site.time_formatting import from_timestamp, in_language, zone_words
 from voting_site.votes import current_vote
 
 KIOSK_SECONDS = 120
 """Idle time after which a kiosk signs the voter out, since somebody else may be standing there."""
-PHASES = ("open", "grace", "before", "closed", "counted")
-"""The phases that pages show, by priority. In "grace", voters who were signed in at closing time may finish."""
-_VOTING_PHASES = ("open", "grace")
-
-
-@dataclass(frozen=True)
-class VoteStatus:
-    """An election's phase by this server's clock, and its current timetable.
-
-    Attributes:
-        held: Whether the organiser keeps it from opening.
-        suspended: Whether it would take ballots, but all its contests are suspended, or a restore has halted it.
-        ending: How it ended without a result; the phase is then "closed".
-        closed_early: The published reason for which its closing was brought forward.
-        provisional: Whether it is "counted", but its minutes are not signed.
-        restore: What a restore means for its voters. If "stopped", the phase is "closed".
-        paper: Its paper channels with the hours in force, if it has any.
-    """
-
-    phase: str
-    opens: datetime
-    closes: datetime
-    grace_ends: datetime
-    held: bool = False
-    suspended: bool = False
-    ending: Ending | None = None
-    closed_early: str = ""
-    provisional: bool = False
-    restore: RestoreState = ""
-    paper: PaperNotices | None = None
-
-    @property
-    def open_paper(self) -> PaperNotices | None:
-        """`paper`, as long as people can vote that way or will be able to."""
-        is_off = self.ending or self.interrupted or self.missed or self.phase == "counted"
-        return self.paper if self.paper and not self.paper.is_over and not is_off else None
-
-    @property
-    def interrupted(self) -> bool:
-        """Whether a restore keeps it from going on."""
-        return self.restore in ("halted", "stopped")
-
-    @property
-    def restore_notice(self) -> str:
-        """What anybody is told about a restore, or ""."""
-        return restore_notice(self.restore, is_open=self.phase == "open")
-
-    @property
-    def signed_in_restore_notice(self) -> str:
-        """The same for a voter who has signed in."""
-        return restore_notice(self.restore, is_open=self.phase == "open", is_signed_in=True)
-
-    @property
-    def until(self) -> datetime | None:
-        """When the election's current phase (before voting, open, grace period, paper) ends; None in later ones."""
-        if self.phase == "closed" and (paper := self.open_paper):
-            return from_timestamp(paper.voting.ends)
-        return {"before": self.opens, "open": self.closes, "grace": self.grace_ends}.get(self.phase)
-
-    @property
-    def late(self) -> bool:
-        """Whether the opening time has passed but the bureau has not opened the vote yet."""
-        return self.phase == "before" and self.opens.timestamp() <= time.time()
-
-    @property
-    def missed(self) -> bool:
-        """Whether even the closing time has passed without an opening."""
-        return self.phase == "before" and self.closes.timestamp() <= time.time()
-
-
-@once_per_page
-def vote_status_of(served: ServedElection) -> VoteStatus:
-    """Return an election's current phase and timetable."""
-    public = served.public
-    hours = public.timetable
-    opens, closes, grace_ends = map(from_timestamp, (hours.opens, hours.closes, hours.grace_ends))
-    paper = PaperNotices(public.in_force.paper) if public.in_force.paper else None
-    if ending := ending_of(served.folder, public):
-        return VoteStatus("closed", opens, closes, grace_ends, ending=ending, paper=paper)
-    if (restore := restore_state(served.folder, public)) == "stopped":
-        return VoteStatus("closed", opens, closes, grace_ends, restore=restore, paper=paper)
-    phase = {
-        Phase.DRAFT: "before",
-        Phase.SEALED: "before",
-        Phase.OPEN: "open",
-        Phase.GRACE: "grace",
-        Phase.TALLIED: "counted",
-    }.get(served.phase, "closed")
-    if phase == "grace" and is_past_grace(hours, time.time()):
-        phase = "closed"
-    if provisional := phase == "closed" and shows_provisional_result(served.folder):
-        phase = "counted"
-    held = phase == "before" and served.is_opening_held
-    suspended = phase in _VOTING_PHASES and (restore == "halted" or is_wholly_suspended(public))
-    return VoteStatus(
-        phase,
-        opens,
-        closes,
-        grace_ends,
-        held,
-        suspended,
-        None,
-        early_closing_reason(public),
-        provisional,
-        restore,
-        paper,
-    )
 
 
 def overall_status() -> VoteStatus:
@@ -179,85 +61,6 @@ def overall_phase() -> str:
     return overall_status().phase
 
 
-@dataclass(frozen=True)
-class VoterContest:
-    """One contest in which a voter may cast a ballot, and how far they have got.
-
-    Attributes:
-        served: The election that the contest belongs to.
-        state: "not voted", "in progress" or "voted".
-        vote_status: That election's phase and timetable.
-        voter: The id on the roll of the elector whose ballot it is.
-        holder: The signed-in voter's id, if they cast it by proxy.
-    """
-
-    served: ServedElection
-    contest: AnyContest
-    state: str
-    vote_status: VoteStatus
-    voter: str
-    holder: str | None = None
-
-    @cached_property
-    def giver_name(self) -> str:
-        """The name of the elector for whom the ballot is cast by proxy; "" for the voter's own."""
-        return (full_name_of(self.voter) or self.voter) if self.holder else ""
-
-    @property
-    def proxy_key(self) -> str:
-        """Tells a holder's pages for one contest apart, without putting the giver into the browser's history."""
-        return self.storage_secret("address")[:16] if self.holder else ""
-
-    def storage_secret(self, purpose: str) -> str:
-        """Derive the storage name or the encryption key under which the browser keeps this voter's ballots.
-
-        `purpose` is "place" for the name and "key" for the key. Neither reveals who the voter is.
-        """
-        owner = json.dumps(
-            [self.served.public.id.hex(), self.contest.id, self.voter, *filter(None, [self.holder])]
-        )
-        return salted_hmac(f"{purpose} of kept ballots", owner, algorithm="sha256").hexdigest()
-
-    @property
-    def storage_name(self) -> str:
-        """The name under which the browser stores this voter's encrypted ballots for the contest.
-
-        It begins with the vote's path, by which a sign-out finds this vote's entries.
-        """
-        vote = self.served.vote
-        return (vote.path if vote.name else "") + self.storage_secret("place")
-
-    @cached_property
-    def url(self) -> str:
-        """The URL of the contest's voting page."""
-        if self.holder:
-            return reverse("vote-by-proxy", args=(self.served.name, self.contest.id, self.proxy_key))
-        return reverse("vote", args=(self.served.name, self.contest.id))
-
-    @cached_property
-    def suspended(self) -> bool:
-        """Whether the bureau has suspended voting in this contest, and the vote has not ended since."""
-        return self.vote_status.phase in _VOTING_PHASES and self.served.public.is_suspended(self.contest.id)
-
-    @property
-    def checking_notice(self) -> str:
-        """What the receipt says of the checking period, if there is one."""
-        return checking_notice(self.served.manifest)
-
-    @property
-    def suspension_reason(self) -> str:
-        """The published reason for which the contest is suspended, or an empty string."""
-        return suspension_reasons(self.served.public).get(self.contest.id, "")
-
-    @property
-    def open(self) -> bool:
-        """Whether this voter can cast a ballot in the contest now."""
-        if self.vote_status.interrupted:
-            return False
-        late = self.vote_status.phase == "grace" and self.state == "in progress"
-        return self.state != "voted" and not self.suspended and (self.vote_status.phase == "open" or late)
-
-
 def voter_contests(request: HttpRequest) -> list[VoterContest]:
     """Return the ballots that are the signed-in voter's to cast. A view and its template share one reading."""
     known: dict[str, list[VoterContest]] = vars(request).setdefault("_voter_contests", {})
@@ -270,22 +73,16 @@ def voter_contests(request: HttpRequest) -> list[VoterContest]:
 def _connect_near_closing(request: HttpRequest, voter: str) -> None:
     """Let a voter whose session spans the closing time cast all their ballots in the grace period (BOX-8)."""
     for served in served_elections() if voter else ():
-        if is_closing_near(served.public.timetable) and vote_status_of(served).phase in _VOTING_PHASES:
+        if (
+            is_closing_near(served, settings.SESSION_COOKIE_AGE)
+            and vote_status_of(served).phase in VOTING_PHASES
+        ):
             served.box.connect(voter, signed_in_at=signed_in_at(request.session))
 
 
 def ballots_of(voter: str) -> Iterator[VoterContest]:
-    """Yield a voter's own ballots except those given away, then those that they hold by proxy."""
-    for served in served_elections() if voter else ():
-        vote_status, manifest = vote_status_of(served), served.manifest
-        proxies = {proxy.giver: proxy for proxy in served.box.proxies(voter)} if manifest.proxy_limit else {}
-        for owner in dict.fromkeys([voter, *proxies]):
-            with suppress(NotEligible):
-                states, holder = served.box.status(owner), None if owner == voter else voter
-                for contest in manifest.contests:
-                    is_given = owner in proxies and proxies[owner].covers(contest.id)
-                    if contest.id in states and is_given == bool(holder):
-                        yield VoterContest(served, contest, states[contest.id], vote_status, owner, holder)
+    """Yield a voter's ballots in all elections of the current vote."""
+    return library_contests.ballots_of(voter, served_elections() if voter else ())
 
 
 def event_subject() -> Subject:
@@ -326,33 +123,20 @@ def event_suspensions() -> list[tuple[AnyContest, str]]:
     return [
         (served.contest(contest), reason)
         for served in served_elections()
-        if vote_status_of(served).phase in _VOTING_PHASES
+        if vote_status_of(served).phase in VOTING_PHASES
         for contest, reason in suspension_reasons(served.public).items()
     ]
 
 
 def _event_context() -> dict[str, Any]:
-    manifests = [served.manifest for served in served_elections()]
-    if not manifests:
+    if not (elections := served_elections()):
         return {"event": organiser_name()}
-    manifest, vote_status = manifests[0], overall_status()
     return {
-        "event": manifest.event,
+        **election_context(elections, overall_status()),
         "subject": event_subject(),
         "topics": event_topics,  # called only by the page that shows them
         "suspensions": event_suspensions,  # likewise
-        "phase": vote_status.phase,
-        "counting_notices": counting_notices(
-            ()
-            if vote_status.ending or vote_status.interrupted or vote_status.phase == "counted"
-            else manifests,
-            is_closed=bool(vote_status.closed_early) or vote_status.phase not in ("before", "open"),
-        ),
-        "vote_status": vote_status,
-        "is_test": manifest.mode == "TEST",
-        "offers_audit": any(one.ballot_audit is not False for one in manifests),
-        "has_voting_codes": has_voting_codes(),
-        "server_held_key": any(one.policy.is_server_held for one in manifests),
+        "offers_audit": any(served.manifest.ballot_audit is not False for served in elections),
     }
 
 
@@ -384,8 +168,7 @@ def base_context(request: HttpRequest) -> dict[str, Any]:
         "zone_words": zone_words(),
         "support": support_for(vote),
         "assistance": _assistance(),
-        "voter_contests": voter_contests(request),
-        "may_finish": any(one.open and one.vote_status.phase == "grace" for one in voter_contests(request)),
+        **voter_context(voter_contests(request)),
         "who": salted_hmac("page", request.session.session_key or "").hexdigest()[:16],
         "openid": settings.OPENID
         and not vote.rehearsal

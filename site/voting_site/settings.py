@@ -10,9 +10,11 @@ from pathlib import Path
 from evote.errors import ParameterError
 from evote.frontend.text import zone_by_name
 from evote.standby import SharedFolder
-from voting_site import theme_colour_contrast
+from evote.web._hosting.screens import theme_colour_contrast
+from evote.web._hosting.screens.page_locale import set_default_locale
 from voting_site.backup.folders import backup_folders
 from voting_site.configuration import PAGE_SETTINGS_FILE, Configuration, SettingError
+from voting_site.django_locale import DjangoLocale
 from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting
 from voting_site.providers.settings import provider_settings
 from voting_site.reply_address import reply_address
@@ -105,11 +107,9 @@ TEMPLATES = [
                 "django.templatetags.i18n",
                 "voting_site.cached_tags",
                 "voting_site.public_fragments",
-                "voting_site.question_text",
                 "voting_site.asset_tags",
-                "voting_site.time_formatting",
-                "voting_site.number_tags",
-                "voting_site.lang_and_elision_filters",
+                "voting_site.screen_tags",
+                "voting_site.elision_filter",
             ],
             "libraries": {"desk": "voting_site.desk.rendering"},
             "context_processors": [
@@ -183,3 +183,4 @@ try:
 except ParameterError as error:
     raise SettingError(f"The setting TIME_ZONE: {error}") from None
 USE_TZ = True
+set_default_locale(DjangoLocale())

@@ -23,7 +23,7 @@ from django.core.mail.backends.base import BaseEmailBackend
 from django.utils.crypto import salted_hmac
 
 from evote.frontend.files import write_durably
-from voting_site.page_memo import once_per_page
+from evote.web._hosting.page_memo import once_per_page
 from voting_site.providers.mail_headers import UNREPORTED_ID, add_headers, envelope_recipients
 from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.smtp import MailServer, SmtpSession

@@ -10,7 +10,7 @@ from django.conf import settings
 from django.utils.translation import gettext as _
 
 from voting_site import site_settings
-from voting_site.time_formatting import in_language
+from voting_site.bilingual_settings import in_language
 from voting_site.votes import Vote, current_vote
 
 

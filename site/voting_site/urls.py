@@ -21,10 +21,8 @@ from voting_site.office.organisers import link_views
 from voting_site.outbox.reports import delivery_report
 from voting_site.pages import (
     attendance_proof_views,
-    ballot_counting_unit_lookup,
     custom_pages,
     offline_check_page,
-    proxies,
     results,
     software_digests_page,
     views,
@@ -42,7 +40,7 @@ urlpatterns = [
     path("scrutins/", views.dashboard, name="dashboard"),
     path(f"{_BALLOT}/", views.vote, name="vote"),
     path(f"{_BALLOT}/proxy/<slug:proxy>/", views.vote, name="vote-by-proxy"),
-    path("proxy/<slug:election>/revoke/", proxies.revoke, name="revoke-proxy"),
+    path("proxy/<slug:election>/revoke/", views.revoke, name="revoke-proxy"),
     path(f"{_BALLOT}/attendance/", attendance_proof_views.by_mail, name="attendance"),
     path(f"{_BALLOT}/attendance.pdf", attendance_proof_views.download, name="attendance-pdf"),
     path("attendance/", attendance_proof_views.check, name="check-attendance"),
@@ -52,7 +50,7 @@ urlpatterns = [
     path("professions/<slug:election>/<str:file>", profession, name="profession"),
     path("proof/", views.proof, name="proof"),
     path("proof/offline.html", offline_check_page.offline, name="offline"),
-    path("proof/units.json", ballot_counting_unit_lookup.units),
+    path("proof/units.json", views.units),
     path("r", views.scanned),  # the target of the QR codes on receipts
     path("copied/", views.copied, name="copied"),
     path("advice/", views.advice, name="advice"),

@@ -17,11 +17,12 @@ from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
 from evote.frontend.files import is_voter_data_purged
+from evote.web._hosting.page_memo import one_page
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.accounts.session_user import signed_in_user
 from voting_site.accounts.voter_usernames import voter_id
-from voting_site.elections.registry import ELECTION_FAILURES, log_failure, served_elections
+from voting_site.elections.registry import log_failure, served_elections
 from voting_site.overload.outages import report_outage
-from voting_site.page_memo import one_page
 from voting_site.pages.vote_list import vote_list
 from voting_site.votes import Vote, current_vote, find_vote, root_vote, split_path, using_vote
 

@@ -12,13 +12,13 @@ from django.test import override_settings
 
 from evote.manifest.templates import small_list_election
 from evote.office import ElectionStage
+from evote.web._hosting.screens.endings import Ending
 from support.desk_client import NOW
 from voting_site.desk import status
 from voting_site.desk.election_folders import DeskNotes
 from voting_site.desk.hosted.status import HostedStatus
 from voting_site.desk.laptop import status as laptop_status
 from voting_site.desk.laptop import wizard_views
-from voting_site.endings import Ending
 
 DRAFT = small_list_election(NOW)
 STAGES = {

@@ -5,7 +5,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { initial, isSettled, next, view } from "../../site/voting_site/static/casting.js";
+import { initial, isSettled, next, view } from "../../src/evote/web/_hosting/screens/static/casting.js";
+import { Controller } from "../../src/evote/web/_hosting/screens/static/controller.js";
 
 const refusals = ["NotSignedIn", "AnotherVoter", "NotOpen", "InvalidBallot"].map((kind) => ({ name: "ServiceError", kind }));
 const SUSPENDED = { name: "ServiceError", kind: "NotOpen", check: "BOX-16" };
@@ -46,7 +47,7 @@ const after = (known, ...events) =>
 const CONFIRMED = ["ready", "review", "placed", "encrypted", "confirm"];
 
 test("the page has a text for all that can be said, and no other", () => {
-  const page = readFileSync(new URL("../../site/voting_site/templates/vote.html", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../src/evote/web/_hosting/screens/templates/vote.html", import.meta.url), "utf8");
   const used = [...STATES.values()].flatMap((state) => [...said(state), ...view(state).activity, ...view(state).codeFault, view(state).panel]).filter(Boolean);
   assert.deepEqual(new Set(used), new Set([...page.matchAll(/data-for="([^"]+)"/g)].map(([, name]) => name)));
 });
@@ -119,10 +120,6 @@ test("CHK-4: a ballot leaves only when the voter confirms at the recap", () => {
     if (now.stage === "sending" && before.stage !== "sending") assert.deepEqual([before.stage, event], ["reviewing", "confirm"]);
   each((state) => !(state.copied && says(state, "NothingSent")));
 });
-
-const folder = new URL("../../site/voting_site/static/", import.meta.url);
-const source = readFileSync(new URL("controller.js", folder), "utf8").replace("/static/site/", folder.href);
-const { Controller } = await import(`data:text/javascript,${encodeURIComponent(source)}`);
 
 /** Start a controller over a client whose commitments are the choice and a serial number. */
 async function started(changes = {}, settings = {}) {

@@ -21,6 +21,7 @@ from django.test import override_settings
 from evote import BallotBox, RecordFolder
 from evote.board.operations_journal import Journal
 from evote.errors import InvalidBallot, ParameterError, StorageError
+from evote.web._hosting.screens.time_formatting import from_timestamp as time_at
 from support import honest_server
 from support.form_client import text_of
 from support.local_site import LocalSite
@@ -40,7 +41,6 @@ from support.site_stages import (
 from support.waiting import DEADLINE
 from voting_site import integrity_check_subprocess
 from voting_site.demo import VOTERS
-from voting_site.time_formatting import from_timestamp as time_at
 from voting_site.votes import Vote
 
 LOOKS = "/bureau/attendance/"

@@ -21,6 +21,8 @@ import pytest
 
 from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.office.setup.election_folder_creation import create_election_folder
+from evote.web._hosting.screens import theme_colour_contrast
+from evote.web._hosting.screens.number_formatting import grouped_hex
 from support.django_in_process import configured, site_application
 from support.form_client import Tab
 from support.ports import reserved_port
@@ -28,8 +30,7 @@ from support.postgres import PASSWORDS, Cluster
 from support.site_commands import MAILS_STAY_HERE, environment, evote_site
 from support.site_stages import NOW, WITHOUT_ACCOUNT, stage
 from support.waiting import DEADLINE, wait_until
-from voting_site import theme_colour_contrast
-from voting_site.asset_digests import grouped_hex, site_digest
+from voting_site.asset_digests import site_digest
 from voting_site.configuration import FOLDER, Configuration, SettingError
 from voting_site.demo import VOTERS
 

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import io
 import re
 import runpy
 from functools import cache
@@ -11,15 +12,14 @@ import pytest
 from babel.messages.pofile import read_po
 
 from support.django_in_process import start_django
+from support.screens import catalogue_files
 from voting_site.asset_digests import PACKAGE
-
-CATALOGUE = PACKAGE / "locale" / "fr" / "LC_MESSAGES" / "django.po"
 
 
 @cache
 def pairs() -> list[tuple[str, str]]:
-    with CATALOGUE.open("rb") as file:
-        messages = [message for message in read_po(file, "fr") if message.id]
+    catalogues = (read_po(io.BytesIO(file.read_bytes()), "fr") for file in catalogue_files("fr", ".po"))
+    messages = [message for catalogue in catalogues for message in catalogue if message.id]
     return [
         pair
         for one in messages

@@ -22,16 +22,18 @@ from django.test import override_settings
 from django.utils import translation
 
 from evote import Phrase, languages
+from evote.web._hosting.screens import page_locale
+from evote.web._hosting.screens.number_formatting import hundredths, number, percent_of
+from evote.web._hosting.screens.time_formatting import day_and_time
 from support.django_in_process import start_django, texts
 from support.local_site import SETTINGS, LocalSite
 from support.node import ROOT
 from support.site_browser import PEOPLE
 from support.site_client import Stranger, officer
 from voting_site.asset_digests import PACKAGE
+from voting_site.bilingual_settings import in_language, within_sentence
 from voting_site.configuration import SettingError
 from voting_site.languages import read_language
-from voting_site.number_tags import hundredths, number, percent_of
-from voting_site.time_formatting import day_and_time, in_language, within_sentence
 
 ANNA = PEOPLE["anna"]
 CYRILLIC = {ord(letter): 0x410 + place for place, letter in enumerate(ascii_letters)}
@@ -92,10 +94,13 @@ def dropped_in(
     (tmp_path / "translations" / "xx.po").write_bytes(script.po_bytes(catalogue))
     assert script.main([], tmp_path) == 0
     languages.translations("fr")  # read before its folder is replaced
-    monkeypatch.setattr(languages, "CATALOGUES", tmp_path / "src/evote/locale")
+    page_locale._catalogue("fr")
+    for module in (languages, page_locale):
+        monkeypatch.setattr(module, "CATALOGUES", tmp_path / "src/evote/locale")
     folders = [PACKAGE / "locale", tmp_path / "site/voting_site/locale"]
     yield override_settings(LOCALE_PATHS=folders, VOTER_LANGUAGES=["xx"])
     languages.translations.cache_clear()
+    page_locale._catalogue.cache_clear()
 
 
 def wording(page: BeautifulSoup) -> str:

@@ -14,12 +14,12 @@ from django.test import RequestFactory
 
 from evote.box import Phase
 from evote.errors import NotOpen
+from evote.web._hosting.page_memo import one_page
+from evote.web._hosting.screens.assets import style_sheet
 from support import honest_server
 from support.many_votes import ANNA, ManyVotes
 from support.site_client import Stranger
-from voting_site.asset_digests import style_sheet
 from voting_site.page_compression import PageCompression
-from voting_site.page_memo import one_page
 
 
 def test_fragments_equal_a_fresh_rendering_and_hold_nothing_personal(
@@ -50,7 +50,7 @@ def test_fragments_equal_a_fresh_rendering_and_hold_nothing_personal(
     assert cached == fresh
     assert len(set(map(id, cached))) < len(cached)
     kept = "".join(cached) + repr(entry.call_args_list)
-    assert 'name="choice"' in kept
+    assert "Mentions légales" in kept
     assert [value for value in personal if value in kept] == []
     careless = Template("{% public a %}{{ a }}{{ voter_name }}{% csrf_token %}{% endpublic %}")
     assert careless.render(Context({"a": "<", "voter_name": "Anna", "csrf_token": "secret"})) == "&lt;"

@@ -12,11 +12,12 @@ from django.shortcuts import render
 from django.template.loader import render_to_string
 from django.utils import translation
 
+from evote.web._hosting.result_publishing import show_provisional_result, shows_provisional_result
+from evote.web._hosting.screens import result_view_models
 from support.accessibility import axe_faults
 from support.paper import paper_at
 from support.sample_paper_results import paper_council, paper_meeting
-from voting_site.pages import result_view_models
-from voting_site.result_publishing import show_provisional_result, shows_provisional_result
+from support.screens import render_part
 
 __all__ = ["paper_at"]
 
@@ -32,7 +33,7 @@ def context_of(reading) -> dict:
 
 def text_of(reading) -> str:
     with translation.override("en"):
-        page = render_to_string("parts/result.html", {"result": context_of(reading)})
+        page = render_part("parts/result.html", {"result": context_of(reading)})
     return " ".join(re.sub(r"<[^>]+>", " ", page).split())
 
 

@@ -9,7 +9,6 @@ from pathlib import Path
 
 import pytest
 from bs4 import BeautifulSoup
-from django.template.loader import render_to_string
 from django.utils import translation
 from playwright.sync_api import Browser, Locator, Route, expect
 from tests.site.test_accessibility import ALWAYS, DEVICES, barriers
@@ -19,12 +18,13 @@ from tests.site.test_voting_codes import enter_code
 from evote.ballot import BallotChecker
 from evote.board.record_folder import RecordFolder
 from evote.documents.record_reader import read_contest_result
+from evote.web._hosting.screens.question_text import question_texts
 from support.local_site import LocalSite
 from support.preference_election import CONTESTS, GRADES, NAMES
+from support.screens import render_part
 from support.site_browser import PHONE, Person, scan
 from support.site_stages import preferences_issuer
 from support.webdriver import Driven, firefox, webkitgtk
-from voting_site.question_text import question_texts
 
 Start = Callable[..., LocalSite]
 
@@ -67,9 +67,7 @@ def counted(site: LocalSite) -> list[tuple[int, list[str]]]:
 @pytest.mark.usefixtures("site")
 def test_forms_preselect_nothing_and_show_names_as_text() -> None:
     ranking, judgment = (
-        BeautifulSoup(
-            render_to_string("parts/ballot.html", {"contest": one, "weighted": False}), "html.parser"
-        )
+        BeautifulSoup(render_part("parts/ballot.html", {"contest": one, "weighted": False}), "html.parser")
         for one in CONTESTS[1:]
     )
     for form in (ranking, judgment):
@@ -83,7 +81,7 @@ def test_forms_preselect_nothing_and_show_names_as_text() -> None:
 @translation.override("en")
 def test_candidates_page_explains_partial_answers_and_lists_the_grades() -> None:
     order, _, merit = (
-        BeautifulSoup(render_to_string("parts/rules.html", {"one": one}), "html.parser").text
+        BeautifulSoup(render_part("parts/rules.html", {"one": one}), "html.parser").text
         for one in question_texts(CONTESTS[0])
     )
     assert "unranked candidates come last" in order

@@ -9,7 +9,6 @@ from unittest.mock import patch
 
 import pytest
 from django.shortcuts import render
-from django.template.loader import render_to_string
 from django.utils import translation
 
 from evote.documents.formatting import LocaleFormatter
@@ -18,6 +17,7 @@ from evote.documents.render import render_html
 from evote.documents.template_context import compose
 from evote.languages import zone_by_name
 from evote.manifest import RankingRule
+from evote.web._hosting.screens import result_view_models
 from support.accessibility import axe_faults
 from support.sample_question_results import (
     largest_preferences,
@@ -26,7 +26,7 @@ from support.sample_question_results import (
     preferences,
     tabled,
 )
-from voting_site.pages import result_view_models
+from support.screens import render_part
 
 
 @pytest.fixture
@@ -44,7 +44,7 @@ def contexts(reading) -> list[dict]:
 
 
 def markup(reading) -> str:
-    return "".join(render_to_string("parts/result.html", {"result": result}) for result in contexts(reading))
+    return "".join(render_part("parts/result.html", {"result": result}) for result in contexts(reading))
 
 
 def text_of(reading) -> str:

@@ -8,7 +8,6 @@ from types import SimpleNamespace
 from unittest.mock import patch
 
 import pytest
-from django.template.loader import render_to_string
 from django.utils import translation
 from django.utils.html import strip_tags
 
@@ -17,10 +16,11 @@ from evote.documents.record_reader import QuestionResult, read_record
 from evote.manifest import Question
 from evote.record.tally import QuestionOutcome
 from evote.verify import audit_record
+from evote.web._hosting.screens.question_text import QuestionText
+from evote.web._hosting.screens.result_view_models import DisplayedResult, contest_context
 from records.selftest_archive import unpacked
 from support.all_question_kinds import CONTESTS, OWN
-from voting_site.pages.result_view_models import DisplayedResult, contest_context
-from voting_site.question_text import QuestionText
+from support.screens import render_part
 
 pytestmark = pytest.mark.usefixtures("django_alone")
 
@@ -58,7 +58,7 @@ def test_seat_results_explain_how_tie_between_lists_was_broken() -> None:
         QuestionText(OWN.model_copy(update={"questions": (question, question)}), question), reading
     )
     with translation.override("en"):
-        page = render_to_string("parts/seats.html", {"shown": {"ties": found.ties}})
+        page = render_part("parts/seats.html", {"shown": {"ties": found.ties}})
     assert "Same average for seat 3: Syndicat A / Syndicat B. It goes to Syndicat B (most votes)." in page
 
 
@@ -85,10 +85,10 @@ def test_results_disclose_when_empty_ballots_count_as_valid_votes() -> None:
 def page_of_selftest_record(name: str) -> str:
     folder = unpacked()[0] / name
     election = read_record(folder, audit_record(folder)).election
-    no_vote = patch("voting_site.lang_and_elision_filters.current_vote", lambda: SimpleNamespace(folders=()))
+    no_vote = patch("voting_site.votes.current_vote", lambda: SimpleNamespace(folders=()))
     with translation.override("fr"), no_vote:
         result = contest_context(RecordFolder(folder), election, election.manifest.contests[0])
-        return " ".join(strip_tags(render_to_string("parts/result.html", {"result": result})).split())
+        return " ".join(strip_tags(render_part("parts/result.html", {"result": result})).split())
 
 
 def test_weighted_result_tells_votes_from_people() -> None:

@@ -29,6 +29,7 @@ from evote.frontend.files import (
 )
 from evote.manifest import KeyPolicy
 from evote.storage import read_files
+from evote.web._hosting.screens.restore_notices import restore_state
 from support.django_in_process import configured
 from support.hosted import GRACE_ENDS, HostedElection, hosted_draft
 from support.hosted_stages import hosted_at  # noqa: F401 - a fixture
@@ -41,7 +42,6 @@ from voting_site.backup.scheduled_process import attempt_backup
 from voting_site.backup_state import ScheduleState
 from voting_site.configuration import FOLDER
 from voting_site.integrity_check_subprocess import examine
-from voting_site.restore_notices import restore_state
 
 # ruff: noqa: F811 - that fixture
 

@@ -24,6 +24,7 @@ from evote.box import BallotBox
 from evote.frontend.files import read_trustee_page
 from evote.record.attendance import AttendanceNote
 from evote.verify import audit_record
+from evote.web._hosting.screens.seat_chart import draw_seat_chart
 from support.folders import DATA_ONLY
 from support.local_site import LocalSite
 from support.site_browser import PEOPLE
@@ -35,7 +36,6 @@ from support.site_stages import (
     count,
     receipt_in,
 )
-from voting_site.pages.seat_chart import draw_seat_chart
 
 
 @pytest.mark.e2e

@@ -10,9 +10,9 @@ from unittest.mock import patch
 
 import pytest
 
+from evote.web._hosting.screens import theme_colour_contrast
 from support.django_in_process import SITE, read_settings, site_environment
 from support.site_commands import environment
-from voting_site import theme_colour_contrast
 from voting_site.configuration import FOLDER, SettingError
 
 Read = Callable[..., dict[str, object]]

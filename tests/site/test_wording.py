@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import io
 import re
 from datetime import datetime, timedelta
 from fractions import Fraction
@@ -12,12 +13,15 @@ import pytest
 from babel.messages.pofile import read_po
 from django.template.loader import render_to_string
 from django.utils import timezone
-from django.utils.translation import gettext, override
+from django.utils.translation import override
 
 from evote.manifest import Contest, Option
+from evote.web._hosting.screens import number_formatting, question_text, time_formatting
+from evote.web._hosting.screens.page_locale import gettext
 from support.all_question_kinds import CONTESTS, NAMES, OWN
-from voting_site import number_tags, question_text, time_formatting
+from support.screens import catalogue_files
 from voting_site.asset_digests import PACKAGE
+from voting_site.bilingual_settings import in_language
 
 pytestmark = pytest.mark.usefixtures("django_alone")
 
@@ -28,18 +32,18 @@ def plain(text: str) -> str:
 
 def test_percentages_and_means_round_half_up() -> None:
     shares = {(0, 0): "0.0%", (1, 3): "33.3%", (2, 3): "66.7%", (1, 16): "6.3%", (1, 2001): "0.05%"}
-    assert {one: number_tags.percent_of(*one) for one in shares} == shares
+    assert {one: number_formatting.percent_of(*one) for one in shares} == shares
     means = {Fraction(1, 8): "0.13", Fraction(1, 3): "0.33", Fraction(24_681, 20): "1,234.05"}
-    assert {one: number_tags.hundredths(one) for one in means} == means
+    assert {one: number_formatting.hundredths(one) for one in means} == means
     with override("fr"):
-        assert plain(number_tags.hundredths(Fraction(24_681, 20))) == "1 234,05"
+        assert plain(number_formatting.hundredths(Fraction(24_681, 20))) == "1 234,05"
 
 
 def test_chart_bars_are_proportional_to_value() -> None:
-    assert 'width="25.0%"' in number_tags.bar_of(1, 4)
-    assert 'width="0.0%"' in number_tags.bar_of(0, 0)
-    assert 'y="75.0%" width="100%" height="25.0%"' in number_tags.column_of(1, 4)
-    assert 'y="99.0%" width="100%" height="1.0%"' in number_tags.column_of(0, 0)
+    assert 'width="25.0%"' in number_formatting.bar_of(1, 4)
+    assert 'width="0.0%"' in number_formatting.bar_of(0, 0)
+    assert 'y="75.0%" width="100%" height="25.0%"' in number_formatting.column_of(1, 4)
+    assert 'y="99.0%" width="100%" height="1.0%"' in number_formatting.column_of(0, 0)
 
 
 @pytest.mark.parametrize(
@@ -62,7 +66,7 @@ def test_chart_bars_are_proportional_to_value() -> None:
 def test_times_are_formatted_in_election_time_zone(utc: str, english: str, french: str) -> None:
     time = datetime.fromisoformat(f"{utc}+00:00")
     assert plain(time_formatting.time_with_zone(time)) == f"{english} (Paris time)"
-    assert f'datetime="{utc}:00Z"' in time_formatting.time_element(time_formatting.localtime(time))
+    assert f'datetime="{utc}:00Z"' in time_formatting.time_element(timezone.localtime(time))
     with override("fr"):
         assert plain(time_formatting.day_and_time(time)) == french
 
@@ -76,9 +80,9 @@ def test_fixed_utc_offset_is_not_given_within_a_day_of_daylight_saving_change() 
 
 
 def test_bilingual_setting_is_shown_in_reader_language() -> None:
-    assert [time_formatting.in_language(one) for one in ("Oui | Yes", "Oui", "")] == ["Yes", "Oui", ""]
+    assert [in_language(one) for one in ("Oui | Yes", "Oui", "")] == ["Yes", "Oui", ""]
     with override("fr"):
-        assert time_formatting.in_language("Oui | Yes") == "Oui"
+        assert in_language("Oui | Yes") == "Oui"
 
 
 def test_question_instruction_states_selection_limits_and_count() -> None:
@@ -117,12 +121,12 @@ def test_ballot_option_lists_candidate_names_unless_its_label_already_contains_t
 
 
 def test_displayed_percentage_gains_decimals_rather_than_rounding_to_a_legal_threshold() -> None:
-    assert [number_tags.percent_of(one, 100_000) for one in (9_999, 10_000, 50_001)] == [
+    assert [number_formatting.percent_of(one, 100_000) for one in (9_999, 10_000, 50_001)] == [
         "9.999%",
         "10.0%",
         "50.001%",
     ]
-    assert number_tags.percent_of(66_660, 100_000, [Fraction(2, 3)]) == "66.66%"
+    assert number_formatting.percent_of(66_660, 100_000, [Fraction(2, 3)]) == "66.66%"
 
 
 def test_seats_for_candidate_pairs_are_labelled_as_pairs() -> None:
@@ -177,8 +181,8 @@ EXCEPTED = {
 
 def wordings() -> list[tuple[str, bool]]:
     """Return every text of the site in both languages, and whether voters read it."""
-    with (PACKAGE / "locale" / "fr" / "LC_MESSAGES" / "django.po").open("rb") as file:
-        messages = [one for one in read_po(file, "fr") if one.id]
+    catalogues = (read_po(io.BytesIO(file.read_bytes()), "fr") for file in catalogue_files("fr", ".po"))
+    messages = [one for catalogue in catalogues for one in catalogue if one.id]
     found = []
     for one in messages:
         for_voters = one.id not in EXCEPTED and any(not FOR_STAFF.search(path) for path, _ in one.locations)
@@ -226,8 +230,8 @@ def test_wording_check_flags_discouraged_phrase_and_accepts_replacement(wrong: s
 def test_messages_tell_of_a_delay_or_a_partial_suspension(
     phase: str, opens_in: int, held: bool, expected: str
 ) -> None:
+    from evote.web._hosting.screens.vote_status import VoteStatus
     from voting_site.mailings import voting_hours
-    from voting_site.page_context import VoteStatus
 
     opens, closes = (timezone.now() + timedelta(hours=opens_in + hours) for hours in (0, 2))
     status = VoteStatus(phase, opens, closes, closes, held)

@@ -6,7 +6,6 @@ Django is set up once. Each test then runs the product's real settings module on
 
 from __future__ import annotations
 
-import math
 import os
 import runpy
 import sqlite3
@@ -201,10 +200,7 @@ def _own_state() -> Iterator[None]:
             yield
         finally:
             messages_sent()
-            for served in (*registry._loaded.values(), *registry._replaced):
-                served.close_if_idle(-math.inf)
-            registry._loaded.clear()
-            registry._replaced.clear()
+            registry._cache.close_unused(lambda _: False, set(), 0)
             for one in caches:
                 one.cache_clear()
             translation.deactivate()

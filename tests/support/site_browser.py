@@ -46,8 +46,8 @@ from evote.manifest.hospital_election_drafts import demonstration_draft
 from support.django_in_process import start_django
 from support.folders import copy_folder
 from support.ports import reserved_port
+from support.screens import catalogue_files
 from support.waiting import DEADLINE, wait_until
-from voting_site.asset_digests import PACKAGE
 from voting_site.demo import VOTERS, make_election
 
 FLAGS = ("--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync")
@@ -252,8 +252,8 @@ def _program() -> str:
 
 @cache
 def _catalogue(language: str) -> dict[str, str]:
-    with (PACKAGE / "locale" / language / "LC_MESSAGES" / "django.mo").open("rb") as file:
-        texts = [message for message in read_mo(file) if message.id]
+    catalogues = (read_mo(io.BytesIO(file.read_bytes())) for file in catalogue_files(language, ".mo"))
+    texts = [message for catalogue in catalogues for message in catalogue if message.id]
     return {one.id: one.string for one in texts if isinstance(one.id, str)}
 
 

@@ -26,13 +26,13 @@ from evote.manifest.hospital_election_drafts import demonstration_draft
 from evote.office import seal_election
 from evote.office.setup.candidate_list_editing import attach_text
 from evote.record.ballot_reference import Receipt, Reference
+from evote.web._hosting.result_publishing import publish
 from support import all_question_kinds, edge_case_election, honest_server, preference_election
 from support.credentials import Issuer
 from support.django_in_process import configured, site_environment
 from support.folders import copy_folder
 from support.shared import built_once
 from voting_site.demo import HEADER, NO_SYNTHETIC_VOTERS, VOTERS, make_election, make_from_draft
-from voting_site.result_publishing import publish
 
 OPENS = int(datetime(2026, 3, 17, 9, tzinfo=UTC).timestamp())
 NOW, CLOSES, DAY_BEFORE = OPENS + 60, OPENS + 3600, OPENS - 86_400

@@ -24,12 +24,11 @@ from bs4 import BeautifulSoup
 from evote.box import BallotBox
 from support import vote_status_checks
 from support.asgi import AsgiTransport
-from support.folders import copy_folder
 from support.form_client import text_of
 from support.local_site import LocalSite
 from support.node import node
 from support.site_client import Stranger
-from voting_site.asset_digests import FOLDERS
+from voting_site.asset_digests import script_names, static_files
 
 CONTEST = "csn"
 CHOICES = {"a": "blank", "b": "jeunes-medecins"}  # by tab
@@ -48,10 +47,9 @@ class Fault(NamedTuple):
 @contextmanager
 def programs(folder: Path, change: tuple[str, str] = ("", "")) -> Iterator[subprocess.Popen[str]]:
     """Run tabs.js over a copy of the served programs, in which one text of the state machine can be replaced."""
-    for name, source in FOLDERS.items():
-        copy_folder(source, folder / name)
-    for file in (folder / "site").glob("*.js"):
-        text = file.read_text(encoding="utf-8").replace('from "/static/', 'from "../')
+    for name in script_names():
+        file, text = folder / name, static_files()[name].read_text(encoding="utf-8")
+        file.parent.mkdir(parents=True, exist_ok=True)
         if change[0] and file.name == "casting.js":
             assert text.count(change[0]) == 1, change[0]
             text = text.replace(*change)

@@ -13,8 +13,8 @@ from django.contrib.sessions.backends.db import SessionStore
 from django.contrib.sessions.models import Session
 from django.utils.crypto import constant_time_compare
 
+from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.accounts.voter_usernames import voter_id, voter_users
-from voting_site.time_formatting import from_timestamp
 
 SIGNED_IN_AT_KEY: Final = "since"
 """Session key of the time of the sign-in, in POSIX seconds."""

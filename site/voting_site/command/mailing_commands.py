@@ -12,13 +12,13 @@ from django.utils.translation import override
 
 from evote.frontend.files import read_bounded, write_durably
 from evote.frontend.text import decode_text
+from evote.web._hosting.screens.time_formatting import time_with_zone
 from voting_site.mailings import control, individual, reach, scheduling, wording
 from voting_site.mailings.forms import MailingForm
 from voting_site.management.vote_option import chosen_vote
 from voting_site.models import HelpDeskAction
 from voting_site.outbox import status as outbox
 from voting_site.outbox.models import Mailing
-from voting_site.time_formatting import time_with_zone
 from voting_site.votes import Vote, using_vote
 
 _MAX_TEXT_BYTES: Final = 1 << 16

@@ -16,13 +16,15 @@ from django.utils.translation import override
 from evote import Office, RecordFolder
 from evote.frontend.databases import ProbeReport, probe_own_databases, probe_shared_databases
 from evote.software import software
+from evote.web._hosting.screens.time_formatting import duration
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site import site_settings
 from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.models import voters_with_accounts
 from voting_site.command.backup_readiness_check import backup_advice, backup_problems
 from voting_site.command.provider_readiness_check import provider_advice, provider_problems
 from voting_site.command.sharing.readiness import server_advice, server_problems
-from voting_site.elections.registry import ELECTION_FAILURES, ServedElection
+from voting_site.elections.registry import SiteElection
 from voting_site.mailings import reach
 from voting_site.management.vote_option import chosen_vote
 from voting_site.office.site_settings_forms import MAX_ORGANISER_LENGTH
@@ -36,7 +38,6 @@ from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.texts import TextConnection
 from voting_site.sign_in.openid_check import openid_advice, openid_problems
 from voting_site.support import support_for
-from voting_site.time_formatting import duration
 from voting_site.votes import Vote, all_votes, current_vote, using_vote
 
 MAX_EMBLEM_BYTES = 15_000  # bytes; with more, a first visit weighs over 80 kB
@@ -93,7 +94,7 @@ def _mail_server() -> str:
 def _has_ended(vote: Vote) -> bool:
     """Tell whether all of a vote's elections are counted, cancelled or abandoned. If unknown, they are checked."""
     try:
-        elections = (ServedElection(vote, folder) for folder in vote.folders)
+        elections = (SiteElection(vote, folder) for folder in vote.folders)
         return all(one.is_finished or one.is_purged or one.ending for one in elections)
     except ELECTION_FAILURES:
         return False

@@ -15,10 +15,10 @@ from django.utils.translation import gettext_lazy as _
 
 from evote.frontend.drafts import QUESTION_TEMPLATES, small_list_election
 from evote.manifest import DEFAULT_PARAMETERS, Draft, Election
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend
 from voting_site.desk.preference_limits import describe_limits
 from voting_site.desk_names import slug
-from voting_site.time_formatting import language
 
 if TYPE_CHECKING:
     from django.utils.functional import _StrOrPromise as Words

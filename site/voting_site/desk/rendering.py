@@ -20,7 +20,8 @@ from django.views.decorators.http import require_GET, require_http_methods
 
 from evote.errors import EvoteError
 from evote.frontend.text import council_contests, display_zone, using_zone
-from voting_site.counting_notices import period_in_words
+from evote.web._hosting.screens.counting_notices import period_in_words
+from evote.web._hosting.screens.rendering import TEXT_SIZES
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, find_election
 from voting_site.desk.ids_to_titles_in_messages import with_names
@@ -28,7 +29,6 @@ from voting_site.desk.rehearsal import server_rehearsal_of
 from voting_site.desk.second_round import complete_if_needed, discard_spent_birth_dates
 from voting_site.desk.tie_rule_text import ties_in_words
 from voting_site.form_validation import FormError, as_form_error, translated
-from voting_site.middleware import TEXT_SIZES
 
 View = Callable[..., HttpResponseBase]
 DISPLAYED_ERRORS: Final = (FormError, EvoteError, OSError)

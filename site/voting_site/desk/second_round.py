@@ -11,10 +11,10 @@ from evote.errors import EvoteError
 from evote.frontend.drafts import SECOND_ROUND_SUFFIX
 from evote.frontend.files import ElectionFolder, hold_lock, make_folder
 from evote.frontend.text import read_contest_result, run_off_options
+from evote.web._hosting.result_publishing import is_published
 from voting_site.desk import birth_dates
 from voting_site.desk.election_folders import CARRIED_NOTES, DeskElection, free_folder, list_elections
 from voting_site.desk.roll import voter_import
-from voting_site.result_publishing import is_published
 
 
 def vacant_seats(desk_election: DeskElection) -> int:

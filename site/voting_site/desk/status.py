@@ -19,14 +19,14 @@ from evote.frontend.text import describe_error, display_zone, using_zone, zone_i
 from evote.frontend.wizards import voters_finishing
 from evote.manifest import Election, Timetable
 from evote.office import Agenda, ElectionStage, ExchangeStatus
+from evote.web._hosting.screens.endings import Ending, ending_of
+from evote.web._hosting.screens.paper_notices import PaperNotices
+from evote.web._hosting.screens.suspended_contests import is_wholly_suspended
+from evote.web._hosting.screens.time_formatting import day, day_and_time, from_timestamp, time_of_day
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection, DeskNotes
 from voting_site.desk.stage import DeskStage
-from voting_site.endings import Ending, ending_of
 from voting_site.form_validation import translated
-from voting_site.paper_notices import PaperNotices
-from voting_site.suspended_contests import is_wholly_suspended
-from voting_site.time_formatting import day, day_and_time, from_timestamp, time_of_day
 from voting_site.votes import Vote
 
 
@@ -105,7 +105,7 @@ class ElectionStatus(ABC):
         desk_election = self.desk_election
         if desk_election.is_copy or not desk_election.is_sealed:
             return None
-        return ending_of(desk_election.folder, desk_election.office.election)
+        return ending_of(desk_election.folder, desk_election.office.election, time.time())
 
     @property
     def has_key(self) -> bool:

@@ -14,6 +14,10 @@ from django.views.decorators.http import require_GET
 
 from evote.box import BallotBox
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, is_file, open_plain
+from evote.web._hosting.result_publishing import is_published, results_folder
+from evote.web._hosting.screens.page_locale import language
+from evote.web._hosting.screens.result_view_models import audience_context, contest_context
+from evote.web._hosting.security_headers import CSP_HEADER, PUBLISHED_POLICY
 from voting_site.desk import encrypted_election_transfer, second_round
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, list_elections
@@ -21,10 +25,6 @@ from voting_site.desk.election_templates import titles_of
 from voting_site.desk.rendering import election_view, get_or_post, render_page
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus
-from voting_site.pages.result_view_models import audience_context, contest_context
-from voting_site.result_publishing import is_published, results_folder
-from voting_site.security_headers import CSP_HEADER, PUBLISHED_POLICY
-from voting_site.time_formatting import language
 
 _DOCUMENTS: Final = {
     "minutes-fr.pdf": gettext_lazy("Minutes in French (PDF)"),

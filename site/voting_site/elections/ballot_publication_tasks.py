@@ -13,7 +13,7 @@ from typing import Final
 from evote.web import logging_file_limit, publishing
 from voting_site.elections.mounts import web_api_of
 from voting_site.elections.registry import (
-    ServedElection,
+    SiteElection,
     close_unused_boxes,
     log_failure,
     unfinished_elections,
@@ -31,11 +31,11 @@ log = logging.getLogger("voting_site")
 class _Publisher:
     """The task that opens one election's ballot box, and publishes its ballots until it is told to stop."""
 
-    def __init__(self, served: ServedElection) -> None:
+    def __init__(self, served: SiteElection) -> None:
         self.has_tried, self.stop = asyncio.Event(), asyncio.Event()
         self.task = asyncio.create_task(self._run(served))
 
-    async def _run(self, served: ServedElection) -> None:
+    async def _run(self, served: SiteElection) -> None:
         while not self.stop.is_set():
             try:
                 await web_api_of(served)
@@ -52,7 +52,7 @@ class Publishers:
     """The publication tasks of this process."""
 
     def __init__(self) -> None:
-        self.running: dict[ServedElection, _Publisher] = {}
+        self.running: dict[SiteElection, _Publisher] = {}
         self._next_closing = time.monotonic()
 
     async def update(self) -> None:

@@ -25,9 +25,10 @@ from evote.frontend.files import (
     write_durably,
 )
 from evote.record import paths
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site import site_settings
 from voting_site.configuration import site_folder
-from voting_site.elections.registry import ELECTION_FAILURES, ServedElection, unfinished_elections
+from voting_site.elections.registry import SiteElection, unfinished_elections
 from voting_site.providers.smtp import MailServer
 
 _FILE: Final = "channels.json"
@@ -35,7 +36,7 @@ _FILE: Final = "channels.json"
 _MAX_BYTES: Final = 4096
 
 
-def sealed_elections() -> list[ServedElection]:
+def sealed_elections() -> list[SiteElection]:
     """Return the elections whose logs would show a change. A rehearsal sends no message."""
     return [served for served in unfinished_elections() if not served.vote.rehearsal]
 

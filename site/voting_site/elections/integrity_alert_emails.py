@@ -20,12 +20,12 @@ from django.utils.translation import override
 
 from evote.box import AlertKind
 from evote.frontend.text import translate, translate_event_detail
+from evote.web._hosting.screens.page_locale import language
 from voting_site import site_settings
 from voting_site.integrity_check_subprocess import NOTICE, REFUSED, UNCHECKED, Finding
 from voting_site.models import IntegrityReport
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.messaging import send_alert
-from voting_site.time_formatting import language
 from voting_site.votes import Vote, current_vote, using_vote, vote_with_key
 
 RETRY_INTERVAL = timedelta(minutes=1)

@@ -23,8 +23,9 @@ from django.utils.translation import override
 from evote.box import AlertKind, Phase
 from evote.frontend.files import hold_lock, make_folder, try_lock
 from evote.record import paths
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.elections.integrity_alert_emails import file_report, mail_overdue, run_in_background
-from voting_site.elections.registry import ELECTION_FAILURES, ServedElection, unfinished_elections
+from voting_site.elections.registry import SiteElection, unfinished_elections
 from voting_site.elections.software_check import compare_software, software_finding
 from voting_site.integrity_check_subprocess import UNCHECKED, Finding
 from voting_site.models import IntegrityReport
@@ -40,21 +41,21 @@ MAX_TURN_SECONDS = 300
 """After this time the next check may start, so that one that hangs does not hold back the other votes' alerts."""
 
 
-def last_check(served: ServedElection) -> IntegrityReport | None:
+def last_check(served: SiteElection) -> IntegrityReport | None:
     """Return the report of an election's newest integrity check, or None if there has been none."""
     return (
         IntegrityReport.objects.filter(vote=served.vote.key, election=served.name).exclude(actor="").first()
     )
 
 
-def is_scheduled(served: ServedElection) -> bool:
+def is_scheduled(served: SiteElection) -> bool:
     """Tell whether an election is checked periodically now: it is open, and no rehearsal."""
     if not settings.CHECK_MINUTES or served.vote.rehearsal:
         return False
     return served.record.has(paths.OPEN) and served.phase == Phase.OPEN  # the phase opens the ballot box
 
 
-def next_check(served: ServedElection) -> float | None:
+def next_check(served: SiteElection) -> float | None:
     """Return the POSIX time of the next scheduled integrity check, or None if there will be none."""
     if not is_scheduled(served):
         return None
@@ -85,7 +86,7 @@ def first_free_start(due: float, needed: float, publications: tuple[int, ...], c
     return due if due + needed < closes else None
 
 
-def _lock_path(served: ServedElection) -> Path:
+def _lock_path(served: SiteElection) -> Path:
     """Return the file that is locked while an election's integrity check runs.
 
     Its modification time records the start of the last check, even if the database is down.
@@ -94,7 +95,7 @@ def _lock_path(served: ServedElection) -> Path:
 
 
 @contextmanager
-def _try_check_lock(served: ServedElection) -> Iterator[bool]:
+def _try_check_lock(served: SiteElection) -> Iterator[bool]:
     """Try to take the lock that allows one integrity check of an election at a time; yield whether it was taken."""
     for _attempt in range(3):  # a page that asks `is_checking` holds the lock for an instant
         with try_lock(_lock_path(served)) as free:
@@ -123,13 +124,13 @@ def _site_turn() -> Iterator[None]:
             limit.join()
 
 
-def is_checking(served: ServedElection) -> bool:
+def is_checking(served: SiteElection) -> bool:
     """Tell whether an integrity check of the election is running."""
     with _try_check_lock(served) as free:
         return not free
 
 
-def run_check(served: ServedElection, officer: str = "") -> None:
+def run_check(served: SiteElection, officer: str = "") -> None:
     """Run an election's integrity check and report the findings, unless a check is already running.
 
     If no `officer` requested it, it runs only when a scheduled check is due. The site runs one check at a time.
@@ -160,12 +161,12 @@ def run_check(served: ServedElection, officer: str = "") -> None:
         )
 
 
-def _is_due(served: ServedElection) -> bool:
+def _is_due(served: SiteElection) -> bool:
     due = next_check(served)
     return due is not None and due <= time.time()
 
 
-def _run_worker(served: ServedElection, actor: str) -> list[Finding]:
+def _run_worker(served: SiteElection, actor: str) -> list[Finding]:
     """Run an integrity check in a subprocess and return its findings; one "unchecked" finding if the process fails."""
     command = [
         sys.executable,
@@ -187,7 +188,7 @@ def _run_worker(served: ServedElection, actor: str) -> list[Finding]:
         return [found]
 
 
-def _check_if_due(served: ServedElection, compared: WeakSet[ServedElection]) -> None:
+def _check_if_due(served: SiteElection, compared: WeakSet[SiteElection]) -> None:
     try:
         if served not in compared:
             with suppress(DatabaseError):  # the email has left all the same
@@ -198,7 +199,7 @@ def _check_if_due(served: ServedElection, compared: WeakSet[ServedElection]) -> 
             run_check(served)
 
 
-def _has_interval_passed(served: ServedElection) -> bool:
+def _has_interval_passed(served: SiteElection) -> bool:
     """Tell whether a check may be due, without opening a database."""
     with suppress(OSError):
         return not 0 <= time.time() - _lock_path(served).stat().st_mtime < 60 * settings.CHECK_MINUTES
@@ -208,8 +209,8 @@ def _has_interval_passed(served: ServedElection) -> bool:
 @asynccontextmanager
 async def scheduled_checks() -> AsyncIterator[None]:
     """While this context is open, start every vote's scheduled integrity checks and retry unsent alert emails."""
-    threads: dict[ServedElection | None, threading.Thread] = {}  # None stands for the emails
-    compared = WeakSet[ServedElection]()
+    threads: dict[SiteElection | None, threading.Thread] = {}  # None stands for the emails
+    compared = WeakSet[SiteElection]()
 
     def start_due_work() -> None:
         for subject in [subject for subject, thread in threads.items() if not thread.is_alive()]:

@@ -10,11 +10,12 @@ from starlette.responses import JSONResponse
 from starlette.routing import Mount
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from voting_site.elections.registry import ELECTION_FAILURES, ServedElection, log_failure, served_elections
-from voting_site.security_headers import HEADERS
+from evote.web._hosting.security_headers import HEADERS
+from evote.web._hosting.served_election import ELECTION_FAILURES
+from voting_site.elections.registry import SiteElection, log_failure, served_elections
 from voting_site.votes import find_vote, root_vote
 
-AppFinder = Callable[[ServedElection], Awaitable[ASGIApp]]
+AppFinder = Callable[[SiteElection], Awaitable[ASGIApp]]
 
 
 def election_mounts(folder: str, app_of: AppFinder) -> list[Mount]:
@@ -49,7 +50,7 @@ def _refusal(status: int, name: str, sentence: str, headers: dict[str, str]) -> 
     return JSONResponse({"error": name, "check": "WEB-6", "message": sentence}, status, HEADERS | headers)
 
 
-async def web_api_of(served: ServedElection) -> ASGIApp:
+async def web_api_of(served: SiteElection) -> ASGIApp:
     """Return an election's web API. If its ballot box must be opened first, that takes a thread of its own."""
     return served.web_api_if_open() or await to_thread.run_sync(
         served.web_api, abandon_on_cancel=True, limiter=CapacityLimiter(1)

@@ -23,9 +23,10 @@ from evote.manifest import Software
 from evote.office import Exchange
 from evote.record import Amendment, SoftwareChange
 from evote.software import software
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.desk_names import desk_name
 from voting_site.elections.integrity_alert_emails import file_report
-from voting_site.elections.registry import ELECTION_FAILURES, ServedElection
+from voting_site.elections.registry import SiteElection
 from voting_site.integrity_check_subprocess import Finding
 from voting_site.models import IntegrityReport
 
@@ -33,7 +34,7 @@ _QUIET_TIME: Final = timedelta(hours=1)
 """Other workers and restarts do not repeat the alert within this time."""
 
 
-def compare_software(served: ServedElection) -> None:
+def compare_software(served: SiteElection) -> None:
     """Alert the bureau and the organiser if the installed software is not the one that the election must run."""
     if served.vote.rehearsal or served.ending:
         return
@@ -53,7 +54,7 @@ def compare_software(served: ServedElection) -> None:
         file_report(IntegrityReport(findings=findings, **subject))
 
 
-def _proposed_software(served: ServedElection) -> Software | None:
+def _proposed_software(served: SiteElection) -> Software | None:
     """Return the software that a pending amendment would accept, if the desk is there to have it signed."""
     file = served.folder / "acts" / f"amend-{len(served.public.amendments) + 1}.json"
     with suppress(*ELECTION_FAILURES):
@@ -63,7 +64,7 @@ def _proposed_software(served: ServedElection) -> Software | None:
     return None
 
 
-def software_finding(served: ServedElection) -> Finding:
+def software_finding(served: SiteElection) -> Finding:
     """Return the finding that the software has changed, with both releases and the next step."""
     found, installed = {"kind": AlertKind.SOFTWARE_CHANGED.value}, software()
     for code, _name in settings.LANGUAGES:

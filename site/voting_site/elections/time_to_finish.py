@@ -9,7 +9,6 @@ Spec: BOX-8
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 from typing import Final
 from weakref import WeakKeyDictionary
@@ -19,17 +18,12 @@ from django.db import connection
 
 from evote import BallotBox
 from evote.box import Phase
-from evote.manifest import Timetable
+from evote.web._hosting.screens.voter_contests import is_closing_near
 from voting_site.accounts.signed_in_voters import signed_in_voters
-from voting_site.elections.registry import ServedElection, log_failure, unfinished_elections
+from voting_site.elections.registry import SiteElection, log_failure, unfinished_elections
 from voting_site.votes import using_vote, vote_of
 
 WATCH_SECONDS: Final = 2
-
-
-def is_closing_near(hours: Timetable) -> bool:
-    """Tell whether a session that is used now lasts until the closing time, and the grace period is not over."""
-    return bool(hours.closes - settings.SESSION_COOKIE_AGE < time.time() <= hours.grace_ends)
 
 
 def connect_signed_in_voters(folder: Path, box: BallotBox) -> None:
@@ -49,7 +43,7 @@ class ClosingWatch:
     """Connects each election's signed-in voters when its closing comes near, and again once that has passed."""
 
     def __init__(self) -> None:
-        self._done = WeakKeyDictionary[ServedElection, tuple[Phase, int]]()
+        self._done = WeakKeyDictionary[SiteElection, tuple[Phase, int]]()
 
     def look(self) -> None:
         """Do what is due in every election, including those that are run with commands."""
@@ -59,9 +53,9 @@ class ClosingWatch:
             except Exception as error:  # noqa: BLE001 - it is tried again, and the other elections go on
                 log_failure(served.vote, error)
 
-    def _look_at(self, served: ServedElection) -> None:
+    def _look_at(self, served: SiteElection) -> None:
         public = served.public
-        if not is_closing_near(public.timetable):
+        if not is_closing_near(served, settings.SESSION_COOKIE_AGE):
             return
         phase = served.phase
         state = phase, len(public.amendments)  # an amendment may move the closing, or resume a contest

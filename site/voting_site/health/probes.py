@@ -17,14 +17,10 @@ from evote.frontend.files import configured_spare, restriction, writable_spare
 from evote.manifest import Software
 from evote.record import paths
 from evote.software import software
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.backup_state import last_backup_time
 from voting_site.configuration import site_folder
-from voting_site.elections.registry import (
-    ELECTION_FAILURES,
-    log_failure,
-    served_elections,
-    unfinished_elections,
-)
+from voting_site.elections.registry import log_failure, served_elections, unfinished_elections
 from voting_site.health.disks import is_low
 from voting_site.outbox.channels import health_of
 from voting_site.outbox.models import EMAIL, TEXT

@@ -10,9 +10,10 @@ from django import forms
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
+from evote.web._hosting.screens.page_locale import language
+from evote.web._hosting.screens.time_formatting import zone_words
 from voting_site.languages import all_languages, offered_languages
 from voting_site.outbox.models import Mailing
-from voting_site.time_formatting import language, zone_words
 
 MAX_TEXT_LENGTH, MAX_TEXT_LINES = 2000, 40
 """What fits on a letter."""

@@ -12,19 +12,15 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from evote import Office
+from evote.web._hosting.screens.vote_status import vote_status_of
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.accounts.models import active_accounts
 from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
-from voting_site.elections.registry import (
-    ELECTION_FAILURES,
-    ServedElection,
-    log_failure,
-    unfinished_elections,
-)
+from voting_site.elections.registry import SiteElection, log_failure, unfinished_elections
 from voting_site.mailings import control, scheduling, wording
 from voting_site.outbox import queue
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import AnnouncedProxy, Mailing, Priority
-from voting_site.page_context import vote_status_of
 from voting_site.votes import using_vote
 
 
@@ -39,7 +35,7 @@ def announce_proxy_changes() -> None:
             log_failure(served.vote, error)
 
 
-def _announce(served: ServedElection, in_force: Mapping[str, str]) -> None:
+def _announce(served: SiteElection, in_force: Mapping[str, str]) -> None:
     origin = served.manifest.origin
     rows = AnnouncedProxy.objects.filter(account__vote=served.vote.key, origin=origin)
     announced = set(rows.values_list("account__user__username", "giver", "holder"))
@@ -59,7 +55,7 @@ def _announce(served: ServedElection, in_force: Mapping[str, str]) -> None:
 
 
 def _notify(
-    served: ServedElection, proxy: AnnouncedProxy, *, is_revoked: bool = False, is_replaced: bool = False
+    served: SiteElection, proxy: AnnouncedProxy, *, is_revoked: bool = False, is_replaced: bool = False
 ) -> None:
     if not proxy.account.identifier:  # they were removed from the roll
         return
@@ -80,7 +76,7 @@ def _notify(
             queue.enqueue(routes, Priority.NOTICE, expires=vote_status_of(served).grace_ends)
 
 
-def _recorded(served: ServedElection, *, is_giver: bool) -> list[str]:
+def _recorded(served: SiteElection, *, is_giver: bool) -> list[str]:
     if not is_giver:
         return [_("%(name)s has given you a proxy. During the vote, their ballots are listed with yours.")]
     return [
@@ -92,7 +88,7 @@ def _recorded(served: ServedElection, *, is_giver: bool) -> list[str]:
     ]
 
 
-def _revoked(served: ServedElection, *, is_giver: bool, is_replaced: bool) -> list[str]:
+def _revoked(served: SiteElection, *, is_giver: bool, is_replaced: bool) -> list[str]:
     """Word a revocation, without telling whether a ballot was cast: others may read the message."""
     if not is_giver:
         return [_("The proxy that %(name)s gave you was revoked. You can no longer vote in their place.")]

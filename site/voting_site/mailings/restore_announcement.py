@@ -10,7 +10,8 @@ from functools import cache
 from pathlib import Path
 
 from evote.frontend.files import last_continuation, read_restored
-from voting_site.elections.registry import ELECTION_FAILURES, ServedElection, log_failure, served_elections
+from evote.web._hosting.served_election import ELECTION_FAILURES
+from voting_site.elections.registry import SiteElection, log_failure, served_elections
 from voting_site.mailings import control
 from voting_site.outbox.models import Mailing
 from voting_site.votes import all_votes, using_vote
@@ -33,7 +34,7 @@ def _was_restored(folder: Path) -> bool:
     return read_restored(folder) is not None
 
 
-def _occasion(served: ServedElection) -> str:
+def _occasion(served: SiteElection) -> str:
     """Return a digest of what voters must be told of, or "" if there is nothing."""
     restored = read_restored(served.folder)
     if restored and restored.cause and restored.outcome != "halted":
@@ -42,7 +43,7 @@ def _occasion(served: ServedElection) -> str:
     return amendment.digest().hex() if amendment else ""
 
 
-def _announce(served: ServedElection) -> None:
+def _announce(served: SiteElection) -> None:
     if served.is_purged or not (digest := _occasion(served)):
         return
     if not control.vote_mailings(Mailing.Kind.RESTORE).filter(amendment=digest).exists():

@@ -16,8 +16,12 @@ from django.utils.crypto import salted_hmac
 from django.utils.module_loading import import_string
 from django.utils.translation import gettext as _
 
+from evote.web._hosting.screens.suspended_contests import resumed_at
+from evote.web._hosting.screens.time_formatting import from_timestamp
+from evote.web._hosting.screens.vote_status import vote_status_of
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.accounts.models import Account, active_accounts, getting_texts
-from voting_site.elections.registry import ELECTION_FAILURES, log_failure, served_elections
+from voting_site.elections.registry import log_failure, served_elections
 from voting_site.mailings import control
 from voting_site.mailings.reach import channel_of, provider_of
 from voting_site.mailings.voting_hours import continued_phases, has_stopped_election
@@ -25,10 +29,8 @@ from voting_site.outbox import queue
 from voting_site.outbox.content import Content
 from voting_site.outbox.due_work import is_mailing_due
 from voting_site.outbox.models import Mailing, Message, Priority, State
-from voting_site.page_context import overall_status, vote_status_of
+from voting_site.page_context import overall_status
 from voting_site.sign_in.requirements import signs_in_by_link
-from voting_site.suspended_contests import resumed_at
-from voting_site.time_formatting import from_timestamp
 from voting_site.votes import current_vote, using_vote, vote_with_key
 
 BATCH_SIZE: Final = 500

@@ -14,10 +14,14 @@ from django.utils.translation import override
 
 from evote.box import Proxy
 from evote.manifest import Election
+from evote.web._hosting.screens.counting_notices import counting_notices
+from evote.web._hosting.screens.paper_notices import PaperNotices
+from evote.web._hosting.screens.restore_notices import restore_notice
+from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.accounts.models import Account
 from voting_site.accounts.number_labels import number_label_of
 from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
-from voting_site.counting_notices import counting_notices
+from voting_site.bilingual_settings import in_language
 from voting_site.elections.registry import served_elections
 from voting_site.languages import if_offered
 from voting_site.letters import Letter, joined_pdf, letters_pdf
@@ -32,13 +36,10 @@ from voting_site.outbox.content import Route
 from voting_site.outbox.letterhead import Letterhead
 from voting_site.outbox.models import Mailing
 from voting_site.page_context import has_voting_codes, overall_status, topics_of
-from voting_site.paper_notices import PaperNotices
-from voting_site.restore_notices import restore_notice
 from voting_site.setting_dependent_phrases import link_warning, support_contact
 from voting_site.sign_in.codes import letter_password
 from voting_site.sign_in.links import example_link, issue_link, issued_link
 from voting_site.sign_in.requirements import letters_need_number, signs_in_by_link
-from voting_site.time_formatting import from_timestamp, in_language
 from voting_site.votes import current_vote
 
 _MAX_TOPICS: Final = 12

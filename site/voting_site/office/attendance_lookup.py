@@ -21,7 +21,7 @@ from voting_site.accounts.models import accounts_with, read_number
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_LOOKUPS, within_limit
 from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
 from voting_site.downloads import download
-from voting_site.elections.registry import ServedElection, served_elections
+from voting_site.elections.registry import SiteElection, served_elections
 from voting_site.form_validation import translated
 from voting_site.models import AttendanceLookup
 from voting_site.office.bureau_files import bureau_zip
@@ -80,7 +80,7 @@ def attendance(request: HttpRequest) -> HttpResponse:
     return render(request, "office/attendance.html", context, status=status)
 
 
-def _export(served: ServedElection) -> HttpResponse:
+def _export(served: SiteElection) -> HttpResponse:
     """Download what the bureau needs for ELG-5 and ELG-11. The box refuses during the vote."""
     reason = str(_("For the committee to check the voting codes."))
     data = bureau_zip(served.record, served.box.export_attendance(actor="bureau", reason=reason))

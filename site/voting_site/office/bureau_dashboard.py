@@ -22,10 +22,13 @@ from django.views.decorators.http import require_http_methods
 
 from evote.box import Phase
 from evote.record import Closing, MinutesAct, Opening, paths
+from evote.web._hosting.screens.page_locale import language
+from evote.web._hosting.screens.time_formatting import day_and_time, from_timestamp
+from evote.web._hosting.screens.vote_status import vote_status_of
 from voting_site.accounts.models import SignInCode
 from voting_site.elections import integrity_scheduler
 from voting_site.elections.integrity_alert_emails import alert_recipients, run_in_background
-from voting_site.elections.registry import ServedElection, served_elections
+from voting_site.elections.registry import SiteElection, served_elections
 from voting_site.integrity_check_subprocess import NOTICE, UNCHECKED
 from voting_site.mailings import reach
 from voting_site.models import AttendanceLookup, HelpDeskAction, IntegrityReport
@@ -33,8 +36,7 @@ from voting_site.office import turnout
 from voting_site.office.officer_sign_in import bureau_or_organiser
 from voting_site.officer_permissions import BUREAU, has_permission
 from voting_site.outbox import status as outbox
-from voting_site.page_context import overall_phase, vote_status_of
-from voting_site.time_formatting import day_and_time, from_timestamp, language
+from voting_site.page_context import overall_phase
 from voting_site.votes import current_vote
 
 CHECK_WAIT_SECONDS = 25
@@ -88,7 +90,7 @@ def _help_desk_actions() -> QuerySet[HelpDeskAction]:
     return actions.select_related("officer", "account__user").order_by("-pk")
 
 
-def _election_context(request: HttpRequest, served: ServedElection) -> dict[str, Any]:
+def _election_context(request: HttpRequest, served: SiteElection) -> dict[str, Any]:
     due = integrity_scheduler.next_check(served)
     return {
         "served": served,
@@ -106,7 +108,7 @@ def _election_context(request: HttpRequest, served: ServedElection) -> dict[str,
     }
 
 
-def _timeline(served: ServedElection) -> list[tuple[str, str, str]]:
+def _timeline(served: SiteElection) -> list[tuple[str, str, str]]:
     """Return the election's stages, from sealing to published minutes, for the timeline on the bureau's dashboard.
 
     Each has its state ("done", "now" or ""), its name, and when it was or will be.
@@ -135,7 +137,7 @@ def _timeline(served: ServedElection) -> list[tuple[str, str, str]]:
     ]
 
 
-def _findings(served: ServedElection) -> Iterator[AttentionItem]:
+def _findings(served: SiteElection) -> Iterator[AttentionItem]:
     """Yield the bureau's warnings for problems found by the last integrity check or within the last 24 hours.
 
     Each appears once, with its latest time. A warning is added if the scheduled checks are overdue.
@@ -160,11 +162,11 @@ def _findings(served: ServedElection) -> Iterator[AttentionItem]:
             )
 
 
-def _with_findings(served: ServedElection) -> QuerySet[IntegrityReport]:
+def _with_findings(served: SiteElection) -> QuerySet[IntegrityReport]:
     return IntegrityReport.objects.filter(vote=served.vote.key, election=served.name).exclude(findings=[])
 
 
-def _overdue_steps(served: ServedElection) -> Iterator[AttentionItem]:
+def _overdue_steps(served: SiteElection) -> Iterator[AttentionItem]:
     if ending := served.ending:
         yield AttentionItem(ending.explanation)
         return

@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
+from evote.web._hosting.screens.time_formatting import duration
 from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.models import sends_texts
 from voting_site.accounts.rate_limits import MAX_TEST_MESSAGES, within_limit
@@ -26,7 +27,6 @@ from voting_site.outbox.letterhead import as_test
 from voting_site.outbox.messaging import send_and_wait
 from voting_site.outbox.models import NOT_WRITTEN, PENDING, TEXT, Mailing, State
 from voting_site.providers.texts import can_receive_texts, text_parts
-from voting_site.time_formatting import duration
 from voting_site.votes import current_vote
 
 TITLES: Final = {

@@ -18,6 +18,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from evote.frontend.files import write_durably
+from evote.web._hosting.screens.page_locale import language
 from voting_site import site_settings
 from voting_site.office.organisers.forms import CredentialsForm, password_input, password_refusal
 from voting_site.outbox.bounces import open_inbox
@@ -28,7 +29,6 @@ from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.presets import PRESETS, recognise
 from voting_site.providers.smtp import MailServer
 from voting_site.site_settings import Mailbox, SiteSettings
-from voting_site.time_formatting import language
 
 MAX_ORGANISER_LENGTH: Final = 60
 """Longer names are cut short on phones."""

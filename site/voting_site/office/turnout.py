@@ -12,8 +12,8 @@ from django.utils.timezone import localtime
 
 from evote.manifest import AnyContest
 from evote.record import Closing, Opening, paths
-from voting_site.elections.registry import ServedElection
-from voting_site.time_formatting import from_timestamp
+from evote.web._hosting.screens.time_formatting import from_timestamp
+from voting_site.elections.registry import SiteElection
 
 HOUR = 3600
 
@@ -27,7 +27,7 @@ class Turnout:
     registered: int
 
 
-def by_contest(served: ServedElection) -> list[Turnout]:
+def by_contest(served: SiteElection) -> list[Turnout]:
     """Return the turnout of each contest."""
     manifest, voted = served.public.manifest, served.box.turnout()
     return [
@@ -35,7 +35,7 @@ def by_contest(served: ServedElection) -> list[Turnout]:
     ]
 
 
-def by_hour(served: ServedElection, day: str, contest: str) -> dict[str, Any] | None:
+def by_hour(served: SiteElection, day: str, contest: str) -> dict[str, Any] | None:
     """Return the data of the hourly turnout chart for a day (by default the last); None before the opening.
 
     It covers one contest, or all if `contest` names none. The ballot box omits a contest's hours with too few voters,

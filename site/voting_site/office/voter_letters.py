@@ -13,6 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_POST
 
+from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.accounts.models import Account
 from voting_site.downloads import download
 from voting_site.mailings import individual
@@ -20,7 +21,6 @@ from voting_site.models import HelpDeskAction
 from voting_site.office.officer_sign_in import help_desk_or_organiser, officer_required
 from voting_site.office.voter_page import account_at, log_action
 from voting_site.officer_permissions import ORGANISER
-from voting_site.time_formatting import from_timestamp
 
 BATCH_SIZE: Final = 500
 """Letters in one download, which a proxy must be willing to wait for."""

@@ -11,12 +11,12 @@ from django.conf import settings
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from evote.web._hosting.screens.time_formatting import duration
 from voting_site.outbox import channels
 from voting_site.outbox.bounces import reads_bounces
 from voting_site.outbox.models import EMAIL, NOT_WRITTEN, TEXT, Channel, Mailing, Message, Priority, State
 from voting_site.outbox.reports import BOUNCE_MAILBOX
 from voting_site.providers.outcomes import NOT_UNDERSTOOD
-from voting_site.time_formatting import duration
 from voting_site.votes import current_vote
 
 

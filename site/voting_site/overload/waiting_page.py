@@ -7,7 +7,7 @@ import gzip
 import math
 from functools import cached_property
 from typing import Final
-from urllib.parse import parse_qsl, urlencode
+from urllib.parse import parse_qsl
 
 from django.conf import settings
 from django.core import signing
@@ -17,11 +17,12 @@ from django.utils.translation import gettext as _
 from starlette.requests import Request
 from starlette.responses import HTMLResponse, JSONResponse, Response
 
+from evote.web._hosting.screens.rendering import TEXT_SIZES
+from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, page_policy
 from voting_site import site_settings
 from voting_site.languages import offered_languages, preferred_language
-from voting_site.middleware import ANONYMOUS_PATHS, TEXT_SIZES
+from voting_site.middleware import ANONYMOUS_PATHS
 from voting_site.overload.admission_queue import Place
-from voting_site.security_headers import CSP_HEADER, HEADERS, page_policy
 from voting_site.support import support_for
 from voting_site.votes import Vote
 
@@ -79,9 +80,7 @@ class Visit:
                 "organiser": self.vote.organiser or site.organiser,
                 "support": support_for(self.vote),
                 "text_size": size if size in TEXT_SIZES else "1",
-                "query": urlencode(
-                    [pair for pair in self.request.query_params.multi_items() if pair[0] != "lang"]
-                ),
+                "kept_query": [pair for pair in self.request.query_params.multi_items() if pair[0] != "lang"],
             }
             page = render_to_string("waiting.html", context).encode()
         headers = HEADERS | {CSP_HEADER: page_policy(settings.ACCENT), "Retry-After": str(pause)}

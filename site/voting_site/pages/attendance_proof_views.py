@@ -26,12 +26,14 @@ from django.views.decorators.http import require_GET, require_http_methods, requ
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import REFUSALS
 from evote.record import ATTENDANCE_NOTE_HEADER, AttendanceNote
+from evote.web._hosting.screens.number_formatting import grouped_hex
+from evote.web._hosting.screens.page_locale import active_language
+from evote.web._hosting.screens.time_formatting import from_timestamp, time_with_zone
 from voting_site import downloads
 from voting_site.accounts.rate_limits import MAX_ATTENDANCE_PROOFS, within_limit
 from voting_site.accounts.voter_usernames import full_name_of, voter_id
-from voting_site.asset_digests import PACKAGE, grouped_hex
-from voting_site.elections.registry import ServedElection, election_or_404, served_elections
-from voting_site.languages import active_language
+from voting_site.asset_digests import PACKAGE
+from voting_site.elections.registry import SiteElection, election_or_404, served_elections
 from voting_site.letters import qr_code
 from voting_site.outbox.content import Route
 from voting_site.outbox.letterhead import Letterhead
@@ -39,7 +41,6 @@ from voting_site.outbox.messaging import send_and_wait
 from voting_site.outbox.models import PENDING, State
 from voting_site.pages.custom_pages import emblem_file
 from voting_site.setting_dependent_phrases import organiser_name
-from voting_site.time_formatting import from_timestamp, time_with_zone
 from voting_site.votes import current_vote
 
 LINK = re.compile(rb"proof=([\w-]{100,4000})")
@@ -53,12 +54,12 @@ _STATUSES = {"sent": 200, "queued": 202, "unsent": 202, "invalid": 400, "limit":
 class VerifiedAttendance:
     """A signed statement that a voter has voted (a proof of attendance), verified, with the election that signed it."""
 
-    served: ServedElection
+    served: SiteElection
     signed: bytes
     note: AttendanceNote
 
     @classmethod
-    def verified(cls, served: ServedElection, signed: bytes) -> VerifiedAttendance:
+    def verified(cls, served: SiteElection, signed: bytes) -> VerifiedAttendance:
         """Verify an untrusted signed statement that a voter has voted, and return it as an instance of this class.
 
         Raise one of the exceptions in `REFUSALS` if this election did not sign it.

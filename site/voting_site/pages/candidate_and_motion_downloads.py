@@ -11,9 +11,9 @@ from django.views.decorators.http import require_GET
 
 from evote.errors import REFUSALS
 from evote.frontend.text import Language, render_candidate_lists, using_zone
-from voting_site.elections.registry import ServedElection, election_or_404
-from voting_site.question_text import file_kind
-from voting_site.time_formatting import language
+from evote.web._hosting.screens.page_locale import language
+from evote.web._hosting.screens.question_text import file_kind
+from voting_site.elections.registry import SiteElection, election_or_404
 
 
 @require_GET
@@ -30,7 +30,7 @@ def printed_lists(request: HttpRequest, election: str, contest: str) -> HttpResp
 
 
 @lru_cache(maxsize=256)
-def lists_pdf(served: ServedElection, contest: str, language: Language, amendments: int, zone: str) -> bytes:
+def lists_pdf(served: SiteElection, contest: str, language: Language, amendments: int, zone: str) -> bytes:
     """Render a contest's candidate lists as a PDF, and cache it.
 
     `amendments`, the number of amendments to the election, is only a cache key: each may change the voting hours.

@@ -24,13 +24,15 @@ from markdown_it import MarkdownIt
 from evote.errors import EvoteError
 from evote.frontend.files import read_bounded
 from evote.frontend.text import decode_text
-from voting_site import site_settings, theme_colour_contrast
-from voting_site.asset_digests import PACKAGE, static_file
-from voting_site.languages import active_language, staff_languages
+from evote.web._hosting.screens.assets import default_emblem
+from evote.web._hosting.screens.page_locale import active_language
+from evote.web._hosting.security_headers import CSP_HEADER, content_policy
+from voting_site import site_settings
+from voting_site.asset_digests import PACKAGE
+from voting_site.languages import staff_languages
 from voting_site.pages.eligibility_rules import published_rules
 from voting_site.pages.legal_facts import has_unfillable_placeholder, missing_facts, with_facts
 from voting_site.pages.released_texts import is_released_model
-from voting_site.security_headers import CSP_HEADER, content_policy
 from voting_site.votes import current_vote
 
 TITLES = {
@@ -128,8 +130,7 @@ def emblem_file() -> tuple[bytes, str]:
     if settings.EMBLEM:
         with suppress(OSError):
             return settings.EMBLEM.read_bytes(), mimetypes.guess_type(settings.EMBLEM)[0] or ""
-    ours = static_file("site/emblem.svg").read_text(encoding="utf-8")
-    return ours.replace(theme_colour_contrast.DEFAULT, settings.ACCENT).encode(), "image/svg+xml"
+    return default_emblem(settings.ACCENT), "image/svg+xml"
 
 
 @require_GET

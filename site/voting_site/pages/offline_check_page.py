@@ -16,47 +16,17 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.timezone import now
 from django.views.decorators.http import require_GET
 
-from evote.box import Phase
-from evote.errors import EvoteError
-from evote.frontend.text import read_contest_result
 from evote.record import paths
-from voting_site.asset_digests import FONT, script_names, static_file, style_sheet
-from voting_site.elections.registry import ServedElection, served_elections
-from voting_site.pages.ballot_counting_unit_lookup import has_whole_log, units_of
+from evote.web._hosting.screens.assets import FONT, style_sheet
+from evote.web._hosting.screens.check_page import has_whole_log, page_settings, units_of
+from voting_site.asset_digests import script_names, static_files
+from voting_site.elections.registry import SiteElection, served_elections
 from voting_site.pages.custom_pages import emblem_file
 
 _IMPORT = re.compile(r'(from |import\()"(\./|/static/)([^"]+\.js)"')
 
 
-def page_settings(served: ServedElection) -> dict[str, object]:
-    """Return the data about one election that the script of the page for checking a cast ballot needs."""
-    counted = served.phase == Phase.TALLIED
-    return {
-        "api": served.api,
-        "election": served.public.id.hex(),
-        "counted": counted,
-        "withheld": _withheld(served) if counted else [],
-    }
-
-
-def _withheld(served: ServedElection) -> list[str] | None:
-    """Return the ids of the contests left undecrypted because too few ballots were cast to keep votes secret.
-
-    Return None if the results cannot be read. Spec: SUM-2.
-    """
-    election = served.public
-    at_risk = (contest for contest in election.manifest.contests if not contest.accept_small)
-    try:
-        return [
-            contest.id
-            for contest in at_risk
-            if read_contest_result(served.record, election, contest).is_withheld
-        ]
-    except EvoteError:  # ballots can still be checked
-        return None
-
-
-def saved_files(served: ServedElection) -> Iterator[tuple[str, bytes]]:
+def saved_files(served: SiteElection) -> Iterator[tuple[str, bytes]]:
     """Yield the path and content of each web API response that the offline page for checking ballots embeds.
 
     The log and the closing (CKP-1) are included only once the vote is closed: an earlier copy would report later
@@ -81,7 +51,7 @@ def import_map() -> SafeString:
     modules = {}
     for name in script_names():
         source = import_by_name(
-            static_file(name).read_text(encoding="utf-8"), folder=name[: name.rindex("/") + 1]
+            static_files()[name].read_text(encoding="utf-8"), folder=name[: name.rindex("/") + 1]
         )
         modules[name] = data_url(source.encode(), "text/javascript")
     return mark_safe(json.dumps({"imports": modules}))  # noqa: S308 - names of our files, and base64
@@ -106,7 +76,7 @@ def offline(request: HttpRequest) -> HttpResponse:
         | {"units": units_of(served) if has_whole_log(served) else ()}
         for served in served_elections()
     ]
-    font = data_url(static_file(FONT).read_bytes(), "font/woff2")
+    font = data_url(static_files()[FONT].read_bytes(), "font/woff2")
     page = {
         "settings": elections,
         "programs": import_map(),

@@ -10,7 +10,8 @@ from django.shortcuts import render
 from django.views.decorators.http import require_GET
 
 from evote.software import software
-from voting_site.asset_digests import script_names, sha256_of, site_digest
+from evote.web._hosting.screens.assets import sha256_of
+from voting_site.asset_digests import script_names, site_digest, static_files
 from voting_site.elections.registry import served_elections
 
 running_software = cache(software)  # the integrity check detects later changes on disk
@@ -23,7 +24,7 @@ def software_page(request: HttpRequest) -> HttpResponse:
         "elections": [served.public for served in served_elections()],
         "running": running_software(),
         "site_digest": site_digest(),
-        "files": [(name, sha256_of(name)) for name in script_names()],
+        "files": [(name, sha256_of(static_files()[name])) for name in script_names()],
     }
     return render(request, "software-check.html", context)
 
@@ -31,5 +32,5 @@ def software_page(request: HttpRequest) -> HttpResponse:
 @require_GET
 def checksums(request: HttpRequest) -> HttpResponse:
     """Serve the SHA-256 digests of the site's JavaScript files, in the format that `sha256sum --check` reads."""
-    lines = (f"{sha256_of(name)}  static/{name}\n" for name in script_names())
+    lines = (f"{sha256_of(static_files()[name])}  static/{name}\n" for name in script_names())
     return HttpResponse("".join(lines), content_type="text/plain; charset=utf-8")

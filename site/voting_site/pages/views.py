@@ -4,28 +4,34 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterator
 from contextlib import suppress
+from functools import partial
+from typing import cast
 
 from django.contrib.auth.decorators import login_required
+from django.contrib.auth.models import User
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
 from django.utils.crypto import salted_hmac
 from django.views.decorators.http import require_GET, require_POST
 
-from evote.errors import REFUSALS, NotEligible
+from evote.errors import REFUSALS
 from evote.manifest import AnyContest
+from evote.web._hosting.screens.check_page import units_as_json
+from evote.web._hosting.screens.contexts import (
+    ballot_context,
+    check_context,
+    contest_page_context,
+    dashboard_context,
+)
+from evote.web._hosting.screens.page_locale import active_language
+from evote.web._hosting.screens.proxy_notices import revoke_proxy
 from voting_site.accounts.voter_usernames import voter_id
-from voting_site.elections.registry import ServedElection, election_or_404, served_elections
-from voting_site.languages import active_language
+from voting_site.elections.registry import SiteElection, election_or_404, served_elections
 from voting_site.page_context import voter_contests
-from voting_site.pages.ballot_counting_unit_lookup import has_whole_log
 from voting_site.pages.custom_pages import page_text
-from voting_site.pages.offline_check_page import page_settings
-from voting_site.pages.proxies import proxy_notices
 from voting_site.pages.visited_ballot_pages import mark_opened, opened_urls
-from voting_site.question_text import subject_of
 from voting_site.sign_in.ballot_status_after_sign_out import delete_summary_cookie
 from voting_site.sign_in.views import JUST_SIGNED_IN_KEY, SIGN_OUT_REASONS, signed_out_url
 from voting_site.support import support_for
@@ -47,13 +53,10 @@ def home(request: HttpRequest) -> HttpResponse:
 def dashboard(request: HttpRequest) -> HttpResponse:
     """Show the signed-in voter's contests and whether they have voted in each; after a sign-in, their only ballot."""
     own = voter_contests(request)
-    context = {
-        "done": sum(voter_contest.state == "voted" for voter_contest in own),
-        "all": len(own),
-        "opened": opened_urls(request, own),
-        "without_candidates": list(_without_candidates(request)),
-        "proxies": list(proxy_notices(request)),
-    }
+    voter = voter_id(request.user)
+    context = dashboard_context(voter, own, served_elections() if voter else ())
+    context["full_name"] = cast("User", request.user).get_full_name()
+    context["opened"] = opened_urls(request, own)
     has_more_to_say = len(own) != 1 or not own[0].open or context["without_candidates"] or context["proxies"]
     has_more_to_say = has_more_to_say or own[0].vote_status.restore
     is_skipped = request.session.pop(JUST_SIGNED_IN_KEY, False) and not (has_more_to_say or own[0].holder)
@@ -66,51 +69,21 @@ def dashboard(request: HttpRequest) -> HttpResponse:
     return response
 
 
-def _without_candidates(request: HttpRequest) -> Iterator[AnyContest]:
-    voter = voter_id(request.user)
-    for served in served_elections() if voter else ():
-        with suppress(NotEligible):
-            yield from map(served.contest, served.box.without_candidates(voter))
-
-
 @require_GET
 @login_required
 def vote(request: HttpRequest, election: str, contest: str, proxy: str = "") -> HttpResponse:
     """Show a contest's voting page. Choice, review, encryption and receipt then happen in the browser."""
-    others = {(one.served.name, one.contest.id, one.proxy_key): one for one in voter_contests(request)}
-    voter_contest = others.pop((election, contest, proxy), None)
+    own = voter_contests(request)
+    by_address = {(one.served.name, one.contest.id, one.proxy_key): one for one in own}
+    voter_contest = by_address.get((election, contest, proxy))
     if voter_contest is None and proxy:  # revoked; the list of ballots says so
         return redirect("dashboard")
     if voter_contest is None:
         raise Http404
     if voter_contest.open:
         mark_opened(request, voter_contest)
-    issuer = voter_contest.served.manifest.issuer
-    is_last = all(other.state == "voted" for other in others.values())
-    settings = {
-        "api": voter_contest.served.api,
-        "election": voter_contest.served.public.id.hex(),
-        "contest": voter_contest.contest.id,
-        "voter": voter_contest.voter,
-        "holder": voter_contest.holder,
-        "open": voter_contest.open,
-        "voted": voter_contest.state == "voted",
-        "place": voter_contest.storage_name,
-        "key": voter_contest.storage_secret("key"),
-        "last": is_last,
-        "audit": voter_contest.served.manifest.ballot_audit is not False,
-        "needsCode": issuer is not None,
-        "draftKey": _session_key(request, voter_contest.url),  # for a choice, while the language changes
-        "credentialKey": _session_key(request, f"credential of {issuer}"),
-    }
-    context = {
-        "voter_contest": voter_contest,
-        "next": next((voter_contest for voter_contest in others.values() if voter_contest.open), None),
-        "weighted": voter_contest.served.public.manifest.is_weighted(voter_contest.contest.id),
-        "last": is_last,
-        "opened": opened_urls(request, [voter_contest, *others.values()]),
-        "settings": settings,
-    }
+    context = ballot_context(voter_contest, own, partial(_session_key, request))
+    context["opened"] = opened_urls(request, own)
     return render(request, "vote.html", context)
 
 
@@ -122,7 +95,7 @@ def _session_key(request: HttpRequest, purpose: str) -> str:
 @require_GET
 def lists(request: HttpRequest) -> HttpResponse:
     """Show the public list of all contests, grouped by the body that they elect."""
-    bodies: dict[str, list[tuple[ServedElection, AnyContest]]] = {}
+    bodies: dict[str, list[tuple[SiteElection, AnyContest]]] = {}
     for served in served_elections():
         for contest in served.public.manifest.contests:
             bodies.setdefault(contest.body, []).append((served, contest))
@@ -137,13 +110,7 @@ def contest_lists(request: HttpRequest, election: str, contest: str) -> HttpResp
         selected = served.contest(contest)
     except REFUSALS as error:
         raise Http404 from error
-    context = {
-        "served": served,
-        "contest": selected,
-        "weighted": served.public.manifest.is_weighted(selected.id),
-        "only_lists": subject_of([selected]) == "lists",
-    }
-    return render(request, "contest.html", context)
+    return render(request, "contest.html", contest_page_context(served, selected))
 
 
 @require_GET
@@ -152,9 +119,13 @@ def proof(request: HttpRequest, status: int = 200) -> HttpResponse:
 
     It reads no session cookie.
     """
-    settings = [page_settings(served) for served in served_elections()]
-    early = not all(map(has_whole_log, served_elections()))
-    return render(request, "proof.html", {"settings": settings, "early": early}, status=status)
+    return render(request, "proof.html", check_context(served_elections()), status=status)
+
+
+@require_GET
+def units(request: HttpRequest) -> HttpResponse:
+    """Return the counting unit (group tallied together) of each ballot in the public log, for that page."""
+    return HttpResponse(units_as_json(served_elections()), content_type="application/json")
 
 
 def scanned(request: HttpRequest) -> HttpResponse:
@@ -163,6 +134,14 @@ def scanned(request: HttpRequest) -> HttpResponse:
     It is sent with status 404, which keeps it out of the browser's history.
     """
     return proof(request, status=404)
+
+
+@require_POST
+@login_required
+def revoke(request: HttpRequest, election: str) -> HttpResponse:
+    """Revoke the signed-in voter's proxy. Their list of ballots then shows where it stands."""
+    revoke_proxy(election_or_404(election), voter_id(request.user))
+    return redirect("dashboard")
 
 
 @require_POST

@@ -11,10 +11,11 @@ from django.shortcuts import render
 from django.utils.translation import gettext as _
 
 from evote.record import paths
-from voting_site.elections.registry import ELECTION_FAILURES, served_elections
-from voting_site.restore_notices import restore_state
-from voting_site.suspended_contests import is_wholly_suspended
-from voting_site.time_formatting import from_timestamp, time_with_zone
+from evote.web._hosting.screens.restore_notices import restore_state
+from evote.web._hosting.screens.suspended_contests import is_wholly_suspended
+from evote.web._hosting.screens.time_formatting import from_timestamp, time_with_zone
+from evote.web._hosting.served_election import ELECTION_FAILURES
+from voting_site.elections.registry import served_elections
 from voting_site.votes import Vote, all_votes, using_vote
 
 

@@ -18,9 +18,9 @@ from voting_site.accounts.identifier_normalisation import (
 )
 from voting_site.accounts.models import known_kinds, read_number, vote_accounts
 from voting_site.accounts.number_labels import number_label
+from voting_site.bilingual_settings import in_language
 from voting_site.sign_in.codes import LONG_DIGITS, SHORT_DIGITS
 from voting_site.sign_in.requirements import asks_number
-from voting_site.time_formatting import in_language
 from voting_site.votes import current_vote
 
 HELP_TEXTS = {

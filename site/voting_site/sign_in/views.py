@@ -22,6 +22,7 @@ from django.views.decorators.csrf import csrf_exempt, csrf_protect
 from django.views.decorators.debug import sensitive_post_parameters
 from django.views.decorators.http import require_GET, require_http_methods, require_POST
 
+from evote.web._hosting.screens.time_formatting import duration
 from voting_site.accounts.contact_validation import masked_phone
 from voting_site.accounts.models import (
     Account,
@@ -52,7 +53,6 @@ from voting_site.sign_in.codes import is_code_queued, last_valid_code, new_code,
 from voting_site.sign_in.forms import AddressForm, CodeForm, NumberForm, SignInForm
 from voting_site.sign_in.links import account_with_secret, issue_link
 from voting_site.sign_in.requirements import asks_number, letters_need_number, signs_in_by_link
-from voting_site.time_formatting import duration
 from voting_site.votes import current_vote
 
 LOGOUT_URL_KEY = "leave"

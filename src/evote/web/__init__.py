@@ -4,19 +4,23 @@
 Spec: WEB
 """
 
-try:
-    import fastapi  # noqa: F401
-except ModuleNotFoundError as error:
-    raise ModuleNotFoundError(
-        "evote.web needs the extra «web»; to install it: pip install fastapi uvicorn", name=error.name
-    ) from None
+from importlib.util import find_spec
+from typing import TYPE_CHECKING
 
-from evote.web.app import SILENT, create_app
-from evote.web.background_ballot_publisher import logging_file_limit, publishing
-from evote.web.background_steps import advancing
-from evote.web.errors import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
-from evote.web.route_dependencies import Hook, verify_same_voter
-from evote.web.trustee_app import create_trustee_app
+from evote._internal.lazy_imports import lazy_exports
+
+if find_spec("fastapi") is None:
+    raise ModuleNotFoundError(
+        "evote.web needs the extra «web»; to install it: pip install fastapi uvicorn", name="fastapi"
+    )
+
+if TYPE_CHECKING:
+    from evote.web.app import SILENT, create_app
+    from evote.web.background_ballot_publisher import logging_file_limit, publishing
+    from evote.web.background_steps import advancing
+    from evote.web.errors import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
+    from evote.web.route_dependencies import Hook, verify_same_voter
+    from evote.web.trustee_app import create_trustee_app
 
 __all__ = [
     "SILENT",
@@ -32,3 +36,5 @@ __all__ = [
     "publishing",
     "verify_same_voter",
 ]
+
+__getattr__ = lazy_exports(__name__)

@@ -14,6 +14,7 @@ from evote.encoding.canonical_document_base import Part
 from evote.office.remote import advance
 from evote.software import software
 from evote.web import publishing
+from evote.web._hosting import job_runner
 
 _PACKAGES = (
     "evote.board",
@@ -55,7 +56,8 @@ def load() -> None:
     with patch("voting_site.standby.term_start.proof_pool"):  # each worker starts its own
         import_module("voting_site.standby.term_start").preload()
     scheduler = import_module("voting_site.desk.hosted.scheduler")
-    publishing.__wrapped__.__kwdefaults__["every"] = scheduler.RETRY_SECONDS = advance._RETRY_SECONDS = 1
+    scheduler.RETRY_SECONDS = job_runner.RETRY_SECONDS = advance._RETRY_SECONDS = 1
+    publishing.__wrapped__.__kwdefaults__["every"] = 1
 
 
 @cache
@@ -63,4 +65,6 @@ def settle_on(election: Path) -> None:
     """Once the site has its vote: parse the sealed files, look for no migration, and render no PDF after the end."""
     RecordFolder(election / "record").election()
     _for_ever.enter_context(patch("voting_site.standby.term_start.call_command"))
-    _for_ever.enter_context(patch("voting_site.result_publishing.render_documents", return_value=({}, True)))
+    _for_ever.enter_context(
+        patch("evote.web._hosting.result_publishing.render_documents", return_value=({}, True))
+    )

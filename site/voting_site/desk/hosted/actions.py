@@ -13,6 +13,8 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.text import display_zone
 from evote.software import software
+from evote.web._hosting.result_publishing import show_provisional_result, shows_provisional_result
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.election_folders import LAPTOP, SERVER
 from voting_site.desk.hosted import contact_form, language_form, lots_form, trustee_mail, voter_invitations
 from voting_site.desk.hosted.election import INVITING_STAGES, HostedElection
@@ -25,8 +27,6 @@ from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_form_error, collect_errors, parse_text
 from voting_site.mailings.control import repeat_invitations
 from voting_site.outbox import status as outbox
-from voting_site.result_publishing import show_provisional_result, shows_provisional_result
-from voting_site.time_formatting import language
 from voting_site.votes import using_vote
 
 Form = Mapping[str, Any]

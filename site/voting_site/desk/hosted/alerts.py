@@ -16,6 +16,7 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.files import read_restored
 from evote.office import Alert
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.hosted.restore_summary import describe_backup
 from voting_site.desk.hosted.scheduler import failures_of
 from voting_site.desk.hosted.status import alert_text
@@ -23,7 +24,6 @@ from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.outbox import status as outbox
 from voting_site.support import support_for
-from voting_site.time_formatting import language
 
 
 class Remedy(NamedTuple):

@@ -7,10 +7,10 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.files import is_file, read_bounded, read_restored
 from evote.record import Amendment, CancelChange, HoursChange, ResumeChange, SoftwareChange, SuspendChange
+from evote.web._hosting.screens.paper_notices import PaperNotices
+from evote.web._hosting.screens.time_formatting import day_and_time, from_timestamp
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.status import ElectionStatus
-from voting_site.paper_notices import PaperNotices
-from voting_site.time_formatting import day_and_time, from_timestamp
 
 
 def pending_amendment(status: ElectionStatus) -> Amendment | None:

@@ -14,6 +14,8 @@ from django.utils.translation import gettext as _
 
 from evote import BallotBox
 from evote.frontend.files import ElectionFolder, FileClosure, has_own_databases, remove_file
+from evote.web._hosting.result_publishing import is_published
+from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.backup_state import record_erasure
 from voting_site.desk.election_folders import desk_file
 from voting_site.desk.hosted import trustee_mail
@@ -25,8 +27,6 @@ from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_p
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, parse_text
-from voting_site.result_publishing import is_published
-from voting_site.time_formatting import from_timestamp
 from voting_site.vote_removal import forget_voters
 
 _KEPT: Final = tuple(f"desk/{name}" for name in ("notes.json", "trustee-mail.json", ACCOUNTS_FILE))

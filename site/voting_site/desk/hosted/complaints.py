@@ -9,13 +9,13 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
+from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.desk.hosted.actions import offered_actions
 from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.minutes_notes import read_complaints, set_complaint
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_form_error, parse_text
-from voting_site.time_formatting import from_timestamp
 
 _STAGES: Final = ("voting", "closing", "paper", "decryption", "tie")
 

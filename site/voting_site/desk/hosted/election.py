@@ -22,6 +22,9 @@ from django.utils.translation import gettext as _
 from evote.frontend.files import hold_lock, make_folder, remove_file, try_lock
 from evote.frontend.text import display_zone, using_zone
 from evote.office import Exchange
+from evote.web._hosting.result_publishing import is_published, publish
+from evote.web._hosting.screens.endings import early_closing
+from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.desk.election_folders import LAPTOP, SERVER, DeskElection, read_json, write_json
 from voting_site.desk.hosted import minutes_notes, trustee_mail, voter_invitations
 from voting_site.desk.hosted.amendment_text import pending_amendment
@@ -30,12 +33,9 @@ from voting_site.desk.hosted.status import HostedStatus, is_checking
 from voting_site.desk.roll import voter_import
 from voting_site.desk.second_round import discard_spent_birth_dates
 from voting_site.desk.status import ElectionStatus
-from voting_site.endings import early_closing
 from voting_site.form_validation import FormError
 from voting_site.mailings.control import announce_early_closing, announce_no_result
 from voting_site.office.account_import import ImportRefused, sync_accounts
-from voting_site.result_publishing import is_published, publish
-from voting_site.time_formatting import from_timestamp
 from voting_site.votes import put_online, using_vote, vote_of
 
 ACCOUNTS_FILE: Final = "accounts-loaded.json"

@@ -8,10 +8,10 @@ from typing import Any, Final
 
 from django.conf import settings
 
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.status import ElectionStatus
 from voting_site.languages import all_languages, further_languages
 from voting_site.mailings import control
-from voting_site.time_formatting import language
 from voting_site.votes import set_languages, using_vote
 
 _FIELD: Final = "invitation_language"

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 from evote.frontend.drafts import WorksCouncil
 from evote.frontend.tables import POSTAL_NAMES, BadLine, clean_cell
 from evote.frontend.text import plain_words
+from voting_site.bilingual_settings import in_language
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.hosted.late_roll_change import RollChange, locked
 from voting_site.desk.prepare import issuer_files
@@ -22,7 +23,6 @@ from voting_site.desk.roll.voter_spreadsheet_parsing import Row, full_name
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, as_sentence, clean_line, parse_text
-from voting_site.time_formatting import in_language
 
 _PERSONAL: Final = ("voter_id", "name", "first_name", "email", "phone")
 _MAX_SUGGESTIONS: Final = 50

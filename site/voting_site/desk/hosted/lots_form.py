@@ -18,10 +18,10 @@ from django.utils.translation import gettext as _
 from evote.errors import StateError
 from evote.frontend.text import read_provisional_results, translate
 from evote.manifest import Drawing, DrawingSubject, Election
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
 from voting_site.form_validation import FormError, collect_errors, parse_text
-from voting_site.time_formatting import language
 
 
 @dataclass(frozen=True)

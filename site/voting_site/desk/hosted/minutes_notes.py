@@ -15,9 +15,9 @@ from django.utils.translation import ngettext
 from evote.errors import StateError
 from evote.frontend.files import hold_lock
 from evote.frontend.text import name_key
+from evote.web._hosting.result_publishing import is_published
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.models import HelpDeskAction
-from voting_site.result_publishing import is_published
 from voting_site.votes import vote_of
 
 _FILE: Final = "complaints.json"

@@ -16,10 +16,12 @@ from django.views.decorators.http import require_GET, require_POST
 from evote.box import BallotBox
 from evote.frontend.tables import write_table
 from evote.office import Exchange
+from evote.web._hosting.result_publishing import is_published
+from evote.web._hosting.screens.number_formatting import grouped_hex
+from evote.web._hosting.screens.suspended_contests import suspension_reasons
 from voting_site.accounts.models import active_accounts
 from voting_site.accounts.signed_in_voters import signed_in_voters
 from voting_site.accounts.voter_usernames import voter_id
-from voting_site.asset_digests import grouped_hex
 from voting_site.desk import encrypted_election_transfer, second_round, views
 from voting_site.desk.election_folders import TRUSTEES
 from voting_site.desk.election_templates import titles_of
@@ -49,10 +51,8 @@ from voting_site.form_validation import FormError, as_form_error
 from voting_site.models import HelpDeskAction
 from voting_site.office.voter_page import log_action
 from voting_site.outbox import status as outbox
-from voting_site.result_publishing import is_published
 from voting_site.sign_in.codes import letter_password
 from voting_site.support import support_for
-from voting_site.suspended_contests import suspension_reasons
 from voting_site.votes import using_vote
 
 _TURNOUT_SECONDS: Final = 20

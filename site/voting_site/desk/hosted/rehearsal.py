@@ -16,12 +16,12 @@ from django.utils.translation import gettext as _
 from evote.errors import CouldNotCheck
 from evote.frontend.files import drop_shared_stores, hold_lock, is_folder, make_folder, paths_in, remove_tree
 from evote.verify import no_progress
+from evote.web._hosting.result_publishing import is_published, publish
 from voting_site.desk.election_folders import DeskElection, desk_file
 from voting_site.desk.rehearsal import build_rehearsal, close_and_count, rehearsal_id, server_rehearsal_of
 from voting_site.desk.roll import voter_import
 from voting_site.mailings import control
 from voting_site.office.account_import import sync_accounts
-from voting_site.result_publishing import is_published, publish
 from voting_site.vote_removal import take_offline
 from voting_site.votes import REHEARSAL_PREFIX, Vote, all_votes, put_online, using_vote
 

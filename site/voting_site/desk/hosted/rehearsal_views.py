@@ -8,7 +8,9 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
+from evote.web._hosting.screens.page_locale import language
 from voting_site.accounts.models import active_accounts
+from voting_site.bilingual_settings import in_language
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.hosted import rehearsal
 from voting_site.desk.rehearsal import MANUAL_VOTERS, server_rehearsal_of
@@ -20,7 +22,6 @@ from voting_site.form_validation import FormError
 from voting_site.outbox.rehearsal_messages import kept_messages
 from voting_site.sign_in.links import issue_link
 from voting_site.sign_in.requirements import signs_in_by_link
-from voting_site.time_formatting import in_language, language
 from voting_site.votes import using_vote
 
 

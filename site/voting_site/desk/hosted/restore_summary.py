@@ -9,10 +9,10 @@ from __future__ import annotations
 from django.utils.translation import gettext as _
 
 from evote.frontend.files import read_restored
+from evote.web._hosting.screens.time_formatting import day_and_time, from_timestamp
 from voting_site.accounts.models import active_accounts
 from voting_site.desk.election_folders import DeskElection
 from voting_site.mailings.reach import needing_letter
-from voting_site.time_formatting import day_and_time, from_timestamp
 from voting_site.votes import using_vote, vote_of
 
 

@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Advances every hosted election by the clock. Each worker runs a scheduler; file locks keep them apart.
-
-A job that has found nothing to do is skipped until one of the election's files changes, or one of its times comes.
-"""
+"""Advances every hosted election by the clock. Each worker runs a scheduler; file locks keep them apart."""
 
 from __future__ import annotations
 
@@ -14,7 +11,7 @@ from collections.abc import AsyncIterator, Iterator
 from contextlib import ExitStack, asynccontextmanager, contextmanager, suppress
 from pathlib import Path
 from threading import Thread
-from typing import Final, NamedTuple
+from typing import Final
 
 from django.conf import settings
 from django.db import connection
@@ -31,21 +28,17 @@ from evote.frontend.files import (
     remove_file,
     try_lock,
 )
+from evote.web._hosting.job_runner import POLL_SECONDS, RETRY_SECONDS, JobRunner
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.hosted.alert_mail import next_expiry, send_due_alerts
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
-from voting_site.desk.hosted.file_watch import FileWatch
 from voting_site.desk.hosted.late_roll_change import finish_interrupted
 from voting_site.desk.hosted.status import is_checking
 from voting_site.desk.rendering import DISPLAYED_ERRORS
 from voting_site.form_validation import as_form_error
-from voting_site.time_formatting import language
 from voting_site.votes import vote_locations
 
-POLL_SECONDS: Final = 2
-RETRY_SECONDS: Final = 30
-MAX_IDLE_SECONDS: Final = 600
-"""A job runs this often in any case, since a failing disk changes no time stamp."""
 _JOBS: Final = ("advance", "mail", "alerts")
 """They run apart, so that mail delays neither the opening nor the closing."""
 log = logging.getLogger("voting_site")
@@ -98,14 +91,6 @@ class _BusyError(Exception):
     """A request holds the election's lock, and may end without taking the steps that are due."""
 
 
-class _Idle(NamedTuple):
-    """A period in which a job has nothing to do, as long as the files keep these versions."""
-
-    versions: tuple[object, ...]
-    since: float
-    until: float
-
-
 def _idle_until(desk_election: DeskElection) -> float:
     try:
         return min(desk_election.exchange.idle_until(), next_expiry(desk_election))
@@ -113,57 +98,29 @@ def _idle_until(desk_election: DeskElection) -> float:
         return 0
 
 
-class Scheduler:
-    """Runs each election's jobs in threads of their own, so that a slow or failing one delays no other."""
+class Scheduler(JobRunner):
+    """Runs the jobs of the desk's elections."""
 
     def __init__(self) -> None:
-        self._threads: dict[tuple[Path, str], Thread] = {}
-        self._failed_at: dict[tuple[Path, str], float] = {}
+        super().__init__(_JOBS, (*vote_locations(), *filter(None, [settings.SITE_SETTINGS_FILE])))
         self._finished: set[Path] = set()
         self._mailed: dict[Path, str] = {}
-        self._idle: dict[tuple[Path, str], _Idle] = {}
-        self._watches: dict[Path, FileWatch] = {}
-        self._site_watch = FileWatch(*vote_locations(), *filter(None, [settings.SITE_SETTINGS_FILE]))
 
     def tick(self) -> list[Thread]:
-        """Start the jobs that are not running, idle or waiting to be retried, and return their threads."""
-        started = []
+        """Start the jobs that are due, and return their threads."""
         is_one = DeskElection(settings.DESK).exists
         folders = [settings.DESK] if is_one else list(paths_in(settings.DESK, "[!.]*"))
         self._finished &= set(folders)  # a later election may take the name of one that was removed
-        self._watches = {
-            folder: self._watches.get(folder) or FileWatch(folder)
-            for folder in folders
-            if folder not in self._finished
-        }
-        site_version = self._site_watch.version()
-        for folder, watch in self._watches.items():
-            versions = (site_version, watch.version())
-            for job in _JOBS:
-                if self._is_due(key := (folder, job), versions):
-                    self._threads[key] = Thread(target=self._run, args=(*key, versions), daemon=True)
-                    self._threads[key].start()
-                    started.append(self._threads[key])
-        return started
+        return self.start_due(folder for folder in folders if folder not in self._finished)
 
-    def _is_due(self, key: tuple[Path, str], versions: tuple[object, ...]) -> bool:
-        idle, now = self._idle.get(key), time.time()
-        if idle and idle.versions == versions and idle.since <= now < idle.until:  # a clock can be set back
-            return False
-        is_running = key in self._threads and self._threads[key].is_alive()
-        return not is_running and abs(now - self._failed_at.get(key, 0)) >= RETRY_SECONDS
-
-    def _run(self, folder: Path, job: str, versions: tuple[object, ...]) -> None:
-        since, is_unchanged = time.time(), None not in versions
+    def _run_job(self, folder: Path, job: str, *, is_unchanged: bool) -> float:
         try:
-            until = self._run_if_managed(DeskElection(folder), job, is_unchanged=is_unchanged)
-            if is_unchanged:
-                self._idle[folder, job] = _Idle(versions, since, min(until, since + MAX_IDLE_SECONDS))
-        except Exception as error:  # noqa: BLE001 - whatever it is, the other elections go on
-            self._failed_at[folder, job] = time.time()
-            _log_failure(folder, error)
+            return self._run_if_managed(DeskElection(folder), job, is_unchanged=is_unchanged)
         finally:
             connection.close()
+
+    def _log_failure(self, folder: Path, job: str, error: Exception) -> None:  # noqa: ARG002
+        log.error("A step of %s failed: %s", folder.name, type(error).__name__)
 
     def _run_if_managed(self, desk_election: DeskElection, job: str, *, is_unchanged: bool) -> float:
         """Run a job unless another worker does, and return the time before which it need not run again."""
@@ -195,7 +152,7 @@ class Scheduler:
             return False
         except Exception as error:  # noqa: BLE001 - whatever it is, the organiser is told
             write_json(file, {"time": time.time(), **_in_both_languages(error)})
-            _log_failure(desk_election.folder, error)
+            self._log_failure(desk_election.folder, job, error)
             return False
         if failure:
             remove_file(file)
@@ -227,10 +184,6 @@ class Scheduler:
         if self._mailed.get(desk_election.folder) != change:
             hosted.send_mail()
             self._mailed[desk_election.folder] = change
-
-
-def _log_failure(folder: Path, error: Exception) -> None:
-    log.error("A step of %s failed: %s", folder.name, type(error).__name__)
 
 
 def _in_both_languages(error: Exception) -> dict[str, str]:

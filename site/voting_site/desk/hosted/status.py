@@ -11,7 +11,8 @@ from django.conf import settings
 from django.utils.translation import gettext as _
 
 from evote.office import Alert, ElectionStage, ExchangeStatus
-from voting_site.counting_notices import period_in_words
+from evote.web._hosting.result_publishing import is_published, shows_provisional_result
+from evote.web._hosting.screens.counting_notices import period_in_words
 from voting_site.desk.election_folders import LAPTOP, STEPS
 from voting_site.desk.hosted.after_restore import next_after_restore
 from voting_site.desk.hosted.amendment_text import pending_amendment
@@ -19,7 +20,6 @@ from voting_site.desk.hosted.paper_steps import describe_paper_step
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus, NextStep, add_missing_keys
 from voting_site.form_validation import translated
-from voting_site.result_publishing import is_published, shows_provisional_result
 
 SIGNING_MINUTES: Final = (5, 15, 60)
 """How long the trustees may be given to sign an early closing."""

@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 
 from evote.errors import StateError
 from evote.frontend.drafts import is_own_copy_advised
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import LAPTOP, SERVER
 from voting_site.desk.hosted import (
@@ -33,7 +34,6 @@ from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, clean_line, parse_text
 from voting_site.office import legal_facts_form
-from voting_site.time_formatting import language
 
 _MAX_VOTERS_SHOWN = 300
 

@@ -19,7 +19,7 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 from starlette.types import ASGIApp, Receive, Scope, Send
 
 from evote.frontend.files import write_durably
-from voting_site.security_headers import HEADERS
+from evote.web._hosting.security_headers import HEADERS
 
 ENTRY_PREFIX: Final = "/enter/"
 _COOKIE: Final = "desk"

@@ -9,6 +9,7 @@ from django.http import Http404, HttpRequest, HttpResponse, StreamingHttpRespons
 from django.http.response import HttpResponseBase
 from django.views.decorators.http import require_GET
 
+from voting_site.bilingual_settings import in_language
 from voting_site.desk import encrypted_election_transfer
 from voting_site.desk.laptop import local_test_site, station_link
 from voting_site.desk.laptop.status import LaptopStatus
@@ -18,7 +19,6 @@ from voting_site.desk.rendering import election_view, render_page
 from voting_site.desk.roll import voter_import
 from voting_site.desk.views import results_context, turnout
 from voting_site.desk_names import slug
-from voting_site.time_formatting import in_language
 
 _VOTERS_SHOWN: Final = 200
 

@@ -8,7 +8,9 @@ import secrets
 from pathlib import Path
 
 from evote.frontend.text import display_zone
-from voting_site import theme_colour_contrast
+from evote.web._hosting.screens import theme_colour_contrast
+from evote.web._hosting.screens.page_locale import set_default_locale
+from voting_site.django_locale import DjangoLocale
 from voting_site.exception_log_redaction import LOGGING  # noqa: F401 - a setting
 
 HERE = Path(__file__).parents[2]
@@ -33,11 +35,9 @@ TEMPLATES = [
         "OPTIONS": {
             "builtins": [
                 "django.templatetags.i18n",
-                "voting_site.question_text",
                 "voting_site.asset_tags",
-                "voting_site.time_formatting",
-                "voting_site.number_tags",
-                "voting_site.lang_and_elision_filters",
+                "voting_site.screen_tags",
+                "voting_site.elision_filter",
             ],
             "libraries": {"desk": "voting_site.desk.rendering"},
         },
@@ -59,3 +59,4 @@ LOCALE_PATHS = [HERE / "locale"]
 TIME_ZONE = display_zone().key
 USE_TZ = True
 VOTER_LANGUAGES: list[str] = []  # no voter reads the laptop's own pages
+set_default_locale(DjangoLocale())

@@ -19,12 +19,11 @@ from django.core.wsgi import get_wsgi_application
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 from starlette.routing import Mount, Router
-from starlette.staticfiles import StaticFiles
 
 from evote.frontend.files import make_folder, remove_tree, try_lock, write_durably
 from evote.frontend.text import language_of_locale
-from voting_site.asset_digests import FOLDERS
 from voting_site.desk.laptop.middleware import LocalAccessMiddleware, new_entry_path
+from voting_site.static_files import static_mounts
 
 _LEFTOVERS = ("passing", "rehearsing", "arriving", "discarded", "site")
 
@@ -45,7 +44,7 @@ def application(host: str, home: str, entry: Path) -> LocalAccessMiddleware:
     `host` is its host and port, `home` its URL prefix, and `entry` the file with the sign-in token's digest.
     """
     pages: Any = WSGIMiddleware(get_wsgi_application())  # type: ignore[arg-type]
-    routes = [Mount("/static/site", StaticFiles(directory=FOLDERS["site"])), Mount(home, pages)]
+    routes = [*static_mounts(), Mount(home, pages)]
     return LocalAccessMiddleware(Router(routes), host, home, entry)
 
 

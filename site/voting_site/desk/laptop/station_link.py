@@ -29,6 +29,7 @@ from evote.frontend.files import (
     write_durably,
 )
 from evote.office import RemoteElection
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.election_folders import (
     STATION_FOLDER,
     DeskElection,
@@ -38,7 +39,6 @@ from voting_site.desk.election_folders import (
     read_json,
     write_json,
 )
-from voting_site.time_formatting import language
 
 _LINK_FILE: Final = "link.json"
 _KEY_BYTES: Final = 32

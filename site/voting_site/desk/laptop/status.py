@@ -8,10 +8,10 @@ from functools import cached_property
 from django.utils.translation import gettext as _
 
 from evote.office import ElectionStage
+from evote.web._hosting.result_publishing import is_published
 from voting_site.desk.laptop.wizard_thread import running_wizard
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus, NextStep, add_missing_keys
-from voting_site.result_publishing import is_published
 
 
 class LaptopStatus(ElectionStatus):

@@ -18,6 +18,8 @@ from evote.frontend.files import read_bounded
 from evote.frontend.text import printable
 from evote.frontend.wizards import run_ceremony, run_remote_session, run_tally, run_trustee_session
 from evote.record import KeyShareFile
+from evote.web._hosting.result_publishing import publish
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk import encrypted_election_transfer
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.laptop import local_test_site, station_link
@@ -30,8 +32,6 @@ from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import translated
-from voting_site.result_publishing import publish
-from voting_site.time_formatting import language
 
 _start_lock: Final = Lock()
 

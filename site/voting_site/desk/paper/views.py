@@ -16,7 +16,8 @@ from django.views.decorators.http import require_GET, require_POST
 from evote.errors import StateError
 from evote.frontend.drafts import count_as_text, count_sheet
 from evote.frontend.text import describe_early_station, display_zone
-from voting_site.asset_digests import grouped_hex
+from evote.web._hosting.screens.number_formatting import grouped_hex
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend
 from voting_site.desk.paper.entry import REVIEW, PaperEntry, locked_entry
 from voting_site.desk.prepare.optimistic_locking import StaleFormError
@@ -32,7 +33,6 @@ from voting_site.form_validation import (
     parse_text,
     translated,
 )
-from voting_site.time_formatting import language
 
 
 @require_GET

@@ -15,6 +15,8 @@ from evote.errors import ParameterError
 from evote.frontend.drafts import PLACEHOLDER_OPTION_ID, WorksCouncil
 from evote.frontend.text import COLLEGE_FIELDS, EMPLOYER_FIELDS, CouncilDetails, DetailField, council_contests
 from evote.manifest import AnyContest
+from evote.web._hosting.result_publishing import is_published
+from evote.web._hosting.security_headers import CSP_HEADER, PUBLISHED_POLICY
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.prepare.optimistic_locking import digest_of, locking_context, verify_current
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
@@ -22,8 +24,6 @@ from voting_site.desk.second_round import other_round_of
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, collect_errors, translated
-from voting_site.result_publishing import is_published
-from voting_site.security_headers import CSP_HEADER, PUBLISHED_POLICY
 
 
 @dataclass

@@ -10,12 +10,12 @@ from evote.frontend.files import ElectionFolder, is_file, write_durably
 from evote.frontend.tables import POSTAL_NAMES
 from evote.frontend.text import council_contests
 from evote.manifest import AnyContest, Draft
+from evote.web._hosting.result_publishing import is_published
 from voting_site.desk import birth_dates
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import CARRIED_NOTES, TRUSTEES, DeskElection, create
 from voting_site.desk.election_templates import new_origin
 from voting_site.desk.roll import voter_import, voter_upload
-from voting_site.result_publishing import is_published
 
 
 def copied_draft(source: DeskElection, old: Draft, name: str, organiser: str) -> Draft:

@@ -19,6 +19,7 @@ from evote.frontend.files import hold_lock, is_file, make_folder
 from evote.frontend.tables import MAX_RULES_BYTES, Exclusion, PreparedRoll, write_table
 from evote.frontend.text import is_visible
 from evote.manifest import Election
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
@@ -38,7 +39,6 @@ from voting_site.desk.roll.voter_spreadsheet_parsing import (
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import FormError, read_upload, translated
-from voting_site.time_formatting import language
 
 _MAX_ERRORS_SHOWN, _MAX_VOTERS_SHOWN = 30, 300
 _NO_ELECTOR: Final = "none"

@@ -17,10 +17,10 @@ from django.utils.translation import gettext as _
 
 from evote.frontend.text import display_zone, zone_by_name
 from evote.manifest import Draft, PaperVoting
+from evote.web._hosting.screens.time_formatting import day_and_time, from_timestamp
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.prepare.timetable_form import fields_of, parse_time, verify_duration
 from voting_site.form_validation import FormError, collect_errors
-from voting_site.time_formatting import day_and_time, from_timestamp
 
 _CHANNELS: Final[tuple[Literal["station", "post"], ...]] = ("station", "post")
 

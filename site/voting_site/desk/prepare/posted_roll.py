@@ -9,10 +9,10 @@ from django.utils import timezone
 from django.views.decorators.http import require_GET
 
 from evote.frontend.text import plain_words
+from evote.web._hosting.screens.time_formatting import day
 from voting_site.desk.rendering import election_view, render_page
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
-from voting_site.time_formatting import day
 
 
 @require_GET

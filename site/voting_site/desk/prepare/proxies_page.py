@@ -13,13 +13,13 @@ from django.views.decorators.http import require_POST
 
 from evote.frontend.tables import MAX_PROXIES_BYTES, TableReader
 from evote.frontend.text import collect_notices, describe_proxies, notice
+from evote.web._hosting.result_publishing import is_published
+from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.prepare.setup_step_decorator import verify_no_session
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, clean_line, parse_number, read_upload
-from voting_site.result_publishing import is_published
-from voting_site.time_formatting import language
 
 _PAGE_SIZE: Final = 200
 _MAX_LINES_AS_PDF: Final = 5000  # a longer list takes too much memory to typeset, and is given as HTML

@@ -38,6 +38,7 @@ from evote.frontend.drafts import (
 )
 from evote.frontend.text import missing_fonts
 from evote.manifest import AnswerRule, Draft, Question
+from evote.web._hosting.screens.question_text import question_texts
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
 from voting_site.desk.prepare import issuer_files, paper_fields, voter_options
@@ -49,7 +50,6 @@ from voting_site.desk.roll import voter_import, voter_upload
 from voting_site.desk.roll.vote_weight_privacy_check import rare_weights, weights_of
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, as_sentence
-from voting_site.question_text import question_texts
 
 _MIN_PERCENTAGE: Final = 10
 """A joint list whose parts are all smaller was meant as a ratio, such as 2 to 1."""

@@ -16,8 +16,8 @@ from django.utils.translation import gettext as _
 from evote.frontend.drafts import daily_publication_times
 from evote.frontend.text import display_zone, zone_by_name
 from evote.manifest import MAX_GRACE, Draft, Timetable
+from evote.web._hosting.screens.time_formatting import time_of_day
 from voting_site.form_validation import FormError, collect_errors
-from voting_site.time_formatting import time_of_day
 
 _REGIONS = ("Africa/", "America/", "Asia/", "Atlantic/", "Australia/", "Europe/", "Indian/", "Pacific/")
 _YEAR = 366 * 86_400

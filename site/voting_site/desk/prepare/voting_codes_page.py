@@ -13,6 +13,7 @@ from django.views.decorators.http import require_GET
 from evote.box import BallotBox
 from evote.frontend.files import ElectionFolder, hold_lock, make_folder
 from evote.record import paths
+from evote.web._hosting.result_publishing import is_published
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.prepare import issuer_files
@@ -23,7 +24,6 @@ from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, as_sentence
 from voting_site.office.bureau_files import bureau_zip
-from voting_site.result_publishing import is_published
 
 
 @get_or_post

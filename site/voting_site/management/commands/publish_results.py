@@ -5,10 +5,10 @@ from __future__ import annotations
 
 from django.core.management.base import CommandError
 
+from evote.web._hosting.result_publishing import publish
 from voting_site.elections.registry import served_elections
 from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.page_context import overall_phase, overall_status
-from voting_site.result_publishing import publish
 from voting_site.votes import using_vote
 
 

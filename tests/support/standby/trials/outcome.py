@@ -8,9 +8,9 @@ from contextlib import suppress
 from pathlib import Path
 
 from evote.storage.mirror.names import is_mirrored
+from evote.web._hosting.result_publishing import is_published
 from support.standby.checks import violations
 from support.standby.trials.lane import Lane
-from voting_site.result_publishing import is_published
 
 
 def _mirrored(root: Path) -> set[tuple[str, int, bytes]]:

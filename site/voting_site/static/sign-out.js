@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: GPL-3.0-or-later
+// What every page of the site does about the session: it signs out after some minutes without anybody, and leaves nothing behind.
+
+import { IdleTimer } from "./session.js";
+
+const { body } = document;
+const find = (selector) => document.querySelector(selector);
+const kiosk = body.classList.contains("kiosk");
+const kept = kiosk ? sessionStorage : localStorage;
+// Each vote has its own session and its own entries in the storage. An officer's session is the root's.
+const { sessionPath } = body.dataset;
+const prefix = sessionPath === "/" ? "" : sessionPath;
+if (location.hash === "#erase" && !body.dataset.session) { // after a sign-out
+  const isOwn = (name) => (prefix ? name.startsWith(prefix) : /^(active|[0-9a-f]{64})$/.test(name));
+  for (const name of Object.keys(kept).filter(isOwn)) kept.removeItem(name);
+  history.replaceState(null, "", location.pathname + location.search);
+}
+for (const link of document.querySelectorAll("a[data-reference]")) link.hash = location.hash; // from a QR code
+if (kiosk) {
+  for (const form of document.forms) {
+    form.autocomplete = "off";
+    if (form.action.endsWith("/sign-out/"))
+      form.addEventListener("submit", () => addEventListener("pagehide", () => sessionStorage.clear()));
+  }
+  addEventListener("pagehide", () => body.remove()); // the next voter may click «back»
+  addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
+}
+
+const keeps = () => "keep" in body.dataset; // see page.js
+const session = 1000 * body.dataset.session;
+
+// A voter's key does not outlast their session (see kept.js).
+if (!body.dataset.session) sessionStorage.removeItem("credential");
+
+if (session) stayOrLeave();
+
+/** Sign out once nobody has done anything for a while. Programs, scrolling and reloading are nobody. */
+function stayOrLeave() {
+  const button = find("#sign-out");
+  const reloaded = performance.getEntriesByType("navigation")[0]?.type === "reload";
+  const timer = new IdleTimer({ who: body.dataset.who, length: session, reloaded, prefix }, kept, {
+    isHeld: keeps,
+    warn: (soon) => find(".leaving")?.toggleAttribute("hidden", !soon),
+    keepAlive: () => fetch(sessionPath).catch(() => {}),
+    signOut() {
+      button.name = "idle"; // nobody asked for it: ballots without a receipt stay
+      button.click();
+    },
+    signOutInPlace() {
+      const fields = new FormData(button.form);
+      fields.set("idle", "");
+      return fetch(button.form.action, { method: "POST", body: fields });
+    },
+    signedOut() { // what cannot be had again stays on the page: not who was there, nor their choice
+      body.classList.add("left");
+      for (const one of document.querySelectorAll(".named, .chosen > *, [name=page_voter]")) one.remove();
+      dispatchEvent(new Event("signedout"));
+    },
+    leave: (idle) => location.replace(sessionPath + (kiosk ? "" : idle ? "signed-out/?idle" : "?left")),
+  });
+  addEventListener("submit", ({ target }) => target.action === button.form.action && timer.asked());
+  for (const event of ["pointerdown", "click", "keydown", "wheel", "input"])
+    addEventListener(event, ({ isTrusted }) => isTrusted && timer.renew());
+  addEventListener("news", () => timer.news());
+  setInterval(() => timer.look(), 1000);
+}

@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The screens' scripts, styles and font: their names below the static address, their digests and their tags.
+
+Browsers check the digests of what a page loads, but not of what a worker loads.
+"""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import re
+from functools import cache
+from pathlib import Path
+from typing import Final
+
+from evote.software import client_folder
+from evote.storage.file_location_type import name_below
+from evote.storage.files import walk_files
+from evote.web._hosting.screens.theme_colour_contrast import DEFAULT, TINTS, tint
+
+FOLDER: Final = Path(__file__).parent / "static"
+FONT: Final = "site/schibsted-grotesk.woff2"
+
+
+def files_below(folder: Path, prefix: str) -> dict[str, Path]:
+    """Return a folder's files by their names below the static address, which begin with `prefix`."""
+    return {prefix + name_below(folder, found.path): found.path for found in walk_files(folder)}
+
+
+@cache
+def library_files() -> dict[str, Path]:
+    """Return the library's static files by name, such as `site/vote.js`. The sealed digest covers them."""
+    return files_below(FOLDER, "site/") | files_below(client_folder(), "client/")
+
+
+@cache
+def sha256_of(file: Path) -> str:
+    """Return the SHA-256 of a static file in hexadecimal, as `sha256sum` prints it."""
+    return hashlib.sha256(file.read_bytes()).hexdigest()
+
+
+@cache
+def integrity_of(file: Path) -> str:
+    """Return the Subresource Integrity digest of a static file."""
+    return sri_digest(file.read_bytes())
+
+
+def sri_digest(data: bytes) -> str:
+    """Return the Subresource Integrity digest (SHA-384) of some bytes, also used in Content Security Policies."""
+    return f"sha384-{base64.b64encode(hashlib.sha384(data).digest()).decode()}"
+
+
+@cache
+def style_sheet(accent: str, static: str = "/static") -> str:
+    """Return the CSS with the accent colour and the static address filled in, without comments and indentation."""
+    parts = (
+        (FOLDER / f"{name}.css").read_text(encoding="utf-8") for name in ("site", "questions", "results")
+    )
+    sheet = "".join(parts).replace(DEFAULT, accent)
+    for name in TINTS:
+        sheet = sheet.replace(tint(DEFAULT, name), tint(accent, name))
+    sheet = re.sub(r"\s*\n\s*", "\n", re.sub(r"(?s)/\*.*?\*/", "", sheet)).strip()
+    return sheet.replace(f"/static/{FONT}", f"{static}/{FONT}")
+
+
+def default_emblem(accent: str) -> bytes:
+    """Return the picture of a ballot box in the accent colour, as SVG."""
+    return (FOLDER / "emblem.svg").read_text(encoding="utf-8").replace(DEFAULT, accent).encode()

@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the page that checks a ballot is told of an election.
+
+That includes the counting unit of every entry of the public log, from which the page names a ballot's contest and
+section. A browser reads the whole list, so the server does not learn which ballot it looks for. Like a tracking code,
+the list is a label and no evidence.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+from collections.abc import Iterable
+from functools import lru_cache
+from threading import Lock
+
+from evote.box import Phase
+from evote.documents import read_contest_result
+from evote.errors import EvoteError
+from evote.web._hosting.served_election import ServedElection
+
+log = logging.getLogger("evote.web")
+_reading = Lock()  # reading every ballot takes seconds, and many voters may ask at once
+
+
+def page_settings(served: ServedElection) -> dict[str, object]:
+    """Return the data about one election that the script of the page for checking a cast ballot needs."""
+    counted = served.phase == Phase.TALLIED
+    return {
+        "api": served.api,
+        "election": served.public.id.hex(),
+        "counted": counted,
+        "withheld": _withheld(served) if counted else [],
+    }
+
+
+def _withheld(served: ServedElection) -> list[str] | None:
+    """Return the ids of the contests left undecrypted because too few ballots were cast to keep votes secret.
+
+    Return None if the results cannot be read. Spec: SUM-2.
+    """
+    election = served.public
+    at_risk = (contest for contest in election.manifest.contests if not contest.accept_small)
+    try:
+        return [
+            contest.id
+            for contest in at_risk
+            if read_contest_result(served.record, election, contest).is_withheld
+        ]
+    except EvoteError:  # ballots can still be checked
+        return None
+
+
+def has_whole_log(served: ServedElection) -> bool:
+    """Tell whether the vote is closed, so that the public log holds every ballot."""
+    return served.phase in (Phase.CLOSED, Phase.TALLIED)
+
+
+def units_of(served: ServedElection) -> tuple[int, ...]:
+    """Return, for each entry of the public log, its ballot's counting unit (a group of ballots tallied together).
+
+    A unit is given as an index into the manifest's units, and -1 marks an entry that is not a ballot.
+
+    The list is empty while the log is not public (WEB-5), or if its ballots cannot be read.
+    """
+    if not has_whole_log(served) and served.public.manifest.publication.audience != "public":
+        return ()
+    try:
+        with _reading:
+            return served.record.while_still(lambda: _read_units(served, served.record.head()))
+    except EvoteError as error:
+        log.error("The ballots of the log cannot be read: %s", type(error).__name__)  # noqa: TRY400 - no traceback
+        return ()
+
+
+@lru_cache(maxsize=16)
+def _read_units(served: ServedElection, _head: bytes) -> tuple[int, ...]:
+    """Read `units_of`. `_head` is only the cache key, so the log is read again when it grows."""
+    election = served.public
+    indexes = {unit.id: index for index, unit in enumerate(election.manifest.counting.units)}
+    ballots = (item.ballot for item in served.record.log(election).items())
+    return tuple(indexes[json.loads(ballot)["unit"]] if ballot else -1 for ballot in ballots)
+
+
+def units_as_json(elections: Iterable[ServedElection]) -> str:
+    """Return `units_of` each election by its id, as the page reads it from `proof/units.json`."""
+    return json.dumps(
+        {served.public.id.hex(): units_of(served) for served in elections}, separators=(",", ":")
+    )

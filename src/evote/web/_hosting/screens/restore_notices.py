@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What voters are told about a vote that was restored from a backup, or whose database has lost data.
+
+Spec: BAK-25, BAK-26, SRV-38
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Literal
+
+from evote.board.restore_marker import last_continuation, read_restored, restriction
+from evote.record.sealed_election_data import PublicElection
+from evote.storage import is_file
+from evote.web._hosting.screens.page_locale import gettext as _
+
+RestoreState = Literal["", "halted", "stopped", "continued"]
+"""The state "stopped" is read-only or cancel-only, except for an online-only vote that had closed before its backup."""
+
+
+def restore_state(folder: Path, public: PublicElection) -> RestoreState:
+    """Return what a restore means for an election's voters. If there was none, this looks for one file."""
+    if restored := read_restored(folder):
+        is_complete = not (restored.cause or public.in_force.paper) and is_file(folder / "record/close.json")
+        if (imposed := restriction(folder)) and not is_complete:
+            return "halted" if imposed == "halted" else "stopped"
+        if restored.cause:  # also when it was noticed after the count, too late for a halt
+            return "continued"
+    return "continued" if last_continuation(public) else ""
+
+
+def restore_notice(state: RestoreState, *, is_open: bool, is_signed_in: bool = False) -> str:
+    """Return what happened, and what a voter is to do."""
+    if not state:
+        return ""
+    if state == "halted":
+        advice = _("Voting is interrupted until it is decided whether it continues. Come back later.")
+    elif state == "stopped":
+        advice = _("Voting cannot continue on this site. Keep your receipt, if you have one.")
+    elif not is_open:
+        advice = _(
+            "The closing time has passed. If you voted, but are not shown as having voted when you sign in, "
+            "keep your receipt and tell the organiser."
+        )
+    elif is_signed_in:
+        advice = _("If you are not shown as having voted, vote again.")
+    else:
+        advice = _("Sign in. If you are not shown as having voted, vote again.")
+    return _("After a technical failure, some ballots may have been lost.") + " " + advice

@@ -1,0 +1,240 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A sealed election whose pages and web API are served, and the cache in which a process keeps such elections."""
+
+from __future__ import annotations
+
+import hashlib
+import math
+import time
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Container, Hashable
+from functools import cached_property
+from pathlib import Path
+from threading import Lock
+from typing import TYPE_CHECKING, Final, Generic, TypeVar
+
+from evote._internal.clock import Clock, system_clock
+from evote.board.file_closure_markers import is_voter_data_purged
+from evote.board.record_folder import RecordFolder
+from evote.box import BallotBox, Phase
+from evote.errors import CouldNotCheck, EvoteError
+from evote.manifest import AnyContest, Manifest
+from evote.record import Seal, paths
+from evote.record.sealed_election_data import PublicElection
+from evote.web._hosting.page_memo import once_per_page
+from evote.web._hosting.result_publishing import is_published, results_folder
+from evote.web._hosting.screens.endings import Ending, ending_of
+
+if TYPE_CHECKING:
+    from fastapi import FastAPI
+
+ELECTION_FAILURES: Final = (EvoteError, OSError)
+"""What is raised if an election's files or databases cannot be used."""
+IDLE_SECONDS: Final = 60
+"""The ballot box of a finished or replaced election is closed once it has not been used for this long."""
+_OPENING_WAIT_SECONDS: Final = 5
+
+
+class ServedElection(ABC):
+    """One sealing of an election, with its public record, and its ballot box and web API once they are needed.
+
+    A subclass supplies what depends on the host: the addresses, the sign-in, the voters' names and a secret.
+
+    Attributes:
+        folder: The election folder.
+        record: The folder of its public record, from which anybody can verify the election.
+        name: The first 12 hexadecimal digits of the election id.
+        is_purged: Whether its voters' data was erased, so that its box answers only from the record.
+    """
+
+    def __init__(self, folder: Path, clock: Clock = system_clock) -> None:
+        self.folder, self.record, self.clock = folder, RecordFolder(folder / "record"), clock
+        self._seal = self.record.bytes_of(paths.SEAL)
+        Seal.from_bytes(self._seal)  # a damaged seal must not pass for another election's
+        self.name = hashlib.sha256(self._seal).hexdigest()[:12]
+        self.is_purged = is_voter_data_purged(folder)
+        self._is_seal_final = False
+        self._final_public: PublicElection | None = None
+        self._opened: tuple[BallotBox, FastAPI] | None = None
+        self._last_used = -math.inf
+        self._opening, self._state = Lock(), Lock()  # the first may be held for long, the second never
+
+    @abstractmethod
+    def _open_box(self) -> tuple[BallotBox, FastAPI]:
+        """Open the ballot box, and create its web API."""
+
+    @property
+    @abstractmethod
+    def api(self) -> str:
+        """The URL prefix of this election's web API."""
+
+    @property
+    @abstractmethod
+    def downloads(self) -> str:
+        """The URL prefix of the files in `published`."""
+
+    @abstractmethod
+    def url(self, page: str, *parts: str) -> str:
+        """Return the address of one of this election's pages, or "" if the host has no such page.
+
+        The pages are `vote`, `vote-by-proxy`, `contest-lists`, `printed-lists`, `profession` and `revoke-proxy`.
+        """
+
+    @property
+    @abstractmethod
+    def storage_prefix(self) -> str:
+        """How the names of this election's entries in the browser's storage begin."""
+
+    @abstractmethod
+    def derive_secret(self, purpose: str, owner: str) -> str:
+        """Return 32 secret bytes in hexadecimal, which are always the same for the same arguments."""
+
+    @abstractmethod
+    def name_of(self, voter: str) -> str:
+        """Return a voter's name, or else their id."""
+
+    @property
+    @abstractmethod
+    def is_opening_held(self) -> bool:
+        """Whether the organiser keeps the vote from opening."""
+
+    def was_resealed(self) -> bool:
+        """Tell whether the folder now has another seal. Once the vote has opened it cannot, and nothing is read."""
+        if self._is_seal_final:
+            return False
+        opened = self.record.has(paths.OPEN)  # first, or a resealing and an opening could pass in between
+        resealed = self.record.bytes_of(paths.SEAL) != self._seal
+        self._is_seal_final = opened and not resealed
+        return resealed
+
+    @property
+    def is_finished(self) -> bool:
+        """Whether the log has ended, so that nothing about the election changes any more."""
+        return self._final_public is not None or self.record.has(paths.END)
+
+    @property
+    @once_per_page
+    def public(self) -> PublicElection:
+        """The election's seal, manifest, keys and amendments. Reading them opens no database."""
+        if opened := self._opened:
+            return opened[0].public
+        if self._final_public is None and self.is_finished:
+            self._final_public = self.record.election()
+        return self._final_public or self.record.election()
+
+    @cached_property
+    def manifest(self) -> Manifest:
+        """The sealed manifest. Unlike `public`, it needs no look for new amendments."""
+        return self.public.manifest
+
+    @property
+    @once_per_page
+    def phase(self) -> Phase:
+        """The election's phase. For a finished one, reading it opens no database."""
+        return Phase.TALLIED if self._opened is None and self.is_finished else self.box.phase
+
+    @property
+    def ending(self) -> Ending | None:
+        """How the vote ended, if without a result."""
+        return ending_of(self.folder, self.public, self.clock())
+
+    @property
+    def box(self) -> BallotBox:
+        """The election's ballot box, which is opened on first use. Do not keep it beyond a request."""
+        return self._open()[0]
+
+    def web_api(self) -> FastAPI:
+        """Return the election's web API. It may have to open the ballot box."""
+        return self._open()[1]
+
+    def web_api_if_open(self) -> FastAPI | None:
+        """Return the election's web API if that takes no waiting, and otherwise None."""
+        opened = self._use()
+        return opened[1] if opened else None
+
+    def _use(self) -> tuple[BallotBox, FastAPI] | None:
+        with self._state:
+            self._last_used = time.monotonic()
+            return self._opened
+
+    def _open(self) -> tuple[BallotBox, FastAPI]:
+        if opened := self._use():
+            return opened
+        # If a database hangs, only one thread may hang with it: the others serve the other votes too.
+        if not self._opening.acquire(timeout=_OPENING_WAIT_SECONDS):
+            raise CouldNotCheck("{text}", text="The ballot box is still being opened.", check="BOX-2")
+        try:
+            if opened := self._use():
+                return opened
+            box, api = self._open_box()
+            with self._state:
+                self._opened, self._last_used = (box, api), time.monotonic()
+            return box, api
+        finally:
+            self._opening.release()
+
+    def close_if_idle(self, seconds: float) -> bool:
+        """Close the ballot box unless it was used within `seconds`, and tell whether it is closed now."""
+        with self._state:
+            if time.monotonic() - self._last_used < seconds:
+                return False
+            opened, self._opened = self._opened, None
+        if opened:
+            opened[0].close()
+        return True
+
+    @property
+    def published(self) -> Path:
+        """The folder of result files for download, which `publish_results` fills."""
+        return results_folder(self.folder)
+
+    @property
+    def is_published(self) -> bool:
+        """Whether the election's downloadable result files have all been written."""
+        return is_published(self.folder)
+
+    def contest(self, contest_id: str) -> AnyContest:
+        """Return the election's contest with this id; raise ParameterError if there is none."""
+        return self.manifest.contest(contest_id)
+
+
+_Served = TypeVar("_Served", bound=ServedElection)
+
+
+class ElectionCache(Generic[_Served]):
+    """The served elections of a process. One is loaded again when it has been resealed or purged."""
+
+    def __init__(self) -> None:
+        self._loaded: dict[Hashable, _Served] = {}
+        self._replaced: list[_Served] = []  # no longer served, but perhaps still in use by a request
+        self._lock = Lock()
+
+    def get(self, key: Hashable, load: Callable[[], _Served]) -> _Served:
+        """Return the election that is kept under a key, as it is sealed now."""
+        known = self._loaded.get(key)
+        # After a purge, an open box would go on reading its deleted databases.
+        if known and not known.was_resealed() and known.is_purged == is_voter_data_purged(known.folder):
+            return known
+        fresh = load()
+        with self._lock:
+            if (latest := self._loaded.get(key)) and latest is not known:  # another thread was quicker
+                return latest
+            self._loaded[key] = fresh
+            self._replaced.extend([latest] if latest else [])
+        return fresh
+
+    def close_unused(
+        self,
+        is_served: Callable[[Hashable], bool],
+        keep: Container[_Served],
+        idle_seconds: float = IDLE_SECONDS,
+    ) -> None:
+        """Close the idle ballot boxes of all elections but `keep`, and forget those whose key is no longer served."""
+        with self._lock:
+            self._replaced.extend(self._loaded.pop(key) for key in list(self._loaded) if not is_served(key))
+            candidates = [
+                served for served in (*self._loaded.values(), *self._replaced) if served not in keep
+            ]
+        closed = {served for served in candidates if served.close_if_idle(idle_seconds)}
+        with self._lock:
+            self._replaced[:] = [served for served in self._replaced if served not in closed]
