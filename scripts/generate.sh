@@ -2,7 +2,7 @@
 # Usage: generate.sh [STEP]...
 # Writes the generated files anew. Steps run in this order, each after a change to what it names; by default, the first five.
 #   messages    a message, or its translation; stops if one lacks a translation
-#   client      the browser client, the checker, the trustee's page, or a package that they bundle; needs npm
+#   client      the browser client, the checker, the trustee's page, a script of the voter's screens, or a package that they bundle; needs npm
 #   reference   a public name or docstring, a command's help, or where a rule is checked
 #   formats     a published format: the schemas and the test vectors
 #   tutorial    a guided session
@@ -32,7 +32,7 @@ if wanted client; then
         npm ci --silent
         node trustee/vendor/make.js
         node checker/vendor/make.js
-        for task in types check checker trustee; do npm run --silent "$task"; done
+        for task in types check checker trustee screens; do npm run --silent "$task"; done
     )
 fi
 if wanted reference; then

@@ -23,7 +23,7 @@ from evote.errors import REFUSALS
 from evote.manifest import Manifest, Software
 from evote.record import Amendment, Seal, paths
 from evote.software import software
-from evote.web._hosting.screens.assets import style_sheet
+from evote.web._hosting.screens.assets import library_files, style_sheet
 from evote.web._hosting.screens.number_formatting import grouped_hex
 from evote.web._hosting.security_headers import CSP_HEADER, page_policy
 from voting_site.asset_digests import script_names, site_digest, static_files
@@ -136,12 +136,12 @@ def verify_served(address: str, election: str, session: str = "") -> int:
                 raise SiteAltered(f"/static/{name} is not of the published program.")
 
     names = (*script_names(), "site/receipt.css")  # all, since a script can import one that no page names
-    compare(name for name in names if name.startswith("client/"))
+    compare(name for name in names if name in library_files())  # the seal covers these
     if grouped_hex(site_digest()) not in get(f"{home}program/").text:
         raise CheckInconclusive(
             f"The site says that it runs another evote-site than this one; see its page {home}program/."
         )
-    compare(name for name in names if name.startswith("site/"))
+    compare(name for name in names if name not in library_files())
     ballots = get(f"{home}scrutins/").text if session else ""
     voting = re.findall(rf'href="({home}scrutins/[^"/]+/[^"/]+/)"', ballots)
     if session and not voting:

@@ -33,6 +33,8 @@ for function in (
 class _Site:
     """The site as the `Host` of a screen, within one of its own pages."""
 
+    static = "/static"
+
     def __init__(self, context: template.Context) -> None:
         self._context = context
 

@@ -5,25 +5,20 @@ from __future__ import annotations
 
 import base64
 import json
-import re
 from collections.abc import Iterator
 from functools import cache
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
-from django.utils.safestring import SafeString, mark_safe
 from django.utils.timezone import now
 from django.views.decorators.http import require_GET
 
 from evote.record import paths
-from evote.web._hosting.screens.assets import FONT, style_sheet
+from evote.web._hosting.screens.assets import FONT, bundle_name, library_files, style_sheet
 from evote.web._hosting.screens.check_page import has_whole_log, page_settings, units_of
-from voting_site.asset_digests import script_names, static_files
 from voting_site.elections.registry import SiteElection, served_elections
 from voting_site.pages.custom_pages import emblem_file
-
-_IMPORT = re.compile(r'(from |import\()"(\./|/static/)([^"]+\.js)"')
 
 
 def saved_files(served: SiteElection) -> Iterator[tuple[str, bytes]]:
@@ -46,25 +41,14 @@ def saved_files(served: SiteElection) -> Iterator[tuple[str, bytes]]:
 
 
 @cache
-def import_map() -> SafeString:
-    """Return an import map that embeds every JavaScript module as a `data:` URL under its name."""
-    modules = {}
-    for name in script_names():
-        source = import_by_name(
-            static_files()[name].read_text(encoding="utf-8"), folder=name[: name.rindex("/") + 1]
-        )
-        modules[name] = data_url(source.encode(), "text/javascript")
-    return mark_safe(json.dumps({"imports": modules}))  # noqa: S308 - names of our files, and base64
+def script_url() -> str:
+    """Return the check page's bundle as a `data:` URL."""
+    return data_url(library_files()[bundle_name("proof.js")].read_bytes(), "text/javascript")
 
 
 def data_url(data: bytes, kind: str) -> str:
     """Encode bytes of a media type as a `data:` URL."""
     return f"data:{kind};base64,{base64.b64encode(data).decode()}"
-
-
-def import_by_name(source: str, folder: str) -> str:
-    """Rewrite a JavaScript module's relative imports to import map names, since `data:` modules cannot use them."""
-    return _IMPORT.sub(lambda found: f'{found[1]}"{folder if found[2] == "./" else ""}{found[3]}"', source)
 
 
 @require_GET
@@ -76,10 +60,10 @@ def offline(request: HttpRequest) -> HttpResponse:
         | {"units": units_of(served) if has_whole_log(served) else ()}
         for served in served_elections()
     ]
-    font = data_url(static_files()[FONT].read_bytes(), "font/woff2")
+    font = data_url(library_files()[FONT].read_bytes(), "font/woff2")
     page = {
         "settings": elections,
-        "programs": import_map(),
+        "script": script_url(),
         "sheet": style_sheet(settings.ACCENT).replace(f"/static/{FONT}", font),
         "emblem": data_url(*emblem_file()),
         "served_elections": served_elections(),

@@ -40,11 +40,11 @@ def _content(file: Path, *, compressed: bool) -> bytes:
 def _headers(name: str, file: Path) -> dict[str, str]:
     """Return a file's headers.
 
-    Browsers cache it for two minutes, so that the encryption worker need not fetch again what the page has just
-    loaded. Longer would break after an upgrade, when a cached script no longer matches its integrity digest. The font
-    is cached for longer, or it would flash on every page.
+    A bundle's address changes with its content, so browsers keep it. They keep other files for two minutes: longer
+    would break after an upgrade, when a cached file no longer matches its integrity digest. The font has no digest, and
+    would flash on every page.
     """
-    seconds = 86400 if name.endswith(".woff2") else 120
+    seconds = 31_536_000 if name.startswith("bundles/") else 86_400 if name.endswith(".woff2") else 120
     return HEADERS | {
         "Cache-Control": f"max-age={seconds}",
         "ETag": f'W/"{sha256_of(file)}"',

@@ -13,12 +13,15 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
+from markupsafe import Markup
+
 from evote.software import client_folder
 from evote.storage.file_location_type import name_below
-from evote.storage.files import walk_files
+from evote.storage.files import paths_in, walk_files
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT, TINTS, tint
 
 FOLDER: Final = Path(__file__).parent / "static"
+_BUNDLES: Final = Path(__file__).parent / "bundles"
 FONT: Final = "site/schibsted-grotesk.woff2"
 
 
@@ -28,9 +31,17 @@ def files_below(folder: Path, prefix: str) -> dict[str, Path]:
 
 
 @cache
+def bundle_name(script: str) -> str:
+    """Return the name of a bundle such as `vote.js`. It holds a digest of all bundles, which load one another."""
+    listing = "".join(f"{sha256_of(file)}  {file.name}\n" for file in paths_in(_BUNDLES, "*.js"))
+    return f"bundles/{hashlib.sha256(listing.encode()).hexdigest()[:16]}/{script}"
+
+
+@cache
 def library_files() -> dict[str, Path]:
-    """Return the library's static files by name, such as `site/vote.js`. The sealed digest covers them."""
-    return files_below(FOLDER, "site/") | files_below(client_folder(), "client/")
+    """Return the library's static files by name: the bundles, and their sources. The sealed digest covers them all."""
+    bundles = {bundle_name(file.name): file for file in paths_in(_BUNDLES, "*.js")}
+    return bundles | files_below(FOLDER, "site/") | files_below(client_folder(), "client/")
 
 
 @cache
@@ -48,6 +59,28 @@ def integrity_of(file: Path) -> str:
 def sri_digest(data: bytes) -> str:
     """Return the Subresource Integrity digest (SHA-384) of some bytes, also used in Content Security Policies."""
     return f"sha384-{base64.b64encode(hashlib.sha384(data).digest()).decode()}"
+
+
+def _tag(form: str, static: str, name: str) -> Markup:
+    return Markup(form).format(f"{static}/{name}", integrity_of(library_files()[name]))  # noqa: S704 - a literal
+
+
+@cache
+def script_tag(script: str, static: str) -> Markup:
+    """Return the tag that runs a bundle."""
+    return _tag('<script type="module" src="{}" integrity="{}"></script>', static, bundle_name(script))
+
+
+@cache
+def preload_tag(script: str, static: str) -> Markup:
+    """Return the tag that fetches a bundle for a worker, or for a later page."""
+    return _tag('<link rel="modulepreload" href="{}" integrity="{}">', static, bundle_name(script))
+
+
+@cache
+def print_style_tag(static: str) -> Markup:
+    """Return the link to the receipt's style sheet for printing, which does not block rendering."""
+    return _tag('<link rel="stylesheet" media="print" href="{}" integrity="{}">', static, "site/receipt.css")
 
 
 @cache

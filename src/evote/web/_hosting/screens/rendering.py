@@ -12,7 +12,7 @@ from typing import Any, Final, Protocol
 import jinja2
 from markupsafe import Markup
 
-from evote.web._hosting.screens import number_formatting, page_locale, question_text, time_formatting
+from evote.web._hosting.screens import assets, number_formatting, page_locale, question_text, time_formatting
 from evote.web._hosting.screens.voter_contests import VoterContest
 
 TEMPLATES: Final = Path(__file__).parent / "templates"
@@ -38,6 +38,10 @@ FILTERS: Final = (
 
 class Host(Protocol):
     """What the screens need of the site that shows them. Templates know it as `host`."""
+
+    @property
+    def static(self) -> str:
+        """The path below which the library's static files are served."""
 
     def url(self, page: str) -> str:
         """Return the address of a page, or "" if there is no such page.
@@ -86,6 +90,7 @@ def _environment() -> jinja2.Environment:
     environment.globals.update(
         active_language=page_locale.active_language,
         active_zone=page_locale.active_zone,
+        assets=assets,
         time_formatting=time_formatting,
     )
     return environment

@@ -7,6 +7,7 @@
  * @property {keyof typeof TRANSITIONS} stage
  * @property {boolean} confirmed The voter has confirmed the ballot that this page shows or has sent.
  * @property {boolean} earlier This browser had sent a ballot before this page was opened.
+ * @property {boolean} needsCode The ballot opens only with a voting code.
  * @property {boolean} waiting A request has had no answer, and is being repeated.
  * @property {boolean} [copied] A ballot that this page sent was refused, since a copy of it had arrived first.
  * @property {"ELG-1" | "ELG-6"} [wrongCode] Why the voting code was refused.
@@ -52,13 +53,13 @@ const TRANSITIONS = {
 };
 
 /**
- * @param {{ open: boolean, voted: boolean, earlier: boolean }} known Whether the voter's ballot is taken now, whether the
+ * @param {{ open: boolean, voted: boolean, earlier: boolean, needsCode?: boolean }} known Whether the voter's ballot is taken now, whether the
  *   register has their mark, and whether this browser keeps a ballot of theirs.
  * @returns {State}
  */
-export function initial({ open, voted, earlier }) {
+export function initial({ open, voted, earlier, needsCode = false }) {
   const stage = voted ? (earlier ? "recalling" : "voted") : open ? "loading" : "closed";
-  return { stage, earlier, confirmed: false, waiting: false, signedOut: false, taken: false };
+  return { stage, earlier, needsCode, confirmed: false, waiting: false, signedOut: false, taken: false };
 }
 
 /**
@@ -90,7 +91,7 @@ const WAITS = {
   recalling: ["Unreachable", "Retrying"],
 };
 const PARTS = {
-  loading: "starting",
+  loading: "choice", // it can be filled in at once; nothing is encrypted before the stage «encrypting»
   locked: "letter",
   unlocking: "letter",
   choosing: "choice",
@@ -150,8 +151,15 @@ function noticeOf({ stage, confirmed, copied, earlier, waiting, evidence, which,
       if (copied && !confirmed) return ["wait", "NotRecordedYet", ...(waiting ? ["Unreachable", "Retrying"] : ["Copied"])];
       if (waiting) return ["wait", ...WAITS[stage]];
       if (earlier && stage === "closed") return ["bad", "EarlierMissing"];
-      return earlier && ["locked", "unlocking", "choosing"].includes(stage) ? ["bad", "EarlierMissing", "VoteAgain"] : [];
+      return earlier && ["loading", "locked", "unlocking", "choosing"].includes(stage) ? ["bad", "EarlierMissing", "VoteAgain"] : [];
   }
+}
+
+/** Return the id of the section that is shown. @param {State} state */
+function partOf({ stage, evidence, needsCode }) {
+  if (evidence === "receipt") return "receipt";
+  if (stage === "loading" && needsCode) return "starting";
+  return PARTS[stage] ?? "state";
 }
 
 /** Return the heading and first line of a receipt. Only a voter whose later choice was refused has voted «already». */
@@ -173,7 +181,7 @@ export function view(state) {
   const voted = ["recalling", "recorded", "recalled", "voted"].includes(stage);
   return {
     /** The id of the section that is shown. */
-    part: receipt ? "receipt" : (PARTS[stage] ?? "state"),
+    part: partOf(state),
     tone,
     notice,
     /** The rule that an answer has broken. */

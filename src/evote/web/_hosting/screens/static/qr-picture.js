@@ -6,7 +6,7 @@ let last = Promise.resolve();
 
 /** @param {string} text @returns {Promise<SVGElement>} */
 export async function qrPicture(text) {
-  worker ??= new Worker("./qr-worker.js", { type: "module" });
+  worker ??= new Worker(new URL("./qr-worker.js", import.meta.url), { type: "module" });
   const ask = () => new Promise((onmessage, onerror) => Object.assign(worker, { onmessage, onerror }).postMessage(text));
   const { data } = await (last = last.then(ask, ask));
   return new DOMParser().parseFromString(data, "image/svg+xml").documentElement;

@@ -41,10 +41,12 @@ async function calm() {
 
 /** The stage that the page shows. */
 let shown;
-let drawing = Promise.resolve();
 let changingLanguage = false;
-/** Whether to go on to the recap as soon as the page can, as the voter was there in another language. */
+/** Whether to go on to the recap as soon as the page can: the voter has asked for it, or was there in another language. */
 let resumeAtRecap = false;
+/** The form is never shown before this: the browser would submit it, with the choice in the address. */
+const listening = form && listenToChoice();
+let drawing = Promise.allSettled([listening]);
 
 const controller = new Controller(settings, {
   kept,
@@ -55,10 +57,8 @@ const controller = new Controller(settings, {
   announce: () => dispatchEvent(new Event("news")),
   async connect() {
     const client = new BackgroundClient(settings.api, { voter: settings.voter, holder: settings.holder ?? undefined });
-    await rehearse();
+    await Promise.all([listening, rehearse(), client.verifyDevice()]);
     offer(() => controller.taken());
-    await client.verifyDevice();
-    if (form) await listenToChoice();
     if (find("#letter")) listenToCode((code) => controller.enterCode(code));
     return client;
   },
@@ -101,6 +101,12 @@ async function listenToChoice() {
 }
 
 function review() {
+  if (controller.state.stage === "loading") {
+    resumeAtRecap = true;
+    find("#not-ready").hidden = false;
+    find("#not-ready").scrollIntoView({ block: "nearest" });
+    return;
+  }
   if (controller.state.stage !== "choosing" || !choice.check()) return;
   find(".chosen").replaceChildren(...choice.recap());
   history.pushState("recap", ""); // so that a phone's «back» leads to the choice, and not out of the ballot
@@ -157,6 +163,7 @@ async function render() {
   if (view.part === "receipt" && kiosk) controller.taken();
   if (stage === "choosing" && resumeAtRecap) {
     resumeAtRecap = false;
+    find("#not-ready").hidden = true;
     review();
   }
 }
