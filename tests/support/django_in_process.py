@@ -199,7 +199,8 @@ def _own_state() -> Iterator[None]:
             yield
         finally:
             messages_sent()
-            registry._cache.close_unused(lambda _: False, set(), 0)
+            registry._cache.forget(lambda _: True)
+            registry._cache.close_idle(lambda _: False, 0)
             for one in caches:
                 one.cache_clear()
             translation.deactivate()

@@ -84,7 +84,7 @@ class SiteElection(ServedElection):
         return full_name_of(voter) or voter
 
 
-_cache = ElectionCache[SiteElection]()
+_cache = ElectionCache[tuple[str, Path], SiteElection]()
 """By the vote's key and the election's folder."""
 
 
@@ -134,7 +134,8 @@ def log_failure(vote: Vote, error: Exception) -> None:
 def close_unused_boxes(keep: set[SiteElection], idle_seconds: float = IDLE_SECONDS) -> None:
     """Close the idle ballot boxes of all elections but `keep`, and forget the elections that are no longer online."""
     online = {(vote.key, folder) for vote in all_votes() for folder in vote.folders}
-    _cache.close_unused(online.__contains__, keep, idle_seconds)
+    _cache.forget(lambda key: key not in online)
+    _cache.close_idle(lambda served: served in keep, idle_seconds)
 
 
 @cache

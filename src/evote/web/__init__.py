@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The web APIs of the ballot box and for trustees: ASGI applications to serve or mount. Requires `evote[web]`.
+"""`Elections`, for votes inside your own site, and the web APIs of the ballot box and for trustees.
+
+Requires `evote[web]`.
 
 Spec: WEB
 """
@@ -11,13 +13,14 @@ from evote._internal.lazy_imports import lazy_exports
 
 if find_spec("fastapi") is None:
     raise ModuleNotFoundError(
-        "evote.web needs the extra «web»; to install it: pip install fastapi uvicorn", name="fastapi"
+        "evote.web needs the extra «web»; to install it: pip install fastapi uvicorn a2wsgi", name="fastapi"
     )
 
 if TYPE_CHECKING:
     from evote.web.app import SILENT, create_app
     from evote.web.background_ballot_publisher import logging_file_limit, publishing
     from evote.web.background_steps import advancing
+    from evote.web.elections.api import Elections
     from evote.web.errors import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
     from evote.web.route_dependencies import Hook, verify_same_voter
     from evote.web.trustee_app import create_trustee_app
@@ -26,6 +29,7 @@ __all__ = [
     "SILENT",
     "AnotherVoter",
     "BureauOnly",
+    "Elections",
     "Hook",
     "NotSignedIn",
     "RequestRefused",

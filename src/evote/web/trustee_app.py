@@ -94,6 +94,15 @@ def create_trustee_app(
 
     Spec: RMT-17
     """
+    return _create_app(_Service(exchange, authenticate, on_post))
+
+
+def passive_trustee_app(exchange: Exchange) -> FastAPI:
+    """Create the same application, but leave every step to a clock elsewhere: a count would hold up a WSGI worker."""
+    return _create_app(_Service(exchange, None, None, advances=False))
+
+
+def _create_app(service: _Service) -> FastAPI:
     app = FastAPI(
         title="evote trustees",
         version=version("evote"),
@@ -101,7 +110,7 @@ def create_trustee_app(
         redirect_slashes=False,
         telemetry=SILENT,
     )
-    app.state.trustees = _Service(exchange, authenticate, on_post)
+    app.state.trustees = service
     app.include_router(trustee_router)
     app.add_exception_handler(ExchangeRefusal, _handle_refusal)
     for kind in (EvoteError, HTTPException, RequestValidationError):
@@ -118,6 +127,7 @@ class _Service:
     exchange: Exchange
     authenticate: Hook | None
     on_post: Callable[[], object] | None
+    advances: bool = True
     _queued: threading.Lock = field(default_factory=threading.Lock)
     _advancing: threading.Lock = field(default_factory=threading.Lock)
     _threads: anyio.CapacityLimiter = field(default_factory=lambda: anyio.CapacityLimiter(_THREADS))
@@ -142,7 +152,8 @@ class _Service:
 
     def written(self) -> Response:
         """Return the response to a post, after which the election advances."""
-        return Response(status_code=HTTPStatus.NO_CONTENT, background=BackgroundTask(self._advance))
+        task = BackgroundTask(self._advance) if self.advances else None
+        return Response(status_code=HTTPStatus.NO_CONTENT, background=task)
 
     def _advance(self) -> None:
         """Advance the election. During a long step, one call waits for it, on behalf of all posts made meanwhile."""
@@ -363,10 +374,14 @@ async def post_invitation(service: Service, seat: Caller) -> Response:
 
 @trustee_router.get("/v1/circle/{attempt}/{round_name}")
 async def get_senders(
-    attempt: str, round_name: str, service: Service, seat: Caller, wait: str = ""
+    request: Request, attempt: str, round_name: str, service: Service, seat: Caller, wait: str = ""
 ) -> Response:
     """Who has posted in a round; with `wait=1`, once it is complete, somebody has refused, or time is up."""
-    deadline = anyio.current_time() + (_WAIT_SECONDS if wait == "1" else 0)
+    environ = request.scope.get(
+        "wsgi_environ"
+    )  # from a2wsgi; without threads, waiting would hold up a whole worker
+    may_wait = wait == "1" and (environ is None or environ.get("wsgi.multithread"))
+    deadline = anyio.current_time() + (_WAIT_SECONDS if may_wait else 0)
     while True:  # polled, since the post may reach another process
         senders, is_over = await service.call(seat.senders, attempt, round_name)
         if is_over or anyio.current_time() >= deadline:

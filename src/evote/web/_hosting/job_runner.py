@@ -7,7 +7,7 @@ A job that has found nothing to do is skipped until one of the election's files 
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 from threading import Thread
 from typing import Final, NamedTuple
@@ -59,7 +59,8 @@ class JobRunner(ABC):
     def start_due(self, folders: Iterable[Path]) -> list[Thread]:
         """Start the jobs that are not running, idle or waiting to be retried, and return their threads."""
         started = []
-        for folder, versions in self._versions(folders):
+        for folder, watch, shared_version in self._watch(folders):
+            versions = (shared_version, watch.version())
             for job in self._jobs:
                 if self._is_due(key := (folder, job), versions):
                     self._threads[key] = Thread(target=self._run, args=(*key, versions), daemon=True)
@@ -67,11 +68,19 @@ class JobRunner(ABC):
                     started.append(self._threads[key])
         return started
 
-    def _versions(self, folders: Iterable[Path]) -> Iterator[tuple[Path, tuple[object, ...]]]:
+    def run_due(self, folders: Iterable[Path]) -> None:
+        """Run the jobs that are not idle, one after another in this thread. A failed one is tried again at once."""
+        for folder, watch, shared_version in self._watch(folders):
+            versions = (shared_version, watch.version())
+            for job in self._jobs:
+                if not self._is_idle((folder, job), versions):
+                    self._run(folder, job, versions)
+                    versions = (shared_version, watch.version())  # it may have made the next job due
+
+    def _watch(self, folders: Iterable[Path]) -> list[tuple[Path, FileWatch, object]]:
         self._watches = {folder: self._watches.get(folder) or FileWatch(folder) for folder in folders}
         shared_version = self._shared_watch.version()
-        for folder, watch in self._watches.items():
-            yield folder, (shared_version, watch.version())
+        return [(folder, watch, shared_version) for folder, watch in self._watches.items()]
 
     def _is_idle(self, key: tuple[Path, str], versions: tuple[object, ...]) -> bool:
         idle = self._idle.get(key)  # `since` is compared too, as a clock can be set back

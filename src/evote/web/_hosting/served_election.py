@@ -7,7 +7,7 @@ import hashlib
 import math
 import time
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Container, Hashable
+from collections.abc import Callable, Hashable
 from functools import cached_property
 from pathlib import Path
 from threading import Lock
@@ -198,18 +198,19 @@ class ServedElection(ABC):
         return self.manifest.contest(contest_id)
 
 
+_Key = TypeVar("_Key", bound=Hashable)
 _Served = TypeVar("_Served", bound=ServedElection)
 
 
-class ElectionCache(Generic[_Served]):
+class ElectionCache(Generic[_Key, _Served]):
     """The served elections of a process. One is loaded again when it has been resealed or purged."""
 
     def __init__(self) -> None:
-        self._loaded: dict[Hashable, _Served] = {}
+        self._loaded: dict[_Key, _Served] = {}
         self._replaced: list[_Served] = []  # no longer served, but perhaps still in use by a request
         self._lock = Lock()
 
-    def get(self, key: Hashable, load: Callable[[], _Served]) -> _Served:
+    def get(self, key: _Key, load: Callable[[], _Served]) -> _Served:
         """Return the election that is kept under a key, as it is sealed now."""
         known = self._loaded.get(key)
         # After a purge, an open box would go on reading its deleted databases.
@@ -223,18 +224,16 @@ class ElectionCache(Generic[_Served]):
             self._replaced.extend([latest] if latest else [])
         return fresh
 
-    def close_unused(
-        self,
-        is_served: Callable[[Hashable], bool],
-        keep: Container[_Served],
-        idle_seconds: float = IDLE_SECONDS,
-    ) -> None:
-        """Close the idle ballot boxes of all elections but `keep`, and forget those whose key is no longer served."""
+    def forget(self, is_gone: Callable[[_Key], bool]) -> None:
+        """Stop serving some elections. Their ballot boxes stay open until `close_idle`, for requests under way."""
+        gone = [key for key in list(self._loaded) if is_gone(key)]
         with self._lock:
-            self._replaced.extend(self._loaded.pop(key) for key in list(self._loaded) if not is_served(key))
-            candidates = [
-                served for served in (*self._loaded.values(), *self._replaced) if served not in keep
-            ]
-        closed = {served for served in candidates if served.close_if_idle(idle_seconds)}
+            self._replaced.extend(self._loaded.pop(key) for key in gone if key in self._loaded)
+
+    def close_idle(self, keep: Callable[[_Served], bool], idle_seconds: float = IDLE_SECONDS) -> None:
+        """Close the ballot boxes that were not used for some time, except those of the elections to `keep`."""
+        with self._lock:
+            known = [*self._loaded.values(), *self._replaced]
+        closed = {served for served in known if not keep(served) and served.close_if_idle(idle_seconds)}
         with self._lock:
             self._replaced[:] = [served for served in self._replaced if served not in closed]

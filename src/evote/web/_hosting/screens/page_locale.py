@@ -111,7 +111,7 @@ def translated(text: Phrase | str) -> str:
 @cache
 def screen_languages() -> dict[str, str]:
     """Return every language in which the screens exist: its code -> its own name."""
-    found = {"fr": "Français", "en": "English"}
+    found = {"en": "English", "fr": "Français"}
     name_message = "Name of this language"
     for folder in paths_in(CATALOGUES):
         if folder.name not in found and is_file(folder / "LC_MESSAGES" / f"{DOMAIN}.mo"):

@@ -47,7 +47,7 @@ find(".text-size").addEventListener("click", (event) => {
   if (!pressed) return;
   event.preventDefault();
   document.documentElement.dataset.text = pressed.value;
-  document.cookie = `text=${pressed.value}; path=/; samesite=lax`;
+  document.cookie = `text=${pressed.value}; path=${body.dataset.cookiePath ?? "/"}; samesite=lax`;
   for (const one of pressed.form.elements) one.setAttribute("aria-pressed", one === pressed);
 });
 if (!find("#choice")) sessionStorage.removeItem("draft");

@@ -1293,7 +1293,7 @@ function draw({ code, reference, sections, weight }, time) {
 }
 async function drawQr({ reference }) {
   find3(".qr").replaceChildren();
-  const text2 = qrText(reference, location.origin).replace("/r#", `${document.body.dataset.path}r#`);
+  const text2 = qrText(reference, location.origin + document.body.dataset.path);
   find3(".qr").replaceChildren(await qrPicture(text2));
 }
 function loadFont(kind) {

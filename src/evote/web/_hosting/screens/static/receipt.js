@@ -41,7 +41,7 @@ export function draw({ code, reference, sections, weight }, time) {
 /** Draw the QR code of a reference. */
 export async function drawQr({ reference }) {
   find(".qr").replaceChildren(); // never that of the rehearsal
-  const text = qrText(reference, location.origin).replace("/r#", `${document.body.dataset.path}r#`);
+  const text = qrText(reference, location.origin + document.body.dataset.path);
   find(".qr").replaceChildren(await qrPicture(text));
 }
 

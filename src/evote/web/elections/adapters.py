@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Mounts the router of `Elections` in a WSGI, ASGI or Django site, and asks that site who is signed in."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable, Iterable, Iterator
+from itertools import chain
+from typing import Any, Final
+from urllib.parse import quote, unquote
+from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
+
+from anyio.to_thread import run_sync
+from starlette.requests import Request
+from starlette.types import ASGIApp, Receive, Scope, Send
+
+from evote.web.elections.embedded_election import VOTER
+from evote.web.elections.router import Router, is_personal
+
+Authenticate = Callable[[Any], object]
+_BUFFERED_BYTES: Final = 1 << 20
+
+
+def _voter_id(answer: object) -> str:
+    """Return what `authenticate` answered, as an id or "". Nothing is converted: 401 or True would become a voter."""
+    if not answer:
+        return ""
+    if not isinstance(answer, str):
+        raise TypeError(
+            f"authenticate returned {type(answer).__name__}; return the id as text: str(user.id)."
+        )
+    return answer
+
+
+def asgi_app(router: Router, prefix: str, authenticate: Authenticate) -> ASGIApp:
+    """Return an application to mount at `prefix`, or to serve on its own."""
+
+    async def app(scope: Scope, receive: Receive, send: Send) -> None:
+        if scope["type"] == "websocket":
+            await send({"type": "websocket.close"})
+        if scope["type"] != "http":
+            return
+        # A proxy may have removed the prefix, or a part of it.
+        mount = (
+            unquote(prefix) if scope["path"].startswith(f"{unquote(prefix)}/") else scope.get("root_path", "")
+        )
+        path, answer = scope["path"].removeprefix(mount), None
+        if is_personal(path):
+            answer = await run_sync(authenticate, Request(scope))
+            answer = await answer if inspect.isawaitable(answer) else answer
+        await router({**scope, "path": path, "root_path": "", VOTER: _voter_id(answer)}, receive, send)
+
+    return app
+
+
+class _Bridge:
+    """Passes WSGI requests to the router, whose event loop starts with the first one, and so after any fork."""
+
+    def __init__(self, router: Router) -> None:
+        from a2wsgi import ASGIMiddleware
+
+        async def app(scope: Scope, receive: Receive, send: Send) -> None:
+            await router({**scope, VOTER: scope["wsgi_environ"][VOTER]}, receive, send)
+
+        self._middleware = ASGIMiddleware(app)  # type: ignore[arg-type]
+
+    def __call__(
+        self,
+        environ: WSGIEnvironment,
+        start_response: StartResponse,
+        path: str,
+        authenticate: Callable[[], object],
+    ) -> Iterable[bytes]:
+        """Answer for a path below `url`. The host is asked in the request's own thread, where its session is."""
+        voter = _voter_id(authenticate()) if is_personal(path) else ""
+        own = {
+            VOTER: voter,
+            "SCRIPT_NAME": "",
+            "PATH_INFO": path if path.isascii() else "/",  # no such path exists, and a2wsgi could fail on it
+            "QUERY_STRING": quote(environ.get("QUERY_STRING", ""), safe="%&=+", errors="replace"),
+        }
+        return self._middleware({**environ, **own}, start_response)  # type: ignore[arg-type,typeddict-item]
+
+
+def wsgi_app(
+    router: Router, prefix: str, host: WSGIApplication, authenticate: Authenticate
+) -> WSGIApplication:
+    """Return an application that answers below `prefix`, and leaves every other request to `host`."""
+    bridge, mount = _Bridge(router), unquote(prefix, encoding="latin-1")  # as WSGI gives paths
+
+    def app(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        path = environ.get("SCRIPT_NAME", "") + environ.get("PATH_INFO", "")
+        if not path.startswith(f"{mount}/"):
+            return host(environ, start_response)
+        return bridge(environ, start_response, path.removeprefix(mount), lambda: authenticate(environ))
+
+    return app
+
+
+def django_urls(router: Router, authenticate: Authenticate) -> Any:
+    """Return the second argument of Django's `path`."""
+    from django.db import connections, transaction
+    from django.http import HttpRequest, HttpResponse, HttpResponseBase, StreamingHttpResponse
+    from django.urls import include, re_path
+
+    bridge = _Bridge(router)
+
+    def view(request: HttpRequest, path: str) -> HttpResponseBase:
+        started: list[Any] = []
+        environ = {**request.META, "wsgi.input": request}  # not `request.body`, which stops at 2.5 MB
+        answer = bridge(
+            environ, lambda *given: started.extend(given), f"/{path}", lambda: authenticate(request)
+        )  # type: ignore[arg-type]
+        first, rest = _read_ahead(iter(answer))
+        status, headers = int(started[0][:3]), started[1]
+        response: HttpResponseBase
+        if rest is None:
+            response = HttpResponse(first, status=status)
+        else:
+            response = StreamingHttpResponse(chain([first], rest), status=status)
+        del response["Content-Type"]
+        for name, value in headers:
+            if name == "set-cookie":
+                response.cookies.load(value)
+            else:
+                response[name] = value
+        return response
+
+    # The API accepts only JSON, which another site's form cannot send, and the pages have their own tokens and sign-in.
+    vars(view).update(csrf_exempt=True, login_required=False)
+    for database in connections:  # or a trustee who waits for the others would keep a transaction open
+        transaction.non_atomic_requests(database)(view)
+    return include([re_path("^(?P<path>.*)", view)])
+
+
+def _read_ahead(chunks: Iterator[bytes]) -> tuple[bytes, Iterator[bytes] | None]:
+    """Read the beginning of a body, and return it with the rest; that is None for all but large downloads."""
+    first = bytearray()
+    for chunk in chunks:
+        first += chunk
+        if len(first) > _BUFFERED_BYTES:
+            return bytes(first), chunks
+    return bytes(first), None

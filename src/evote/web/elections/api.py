@@ -1,0 +1,233 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`Elections`: any number of votes inside another site, with the voter's pages, the trustees' page and a clock."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any, NoReturn
+from wsgiref.types import WSGIApplication
+
+from starlette.types import ASGIApp
+
+from evote._internal.clock import Clock, system_clock
+from evote.ballot.receipt_qr_code import base_url
+from evote.board.file_closure_markers import is_voter_data_purged
+from evote.box import BallotBox
+from evote.box.stores.shared_locations import drop_shared_stores
+from evote.documents import ContestResult, read_contest_result
+from evote.errors import ParameterError, StateError, TooEarly
+from evote.languages import display_zone, zone_by_name
+from evote.manifest import Draft
+from evote.office.organiser_api import Office
+from evote.office.remote.exchange import Exchange
+from evote.office.remote.status import ExchangeStatus
+from evote.office.spare_erasure import detach_spare
+from evote.record import paths
+from evote.storage.files import hold_lock, is_file, remove_tree
+from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
+from evote.web.elections import adapters
+from evote.web.elections.clock import WRITING_JOBS, VoteClock
+from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
+from evote.web.elections.router import Router
+from evote.web.elections.settings import NAME, Settings, checked_accent, checked_languages, checked_link
+
+
+class Elections:
+    """Votes inside your own site. Each has its pages at `url/NAME/`, and the sign-in stays yours.
+
+    Mount it with `wsgi`, `asgi` or `django`, and have one more process call `run`. Making it starts and opens nothing.
+    Any number of threads and processes on one machine may share the folder.
+
+    Args:
+        folder: Where the votes are kept, on a lasting disk; each in `elections/NAME`.
+        url: The public address at which it is mounted, such as `https://club.example.org/votes`.
+        sign_in: Where a visitor who is not signed in is sent. `{next}` stands for the path to come back to.
+        home: The address of the link back to your site.
+        contact: Whom voters ask for help: an email address, or any short text.
+        languages: The codes of the languages that voters may choose; by default all seven. The first is for a
+            browser that asks for none of them.
+        accent: The colour of links and buttons. One that is too pale to read is refused.
+        zone: The IANA name of the time zone in which hours are shown; by default `EVOTE_ZONE`, or else Paris.
+        on_change: Called by `tick` and `run` with a vote's name and present status, when its stage, act, awaited
+            trustees or kinds of alert differ from the last report. It may skip a stage, and is called again if it
+            raises or the process dies. In stage `ended`, `results` is ready.
+        clock: Returns the time in POSIX seconds.
+
+    Raises:
+        ParameterError: An argument is not of the form described.
+    """
+
+    def __init__(
+        self,
+        folder: Path | str,
+        *,
+        url: str,
+        sign_in: str,
+        home: str = "/",
+        contact: str = "",
+        languages: Sequence[str] | None = None,
+        accent: str = DEFAULT,
+        zone: str = "",
+        on_change: Callable[[str, ExchangeStatus], object] | None = None,
+        clock: Clock = system_clock,
+    ) -> None:
+        if not (isinstance(url, str) and url.startswith(("https://", "http://"))):
+            raise ParameterError("url must be a whole address, such as https://club.example.org/votes.")
+        self._settings = Settings(
+            folder=Path(folder).absolute(),
+            url=base_url(url),
+            sign_in=checked_link("sign_in", sign_in),
+            home=checked_link("home", home),
+            contact=str(contact),
+            languages=checked_languages(languages),
+            accent=checked_accent(accent),
+            zone=zone_by_name(zone) if zone else display_zone(),
+            clock=clock,
+        )
+        self._sealed = SealedVotes(self._settings)
+        self._router = Router(self._settings, self._sealed)
+        self._clock = VoteClock(self._settings, self._sealed, on_change)
+
+    # The votes
+
+    def create(self, name: str, draft: Draft) -> Exchange:
+        """Create a vote, and return its `Exchange`: import the roll through its `office`, then `submit` it.
+
+        Raises:
+            ParameterError: The name is not of the form below, or the draft is invalid. A name has 1 to 64 small
+                letters, digits, hyphens and underscores, and begins with a letter or digit.
+            StateError: The name is taken.
+        """
+        if not (isinstance(name, str) and NAME.fullmatch(name)):
+            raise ParameterError(
+                "{name} cannot be a vote's name: use 1 to 64 small letters, digits, hyphens and underscores, "
+                "and begin with a letter or digit.",
+                name=repr(name)[:80],
+            )
+        with hold_lock(self._settings.lock_path(name, "create")):
+            if name in self:
+                raise StateError("There is already a vote called {name}.", name=name)
+            Office.create(self._settings.folder_of(name), draft, clock=self._settings.clock)
+        return self[name]
+
+    def __getitem__(self, name: str) -> Exchange:
+        """Return a vote's `Exchange`, for every decision about it; raise `KeyError` if there is no such vote."""
+        if name not in self:
+            raise KeyError(name)
+        return self._settings.exchange(name)
+
+    def __contains__(self, name: object) -> bool:
+        """Tell whether there is a vote of this name."""
+        return self._settings.has(name)
+
+    def __iter__(self) -> Iterator[str]:
+        """Yield the names of all votes, sorted."""
+        return iter(self._settings.names())
+
+    def box(self, name: str) -> BallotBox:
+        """Return a vote's ballot box, to see who has voted or to cast in a test. Neither keep nor close it.
+
+        Raises:
+            KeyError: There is no such vote.
+            TooEarly: It is not sealed yet.
+        """
+        return self._served(name).box
+
+    def results(self, name: str) -> dict[str, ContestResult | None]:
+        """Return a vote's verified results by contest id; None for a contest whose result is withheld.
+
+        Raises:
+            KeyError: There is no such vote.
+            TooEarly: It is not counted and verified yet.
+            StateError: It was cancelled or abandoned.
+        """
+        served = self._served(name)
+        if served.ending:
+            raise StateError("The vote {name} has ended without a result.", name=name)
+        if not served.is_published:
+            raise TooEarly("The vote {name} is not counted and verified yet.", name=name)
+        found = (read_contest_result(served.record, served.public, one) for one in served.manifest.contests)
+        return {result.contest.id: None if result.is_withheld else result for result in found}
+
+    def _served(self, name: str) -> EmbeddedElection:
+        if name not in self:
+            raise KeyError(name)
+        if not (served := self._sealed.get(name)):
+            raise TooEarly("The vote {name} is not sealed yet.", name=name)
+        return served
+
+    def delete(self, name: str) -> None:
+        """Remove a vote with its folder, its spare and its stores. Its name is free again.
+
+        Raises:
+            KeyError: There is no such vote.
+            StateError: It is a real vote that was opened, and `FileClosure` has not purged it (ARC-6).
+        """
+        if name not in self:
+            raise KeyError(name)
+        with ExitStack() as locks:
+            for job in ("create", *WRITING_JOBS):
+                locks.enter_context(hold_lock(self._settings.lock_path(name, job)))
+            folder, office = self._settings.folder_of(name), self[name].office
+            was_opened = is_file(folder / "record" / paths.OPEN)
+            if was_opened and office.election.manifest.mode == "REAL" and not is_voter_data_purged(folder):
+                raise StateError(
+                    "The vote {name} was opened, so its file must be kept until FileClosure has closed it.",
+                    name=name,
+                    check="ARC-6",
+                )
+            self._sealed.close(name)
+            detach_spare(folder)
+            drop_shared_stores(folder)
+            remove_tree(folder)
+
+    # Serving
+
+    def wsgi(
+        self, app: WSGIApplication, *, authenticate: Callable[[dict[str, Any]], str | None]
+    ) -> WSGIApplication:
+        """Wrap a WSGI application, such as Flask's `wsgi_app`, so that the votes answer below `url`.
+
+        Args:
+            app: It answers every other request.
+            authenticate: Given the WSGI environ, returns the signed-in member's id on the roll, or None. It is called
+                for personal pages and requests only.
+        """
+        return adapters.wsgi_app(self._router, self._settings.path, app, authenticate)
+
+    def asgi(self, *, authenticate: Callable[[Any], object]) -> ASGIApp:
+        """Return an ASGI application to mount at the path of `url`: `app.mount("/votes", votes.asgi(…))`.
+
+        Args:
+            authenticate: As for `wsgi`, given Starlette's request. It may be a coroutine function.
+        """
+        return adapters.asgi_app(self._router, self._settings.path, authenticate)
+
+    def django(self, *, authenticate: Callable[[Any], str | None]) -> Any:
+        """Return the votes for Django's URL configuration: `path("votes/", votes.django(…))`.
+
+        They are exempt from Django's CSRF and login middleware, and protect themselves.
+
+        Args:
+            authenticate: As for `wsgi`, given Django's request.
+        """
+        return adapters.django_urls(self._router, authenticate)
+
+    # The clock
+
+    def tick(self) -> None:
+        """Do what is due in every vote, one after another in this thread, and return.
+
+        That is: opening key meetings, sealing, opening, publishing ballots, closing, counting, writing the result
+        files, and calling `on_change`. A failure is logged to `evote.web`, and tried again by the next call.
+        """
+        self._clock.tick()
+
+    def run(self) -> NoReturn:
+        """Do the same every two seconds, for ever. Each job has its own thread, so no vote or callback delays another.
+
+        Several processes may call it at once, and any of them may be killed at any moment.
+        """
+        self._clock.run()

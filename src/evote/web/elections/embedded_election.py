@@ -1,0 +1,137 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A sealed vote of `Elections` as the screens see it, and the ballot boxes that a process keeps open."""
+
+from __future__ import annotations
+
+import hmac
+import time
+from contextlib import suppress
+from functools import cached_property, partial
+from typing import Final
+from urllib.parse import quote
+
+from fastapi import FastAPI
+from starlette.requests import Request
+
+from evote.box import BallotBox
+from evote.box.voter_names import voter_names
+from evote.record import paths
+from evote.storage.files import change_stamp
+from evote.web._hosting.served_election import ELECTION_FAILURES, ElectionCache, ServedElection
+from evote.web.app import create_app
+from evote.web.elections.settings import Settings
+
+VOTER: Final = "evote.voter"
+"""The key, in a request's ASGI scope, of the signed-in member's id; "" for nobody."""
+_PAGES: Final = {
+    "vote": "ballot/{}/",
+    "vote-by-proxy": "ballot/{}/{}/",
+    "contest-lists": "lists/{}/",
+    "profession": "attachments/{}",
+    "revoke-proxy": "revoke-proxy",
+}
+_CLOSING_SECONDS: Final = 20
+"""How often unused ballot boxes are closed."""
+
+
+class EmbeddedElection(ServedElection):
+    """A sealed vote below `url`.
+
+    Attributes:
+        vote_name: The name under which it was created.
+        path: The path of its first page, with a final slash.
+    """
+
+    def __init__(self, settings: Settings, name: str) -> None:
+        super().__init__(settings.folder_of(name), settings.clock)
+        self._settings, self.vote_name, self.path = settings, name, f"{settings.path}/{name}/"
+        self._stamp = _seal_stamp(settings, name)
+
+    @property
+    def is_current(self) -> bool:
+        """Whether its name still stands for this sealing."""
+        return _seal_stamp(self._settings, self.vote_name) == self._stamp
+
+    def _open_box(self) -> tuple[BallotBox, FastAPI]:
+        box, address = BallotBox.open(self.folder, clock=self.clock), f"{self._settings.url}/{self.vote_name}"
+        return box, create_app(
+            box, authenticate=_signed_in_voter, host=address, record=self.folder / "record"
+        )
+
+    @property
+    def api(self) -> str:
+        """The URL prefix of this election's web API."""
+        return f"{self.path}v1"
+
+    @property
+    def downloads(self) -> str:
+        """The URL prefix of the files in `published`."""
+        return f"{self.path}published"
+
+    def url(self, page: str, *parts: str) -> str:
+        """Return the address of one of this election's pages, or "" if there is no such page."""
+        return self.path + _PAGES[page].format(*map(quote, parts)) if page in _PAGES else ""
+
+    @property
+    def storage_prefix(self) -> str:
+        """Keeps the entries in the browser's storage apart from the host's own."""
+        return "evote:"
+
+    def derive_secret(self, purpose: str, owner: str) -> str:
+        """Derive a secret from the election's own, so that the host need configure none."""
+        return hmac.digest(self._secret, f"{purpose}\0{owner}".encode(), "sha256").hex()
+
+    @cached_property
+    def _secret(self) -> bytes:
+        return self._settings.exchange(self.vote_name).office.derive_secret("evote.web.Elections")
+
+    def name_of(self, voter: str) -> str:
+        """Return a voter's name on the roll, or else their id."""
+        return voter_names(self.box).get(voter) or voter
+
+    @property
+    def is_opening_held(self) -> bool:
+        """Whether the organiser keeps the vote from opening. If that cannot be read, pages show the sealed hours."""
+        try:
+            return self._settings.exchange(self.vote_name).is_opening_held()
+        except ELECTION_FAILURES:
+            return False
+
+
+async def _signed_in_voter(request: Request) -> str:
+    voter: str = request.scope[VOTER]
+    return voter
+
+
+class SealedVotes:
+    """The sealed votes that this process has used."""
+
+    def __init__(self, settings: Settings) -> None:
+        self._settings = settings
+        self._cache = ElectionCache[tuple[str, str], EmbeddedElection]()
+        self._next_closing = time.monotonic() + _CLOSING_SECONDS
+
+    def get(self, name: str) -> EmbeddedElection | None:
+        """Return an existing vote as it is sealed now, or None if it is not sealed."""
+        if time.monotonic() >= self._next_closing:  # a web worker has no background task for this
+            self.close_unused()
+        if not (stamp := _seal_stamp(self._settings, name)):
+            return None
+        return self._cache.get((name, stamp), partial(EmbeddedElection, self._settings, name))
+
+    def close_unused(self) -> None:
+        """Close the idle ballot boxes of votes that are finished, replaced or deleted."""
+        self._next_closing = time.monotonic() + _CLOSING_SECONDS
+        with suppress(*ELECTION_FAILURES):  # one vote's files must not fail a request for another
+            self._cache.forget(lambda key: _seal_stamp(self._settings, key[0]) != key[1])
+            self._cache.close_idle(lambda served: served.is_current and not served.is_finished)
+
+    def close(self, name: str) -> None:
+        """Close a vote's ballot box at once."""
+        self._cache.forget(lambda key: key[0] == name)
+        self._cache.close_idle(lambda served: served.vote_name != name, idle_seconds=0)
+
+
+def _seal_stamp(settings: Settings, name: str) -> str:
+    """Tell apart the votes that have had one name: another process may have deleted or restored it."""
+    return change_stamp(settings.folder_of(name) / "record" / paths.SEAL)

@@ -1,0 +1,164 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The pages and downloads of a sealed vote of `Elections`."""
+
+from __future__ import annotations
+
+import logging
+from functools import partial
+from hmac import compare_digest
+from typing import Any
+from urllib.parse import parse_qs
+
+from markupsafe import escape
+from starlette.responses import FileResponse, Response
+
+from evote.box import Phase
+from evote.box.voter_names import voter_names
+from evote.software import read_trustee_page
+from evote.storage.files import paths_in
+from evote.web._hosting.screens import contexts
+from evote.web._hosting.screens.check_page import units_as_json
+from evote.web._hosting.screens.page_locale import gettext as _
+from evote.web._hosting.screens.proxy_notices import revoke_proxy
+from evote.web._hosting.screens.question_text import file_kind
+from evote.web._hosting.screens.results_page import results_context
+from evote.web._hosting.screens.vote_status import vote_status_of
+from evote.web._hosting.screens.voter_contests import VoterContest, ballots_of, is_closing_near
+from evote.web._hosting.security_headers import CSP_HEADER, PUBLISHED_POLICY
+from evote.web.elections.embedded_election import EmbeddedElection
+from evote.web.elections.visit import CSRF_FIELD, PAGE_HEADERS, SESSION_SECONDS, Visit
+
+log = logging.getLogger("evote.web")
+
+
+def not_found(visit: Visit) -> Response:
+    """Say that there is no such page."""
+    return visit.message(
+        _("This page does not exist"), _("The address may be incomplete or out of date."), 404
+    )
+
+
+def not_ready(visit: Visit) -> Response:
+    """Say that the vote is not sealed yet."""
+    return visit.message(_("Not open yet"), _("This vote is being prepared. Come back later."), 200)
+
+
+def unavailable(visit: Visit) -> Response:
+    """Say that the vote's files or databases have failed."""
+    advice = _("Try again in a few minutes. If this page stays, contact %(assistance)s.")
+    text = escape(advice) % {"assistance": visit.assistance}
+    return visit.message(_("This vote cannot be shown at the moment"), text, 503)
+
+
+def dashboard(visit: Visit, served: EmbeddedElection) -> Response:
+    """Show the hours, and the member's own and proxy ballots."""
+    if served.is_purged:
+        return visit.redirect(visit.url("results"))
+    ballots, names = _ballots(visit, served), voter_names(served.box)
+    context = _personal_context(visit, served, ballots) | contexts.dashboard_context(
+        visit.voter, ballots, [served]
+    )
+    context["full_name"] = names.get(visit.voter, "")
+    return visit.show("dashboard.html", _("My ballots"), context, 200 if visit.voter in names else 403)
+
+
+def ballot(visit: Visit, served: EmbeddedElection, contest: str, proxy_key: str = "") -> Response:
+    """Show a ballot. Choice, review, encryption and receipt then happen in the browser."""
+    ballots = [] if served.is_purged else _ballots(visit, served)
+    found = next((one for one in ballots if (one.contest.id, one.proxy_key) == (contest, proxy_key)), None)
+    if found is None:  # not theirs, or a revoked proxy; the list of ballots says so
+        return visit.redirect(visit.url("dashboard"))
+    context = _personal_context(visit, served, ballots)
+    if found.open:
+        found.start()
+        context["opened"].append(found.url)
+    context |= contexts.ballot_context(found, ballots, partial(visit.session_key, served))
+    return visit.show("vote.html", found.contest.title, context)
+
+
+def _ballots(visit: Visit, served: EmbeddedElection) -> list[VoterContest]:
+    # The host does not say when a session began, so only a page before the closing time earns the grace period (BOX-8).
+    if served.phase == Phase.OPEN and is_closing_near(served, SESSION_SECONDS):
+        served.box.connect(visit.voter, signed_in_at=served.clock())
+    return list(ballots_of(visit.voter, [served]))
+
+
+def _personal_context(visit: Visit, served: EmbeddedElection, ballots: list[VoterContest]) -> dict[str, Any]:
+    opened = [one.url for one in ballots if one.was_started(SESSION_SECONDS)]
+    return contexts.voter_context(ballots) | {"voter_name": served.name_of(visit.voter), "opened": opened}
+
+
+def revoke(visit: Visit, served: EmbeddedElection) -> Response:
+    """Revoke the member's proxy, if the form was made for them."""
+    (token, *_rest) = parse_qs(visit.body.decode(errors="replace")).get(CSRF_FIELD, [""])
+    if _is_own_token(visit, token):
+        revoke_proxy(served, visit.voter)
+    return visit.redirect(visit.url("dashboard"))
+
+
+def copied(visit: Visit, _served: EmbeddedElection) -> Response:
+    """Log a browser's report that somebody else copied its encrypted ballot and cast it first (A47)."""
+    if not _is_own_token(visit, visit.request.headers.get("x-csrftoken", "")):
+        return Response(status_code=403, headers=PAGE_HEADERS)
+    log.error(
+        "A ballot of the vote %s was copied on its way, and encrypted afresh by its voter's device.",
+        visit.name,
+    )
+    return Response(status_code=204, headers=PAGE_HEADERS)
+
+
+def _is_own_token(visit: Visit, token: str) -> bool:
+    return compare_digest(token.encode(errors="replace"), visit.csrf_token.encode())
+
+
+def contest_page(visit: Visit, served: EmbeddedElection, contest: str) -> Response:
+    """Show the candidates or questions of one contest."""
+    found = next((one for one in served.manifest.contests if one.id == contest), None)
+    if found is None:
+        return not_found(visit)
+    return visit.show("contest.html", found.title, contexts.contest_page_context(served, found))
+
+
+def attachment(visit: Visit, served: EmbeddedElection, file: str) -> Response:
+    """Send a candidate's statement or a motion's text. Only a PDF is shown inline."""
+    if all(one.file != file for one in served.manifest.attachments):
+        return not_found(visit)
+    path = served.folder / "record" / "professions" / file
+    if file_kind(file) == "PDF":
+        return FileResponse(path, headers=PAGE_HEADERS, media_type="application/pdf")
+    return FileResponse(path, headers=PAGE_HEADERS, media_type="application/octet-stream", filename=file)
+
+
+def check(visit: Visit, served: EmbeddedElection, status: int = 200) -> Response:
+    """Show the page on which a browser checks, from a receipt, that its ballot was recorded."""
+    return visit.show("proof.html", _("Check a ballot"), contexts.check_context([served]), status)
+
+
+def scanned(visit: Visit, served: EmbeddedElection) -> Response:
+    """Show that page for a receipt's QR code. Status 404 keeps the address, and its reference, out of the history."""
+    return check(visit, served, 404)
+
+
+def units(_visit: Visit, served: EmbeddedElection) -> Response:
+    """Send the counting unit of each published ballot, for that page."""
+    return Response(units_as_json([served]), headers=PAGE_HEADERS, media_type="application/json")
+
+
+def results(visit: Visit, served: EmbeddedElection) -> Response:
+    """Show the result, with the minutes and the record, once that record is verified."""
+    is_counted = vote_status_of(served).phase == "counted" and served.is_published
+    return visit.show("results.html", _("Results"), results_context([served], is_counted=is_counted))
+
+
+def record_checker(_visit: Visit, _served: EmbeddedElection) -> Response:
+    """Send `trustee.html`, in which anybody can verify the record offline."""
+    headers = PAGE_HEADERS | {"Content-Disposition": 'attachment; filename="trustee.html"'}
+    return Response(read_trustee_page(), headers=headers, media_type="application/octet-stream")
+
+
+def published_file(visit: Visit, served: EmbeddedElection, file: str) -> Response:
+    """Send the minutes, a table of results, or the record's archive."""
+    files = {path.name: path for path in paths_in(served.published)}
+    if file not in files:
+        return not_found(visit)
+    return FileResponse(files[file], headers=PAGE_HEADERS | {CSP_HEADER: PUBLISHED_POLICY})

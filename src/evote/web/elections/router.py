@@ -1,0 +1,188 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The ASGI application behind every adapter of `Elections`: it finds the vote, and then its page, API or file."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Final, NamedTuple
+
+from anyio import CapacityLimiter
+from anyio.to_thread import run_sync
+from starlette.requests import Request
+from starlette.responses import PlainTextResponse, RedirectResponse, Response
+from starlette.types import ASGIApp, Receive, Scope, Send
+
+from evote.box import Phase, log_for_operator
+from evote.storage.files import try_lock
+from evote.web import api_routes
+from evote.web._hosting.page_memo import one_page
+from evote.web._hosting.screens.assets import library_files
+from evote.web._hosting.screens.page_locale import using_locale
+from evote.web._hosting.served_election import ELECTION_FAILURES
+from evote.web._hosting.static_files import static_response
+from evote.web.app import BodyLimits
+from evote.web.elections import pages
+from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
+from evote.web.elections.settings import NAME, STATIC, Settings
+from evote.web.elections.visit import PAGE_HEADERS, Visit
+from evote.web.errors import NotFound, Unavailable, error_response
+from evote.web.trustee_app import passive_trustee_app
+
+_THREADS: Final = 16
+_BODY_SECONDS: Final = 10.0
+_OVERDUE_SECONDS: Final = 60
+
+
+class _Page(NamedTuple):
+    """A route below a vote's name. The groups of `path` are the view's further arguments."""
+
+    path: str
+    view: Callable[..., Response]
+    is_personal: bool = False
+    methods: tuple[str, ...] = ("GET", "HEAD")
+
+
+_PAGES: Final = (
+    _Page("", pages.dashboard, is_personal=True),
+    _Page(r"ballot/([\w.-]+)/", pages.ballot, is_personal=True),
+    _Page(r"ballot/([\w.-]+)/([0-9a-f]+)/", pages.ballot, is_personal=True),
+    _Page("revoke-proxy", pages.revoke, is_personal=True, methods=("POST",)),
+    _Page("copied/", pages.copied, is_personal=True, methods=("POST",)),
+    _Page("lists/([^/]+)/", pages.contest_page),
+    _Page("attachments/([^/]+)", pages.attachment),
+    _Page("proof/", pages.check),
+    _Page(r"proof/units\.json", pages.units),
+    _Page("r", pages.scanned),
+    _Page("results/", pages.results),
+    _Page(r"results/trustee\.html", pages.record_checker),
+    _Page("published/([^/]+)", pages.published_file),
+)
+
+
+def is_personal(path: str) -> bool:
+    """Tell whether a path below `url` needs the signed-in member. The host is not asked who visits any other."""
+    name, slash, page = path.removeprefix("/").partition("/")
+    if not (slash and NAME.fullmatch(name)):
+        return False
+    if page.startswith("v1/"):
+        return any(route.path_regex.match(page[2:]) for route in api_routes.voter_router.routes)  # type: ignore[attr-defined]
+    return any(known.is_personal and re.fullmatch(known.path, page) for known in _PAGES)
+
+
+class Router:
+    """Answers a request whose `path` is the part below `url`, and whose scope says who is signed in."""
+
+    def __init__(self, settings: Settings, sealed: SealedVotes) -> None:
+        self._settings, self._sealed = settings, sealed
+        self._trustee_apps: dict[str, ASGIApp] = {}
+        self._threads = CapacityLimiter(
+            _THREADS
+        )  # of its own, so that a vote that hangs leaves the host its threads
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        """Answer a request."""
+        name, slash, page = scope["path"].removeprefix("/").partition("/")
+        app: ASGIApp
+        if name == STATIC:
+            app = static_response(library_files(), page, scope)
+        elif NAME.fullmatch(name) and (not slash or page == "trustee"):
+            query = scope["query_string"].decode("latin-1")
+            address = f"{self._settings.path}{scope['path']}/" + (f"?{query}" if query else "")
+            app = RedirectResponse(address, 303, PAGE_HEADERS)
+        elif page.startswith("v1/"):
+            scope = {**scope, "root_path": f"/{name}"}
+            app = await run_sync(self._web_api, name, limiter=self._threads)
+        elif page.startswith("trustee/"):
+            scope = {**scope, "root_path": f"/{name}/trustee"}
+            app = await run_sync(self._trustee_app, name, page, limiter=self._threads)
+        else:
+            app = BodyLimits(self._serve_page, _BODY_SECONDS)
+        await app(scope, receive, send)
+
+    def _web_api(self, name: str) -> ASGIApp:
+        try:
+            served = self._sealed.get(name) if self._settings.has(name) else None
+            return served.web_api() if served else error_response(NotFound())
+        except ELECTION_FAILURES as error:
+            _log_failure(name, error)
+            return error_response(Unavailable())
+
+    def _trustee_app(self, name: str, page: str) -> ASGIApp:
+        try:
+            if not self._settings.has(name):
+                return error_response(NotFound())
+            if page == "trustee/":
+                self._log_if_overdue(name)
+        except ELECTION_FAILURES as error:
+            _log_failure(name, error)
+            return error_response(Unavailable())
+        if name not in self._trustee_apps:
+            self._trustee_apps.setdefault(name, passive_trustee_app(self._settings.exchange(name)))
+        return self._trustee_apps[name]
+
+    async def _serve_page(self, scope: Scope, receive: Receive, send: Send) -> None:
+        request = Request(scope, receive)
+        response = await run_sync(self._page, request, await request.body(), limiter=self._threads)
+        await response(scope, receive, send)
+
+    def _page(self, request: Request, body: bytes) -> Response:
+        name, _, page = request.scope["path"].removeprefix("/").partition("/")
+        unknown = Visit(self._settings, request, name if NAME.fullmatch(name) else "", body)
+        try:
+            with one_page():
+                return self._route(unknown, page)
+        except ELECTION_FAILURES as error:
+            _log_failure(name, error)
+            with using_locale(unknown.locale):
+                return pages.unavailable(unknown)
+
+    def _route(self, visit: Visit, page: str) -> Response:
+        matches = ((known, re.fullmatch(known.path, page)) for known in _PAGES)
+        known, match = next((pair for pair in matches if pair[1]), (None, None))
+        if not (known and match and self._settings.has(visit.name)):
+            with using_locale(visit.locale):
+                return pages.not_found(visit)
+        if visit.request.method not in known.methods:
+            return PlainTextResponse(
+                "Method Not Allowed", 405, PAGE_HEADERS | {"Allow": ", ".join(known.methods)}
+            )
+        if known.is_personal and not visit.voter:
+            return visit.ask_to_sign_in(page if "GET" in known.methods else "")
+        served = self._sealed.get(visit.name)
+        if served is None or _may_be_overdue(served):
+            self._log_if_overdue(visit.name)
+        visit = replace(visit, served=served)
+        with using_locale(visit.locale):
+            return known.view(visit, served, *match.groups()) if served else pages.not_ready(visit)
+
+    def _log_if_overdue(self, name: str) -> None:
+        """Tell the operator if a step that needs nobody was not taken: the usual cause is that no clock runs."""
+        exchange = self._settings.exchange(name)
+        status, late = exchange.status(), self._settings.clock() - _OVERDUE_SECONDS
+        if status.alerts or status.hold:
+            return
+        if status.stage in ("scheduled", "voting"):
+            hours = exchange.office.election.timetable
+            is_overdue = (hours.opens if status.stage == "scheduled" else hours.grace_ends) < late
+        else:
+            is_overdue = status.frozen and (status.stage == "preparation" or status.server_held)
+        if not is_overdue:
+            return
+        with try_lock(self._settings.lock_path(name, "advance")) as free:
+            is_unattended = free  # otherwise a clock is at work, for instance on the key
+        if is_unattended:
+            log_for_operator(
+                f"A step of the vote {name} is due. Does a process call Elections.run or Elections.tick?"
+            )
+
+
+def _may_be_overdue(served: EmbeddedElection) -> bool:
+    hours, late = served.public.timetable, served.clock() - _OVERDUE_SECONDS
+    due = {Phase.SEALED: hours.opens, Phase.GRACE: hours.grace_ends}.get(served.phase)
+    return due is not None and due < late
+
+
+def _log_failure(name: str, error: Exception) -> None:
+    log_for_operator(f"The vote {name} cannot be served: {error}")

@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checked arguments of `Elections`, and where its votes lie on the disk and on the web."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+from typing import Final
+from urllib.parse import urlsplit
+from zoneinfo import ZoneInfo
+
+from evote._internal.clock import Clock
+from evote.board import DRAFT_FILE
+from evote.errors import ParameterError
+from evote.office.remote.exchange import Exchange
+from evote.storage.files import is_file, make_folder, paths_in
+from evote.web._hosting.screens.page_locale import screen_languages
+from evote.web._hosting.screens.theme_colour_contrast import parse_accent
+
+NAME: Final = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
+STATIC: Final = "_static"
+"""The folder of scripts and styles. No vote can have this name."""
+
+
+@dataclass(frozen=True)
+class Settings:
+    """What `Elections` was given; its docstring describes the fields."""
+
+    folder: Path
+    url: str
+    sign_in: str
+    home: str
+    contact: str
+    languages: dict[str, str]
+    accent: str
+    zone: ZoneInfo
+    clock: Clock
+
+    @cached_property
+    def path(self) -> str:
+        """The path of `url`, without a final slash."""
+        return urlsplit(self.url).path
+
+    @property
+    def static(self) -> str:
+        """The path of the scripts and styles."""
+        return f"{self.path}/{STATIC}"
+
+    def folder_of(self, name: str) -> Path:
+        """Return a vote's folder. The subfolder keeps names apart from `locks`, `used-keys` and `backups`."""
+        return self.folder / "elections" / name
+
+    def has(self, name: object) -> bool:
+        """Tell whether a vote has this untrusted name."""
+        if not (isinstance(name, str) and NAME.fullmatch(name)):
+            return False
+        return is_file(self.folder_of(name) / DRAFT_FILE)
+
+    def names(self) -> list[str]:
+        """Return the names of all votes, sorted."""
+        return [folder.name for folder in paths_in(self.folder / "elections") if self.has(folder.name)]
+
+    def exchange(self, name: str) -> Exchange:
+        """Return a vote's `Exchange`."""
+        used_keys = self.folder / "used-keys"
+        return Exchange(self.folder_of(name), clock=self.clock, zone=self.zone.key, used_keys=used_keys)
+
+    def lock_path(self, name: str, job: str) -> Path:
+        """Return the lock file of a vote's job. It lies outside the vote's folder, which may be deleted meanwhile."""
+        make_folder(self.folder / "locks", mode=0o700)
+        return self.folder / "locks" / f"{name}.{job}.lock"
+
+
+def checked_link(argument: str, link: object) -> str:
+    """Return an address to which pages link or redirect, unless a browser would resolve it oddly, or run it."""
+    if not (isinstance(link, str) and re.fullmatch(r"(/|https?://)[^\s\x00-\x1f]*", link)):
+        raise ParameterError(
+            "{argument} must be an address that begins with /, http:// or https://.", argument=argument
+        )
+    return link
+
+
+def checked_languages(codes: Sequence[str] | None) -> dict[str, str]:
+    """Return the chosen languages with their own names; all of them by default."""
+    known = screen_languages()
+    if codes is None:
+        return known
+    if not codes or any(code not in known for code in codes):
+        raise ParameterError("languages must be a list of some of these: {known}.", known=", ".join(known))
+    return {code: known[code] for code in codes}
+
+
+def checked_accent(colour: object) -> str:
+    """Return a colour as `#rrggbb`. It goes into the style sheet, so nothing else may pass."""
+    try:
+        return parse_accent(str(colour))
+    except ValueError as error:
+        raise ParameterError("{argument}: {reason}.", argument="accent", reason=str(error)) from None
