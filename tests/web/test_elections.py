@@ -10,13 +10,13 @@ from unittest.mock import patch
 
 import pytest
 
-from evote import KeyPolicy, ParameterError, StateError, TooEarly, audit_record
+from evote import CouldNotCheck, KeyPolicy, ParameterError, StateError, TooEarly, audit_record
 from evote.manifest import Contest
 from evote.web import Elections
 from support.embedded import URL, Host, hosting, page_of
 from support.folders import DATA_ONLY
 from support.hosted import GRACE_ENDS, OPENS, START, hosted_draft
-from support.real_mode_drafts import renamed
+from support.hosted_real import real_election
 
 
 @pytest.fixture
@@ -161,21 +161,26 @@ def test_deleted_vote_leaves_its_name_to_another_in_every_process(host: Host) ->
     with hosting(host.folder) as other:
         other.clock.now = OPENS
         other.cast("1", "together")
+        away = patch("evote.web.elections.api.drop_shared_stores", side_effect=CouldNotCheck("No database."))
+        with away, pytest.raises(CouldNotCheck):
+            host.votes.delete("agm")
         host.votes.delete("agm")
+        assert not list(host.folder.rglob("*.json"))
         assert (list(host.votes), other.browser("1").get("agm/").status_code) == ([], 404)
         host.open()
         other.cast("1", "renewal")
 
 
-def test_opened_real_vote_is_not_deleted(host: Host, toy_key_in_real_mode: None) -> None:
-    vote = host.create(draft=renamed(hosted_draft(KeyPolicy.server_held("The club"), mode="REAL")))
-    vote.office.draw_by_hand("council", ["together", "renewal"], witnesses=["A. One", "B. Two"])
-    vote.submit()
-    host.at(START)
+@pytest.mark.e2e
+def test_real_vote_from_elsewhere_is_served_and_not_deleted(host: Host, monkeypatch) -> None:
+    real_election(host.folder / "elections", KeyPolicy.server_held("The club"), monkeypatch).run_until(
+        "voting"
+    )
     host.at(OPENS)
-    with pytest.raises(StateError, match="FileClosure"):
-        host.votes.delete("agm")
-    assert vote.status().stage == "voting"
+    with pytest.raises(StateError, match="FileClosure") as refusal:
+        host.votes.delete("election")
+    assert refusal.value.check == "ARC-6"
+    assert "Voting is open" in host.browser("1").get("election/").text
 
 
 def test_page_logs_that_no_clock_runs(host: Host, caplog) -> None:

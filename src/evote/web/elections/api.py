@@ -15,7 +15,7 @@ from evote._internal.clock import Clock, system_clock
 from evote.ballot.receipt_qr_code import base_url
 from evote.board.file_closure_markers import is_voter_data_purged
 from evote.box import BallotBox
-from evote.box.stores.shared_locations import drop_shared_stores
+from evote.box.stores.schema_removal import drop_shared_stores
 from evote.documents import ContestResult, read_contest_result
 from evote.errors import ParameterError, StateError, TooEarly
 from evote.languages import display_zone, zone_by_name
@@ -25,13 +25,13 @@ from evote.office.remote.exchange import Exchange
 from evote.office.remote.status import ExchangeStatus
 from evote.office.spare_erasure import detach_spare
 from evote.record import paths
-from evote.storage.files import hold_lock, is_file, remove_tree
+from evote.storage.files import hold_lock, is_file, is_folder, make_folder, move, remove_tree
 from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web.elections import adapters
 from evote.web.elections.clock import WRITING_JOBS, VoteClock
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
 from evote.web.elections.router import Router
-from evote.web.elections.settings import NAME, Settings, checked_accent, checked_languages, checked_link
+from evote.web.elections.settings import Settings, checked_accent, checked_languages, checked_link, is_name
 
 
 class Elections:
@@ -100,7 +100,7 @@ class Elections:
                 letters, digits, hyphens and underscores, and begins with a letter or digit.
             StateError: The name is taken.
         """
-        if not (isinstance(name, str) and NAME.fullmatch(name)):
+        if not is_name(name):
             raise ParameterError(
                 "{name} cannot be a vote's name: use 1 to 64 small letters, digits, hyphens and underscores, "
                 "and begin with a letter or digit.",
@@ -164,24 +164,35 @@ class Elections:
         Raises:
             KeyError: There is no such vote.
             StateError: It is a real vote that was opened, and `FileClosure` has not purged it (ARC-6).
+            CouldNotCheck: Its databases cannot be reached. The vote is no longer served; call this again later.
         """
-        if name not in self:
+        if not is_name(name):
             raise KeyError(name)
+        removed = self._settings.folder / "deleted" / name
         with ExitStack() as locks:
             for job in ("create", *WRITING_JOBS):
                 locks.enter_context(hold_lock(self._settings.lock_path(name, job)))
-            folder, office = self._settings.folder_of(name), self[name].office
-            was_opened = is_file(folder / "record" / paths.OPEN)
-            if was_opened and office.election.manifest.mode == "REAL" and not is_voter_data_purged(folder):
-                raise StateError(
-                    "The vote {name} was opened, so its file must be kept until FileClosure has closed it.",
-                    name=name,
-                    check="ARC-6",
-                )
+            if is_folder(removed):  # an earlier call was interrupted
+                _erase(removed)
+                if name not in self:
+                    return
+            folder = self._settings.folder_of(name)
+            self._verify_deletable(name)
             self._sealed.close(name)
             detach_spare(folder)
-            drop_shared_stores(folder)
-            remove_tree(folder)
+            make_folder(removed.parent, mode=0o700)
+            move(folder, removed)  # first, so that no other process opens it again, or finds half a vote
+            _erase(removed)
+
+    def _verify_deletable(self, name: str) -> None:
+        folder, office = self._settings.folder_of(name), self[name].office
+        was_opened = is_file(folder / "record" / paths.OPEN)
+        if was_opened and office.election.manifest.mode == "REAL" and not is_voter_data_purged(folder):
+            raise StateError(
+                "The vote {name} was opened, so its file must be kept until FileClosure has closed it.",
+                name=name,
+                check="ARC-6",
+            )
 
     # Serving
 
@@ -231,3 +242,8 @@ class Elections:
         Several processes may call it at once, and any of them may be killed at any moment.
         """
         self._clock.run()
+
+
+def _erase(folder: Path) -> None:
+    drop_shared_stores(folder)
+    remove_tree(folder)

@@ -25,7 +25,7 @@ from evote.web._hosting.static_files import static_response
 from evote.web.app import BodyLimits
 from evote.web.elections import pages
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
-from evote.web.elections.settings import NAME, STATIC, Settings
+from evote.web.elections.settings import STATIC, Settings, is_name
 from evote.web.elections.visit import PAGE_HEADERS, Visit
 from evote.web.errors import NotFound, Unavailable, error_response
 from evote.web.trustee_app import passive_trustee_app
@@ -64,7 +64,7 @@ _PAGES: Final = (
 def is_personal(path: str) -> bool:
     """Tell whether a path below `url` needs the signed-in member. The host is not asked who visits any other."""
     name, slash, page = path.removeprefix("/").partition("/")
-    if not (slash and NAME.fullmatch(name)):
+    if not (slash and is_name(name)):
         return False
     if page.startswith("v1/"):
         return any(route.path_regex.match(page[2:]) for route in api_routes.voter_router.routes)  # type: ignore[attr-defined]
@@ -87,7 +87,7 @@ class Router:
         app: ASGIApp
         if name == STATIC:
             app = static_response(library_files(), page, scope)
-        elif NAME.fullmatch(name) and (not slash or page == "trustee"):
+        elif is_name(name) and (not slash or page == "trustee"):
             query = scope["query_string"].decode("latin-1")
             address = f"{self._settings.path}{scope['path']}/" + (f"?{query}" if query else "")
             app = RedirectResponse(address, 303, PAGE_HEADERS)
@@ -129,7 +129,7 @@ class Router:
 
     def _page(self, request: Request, body: bytes) -> Response:
         name, _, page = request.scope["path"].removeprefix("/").partition("/")
-        unknown = Visit(self._settings, request, name if NAME.fullmatch(name) else "", body)
+        unknown = Visit(self._settings, request, name if is_name(name) else "", body)
         try:
             with one_page():
                 return self._route(unknown, page)

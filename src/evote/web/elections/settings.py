@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
-from typing import Final
+from typing import Final, TypeGuard
 from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo
 
@@ -20,9 +20,14 @@ from evote.storage.files import is_file, make_folder, paths_in
 from evote.web._hosting.screens.page_locale import screen_languages
 from evote.web._hosting.screens.theme_colour_contrast import parse_accent
 
-NAME: Final = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
+_NAME: Final = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
 STATIC: Final = "_static"
 """The folder of scripts and styles. No vote can have this name."""
+
+
+def is_name(name: object) -> TypeGuard[str]:
+    """Tell whether a vote could have this name. Only such a name may become part of a path."""
+    return isinstance(name, str) and bool(_NAME.fullmatch(name))
 
 
 @dataclass(frozen=True)
@@ -55,9 +60,7 @@ class Settings:
 
     def has(self, name: object) -> bool:
         """Tell whether a vote has this untrusted name."""
-        if not (isinstance(name, str) and NAME.fullmatch(name)):
-            return False
-        return is_file(self.folder_of(name) / DRAFT_FILE)
+        return is_name(name) and is_file(self.folder_of(name) / DRAFT_FILE)
 
     def names(self) -> list[str]:
         """Return the names of all votes, sorted."""

@@ -24,6 +24,7 @@ from evote.web._hosting.screens.page_locale import gettext as _
 from evote.web._hosting.screens.rendering import TEXT_SIZES, render_screen
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.security_headers import CSP_HEADER, HEADERS, page_policy
+from evote.web.document_response import accepts_gzip
 from evote.web.elections.embedded_election import VOTER, EmbeddedElection
 from evote.web.elections.settings import Settings
 
@@ -192,7 +193,7 @@ class Visit:
             "Content-Language": self.locale.language,
         }
         # No page with a secret repeats anything of its request, so its compressed length tells nothing.
-        if "gzip" in self.request.headers.get("accept-encoding", ""):
+        if accepts_gzip(self.request.headers.get("accept-encoding", "")):
             page, headers["Content-Encoding"] = gzip.compress(page, 6), "gzip"
         response = Response(page, status, headers, "text/html")
         self._set_cookies(response)

@@ -205,7 +205,7 @@ var BackgroundClient = class {
   vote = (contest, choice2, options) => this.#call("vote", [contest, choice2], options);
   /** Verify a reference and look for its ballot in the log. @type {Client["check"]} */
   check = (given, options) => this.#call("check", [given], options);
-  /** Return the published ballots that have a short code. @type {Client["find"]} */
+  /** Look for the published ballots that have a short code. @type {Client["find"]} */
   find = (typed, options) => this.#call("find", [typed], options);
   /** Return those of some short codes that are in the log. @type {Client["findInLog"]} */
   findInLog = (typed, options) => this.#call("findInLog", [typed], options);
@@ -222,6 +222,9 @@ var BackgroundClient = class {
    * @returns {Promise<typeof import("./dispatch.js").dispatcher>}
    */
   async fallback() {
+    console.warn(
+      `@evote/client: the worker did not start. Serve the client's scripts from the page's own origin, ${location.origin}, and allow worker-src 'self' in its Content-Security-Policy.`
+    );
     throw unsupported();
   }
   /** @param {Message} start @param {Worker} [own] */

@@ -273,11 +273,13 @@ function plus(left, right, times2) {
   return new Map([...total].filter(([, multiple]) => multiple));
 }
 var sumOf = (forms) => forms.reduce((total, form) => plus(total, form, 1n), ZERO);
-var isRanked = ({ result, options }) => result?.rule === "ranking" && options.length > 0;
-var scaleOf = ({ result, options }) => result?.rule === "judgment" && options.length ? result.grades : [];
+var isRanked = ({ result, options }) => result.rule === "ranking" && options.length > 0;
+var scaleOf = ({ result, options }) => result.rule === "judgment" && options.length ? result.grades : [];
 var isPreferential = (question2) => isRanked(question2) || scaleOf(question2).length > 0;
-function questionsOf({ questions, id, title, lists }) {
-  return questions ?? [{ id, title, options: lists, least: 1, most: 1, blank: true, strike: false }];
+function questionsOf({ questions, id, title, lists, seats, method, tie_rule, incomplete }) {
+  if (questions) return questions;
+  const result = { rule: "seats", seats, method, tie_rule, incomplete, quorum: { numerator: 0, denominator: 1 }, struck: "" };
+  return [{ id, title, options: lists, least: 1, most: 1, blank: true, strike: false, result }];
 }
 function readChoice(contest, choice) {
   const questions = questionsOf(contest);
@@ -334,16 +336,16 @@ function verifyQuestions(questions) {
   require2(new Set(questions.map((one) => one.id)).size === questions.length, "QST-1", "Two questions have the same id.");
   for (const { id, options, least, most, blank, strike, result } of questions) {
     const wrong = `Question ${id} cannot be asked as it is written.`;
-    if (options.length && (result?.rule === "ranking" || result?.rule === "judgment")) {
+    if (options.length && (result.rule === "ranking" || result.rule === "judgment")) {
       require2(options.length >= Math.max(2, result.seats) && least === 1 && most === 1 && blank, "RNK-1", wrong);
       require2(result.rule === "ranking" || new Set(result.grades).size === result.grades.length, "RNK-1", wrong);
     }
     require2(least <= most && most <= Math.max(options.length, 1), "QST-1", wrong);
     require2(!blank || least > 0, "QST-2", wrong);
     require2(blank || least < options.length, "QST-3", wrong);
-    require2(!strike || blank && result?.rule === "seats", "QST-4", wrong);
+    require2(!strike || blank && result.rule === "seats", "QST-4", wrong);
     require2(!strike || most === 1, "QST-7", wrong);
-    const fillsSeats = result !== void 0 && "seats" in result;
+    const fillsSeats = "seats" in result;
     require2(options.length > 0 || questions.length === 1 && fillsSeats && blank, "QST-9", wrong);
   }
 }
@@ -508,22 +510,47 @@ var Plan = class {
 var requireSmall = (small) => require2(small, "QST-6", "The contest asks more than a ballot can hold.");
 
 // clients/js/src/arithmetic.js
-function gcd(a, b) {
-  while (b) [a, b] = [b, a % b];
+function bitLength(value) {
+  const digits = value.toString(16);
+  return 4 * (digits.length - 1) + 32 - Math.clz32(parseInt(digits[0], 16));
+}
+var LEADING_BITS = 50;
+function gcd(a, b, onQuotient) {
+  b %= a;
+  for (let shift = bitLength(a); b; ) {
+    const length = Math.ceil(Math.log2(Number(a >> BigInt(shift)) + 1));
+    shift = Math.max(0, (length ? shift + length : bitLength(a)) - LEADING_BITS);
+    let [x, y] = [Number(a >> BigInt(shift)), Number(b >> BigInt(shift))];
+    let [A, B, C, D] = [1, 0, 0, 1];
+    while (y + C > 0 && y + D > 0) {
+      const quotient = Math.floor((x + A) / (y + C));
+      if (quotient !== Math.floor((x + B) / (y + D))) break;
+      onQuotient?.(quotient % 4);
+      [A, B, C, D] = [C, D, A - quotient * C, B - quotient * D];
+      [x, y] = [y, x - quotient * y];
+    }
+    if (B) {
+      [a, b] = [BigInt(A) * a + BigInt(B) * b, BigInt(C) * a + BigInt(D) * b];
+    } else {
+      const quotient = a / b;
+      onQuotient?.(Number(quotient & 3n));
+      [a, b] = [b, a - quotient * b];
+    }
+  }
   return a;
 }
-function jacobi(a, n) {
-  let sign = 1;
-  a %= n;
-  while (a) {
-    while (!(a & 1n)) {
-      a >>= 1n;
-      if ((n & 7n) === 3n || (n & 7n) === 5n) sign = -sign;
+function jacobi(value, n) {
+  let [a, b, sign, belowIsA] = [Number(n & 3n), Number(value % n & 3n), 1, true];
+  const divisor = gcd(n, value, (quotient) => {
+    if (belowIsA && b & 1) {
+      if (a === 3 && b === 3) sign = -sign;
+      belowIsA = false;
+    } else if (b === 2 && quotient * (a >> 1) + (quotient >> 1) & 1) {
+      sign = -sign;
     }
-    if ((a & 3n) === 3n && (n & 3n) === 3n) sign = -sign;
-    [a, n] = [n % a, a];
-  }
-  return n === 1n ? sign : 0;
+    [a, b, belowIsA] = [b, a - quotient * b & 3, !belowIsA];
+  });
+  return divisor === 1n ? sign : 0;
 }
 function oddPrimes(bound) {
   const composite = new Uint8Array(bound);
@@ -707,7 +734,7 @@ async function hashToUnit(n, label, index) {
       (_, t) => framedDigest("evote/v1/hash-to-unit", [...items, u32be(t)])
     );
     const value = readNumber(concat(...await Promise.all(digests)).slice(0, width + 16)) % n;
-    if (gcd(value, n) === 1n) return value;
+    if (gcd(n, value) === 1n) return value;
   }
 }
 var leafHash = (entry) => sha256(concat(Uint8Array.of(0), entry));
@@ -807,7 +834,7 @@ var PublicKey = class _PublicKey {
   }
   /** Return whether a number is in its range and invertible modulo n². @param {bigint} x */
   isUnit(x) {
-    return x > 0n && x < this.square && gcd(x, this.n) === 1n;
+    return x > 0n && x < this.square && gcd(this.n, x) === 1n;
   }
 };
 async function verifyModulus({ n, bits }, certificate) {
@@ -826,7 +853,9 @@ async function verifyModulus({ n, bits }, certificate) {
     require2(bytes2.length === bits / 8, "PAR-3", wrong);
     return readNumber(bytes2);
   });
-  for (const x of numbers) require2(x > 0n && x < n && gcd(x, n) === 1n, "MOD-6", wrong);
+  for (const x of numbers) require2(x > 0n && x < n, "MOD-6", wrong);
+  const product = numbers.reduce((total, x) => total * x % n);
+  require2(gcd(n, product) === 1n, "MOD-6", wrong);
   for (let i = 1; i <= ROOTS; i++)
     require2(power(numbers[i - 1], n, n) === await hashToUnit(n, utf8("gcd"), i), "MOD-7", wrong);
   const values = unitsWithSymbol(n, "blum", 1);
@@ -2527,10 +2556,13 @@ async function tryOut() {
 var MOST_AMENDMENTS = 100;
 var PRESENCES = ["found", "pending", "missing", "unknown"];
 var MOST_MATCHES = 8;
-async function readAmendments(service, election) {
+async function fetchAmendments(service) {
   const { amendments } = await service.json("election");
   const numbers = Array.from({ length: Math.min(amendments, MOST_AMENDMENTS) }, (_, i) => i + 1);
-  await election.amend(await Promise.all(numbers.map((number) => service.file(`record/amendments/${number}.json`))));
+  return Promise.all(numbers.map((number) => service.file(`record/amendments/${number}.json`)));
+}
+async function readAmendments(service, election) {
+  await election.amend(await fetchAmendments(service));
 }
 var LogReader = class {
   #election;
@@ -2753,6 +2785,7 @@ var UnsentBallots = class {
 // clients/js/src/client.js
 var WITHOUT_RECEIPTS = ["closed", "tallied"];
 var MOVED = "The service changed the voter, counting unit or weight of this vote.";
+var PLACE_LIFETIME = 1e4;
 var Client = class {
   #service;
   #voter;
@@ -2768,6 +2801,8 @@ var Client = class {
   #sent = /* @__PURE__ */ new Map();
   /** The place shown to the voter, by contest. @type {Map<string, Slot>} */
   #told = /* @__PURE__ */ new Map();
+  /** The last answer to `place`, until `prepare` takes it. @type {{ slot: Slot, expires: number } | undefined} */
+  #recent;
   /**
    * @param {string} api URL of the web API, including `/v1`.
    * @param {typeof fetch} [request]
@@ -2805,12 +2840,17 @@ var Client = class {
     const service = this.#service.until(signal);
     await verifyDevice();
     const names = ["seal.json", "manifest.json", "keys.json"];
-    const [seal, manifest, keys] = await Promise.all(names.map((name) => service.file(name)));
+    const files = Promise.all(names.map((name) => service.file(name)));
+    const amendments = fetchAmendments(service);
+    amendments.catch(() => {
+    });
+    const [seal, manifest, keys] = await files;
     const announced = expected === void 0 ? void 0 : readHex(expected);
     const election = await Election.read({ seal, manifest, keys }, announced);
-    await readAmendments(service, election);
+    await election.amend(await amendments);
     election.key.prepare();
     this.#election = election;
+    this.#recent = void 0;
     return { id: hex(election.id), manifest: election.manifest, inForce: election.inForce };
   }
   get #opened() {
@@ -2830,7 +2870,7 @@ var Client = class {
    */
   async prepare(contest, choice, progress, { signal } = {}) {
     const service = this.#service.until(signal);
-    const slot = await this.#slot(service, contest);
+    const slot = this.#takeRecentSlot(contest) ?? await this.#slot(service, contest);
     require2(isSame(this.#told.get(contest) ?? slot, slot), "BAL-3", MOVED);
     return cancellable(signal, () => this.#unsent.prepare(this.#opened, slot, choice, { progress, signal, helpers: this.#helpers }));
   }
@@ -2903,8 +2943,10 @@ var Client = class {
    */
   async place(contest, { signal } = {}) {
     const service = this.#service.until(signal);
+    this.#recent = void 0;
     const slot = await this.#slot(service, contest);
     this.#told.set(contest, slot);
+    if (this.#voter !== void 0) this.#recent = { slot, expires: Date.now() + PLACE_LIFETIME };
     const sections = sectionsOf(this.#opened, slot);
     return { voter: slot.voter || this.#voter || "", sections, weight: slot.weight, rare: isRare(this.#opened, slot) };
   }
@@ -2923,10 +2965,22 @@ var Client = class {
     const own = this.#voter === void 0 || [void 0, this.#voter].includes(slot.voter);
     require2(own, "WGT-4", "The service returned another voter's entry on the roll.");
     if (this.#opened.manifest.version > 1) await verifyPlace(this.#opened, slot);
+    this.#verifySameAsSent(contest, slot);
+    return { ...slot, contest };
+  }
+  /** Return the slot that `place` has just verified, if any, and only once. @param {string} contest */
+  #takeRecentSlot(contest) {
+    const recent = this.#recent;
+    this.#recent = void 0;
+    if (recent?.slot.contest !== contest || Date.now() > recent.expires) return void 0;
+    this.#verifySameAsSent(contest, recent.slot);
+    return recent.slot;
+  }
+  /** Check that a slot counts as the voter's ballot that has no receipt yet. @param {string} contest @param {Slot} slot */
+  #verifySameAsSent(contest, slot) {
     const sent = this.#sent.get(contest);
     const same = !sent || sent.unit === slot.unit && sent.weight === slot.weight;
     require2(same || this.#isOfAnother(sent, slot), "BAL-3", MOVED);
-    return { ...slot, contest };
   }
   /** Return whether the next voter has taken over a shared page. @param {Prepared} sent @param {Slot} slot */
   #isOfAnother = (sent, slot) => this.#voter === void 0 && sent.voter !== "" && sent.voter !== slot.voter;
@@ -3069,13 +3123,11 @@ var Client = class {
     return this.#log.check(this.#service.until(signal), given);
   }
   /**
-   * Return the published ballots that have a short code. A code is only a label, never evidence.
-   *
-   * Each has `confirmed`, `closingSigner` and `closingUnread`, as a `Verdict` does. None is confirmed before `open`.
+   * Look for the published ballots that have a short code. A code is only a label, never evidence.
    *
    * @param {string} typed
    * @param {CallOptions} [options]
-   * @returns {Promise<Record<string, any>>}
+   * @returns {Promise<Found>}
    * @throws {Refused} REF-5: it is mistyped. Or as for `check`.
    */
   async find(typed, { signal } = {}) {
@@ -3085,7 +3137,7 @@ var Client = class {
     const ballots = found?.ballots;
     if (!Array.isArray(ballots)) throw notUnderstood(200);
     const own = this.#election && ballots.length ? await this.#log.confirm(service, code, ballots) : [];
-    return { ...found, ballots: ballots.map((ballot, i) => ({ ...ballot, ...own[i] ?? { confirmed: false } })) };
+    return { ...found, code, ballots: ballots.map((ballot, i) => ({ ...ballot, ...own[i] ?? { confirmed: false } })) };
   }
   /**
    * Return those of some short codes that are in the log. The whole log is read, so the service can deny none of them.
