@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-from typing import cast
 from zoneinfo import ZoneInfo
 
 from django.utils.timezone import get_current_timezone
@@ -21,7 +20,7 @@ class DjangoLocale:
     @property
     def zone(self) -> ZoneInfo:
         """Django's current time zone."""
-        return cast("ZoneInfo", get_current_timezone())
+        return get_current_timezone()
 
     @property
     def title_language(self) -> str:

@@ -14,7 +14,6 @@ from evote._internal.translatable_count_phrases import ballots_in_words, marks_i
 from evote.board import Checkpoint, Entry, Kind, LogWriter, write_durably
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN
 from evote.board.operations_journal import SERVICE, Journal, election_detail
-from evote.board.other_software import record_other_software
 from evote.board.record_folder import RecordFolder
 from evote.board.restore_marker import verify_unrestricted
 from evote.box import locks
@@ -22,6 +21,7 @@ from evote.box.attendance_and_turnout import turnout_cells
 from evote.box.election_phase import log_phase, voters_finishing
 from evote.box.log_repair import repair_log
 from evote.box.mark_signatures import verify_marks_signed
+from evote.box.other_software import record_other_software
 from evote.box.proxies import count_represented, verify_proxies
 from evote.box.proxy_connections import count_connected
 from evote.box.roll_proofs import build_unit_trees, cache_missing_trees

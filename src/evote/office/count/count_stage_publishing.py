@@ -17,9 +17,9 @@ from evote._internal.clock import Clock
 from evote.board.file_repair import restore_signed_file
 from evote.board.log_writer import LogWriter, open_log
 from evote.board.operations_journal import Journal, publish_events
-from evote.board.other_software import record_other_software
 from evote.board.record_folder import ElectionFolder
 from evote.box import locks
+from evote.box.other_software import record_other_software
 from evote.encoding import Document
 from evote.errors import REFUSALS, EvoteError, StateError
 from evote.record import paths

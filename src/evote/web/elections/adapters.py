@@ -107,10 +107,12 @@ def django_urls(router: Router, authenticate: Authenticate) -> Any:
 
     def view(request: HttpRequest, path: str) -> HttpResponseBase:
         started: list[Any] = []
+
+        def start_response(*status_and_headers: object) -> Any:
+            started.extend(status_and_headers)
+
         environ = {**request.META, "wsgi.input": request}  # not `request.body`, which stops at 2.5 MB
-        answer = bridge(
-            environ, lambda *given: started.extend(given), f"/{path}", lambda: authenticate(request)
-        )  # type: ignore[arg-type]
+        answer = bridge(environ, start_response, f"/{path}", lambda: authenticate(request))
         first, rest = _read_ahead(iter(answer))
         status, headers = int(started[0][:3]), started[1]
         response: HttpResponseBase
