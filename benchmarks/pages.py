@@ -2,6 +2,7 @@
 """The voting site on a phone of 2019: what a first visit weighs, when it is drawn, and how the ballot page answers.
 
     python -m benchmarks.pages [--runs 5] [--parameters evote-3072]
+    python -m benchmarks.pages --first-ballot [--against OTHER_CHECKOUT]   # also `Elections`, and HTTP/2; needs Caddy
 
 Chromium slows the page's processor four times, and the network to the "slow 4G" of its developer tools. It does not
 slow the worker that encrypts. Slowing takes a whole core, and a phone has the server elsewhere and other cores for the
@@ -23,10 +24,11 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "tests"))
 
+from benchmarks.first_ballot import SLOW_4G, compare
+
 from support.site_browser import PHONE, Person, chromium, voting_site
 from voting_site.demo import SYNTHETIC_VOTERS, VOTERS, make_election
 
-SLOW_4G = {"offline": False, "latency": 562.5, "downloadThroughput": 180_000, "uploadThroughput": 84_375}
 FLOOR = "/program/SHA256SUMS"  # plain text: one round trip, and next to nothing to draw
 WATCH = """window.seen = { paint: 0, touches: {} };
 const watch = (type, note, more) =>
@@ -120,7 +122,6 @@ def touches(browser, site) -> None:
         while not ask("Boolean(document.querySelector('#starting') && seen.paint)"):
             time.sleep(0.05)
         tap_until(lambda: shown("#choice"), "loading")
-        print(f"ballot {contest} can be filled in after {ask('performance.now()') / 1000:.1f} s")
         set_aside(browser, site)
         tap("[value=jeunes-medecins]")
         tap("#choice .button")
@@ -137,12 +138,17 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--parameters", default="evote-3072")
+    parser.add_argument("--first-ballot", action="store_true")
+    parser.add_argument("--against", type=Path)
     given = parser.parse_args()
-    with tempfile.TemporaryDirectory() as temporary, chromium() as browser:
-        folder = Path(temporary)
+    with tempfile.TemporaryDirectory() as temporary:
+        folder = Path(temporary, "demonstration")
         make_election(folder / "election", given.parameters, crowd=SYNTHETIC_VOTERS)
         (folder / "voters.csv").write_text(VOTERS, encoding="utf-8")
-        with voting_site(folder) as site:
+        if given.first_ballot or given.against:
+            compare(folder, Path(temporary), given.against and given.against.resolve(), given.runs)
+            return
+        with chromium() as browser, voting_site(folder) as site:
             touches(browser, site)
             site.count()
             pages = ["/", "/sign-in/", "/scrutins/", "/lists/", "/program/", "/personal-data/", "/results/"]

@@ -218,8 +218,8 @@ def chromium() -> Iterator[Browser]:
         browser.close()
 
 
-def launch(kind: BrowserType) -> Browser:
-    return kind.launch(executable_path=_headless_program(), args=FLAGS)
+def launch(kind: BrowserType, *flags: str) -> Browser:
+    return kind.launch(executable_path=_headless_program(), args=(*FLAGS, *flags))
 
 
 def _headless_program() -> str:
