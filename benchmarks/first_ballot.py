@@ -36,7 +36,8 @@ READING_SECONDS = 4
 """Spent on each page before the ballot. Waiting for a sign-in code and typing it takes longer."""
 VOTER, CONTEST, CHOICE = "hugo", "csn", "jeunes-medecins"
 NOTE_FORM = """new MutationObserver(() => {
-  if (document.querySelector("#choice")?.hidden === false) requestAnimationFrame(() => (window.shown ??= performance.now()));
+  if (document.querySelector("#choice")?.hidden === false)
+    requestAnimationFrame(() => (window.shown ??= performance.now()));
 }).observe(document, { subtree: true, attributeFilter: ["hidden"] });"""
 CADDYFILE = """{{
     admin off

@@ -17,6 +17,7 @@ from typing import is_typeddict
 import click
 
 from evote.web import api_routes
+from evote.web._hosting.screens import rendering
 from evote.web.trustee_app import trustee_router
 from support.public_api import PUBLIC_MODULES
 from voting_site.asset_digests import PACKAGE
@@ -24,7 +25,7 @@ from voting_site.asset_digests import PACKAGE
 ROOT = Path(__file__).parents[3]
 RULE = re.compile(r"\b[A-Z]{3}-\d+\b")
 BUTTON = re.compile(r'<button(?![^>]*\btype="button")')
-TEMPLATES = PACKAGE / "templates"
+TEMPLATES = (PACKAGE / "templates", rendering.TEMPLATES)
 URL_MODULES = ("voting_site.urls", "voting_site.desk.laptop.urls")
 
 
@@ -88,14 +89,15 @@ def _routes(patterns: list, prefix: str = "") -> Iterator[str]:
 
 def buttons() -> Iterator[str]:
     """Yield every button of a template that submits a form."""
-    for path in TEMPLATES.rglob("*.html"):
+    for path in (path for folder in TEMPLATES for path in folder.rglob("*.html")):
         yield from (button_name(path, found) for found in BUTTON.finditer(path.read_text(encoding="utf-8")))
 
 
 def button_name(template: Path, found: re.Match[str]) -> str:
     """Name a button by its file, line and column."""
     before = found.string[: found.start()].split("\n")
-    return f"{template.relative_to(TEMPLATES).as_posix()}:{len(before)}:{len(before[-1]) + 1}"
+    folder = next(filter(template.is_relative_to, TEMPLATES))
+    return f"{template.relative_to(folder).as_posix()}:{len(before)}:{len(before[-1]) + 1}"
 
 
 def exported() -> dict[str, object]:

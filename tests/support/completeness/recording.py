@@ -26,6 +26,7 @@ from django.core.handlers.base import BaseHandler
 from django.core.management import BaseCommand
 from django.template.loaders.filesystem import Loader
 from fastapi.routing import APIRoute
+from jinja2 import FileSystemLoader
 
 from evote import EvoteError, Finding
 from evote.office.remote.status import Alert
@@ -134,17 +135,21 @@ def _record_routes() -> None:
 
 
 def _label_buttons() -> None:
-    read = Loader.get_contents
+    read_django, read_jinja = Loader.get_contents, FileSystemLoader.get_source
 
-    def labelled(loader: Loader, origin) -> str:
-        text, path = read(loader, origin), Path(origin.name)
-        if not path.is_relative_to(inventory.TEMPLATES):
+    def labelled(text: str, path: Path) -> str:
+        if not any(map(path.is_relative_to, inventory.TEMPLATES)):
             return text
         return inventory.BUTTON.sub(
             lambda found: f'<button {SOURCE}="{inventory.button_name(path, found)}"', text
         )
 
-    Loader.get_contents = labelled
+    def get_source(*given):
+        text, name, is_current = read_jinja(*given)
+        return labelled(text, Path(name)), name, is_current
+
+    Loader.get_contents = lambda loader, origin: labelled(read_django(loader, origin), Path(origin.name))
+    FileSystemLoader.get_source = get_source
 
 
 def _record_names() -> None:
