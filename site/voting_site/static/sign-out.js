@@ -30,7 +30,7 @@ const keeps = () => "keep" in body.dataset; // see page.js
 const session = 1000 * body.dataset.session;
 
 // A voter's key does not outlast their session (see kept.js).
-if (!body.dataset.session) sessionStorage.removeItem("credential");
+if (!body.dataset.session) sessionStorage.removeItem("evote:credential");
 
 if (session) stayOrLeave();
 

@@ -50,7 +50,7 @@ find(".text-size").addEventListener("click", (event) => {
   document.cookie = `text=${pressed.value}; path=${body.dataset.cookiePath ?? "/"}; samesite=lax`;
   for (const one of pressed.form.elements) one.setAttribute("aria-pressed", one === pressed);
 });
-if (!find("#choice")) sessionStorage.removeItem("draft");
+if (!find("#choice")) sessionStorage.removeItem("evote:draft");
 for (const one of document.querySelectorAll(".unreceived")) one.hidden = !kept.getItem(one.dataset.place);
 var [until] = [...document.querySelectorAll("[data-until]")].filter(({ dataset }) => dataset.until).sort((one, other) => one.dataset.until - other.dataset.until);
 if (until) {

@@ -1189,7 +1189,7 @@ var KeptCredential = class {
   #kept;
   /** @param {Storage} storage The tab's. @param {string} key The site derives it from the session. */
   constructor(storage2, key) {
-    this.#kept = new Kept(storage2, "credential", key);
+    this.#kept = new Kept(storage2, "evote:credential", key);
   }
   /** @returns {Promise<object | undefined>} What `Client.useCredential` takes. */
   async read() {
@@ -1409,7 +1409,7 @@ var choice = form && choiceIn(form);
 var revealing = [...all2("#choice, #recap, #opened")];
 var kiosk = document.body.classList.contains("kiosk");
 var kept = new Kept(storage(kiosk ? "sessionStorage" : "localStorage"), settings.place, settings.key);
-var draft = new Kept(storage("sessionStorage"), "draft", settings.draftKey);
+var draft = new Kept(storage("sessionStorage"), "evote:draft", settings.draftKey);
 var carriedOver = draft.any ? draft.read().catch(() => []) : [];
 draft.forget();
 var drawn = () => new Promise((go) => (requestAnimationFrame(() => setTimeout(go)), setTimeout(go, 100)));

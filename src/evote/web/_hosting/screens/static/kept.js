@@ -92,7 +92,7 @@ export class KeptCredential {
 
   /** @param {Storage} storage The tab's. @param {string} key The site derives it from the session. */
   constructor(storage, key) {
-    this.#kept = new Kept(storage, "credential", key);
+    this.#kept = new Kept(storage, "evote:credential", key); // the storage may be another site's too
   }
 
   /** @returns {Promise<object | undefined>} What `Client.useCredential` takes. */

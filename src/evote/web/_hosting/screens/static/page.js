@@ -34,7 +34,7 @@ find(".text-size").addEventListener("click", (event) => {
 });
 
 // A choice that was carried over for a ballot page (see vote.js), though the site has answered with another.
-if (!find("#choice")) sessionStorage.removeItem("draft");
+if (!find("#choice")) sessionStorage.removeItem("evote:draft");
 
 // A ballot was sent from this browser, and its receipt never came (see kept.js).
 for (const one of document.querySelectorAll(".unreceived")) one.hidden = !kept.getItem(one.dataset.place);

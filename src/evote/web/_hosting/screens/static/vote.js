@@ -23,7 +23,7 @@ const choice = form && choiceIn(form);
 const revealing = [...all("#choice, #recap, #opened")];
 const kiosk = document.body.classList.contains("kiosk");
 const kept = new Kept(storage(kiosk ? "sessionStorage" : "localStorage"), settings.place, settings.key); // a kiosk keeps nothing for long
-const draft = new Kept(storage("sessionStorage"), "draft", settings.draftKey);
+const draft = new Kept(storage("sessionStorage"), "evote:draft", settings.draftKey);
 /** The choice from the page in the other language. It leaves the storage at once, even if this page cannot use it. */
 const carriedOver = draft.any ? draft.read().catch(() => []) : [];
 draft.forget();
