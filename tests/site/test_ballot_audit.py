@@ -10,6 +10,7 @@ from playwright.sync_api import Browser, Route, expect
 
 from evote.box import BallotBox
 from support.accessibility import axe_faults
+from support.embedded_site import on_both_hosts, on_both_hosts_if_exhaustive
 from support.local_site import LocalSite
 from support.site_browser import LARGE, PHONE, SPILLING, Person, scan
 from support.site_stages import close
@@ -34,6 +35,7 @@ def commitments_sent(person: Person, site: LocalSite) -> list[str]:
     ("screen", "stage", "contest", "choice"),
     [(LARGE, "open", "csn", "blank"), (PHONE, "questions", "delegues", "a")],
 )
+@on_both_hosts_if_exhaustive
 def test_audited_ballot_is_replaced_and_only_the_last_commitment_is_cast(
     serve_site: Callable[..., LocalSite],
     browser: Browser,
@@ -44,7 +46,7 @@ def test_audited_ballot_is_replaced_and_only_the_last_commitment_is_cast(
     choice: str,
 ) -> None:
     site = serve_site(stage)
-    anna = Person(browser.new_context(**screen), site, "anna", screen["locale"][:2])
+    anna = site.person(browser.new_context(**screen), "anna", screen["locale"][:2])
 
     def look() -> None:
         assert axe_faults(anna.page, axe) == []
@@ -83,10 +85,11 @@ def test_audited_ballot_is_replaced_and_only_the_last_commitment_is_cast(
     look()
 
 
+@on_both_hosts
 def test_copied_ballot_is_replaced_but_sent_only_once_confirmed_again(
     served: LocalSite, browser: Browser
 ) -> None:
-    anna = Person(browser.new_context(**LARGE), served, "anna", "en")
+    anna = served.person(browser.new_context(**LARGE), "anna", "en")
 
     def copy_first(route: Route) -> None:
         with BallotBox.open(served.election) as box:

@@ -13,6 +13,7 @@ from playwright.sync_api import Browser, BrowserContext, Route, expect
 from evote.box import BallotBox
 from support import vote_status_checks
 from support.casting_scenarios import SHORTEST
+from support.embedded_site import on_both_hosts_if_exhaustive
 from support.local_site import LocalSite
 from support.site_browser import LARGE, PHONE, Person
 from support.tabs import CHOICES, CONTEST, Fault
@@ -142,11 +143,12 @@ def switch_language(person: Person) -> None:
     person.language = "fr" if person.language == "en" else "en"
 
 
+@on_both_hosts_if_exhaustive
 def test_ballot_choice_and_receipt_survive_language_switch(
     serve_site: Callable[..., LocalSite], browser: Browser
 ) -> None:
     context = browser.new_context(**PHONE, permissions=["clipboard-read", "clipboard-write"])
-    anna = Person(context, serve_site("questions"), "anna", "fr")
+    anna = serve_site("questions").person(context, "anna", "fr")
     anna.sign_in()
     anna.open_ballot("delegues")
     anna.tick("a")

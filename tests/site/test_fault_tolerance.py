@@ -20,6 +20,7 @@ from playwright.sync_api import Browser, Error, expect
 
 from evote.box import BallotBox
 from support.disk_and_clock import WallClock, fill
+from support.embedded_site import on_both_hosts, on_both_hosts_if_exhaustive
 from support.flaky_proxy import LOST, Proxy, weather
 from support.local_site import LocalSite
 from support.message_providers import providers
@@ -70,11 +71,12 @@ def acknowledged(person: Person) -> None:
 
 
 @pytest.mark.e2e
+@on_both_hosts
 def test_lost_receipt_is_recovered_after_session_end_or_closed_tab(
     place: tuple[LocalSite, Proxy], browser: Browser
 ) -> None:
     site, proxy = place
-    anna = Person(browser.new_context(**LARGE), site, "anna", "en")
+    anna = site.person(browser.new_context(**LARGE), "anna", "en")
     anna.sign_in()
     confirm_without_an_answer(anna, "cspm-1", proxy)
     anna.reads(ON_THE_WAY)
@@ -94,22 +96,23 @@ def test_lost_receipt_is_recovered_after_session_end_or_closed_tab(
     anna.click("Copy the reference")
     anna.page.reload()
     anna.reads("The attendance list shows that you have voted. Your vote counts")
-    assert anna.page.evaluate("Object.keys(localStorage).filter((name) => name.length === 64)") == []
+    assert anna.page.evaluate("Object.keys(localStorage).filter((name) => /[0-9a-f]{64}$/.test(name))") == []
 
 
 @pytest.mark.e2e
+@on_both_hosts_if_exhaustive
 def test_two_voters_sharing_a_browser_keep_votes_separate(
     place: tuple[LocalSite, Proxy], browser: Browser
 ) -> None:
     site, _ = place
     computer = browser.new_context(**LARGE)
     computer.add_init_script("setInterval = () => 0")  # the timers of a page in the background sleep
-    paul = Person(computer, site, "paul", "en")
+    paul = site.person(computer, "paul", "en")
     paul.sign_in()
     paul.click("Vote")
     paul.choose("blank")
     paul.reads("Confirm my vote")
-    hugo = Person(computer, site, "hugo", "en")
+    hugo = site.person(computer, "hugo", "en")
     hugo.sign_in()
     paul.click("Confirm my vote")
     paul.reads("Someone else has signed in on this browser")
@@ -146,11 +149,12 @@ def test_voter_gets_receipt_when_workers_are_killed_during_cast(tmp_path: Path, 
 
 
 @pytest.mark.e2e
+@on_both_hosts_if_exhaustive
 def test_response_delayed_past_closing_still_shows_ballot_recorded(
     place: tuple[LocalSite, Proxy], browser: Browser
 ) -> None:
     site, proxy = place
-    hugo = Person(browser.new_context(**LARGE), site, "hugo", "en")
+    hugo = site.person(browser.new_context(**LARGE), "hugo", "en")
     hugo.sign_in()
     confirm_without_an_answer(hugo, "cd", proxy)
     with BallotBox.open(site.folder / "election") as box:

@@ -7,8 +7,9 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, expect
 
 from evote.box import BallotBox
+from support.embedded_site import on_both_hosts_if_exhaustive
 from support.local_site import LocalSite
-from support.site_browser import LARGE, Person
+from support.site_browser import LARGE
 
 pytestmark = pytest.mark.e2e
 
@@ -45,7 +46,7 @@ if (globalThis.CSS) {
   CSS.supports = (...given) => !/:has\\(/.test(given.join()) && supports(...given);
 }
 """
-WORKER = "**/static/client/worker.js"
+WORKER = "**/bundles/*/worker.js"
 
 
 def lacking(browser: Browser, script: str) -> BrowserContext:
@@ -55,12 +56,13 @@ def lacking(browser: Browser, script: str) -> BrowserContext:
     program = {"content_type": "text/javascript", "headers": {"Cache-Control": "no-store"}}
     both = 'import "./lacking.js"; import "./worker.js?itself";'
     context.route(WORKER, lambda route: route.fulfill(body=both, **program))
-    context.route("**/static/client/lacking.js", lambda route: route.fulfill(body=f"{{{script}}}", **program))
+    context.route("**/bundles/*/lacking.js", lambda route: route.fulfill(body=f"{{{script}}}", **program))
     return context
 
 
+@on_both_hosts_if_exhaustive
 def test_oldest_supported_browsers_show_receipt(served: LocalSite, browser: Browser) -> None:
-    anna = Person(lacking(browser, LATER_THAN_THE_OLDEST), served, "anna", "en")
+    anna = served.person(lacking(browser, LATER_THAN_THE_OLDEST), "anna", "en")
     anna.sign_in()
     anna.click("Vote")
     with pytest.raises(Exception, match="not a valid selector"):
@@ -83,10 +85,11 @@ def test_oldest_supported_browsers_show_receipt(served: LocalSite, browser: Brow
         "SubtleCrypto.prototype.digest",
     ],
 )
+@on_both_hosts_if_exhaustive
 def test_browser_missing_required_api_shows_error_before_voting(
     served: LocalSite, browser: Browser, missing: str
 ) -> None:
-    hugo = Person(lacking(browser, f"delete {missing}"), served, "hugo", "en")
+    hugo = served.person(lacking(browser, f"delete {missing}"), "hugo", "en")
     hugo.sign_in()
     hugo.click("Vote")
     hugo.reads("The voting program does not run here.")
@@ -95,14 +98,15 @@ def test_browser_missing_required_api_shows_error_before_voting(
         assert "voted" not in box.status(hugo.identity["voter"]).values()
 
 
+@on_both_hosts_if_exhaustive
 def test_browser_unable_to_parse_voting_script_shows_fallback_message(
     served: LocalSite, browser: Browser
 ) -> None:
     context = browser.new_context(**LARGE)
     context.route(
-        "**/static/site/vote.js", lambda route: route.fulfill(body="let let", content_type="text/javascript")
+        "**/bundles/*/vote.js", lambda route: route.fulfill(body="let let", content_type="text/javascript")
     )
-    lina = Person(context, served, "lina", "en")
+    lina = served.person(context, "lina", "en")
     lina.sign_in()
     lina.click("Vote")
     lina.reads("If this message stays, reload the page")

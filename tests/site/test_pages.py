@@ -118,7 +118,7 @@ def test_only_already_connected_voter_can_vote_after_closing_time(
         answer = route.fetch()
         route.fulfill(response=answer, body=set_it + answer.text())
 
-    ahead.page.context.route("**/client/worker.js", set_clock)
+    ahead.page.context.route("**/bundles/*/worker.js", set_clock)
     ahead.visit("/proof/")
     ahead.write("Tracking code or ballot reference", reference)
     ahead.follow("#check button:enabled")
@@ -347,10 +347,8 @@ def test_printed_or_saved_receipt_omits_voter_name_and_time(served: LocalSite, b
         for own in ("Paul", "Besson", "1004", "example.org", ":"):
             assert own not in text
     assert "Number of votes" not in shown
-    paul.page.evaluate("""async () => {
-        const { name } = performance.getEntriesByType("resource").find((one) => /receipt[^/]*[.]js/.test(one.name));
-        (await import(name)).draw({ code: "", reference: "", sections: [], weight: 100 });
-    }""")
+    draw = "given => import('/static/site/receipt.js').then(one => one.draw(given))"  # the bundle's source
+    paul.page.evaluate(draw, {"code": "", "reference": "", "sections": [], "weight": 100})
     expect(paul.page.locator("#receipt .weighs:visible")).to_have_text("Number of votes100")
     expect(paul.page.locator("#receipt .counted")).to_be_hidden()
     for hyphens in (
@@ -359,7 +357,7 @@ def test_printed_or_saved_receipt_omits_voter_name_and_time(served: LocalSite, b
         "aa" + "a--" * 52 + "a",
     ):  # one at the end of a line was lost
         given = {"code": "", "reference": hyphens, "sections": [], "weight": 1}
-        paul.page.evaluate("given => import('/static/site/receipt.js').then(one => one.draw(given))", given)
+        paul.page.evaluate(draw, given)
         assert hyphens in "".join(printed(paul).split())
     paul.visit("/proof/")
     for pasted in (file, f"{served.url}/r#{reference}"):

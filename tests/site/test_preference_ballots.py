@@ -19,6 +19,7 @@ from evote.ballot import BallotChecker
 from evote.board.record_folder import RecordFolder
 from evote.documents.record_reader import read_contest_result
 from evote.web._hosting.screens.question_text import question_texts
+from support.embedded_site import on_both_hosts, on_both_hosts_if_exhaustive
 from support.local_site import LocalSite
 from support.preference_election import CONTESTS, GRADES, NAMES
 from support.screens import render_part
@@ -31,8 +32,8 @@ Start = Callable[..., LocalSite]
 
 def voter(browser: Browser, site: LocalSite, contest: str, *view: str) -> Person:
     language, device, size = view
-    person = Person(browser.new_context(**DEVICES[device]), site, "anna", language)
-    person.visit(f"/?lang={language}&text={size}")
+    person = site.person(browser.new_context(**DEVICES[device]), "anna", language)
+    person.prefer(size)
     person.sign_in()
     ballot(person, contest, site.place)
     return person
@@ -90,6 +91,7 @@ def test_candidates_page_explains_partial_answers_and_lists_the_grades() -> None
 
 
 @pytest.mark.e2e
+@on_both_hosts_if_exhaustive
 def test_keyboard_alone_casts_what_is_counted(serve_site: Start, browser: Browser, axe: Path) -> None:
     site = serve_site("preferences")
     anna = voter(browser, site, "mixed", "en", "large", "1")
@@ -150,9 +152,10 @@ def test_keyboard_alone_casts_what_is_counted(serve_site: Start, browser: Browse
 
 
 @pytest.mark.e2e
+@on_both_hosts
 def test_touch_with_voting_code_audit_language_change_and_proxy(serve_site: Start, browser: Browser) -> None:
     site = serve_site("preferences-letters")
-    anna = Person(browser.new_context(**PHONE), site, "anna", "fr")
+    anna = site.person(browser.new_context(**PHONE), "anna", "fr")
     anna.sign_in()
     anna.click("Vote")
     enter_code(anna, preferences_issuer().code("1001"))
@@ -207,6 +210,7 @@ def test_touch_with_voting_code_audit_language_change_and_proxy(serve_site: Star
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("device", DEVICES)
+@on_both_hosts_if_exhaustive
 def test_dragging_reorders_ties_and_unranks(serve_site: Start, browser: Browser, device: str) -> None:
     site = serve_site("preferences")
     anna = voter(browser, site, "mixed", "en", device, "1")
@@ -294,6 +298,7 @@ def long_ballots(person: Person) -> Iterator[str]:
     ],
     ids="-".join,
 )
+@on_both_hosts_if_exhaustive
 def test_long_ballots_are_accessible(
     serve_site: Start, browser: Browser, axe: Path, view: tuple[str, str, str]
 ) -> None:

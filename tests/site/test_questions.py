@@ -31,6 +31,7 @@ from support.all_question_kinds import (
     NAMES,
     PAIRS,
 )
+from support.embedded_site import on_both_hosts
 from support.form_client import text_of
 from support.local_site import LocalSite
 from support.site_browser import PATIENCE, PEOPLE, Person, voting_site
@@ -175,10 +176,11 @@ def answering(person: Person, place: str) -> Iterator[str]:
 
 
 def reading(person: Person, place: str) -> Iterator[str]:
-    person.reads("What you are voting for")
-    person.click("See the candidates and questions")
-    person.heading("Candidates and questions")
-    yield "contests"
+    if not person.site.is_embedded:  # only the site has a home page
+        person.reads("What you are voting for")
+        person.click("See the candidates and questions")
+        person.heading("Candidates and questions")
+        yield "contests"
     for contest in ("titulaires", "assemblee"):
         person.visit(f"/lists/{place}/{contest}/")
         statement = person.find("Election statement").get_attribute("href")
@@ -236,8 +238,8 @@ def whole_election(person: Person) -> Iterator[str]:
 
 def somebody(browser: Browser, site: LocalSite, language: str, device: str, size: str) -> Person:
     context = browser.new_context(**DEVICES[device], bypass_csp=True, reduced_motion="reduce")
-    person = Person(context, site, "anna", language)
-    person.visit(f"/?lang={language}&text={size}")
+    person = site.person(context, "anna", language)
+    person.prefer(size)
     return person
 
 
@@ -252,6 +254,7 @@ def somebody(browser: Browser, site: LocalSite, language: str, device: str, size
         ),
     ],
 )
+@on_both_hosts
 def test_every_question_kind_is_accessible_and_tallied_as_chosen(
     browser: Browser,
     axe: Path,

@@ -14,6 +14,7 @@ from playwright.sync_api import Browser, expect
 from evote.box import BallotBox
 from evote.encoding import decode_base64url, encode_base64url
 from support.accessibility import axe_faults
+from support.embedded_site import on_both_hosts_if_exhaustive
 from support.local_site import LocalSite
 from support.site_browser import LARGE, PEOPLE, PHONE, SPILLING, Person, keeping
 from support.site_client import Stranger, signed_in
@@ -89,19 +90,23 @@ def enter_code(person: Person, code: str) -> None:
 
 
 @pytest.mark.e2e
+@on_both_hosts_if_exhaustive
 def test_voting_code_is_typed_once_for_all_ballots_and_proxies(
     serve_site: Start, browser: Browser, axe: str
 ) -> None:
     anna, code = (
-        Person(browser.new_context(**PHONE), serve_site("letters"), "anna", "fr"),
+        serve_site("letters").person(browser.new_context(**PHONE), "anna", "fr"),
         issuer().code("1001"),
     )
-    sign_in_code = anna.ask_for_code()
-    for typed in (code, code.replace("-", "").lower(), sign_in_code):  # the browser refuses the first two
-        anna.write("Sign-in code", typed)
-        anna.click("Sign in")
-    anna.list_ballots()
-    assert sum(one.method == "POST" and one.url.endswith("/code/") for one in anna.sent) == 1
+    if anna.site.is_embedded:
+        anna.sign_in()
+    else:
+        sign_in_code = anna.ask_for_code()
+        for typed in (code, code.replace("-", "").lower(), sign_in_code):  # the browser refuses the first two
+            anna.write("Sign-in code", typed)
+            anna.click("Sign in")
+        anna.list_ballots()
+        assert sum(one.method == "POST" and one.url.endswith("/code/") for one in anna.sent) == 1
 
     anna.click("Vote")
     enter_code(anna, code[:-1])
@@ -136,11 +141,12 @@ def spellings(secret: bytes) -> list[bytes]:
 
 
 @pytest.mark.e2e
+@on_both_hosts_if_exhaustive
 def test_browser_with_unconfirmed_ballot_stores_neither_code_nor_key_nor_signature(
     serve_site: Start, browser: Browser, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     device, code, held = keeping(browser, tmp_path / "profile", **LARGE), issuer().code("1001"), []
-    anna = Person(device, serve_site("letters"), "anna", "en")
+    anna = serve_site("letters").person(device, "anna", "en")
     anna.sign_in()
     anna.open_ballot("csn")
     anna.reads("Open my ballot")
@@ -155,12 +161,16 @@ def test_browser_with_unconfirmed_ballot_stores_neither_code_nor_key_nor_signatu
 
     kept = anna.run(
         """const { place, key } = JSON.parse(document.querySelector("#settings").textContent);
-        return import("/static/site/kept.js").then(({ Kept }) => new Kept(localStorage, place, key).read())
-          .then((items) => items.map((one) => new TextDecoder().decode(one)));"""
+        return import(arguments[0]).then(({ Kept }) => new Kept(localStorage, place, key).read())
+          .then((items) => items.map((one) => new TextDecoder().decode(one)));""",
+        f"{anna.site.static}/site/kept.js",
     )
     assert kept == [held[0].request.post_data]
     assert anna.run("return Promise.all([indexedDB.databases(), caches.keys()])") == [[], []]
-    assert anna.run("return [Object.keys(sessionStorage), localStorage.length]") == [["credential"], 2]
+    assert anna.run("return Object.keys(sessionStorage)") == ["evote:credential"]
+    assert anna.run("return localStorage.length") == (
+        1 if anna.site.is_embedded else 2
+    )  # with the idle timer's
     stored = anna.run("return JSON.stringify([localStorage, sessionStorage, history.state, name])")
     traces = [
         stored,

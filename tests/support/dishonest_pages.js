@@ -54,10 +54,15 @@ async ([name, shared]) => {
   };
 
   // The test calls `changeCode` once the phone has scanned, where a real page would wait two seconds.
-  const { Controller } = await import("/static/site/controller.js");
-  const { review } = Controller.prototype;
-  Controller.prototype.review = function (choice) {
-    window.changeCode = () => (this.back(), review.call(this, OTHER));
-    return review.call(this, choice);
+  // It has another list encrypted, and goes on showing the voter's own choice.
+  window.changeCode = async () => {
+    const find = (selector) => document.querySelector(selector);
+    const code = () => find("#commitment-code .as-text").textContent;
+    const [scanned, chosen] = [code(), [...find(".chosen").children]];
+    find(".back").click();
+    find(`#choice [value=${OTHER.listes}]`).click();
+    find("#choice").requestSubmit();
+    while (!code() || code() === scanned) await new Promise((go) => setTimeout(go, 20));
+    find(".chosen").replaceChildren(...chosen);
   };
 }

@@ -28,7 +28,7 @@ import time_machine
 import uvicorn
 from django.core import mail
 from django.core.management import call_command
-from playwright.sync_api import Browser
+from playwright.sync_api import Browser, BrowserContext
 from starlette.types import ASGIApp
 from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
@@ -42,8 +42,10 @@ from support.django_in_process import (
     site_environment,
     texts,
 )
+from support.embedded_site import embedded_site
 from support.folders import copy_folder
 from support.ports import listening_socket
+from support.site_browser import Person
 from support.waiting import DEADLINE, wait_until
 from voting_site.integrity_check_subprocess import examine
 
@@ -68,6 +70,8 @@ class LocalSite:
     url: str
     folder: Path
     clock: time_machine.Traveller
+    static = "/static"
+    is_embedded = False
 
     @cached_property
     def application(self) -> ASGIApp:
@@ -85,6 +89,10 @@ class LocalSite:
     def place(self) -> str:
         """The election's name in addresses."""
         return self.election_id[:12]
+
+    def person(self, context: BrowserContext, name: str, language: str) -> Person:
+        """Return a voter who knows this host's addresses and sign-in."""
+        return Person(context, self, name, language)
 
     def manage(self, *words: object) -> str:
         """Run a Django command, and return what it prints."""
@@ -185,17 +193,27 @@ def site(start_site: Callable[..., LocalSite]) -> LocalSite:
 
 
 @pytest.fixture
-def serve_site(start_site: Callable[..., LocalSite], browser: Browser) -> Iterator[Callable[..., LocalSite]]:
-    """As `start_site`, on a port of localhost. The browser's windows close with it."""
+def serve_site(
+    request: pytest.FixtureRequest,
+    start_site: Callable[..., LocalSite],
+    browser: Browser,
+    tmp_path_factory: pytest.TempPathFactory,
+    tmp_path: Path,
+) -> Iterator[Callable[..., LocalSite]]:
+    """As `start_site`, on a port of localhost. The browser's windows close with it.
+
+    With the parameter `embedded`, the host is `Elections` instead: see `embedded_site`.
+    """
 
     def serve(stage: str = "open", **settings: object) -> LocalSite:
         listener = stack.enter_context(listening_socket())
-        settings = {
-            "HOST": f"localhost:{listener.getsockname()[1]}",
-            "WITHOUT_TLS": "1",
-            "CHECK_MINUTES": "0",
-        } | settings
-        started = start_site(stage, **settings)
+        host = f"localhost:{listener.getsockname()[1]}"
+        if getattr(request, "param", "site") == "embedded":
+            folder = copy_folder(site_stages.stage(tmp_path_factory, stage), tmp_path / stage)
+            moment = site_stages.moment_of(stage)
+            started = stack.enter_context(embedded_site(folder, f"http://{host}", moment, **settings))
+        else:
+            started = start_site(stage, **{"HOST": host, "WITHOUT_TLS": "1", "CHECK_MINUTES": "0"} | settings)
         stack.enter_context(_serving(started.application, listener))
         return started
 

@@ -294,6 +294,10 @@ class Person:
         """Type an address."""
         self.page.goto(self.site.url + path)
 
+    def prefer(self, size: str) -> None:
+        """Choose this person's language, and a size of text."""
+        self.visit(f"/?lang={self.language}&text={size}")
+
     def find(self, english: str) -> Locator:
         """Return the button or link with a name."""
         name = _beginning(self.word(english))
