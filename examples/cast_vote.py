@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A voter's device: sign in to an example site, cast a ballot and check its receipt; docs/how-to/embed.md."""
+"""A voter's device: sign in to the club's demo, cast a ballot, check its receipt; docs/how-to/own-screens.md."""
 
 from argparse import ArgumentParser
 
@@ -8,25 +8,26 @@ import httpx
 from evote import Choice, PublicElection, Receipt, Reference, Slot, encrypt_ballot
 
 parser = ArgumentParser(description=__doc__)
-for name in ("site", "election_id", "voter", "code", "contest", "choice"):
+for name in ("site", "election_id", "member", "contest", "choice"):
     parser.add_argument(name)
 given = parser.parse_args()
+api = "/votes/council/v1"
 
 
 def stop_if_refused(answer: httpx.Response) -> None:
-    if not answer.is_success:
+    if answer.is_error:
         raise SystemExit(f"{answer.status_code} {answer.read().decode()}")
 
 
 with httpx.Client(base_url=given.site, event_hooks={"response": [stop_if_refused]}) as http:
-    files = [http.get(f"/vote/v1/{name}.json").content for name in ("seal", "manifest", "keys")]
+    files = [http.get(f"{api}/{name}.json").content for name in ("seal", "manifest", "keys")]
     election = PublicElection.from_bytes(*files, election=given.election_id)  # refuses any other election
 
-    http.post("/sign-in", json={"voter": given.voter, "code": given.code})  # sets the session cookie
-    slot = Slot(**http.post("/vote/v1/slot", json={"contest": given.contest}).json())
+    http.post("/login", data={"member": given.member})  # sets the session cookie
+    slot = Slot(**http.post(f"{api}/slot", json={"contest": given.contest}).json())
     ballot = encrypt_ballot(election, slot, Choice.list(given.choice))
     headers = {"Content-Type": "application/json"}
-    answer = http.post("/vote/v1/ballot", content=ballot.to_bytes(), headers=headers).json()
+    answer = http.post(f"{api}/ballot", content=ballot.to_bytes(), headers=headers).json()
 
 receipt = Receipt(Reference.parse(answer["reference"]), answer["code"])
 ballot.check_receipt(receipt)  # raises unless this election signed it, for this ballot

@@ -16,14 +16,14 @@ README = (ROOT / "README.md").read_text(encoding="utf-8")
 
 
 def test_readme_python_example_prints_what_its_last_comment_says(capsys: pytest.CaptureFixture[str]) -> None:
-    (program,) = re.findall(r"(?s)```python\n(.*?)```", README)
+    program, _embedding = re.findall(r"(?s)```python\n(.*?)```", README)  # that one runs in tests/examples
     exec(program, {})
     assert capsys.readouterr().out == program.rpartition("# ")[2] == "{'council': {'blue': 2, 'green': 1}}\n"
 
 
 def test_scripts_named_in_readme_are_executable() -> None:
     scripts = set(re.findall(r"\./(scripts/\w+\.sh)", README))
-    assert len(scripts) == 5
+    assert len(scripts) == 6
     assert all(os.access(ROOT / one, os.X_OK) for one in scripts)
 
 

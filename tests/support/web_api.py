@@ -28,12 +28,6 @@ from support.waiting import DEADLINE, wait_until
 
 HOST = "vote.example.org"
 EXAMPLES = Path(__file__).parents[2] / "examples"
-CODES = {  # users of the examples
-    "ada": "ada knows this",
-    "bea": "bea knows that",
-    "cyd": "cyd l'écrit ainsi",
-    "garnier": "president",
-}
 
 
 def current_plan(audience: str = "bureau", *, opened: int = 60) -> Draft:

@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The club's site in Django: python -m django migrate --settings django_settings, then runserver likewise."""
+
+import club
+import pages
+from django.contrib import auth
+from django.http import HttpResponse, HttpResponseForbidden, HttpResponseRedirect
+from django.middleware.csrf import get_token
+from django.urls import path
+from voting import votes
+
+
+def home(_request):
+    return HttpResponse(pages.home(votes))
+
+
+def login(request):
+    if request.method != "POST":
+        token = f'<input type="hidden" name="csrfmiddlewaretoken" value="{get_token(request)}">'
+        return HttpResponse(pages.login(token))
+    if request.POST.get("member") not in club.MEMBERS:
+        return HttpResponseForbidden()
+    user, _ = auth.get_user_model().objects.get_or_create(username=request.POST["member"])
+    auth.login(request, user)
+    return HttpResponseRedirect(pages.after_login(request.GET.get("next")))
+
+
+urlpatterns = [path("", home), path("login", login)]
+
+# The votes
+urlpatterns += [path("votes/", votes.django(authenticate=lambda request: request.user.get_username()))]

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The club's site in FastAPI: uvicorn --no-access-log fastapi_site:app"""
+
+import hmac
+import os
+from urllib.parse import parse_qsl
+
+import club
+import pages
+from fastapi import FastAPI, HTTPException, Request
+from fastapi.responses import HTMLResponse, RedirectResponse
+from voting import votes
+
+from evote.web import SILENT
+
+SECRET = os.environ["SECRET"].encode()
+app = FastAPI(telemetry=SILENT)
+
+
+def signed(member):
+    return f"{member}.{hmac.digest(SECRET, member.encode(), 'sha256').hex()}"
+
+
+def member_of(request):
+    cookie = request.cookies.get("member", "")
+    member = cookie.partition(".")[0]
+    return member if hmac.compare_digest(cookie.encode(), signed(member).encode()) else None
+
+
+@app.get("/")
+def home():
+    return HTMLResponse(pages.home(votes))
+
+
+@app.get("/login")
+def login_form():
+    return HTMLResponse(pages.login())
+
+
+@app.post("/login")
+async def login(request: Request):
+    member = dict(parse_qsl((await request.body()).decode(errors="replace"))).get("member")
+    if member not in club.MEMBERS:
+        raise HTTPException(403)
+    response = RedirectResponse(pages.after_login(request.query_params.get("next")), 303)
+    response.set_cookie("member", signed(member), httponly=True)
+    return response
+
+
+# The votes
+app.mount("/votes", votes.asgi(authenticate=member_of))

@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The club's site in Flask: gunicorn --workers 3 --threads 8 flask_site:app"""
+
+import os
+
+import club
+import pages
+from flask import Flask, abort, redirect, request, session
+from voting import votes
+
+app = Flask(__name__)
+app.config.update(SECRET_KEY=os.environ["SECRET"], SESSION_COOKIE_SAMESITE="Lax")
+
+
+@app.get("/")
+def home():
+    return pages.home(votes)
+
+
+@app.route("/login", methods=["GET", "POST"])
+def login():
+    if request.method != "POST":
+        return pages.login()
+    if request.form["member"] not in club.MEMBERS:
+        abort(403)
+    session["member"] = request.form["member"]
+    return redirect(pages.after_login(request.args.get("next")))
+
+
+# The votes
+def voter_of(environ):
+    with app.request_context(environ):
+        return session.get("member")
+
+
+app.wsgi_app = votes.wsgi(app.wsgi_app, authenticate=voter_of)

@@ -1,0 +1,212 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The club's site in processes of its own: the demonstration, and Flask under gunicorn from the built wheel."""
+
+from __future__ import annotations
+
+import os
+import re
+import signal
+import subprocess
+import sys
+import tarfile
+import zipfile
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, suppress
+from pathlib import Path
+
+import httpx
+import pytest
+
+from evote import verify_record
+from evote.office import Exchange, RemoteDuty
+from evote.storage import write_durably
+from support import node
+from support.folders import DATA_ONLY
+from support.guide_blocks import DOCS, block
+from support.hosted import OPENS, HostedElection
+from support.ports import reserved_port
+from support.voter_client import Device
+from support.waiting import DEADLINE, wait_until
+from support.web_api import EXAMPLES
+
+pytestmark = pytest.mark.e2e
+ROOT, CLUB = EXAMPLES.parent, EXAMPLES / "club"
+SERVED = """
+from pathlib import Path
+import club, evote
+assert Path(evote.__file__).parents[1].name == "installed"
+club.now = lambda: int(Path("now").read_text())
+from flask_site import app
+from voting import start, votes
+"""
+CREATE = """
+from evote.manifest import Contest
+from served import club, start
+contest = Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Ben"]}, seats=1).replace(accept_small=True)
+given = {"opens": club.now(), "closes": club.now() + 600, "mode": "TEST", "parameters": "toy-512"}
+start("held", contest, **given)
+start("shared", contest, trustees={"ada": "Ada Roy", "bo": "Bo Duc", "cy": "Cy Lam"}, **given)
+"""
+
+
+@pytest.fixture
+def python(tmp_path: Path) -> Iterator[Callable[..., subprocess.Popen[bytes]]]:
+    """Return a function that starts Python in the test's folder. All output goes to the file `said`."""
+    with (tmp_path / "said").open("ab") as said, ExitStack() as running:
+
+        def start(*words: object) -> subprocess.Popen[bytes]:
+            command = [sys.executable, *map(str, words)]
+            process = subprocess.Popen(
+                command, cwd=tmp_path, stdout=said, stderr=said, start_new_session=True
+            )
+            running.enter_context(process)
+            running.callback(kill_group, process)
+            return process
+
+        yield start
+
+
+def kill_group(process: subprocess.Popen[bytes]) -> None:
+    if process.poll() is None:
+        os.killpg(process.pid, signal.SIGKILL)
+
+
+def wait_for_site(url: str, server: subprocess.Popen[bytes], said: Path) -> None:
+    def answers() -> bool:
+        assert server.poll() is None, said.read_text()
+        with suppress(httpx.TransportError):
+            return client.get(url).status_code == 200
+        return False
+
+    with httpx.Client(timeout=DEADLINE) as client:
+        wait_until(answers, said.read_text)
+
+
+def test_demonstration_takes_ballots_from_python_and_node(python, tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv("TMPDIR", str(tmp_path))
+    port, said = reserved_port(), tmp_path / "said"
+    url, demo = f"http://127.0.0.1:{port}", python(CLUB / "demo.py", "--port", port, "--minutes", 600)
+    wait_for_site(url, demo, said)
+    election = re.search(r"Election id: (\w+)", said.read_text())[1]
+    page = DOCS / "how-to" / "own-screens.md"
+    *_, member, contest, choice = block(page, "cast_vote.py", "console").split()
+    for announced, status, words in (
+        ("0" * 64, 1, "VerificationError"),
+        (election, 0, block(page, "receipt", "text").partition("…")[0]),
+        (election, 1, "AlreadyVoted"),
+    ):
+        device = python(EXAMPLES / "cast_vote.py", url, announced, member, contest, choice)
+        assert (device.wait(DEADLINE), words in said.read_text()) == (status, True), said.read_text()
+    program = block(node.CLIENT / "README.md", "new Client", "js").replace("http://localhost:8000", url)
+    printed = node.run("node", "--input-type=module", given=program.replace("ELECTION ID", election))
+    assert printed == "pending found\n"
+    demo.send_signal(signal.SIGINT)
+    assert demo.wait(DEADLINE) == 0
+    assert not list(tmp_path.rglob("seal.json"))
+
+
+class Trustees(HostedElection):
+    """Trustees who use the links that they were mailed, and leave every step to the site's clock."""
+
+    def __init__(self, root: Path, vote: Path, mails: str, stack: ExitStack) -> None:
+        super().__init__(root, OPENS)
+        self.exchange, self.over_http = Exchange(vote, clock=self.clock), True
+        self.office = self.exchange.office
+        self._clients = {
+            trustee: stack.enter_context(
+                httpx.Client(
+                    base_url=f"{page}v1/", headers={"Authorization": f"Bearer {token}"}, timeout=DEADLINE
+                )
+            )
+            for trustee, page, token in re.findall(r"To (\w+): Your trustee's link: (.*)#(.*)", mails)
+        }
+
+    def client(self, participant: str = "") -> httpx.Client:
+        return self._clients[participant]
+
+    def act_until(self, stage: str) -> None:
+        def is_reached() -> bool:
+            for trustee in self._clients:
+                for duty in self.seat(trustee).state()["duties"][:1]:
+                    # A third signature could arrive after the clock has applied the act.
+                    if duty["step"] == "drill" or (trustee != "cy" and duty["step"] != "join"):
+                        self.do(trustee, RemoteDuty(**duty))
+            return self.stage == stage
+
+        wait_until(is_reached, self._stuck)
+
+
+def install_wheel_without_django(folder: Path) -> None:
+    build = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", folder]
+    subprocess.run(build, cwd=ROOT, check=True)
+    with zipfile.ZipFile(next(folder.glob("*.whl"))) as wheel:
+        wheel.extractall(folder)
+    for absent in ("django", "voting_site"):
+        (folder / f"{absent}.py").write_text(f"raise ModuleNotFoundError(name={absent!r})")
+
+
+def test_wheel_holds_two_votes_under_three_workers_while_a_clock_is_killed(
+    python, tmp_path, monkeypatch
+) -> None:
+    install_wheel_without_django(tmp_path / "installed")
+    port, said, folder = reserved_port(), tmp_path / "said", tmp_path / "votes"
+    url = f"http://127.0.0.1:{port}"
+    monkeypatch.setenv("PYTHONPATH", f"{tmp_path / 'installed'}{os.pathsep}{CLUB}")
+    for name, value in {"VOTES_FOLDER": folder, "VOTES_URL": f"{url}/votes", "SECRET": "of a test"}.items():
+        monkeypatch.setenv(name, str(value))
+    (tmp_path / "served.py").write_text(SERVED)
+    write_durably(tmp_path / "now", b"%d" % OPENS)
+    assert python("-c", CREATE).wait(DEADLINE) == 0, said.read_text()
+    run_clock = ("-c", "from served import votes; votes.run()")
+    first_clock = python(*run_clock)
+    options = (
+        "--workers",
+        3,
+        "--threads",
+        4,
+        "--preload",
+        "--no-control-socket",
+        "--bind",
+        f"127.0.0.1:{port}",
+    )
+    wait_for_site(url, python("-m", "gunicorn", *options, "served:app"), said)
+
+    with ExitStack() as stack:
+        trustees = Trustees(tmp_path / "trustees", folder / "elections/shared", said.read_text(), stack)
+        wait_until(lambda: trustees.stage == "key", said.read_text)
+        trustees.join()
+        trustees.act_until("voting")
+        held = Exchange(folder / "elections/held", clock=trustees.clock)
+        wait_until(lambda: held.status().stage == "voting", said.read_text)
+        for member, choices in {"ada": ("blue", "blue"), "bo": ("blue", "green")}.items():
+            cookies = httpx.post(f"{url}/login", data={"member": member}, timeout=DEADLINE).cookies
+            for name, choice in zip(("held", "shared"), choices, strict=True):
+                with Device(f"{url}/votes/{name}", cookies=cookies) as device:
+                    device.cast(device.encrypt("council", choice))
+
+        trustees.clock.now = OPENS + 601
+        write_durably(tmp_path / "now", b"%d" % trustees.clock.now)
+        wait_until(lambda: trustees.stage != "voting", said.read_text)
+        first_clock.kill()
+        assert first_clock.wait(DEADLINE) == -signal.SIGKILL
+        python(*run_clock)
+        trustees.act_until("tie")
+        wait_until(
+            lambda: "To secretary: The vote shared needs you. Tie in" in said.read_text(), said.read_text
+        )
+        trustees.office.draw_by_hand("council", ["green", "blue"], witnesses=["Ada Roy", "Bo Duc"])
+        trustees.act_until("ended")
+
+    for name, counts, elected in (("held", (2, 0), "Ann"), ("shared", (1, 1), "Ben")):
+        line = f"Result of {name}, council: [{counts}]"
+        wait_until(lambda line=line: line in said.read_text(), said.read_text)
+        page, record = (
+            httpx.get(f"{url}/votes/{name}/{path}", timeout=DEADLINE)
+            for path in ("results/", "published/record.tar")
+        )
+        assert f"Elected: {elected}" in re.sub("<.*?>", "", page.text)
+        (tmp_path / "record.tar").write_bytes(record.content)
+        with tarfile.open(tmp_path / "record.tar") as archive:
+            archive.extractall(tmp_path / name, **DATA_ONLY)
+        verify_record(tmp_path / name / "record")
+    assert "Traceback" not in said.read_text()
