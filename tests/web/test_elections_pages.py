@@ -3,11 +3,15 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import re
+import threading
 from collections.abc import Iterator
 from hashlib import sha256
 from pathlib import Path
+from unittest.mock import patch
+from wsgiref.util import setup_testing_defaults
 
 import httpx
 import pytest
@@ -18,6 +22,7 @@ from evote.web._hosting.screens import assets
 from support.asgi import AsgiTransport
 from support.embedded import MEMBERS, URL, Host, host_site, hosting, page_of
 from support.hosted import CLOSES, OPENS, START, hosted_draft
+from support.waiting import DEADLINE
 
 ROOT = Path(__file__).parents[2]
 MARKUP = '<img src=x onerror="alert(1)">'
@@ -110,6 +115,26 @@ def test_id_that_is_not_text_is_the_hosts_error(host: Host) -> None:
     app = host.votes.wsgi(host_site, authenticate=lambda _: 1)
     with pytest.raises(TypeError, match=r"authenticate returned int.*str\(user.id\)"):
         httpx.Client(transport=httpx.WSGITransport(app)).get(f"{URL}/agm/")
+
+
+def test_response_that_the_server_abandons_is_cancelled(host: Host) -> None:
+    """As when a browser leaves during a download."""
+    has_ended, environ = threading.Event(), {"PATH_INFO": "/votes/agm/proof/"}
+
+    async def answer(_router, _scope, _receive, send) -> None:
+        await send({"type": "http.response.start", "status": 200, "headers": []})
+        try:
+            await send({"type": "http.response.body", "body": b"first", "more_body": True})
+        except asyncio.CancelledError:
+            has_ended.set()
+            raise
+
+    setup_testing_defaults(environ)
+    chunks = host.app(environ, lambda *_: None)
+    with patch("evote.web.elections.router.Router.__call__", answer):
+        assert next(chunks) == b"first"
+    chunks.close()
+    assert has_ended.wait(DEADLINE)
 
 
 def test_asgi_application_works_without_a_mount_and_with_a_coroutine(host: Host) -> None:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import inspect
 from collections.abc import Callable, Iterable, Iterator
 from itertools import chain
@@ -19,6 +20,9 @@ from evote.web.elections.router import Router, is_personal
 
 Authenticate = Callable[[Any], object]
 _BUFFERED_BYTES: Final = 1 << 20
+_TASK: Final = "evote.task"
+_running: set[asyncio.Task[Any]] = set()
+"""The tasks that answer WSGI requests. An event loop holds them only weakly."""
 
 
 def _voter_id(answer: object) -> str:
@@ -60,7 +64,12 @@ class _Bridge:
         from a2wsgi import ASGIMiddleware
 
         async def app(scope: Scope, receive: Receive, send: Send) -> None:
-            await router({**scope, VOTER: scope["wsgi_environ"][VOTER]}, receive, send)
+            environ = scope["wsgi_environ"]
+            if task := asyncio.current_task():
+                environ[_TASK] = task
+                _running.add(task)
+                task.add_done_callback(_running.discard)
+            await router({**scope, VOTER: environ[VOTER]}, receive, send)
 
         self._middleware = ASGIMiddleware(app)  # type: ignore[arg-type]
 
@@ -79,7 +88,15 @@ class _Bridge:
             "PATH_INFO": path if path.isascii() else "/",  # no such path exists, and a2wsgi could fail on it
             "QUERY_STRING": quote(environ.get("QUERY_STRING", ""), safe="%&=+", errors="replace"),
         }
-        return self._middleware({**environ, **own}, start_response)  # type: ignore[arg-type,typeddict-item]
+        return self._respond({**environ, **own}, start_response)
+
+    def _respond(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterator[bytes]:
+        try:
+            yield from self._middleware(environ, start_response)  # type: ignore[arg-type]
+        finally:
+            # If the browser has left, a2wsgi would let the task wait for ever, with its file open.
+            if (task := environ.pop(_TASK, None)) and not task.done():
+                task.get_loop().call_soon_threadsafe(task.cancel)
 
 
 def wsgi_app(
