@@ -288,17 +288,18 @@ def long_ballots(person: Person) -> Iterator[str]:
 
 @pytest.mark.e2e
 @pytest.mark.parametrize(
-    "view",
+    ("serve_site", "view"),
     [
-        ALWAYS,
+        ("site", ALWAYS),
+        pytest.param("embedded", ALWAYS, marks=pytest.mark.exhaustive),
         *(
-            pytest.param(one, marks=pytest.mark.exhaustive)
+            pytest.param("site", one, marks=pytest.mark.exhaustive)
             for one in (("fr", "phone", "1"), ("en", "large", "1"))
         ),
     ],
-    ids="-".join,
+    ids=lambda one: one if isinstance(one, str) else "-".join(one),
+    indirect=["serve_site"],
 )
-@on_both_hosts_if_exhaustive
 def test_long_ballots_are_accessible(
     serve_site: Start, browser: Browser, axe: Path, view: tuple[str, str, str]
 ) -> None:

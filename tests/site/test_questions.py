@@ -31,7 +31,6 @@ from support.all_question_kinds import (
     NAMES,
     PAIRS,
 )
-from support.embedded_site import on_both_hosts
 from support.form_client import text_of
 from support.local_site import LocalSite
 from support.site_browser import PATIENCE, PEOPLE, Person, voting_site
@@ -245,16 +244,18 @@ def somebody(browser: Browser, site: LocalSite, language: str, device: str, size
 
 @pytest.mark.e2e
 @pytest.mark.parametrize(
-    ("view", "examined"),
+    ("serve_site", "view", "examined"),
     [
-        pytest.param(ALWAYS, ALWAYS_EXAMINED, id="quick"),
+        pytest.param("site", ALWAYS, ALWAYS_EXAMINED, id="quick"),
+        pytest.param("embedded", ALWAYS, ALWAYS_EXAMINED, id="embedded-quick"),
+        pytest.param("embedded", ("en", "large", "1"), None, id="embedded", marks=pytest.mark.exhaustive),
         *(
-            pytest.param(one, None, id="-".join(one), marks=pytest.mark.exhaustive)
+            pytest.param("site", one, None, id="-".join(one), marks=pytest.mark.exhaustive)
             for one in product(("fr", "en"), DEVICES, "123")
         ),
     ],
+    indirect=["serve_site"],
 )
-@on_both_hosts
 def test_every_question_kind_is_accessible_and_tallied_as_chosen(
     browser: Browser,
     axe: Path,
