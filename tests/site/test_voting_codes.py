@@ -109,6 +109,8 @@ def test_voting_code_is_typed_once_for_all_ballots_and_proxies(
         assert sum(one.method == "POST" and one.url.endswith("/code/") for one in anna.sent) == 1
 
     anna.click("Vote")
+    mentions_sign_in = anna.word("It is not the sign-in code") in anna.page.text_content("#voting-code-hint")
+    assert mentions_sign_in != anna.site.is_embedded
     enter_code(anna, code[:-1])
     anna.reads("This voting code is mistyped. Compare")
     enter_code(anna, issuer().code("1003"))
