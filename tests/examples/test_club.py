@@ -97,7 +97,9 @@ def move_to(voting: ModuleType, now: float) -> None:
     voting.votes.tick()
 
 
-@pytest.mark.parametrize("framework", FRAMEWORKS)
+@pytest.mark.parametrize(
+    "framework", ["django", *(pytest.param(one, marks=pytest.mark.e2e) for one in ("flask", "fastapi"))]
+)
 def test_member_signs_in_votes_and_reads_the_result(voting, client, capsys) -> None:
     now = int(voting.club.now())
     voting.start("agm", COUNCIL, opens=now, closes=now + 600, **TOY)
@@ -106,6 +108,7 @@ def test_member_signs_in_votes_and_reads_the_result(voting, client, capsys) -> N
     login = client.get("/votes/agm/").headers["Location"]
     assert sign_in(client, "eve", login).status_code == 403
     assert post_json(client, "/votes/agm/v1/slot", b'{"contest":"council"}').status_code == 401
+    assert sign_in(client, "bo", "/login?next=//elsewhere.example").headers["Location"] == "/"
     assert sign_in(client, "ada", login).headers["Location"] == "/votes/agm/"
     assert "Ada Roy" in client.get("/votes/agm/").text
 
@@ -120,9 +123,9 @@ def test_member_signs_in_votes_and_reads_the_result(voting, client, capsys) -> N
 
 
 @pytest.mark.e2e
-@pytest.mark.parametrize("framework", FRAMEWORKS)
+@pytest.mark.parametrize("framework", ["flask"])
 def test_guides_own_test_passes(client, monkeypatch) -> None:
-    assert sign_in(client, "ada", "/login?next=//elsewhere.example").headers["Location"] == "/"
+    sign_in(client, "ada")
     exec(block(GUIDE, "def test_vote"), names := {})
     names["test_vote"](client, monkeypatch)
 

@@ -169,7 +169,8 @@ def test_wheel_holds_two_votes_under_three_workers_while_a_clock_is_killed(
         "--bind",
         f"127.0.0.1:{port}",
     )
-    wait_for_site(url, python("-m", "gunicorn", *options, "served:app"), said)
+    server = python("-m", "gunicorn", *options, "served:app")
+    wait_for_site(url, server, said)
 
     with ExitStack() as stack:
         trustees = Trustees(tmp_path / "trustees", folder / "elections/shared", said.read_text(), stack)
@@ -209,4 +210,6 @@ def test_wheel_holds_two_votes_under_three_workers_while_a_clock_is_killed(
         with tarfile.open(tmp_path / "record.tar") as archive:
             archive.extractall(tmp_path / name, **DATA_ONLY)
         verify_record(tmp_path / name / "record")
-    assert "Traceback" not in said.read_text()
+    server.terminate()
+    assert server.wait(DEADLINE) == 0
+    assert not re.search("Traceback|Task was destroyed", said.read_text())
