@@ -97,9 +97,8 @@ def move_to(voting: ModuleType, now: float) -> None:
     voting.votes.tick()
 
 
-@pytest.mark.parametrize(
-    "framework", ["django", *(pytest.param(one, marks=pytest.mark.e2e) for one in ("flask", "fastapi"))]
-)
+@pytest.mark.e2e
+@pytest.mark.parametrize("framework", FRAMEWORKS)
 def test_member_signs_in_votes_and_reads_the_result(voting, client, capsys) -> None:
     now = int(voting.club.now())
     voting.start("agm", COUNCIL, opens=now, closes=now + 600, **TOY)
@@ -130,10 +129,8 @@ def test_guides_own_test_passes(client, monkeypatch) -> None:
     names["test_vote"](client, monkeypatch)
 
 
-@pytest.mark.e2e
 @pytest.mark.parametrize("framework", ["django"])
-@pytest.mark.usefixtures("client")
-def test_hosts_rollback_does_not_undo_a_ballot(voting) -> None:
+def test_hosts_rollback_does_not_undo_a_ballot(voting, client) -> None:
     """BOX-6."""
     now = int(voting.club.now())
     voting.start("agm", COUNCIL, opens=now, closes=now + 600, **TOY)
@@ -141,7 +138,8 @@ def test_hosts_rollback_does_not_undo_a_ballot(voting) -> None:
     with suppress(ConnectionError), transaction.atomic():
         cast(voting, "agm", "ada", Choice.list("blue"))
         raise ConnectionError
-    assert voting.votes.box("agm").status("ada") == {"council": "voted"}
+    sign_in(client, "ada")
+    assert client.get("/votes/agm/v1/voter").json()["contests"] == {"council": "voted"}
 
 
 def ordinary_lines(source: str) -> int:
