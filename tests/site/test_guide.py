@@ -252,7 +252,7 @@ def test_encryption_worker_cannot_fetch_other_origins(served: LocalSite, browser
 
 CHANGES = {  # what somebody between the site and the voter changes -> what is found
     ("", ""): "files are those of the published program",
-    ("delta = await draw(", "delta = 1n; draw("): "selection.js is not of the published program",
+    ("delta = await draw(", "delta = 1n; draw("): "proof.js is not of the published program",
     ("</main>", "<script>steal()</script></main>"): "a program in the page itself is not",
     ("base-uri 'none'", "base-uri *"): "lets a browser run programs of others",
     ("</main>", "<style><script src='/evil.js'></script></style></main>"): "hides a program",

@@ -99,7 +99,7 @@ def test_offline_check_page_embeds_log_only_after_closing(
     def saved_files() -> dict[str, bytes]:
         visitor = Stranger(site).visit("/proof/offline.html")
         assert visitor.response.headers["Content-Disposition"].startswith("attachment")
-        assert not visitor.page.select("script[src], link[href^='/']")
+        assert not visitor.page.select("script[src]:not([src^='data:']), link[href^='/']")
         (election,) = json.loads(visitor.page.find(id="settings").string)
         return {name: b64decode(data) for name, data in election["files"].items()}
 
