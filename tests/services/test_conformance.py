@@ -107,7 +107,12 @@ def test_box_forces_synchronous_commit_despite_role_default(postgres) -> None:
 def test_same_postgresql_role_for_register_and_box_is_rejected(postgres, tmp_path) -> None:
     register, box = postgres.fresh_urls()
     setup.create_election_folder(tmp_path, two_contests())
+    setup.configure_stores(tmp_path, register, box, "")
     postgres.sql(f"GRANT CONNECT, CREATE ON DATABASE {make_url(box).database} TO evote_register")
+    postgres.sql("GRANT ALL ON SCHEMA public TO evote_register", database=make_url(box).database)
+    postgres.sql(
+        "GRANT ALL ON ALL TABLES IN SCHEMA public TO evote_register", database=make_url(box).database
+    )
     one = make_url(register)
     shared = make_url(box).set(username=one.username, password=one.password)
     with pytest.raises(StateError) as caught:

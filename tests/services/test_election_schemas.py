@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
@@ -10,16 +11,18 @@ from pathlib import Path
 import pytest
 from sqlalchemy import create_engine, make_url, text
 
-from evote import BallotBox, Office
+from evote import BallotBox, KeyPolicy, Office
 from evote.box.shared_box_resources import BoxContext
-from evote.box.stores.connect import save_locations
 from evote.box.stores.schema_removal import drop_shared_stores
 from evote.box.stores.shared_locations import has_own_databases
 from evote.errors import CouldNotCheck, StorageError
 from evote.notices import collect_notices
 from evote.office.archive.purge import delete_due, delete_voter_data
 from support.concurrent_voting import CONTEST, close, encrypted, entered, name, polling_place, verify_kept
+from support.embedded import hosting
+from support.folders import copy_folder
 from support.honest_server import Clock, set_up, two_contests
+from support.hosted import hosted_draft
 from support.postgres import Cluster
 from support.simulator import CLOSES, OPENS
 from support.waiting import wait_until
@@ -81,6 +84,7 @@ def test_simultaneous_votes_share_connections_but_no_ballots(postgres, tmp_path,
 
 def test_shared_connection_keeps_nothing_of_the_election_that_used_it(postgres, tmp_path) -> None:
     urls = postgres.fresh_urls()
+    Office.create(tmp_path / "first", two_contests()).use_stores(*urls)  # it takes the default schema
     folders = [polling_place(tmp_path / f"vote-{size}", size, urls) for size in (1, 2)]
     with BoxContext.open(folders[0]) as one, BoxContext.open(folders[1]) as other:
 
@@ -115,7 +119,7 @@ def test_shared_connection_keeps_nothing_of_the_election_that_used_it(postgres, 
 def test_deleting_or_purging_a_vote_leaves_the_others_whole(postgres, tmp_path) -> None:
     urls = postgres.fresh_urls()
     kept, deleted, purged, expired = (polling_place(tmp_path / vote, 2, urls) for vote in "abcd")
-    assert not has_own_databases(kept / "private")
+    assert not has_own_databases(deleted / "private")
     with entered(kept) as box, entered(deleted) as stale:
         receipts = cast(box, kept, range(1))
         for _ in range(2):
@@ -137,14 +141,15 @@ def test_deleting_or_purging_a_vote_leaves_the_others_whole(postgres, tmp_path) 
 
     postgres.sql(f"DROP DATABASE {database_of(urls[1])} WITH (FORCE)")
     with pytest.raises(CouldNotCheck, match="does not exist"):
-        drop_shared_stores(kept)
+        drop_shared_stores(deleted)
     assert delete_due(purged, by="Ada", now=YEARS_LATER).done  # it needs the databases no more
 
 
-def test_election_of_an_earlier_release_stays_in_the_default_schema(postgres, tmp_path) -> None:
+def test_first_election_stays_in_the_default_schema(postgres, tmp_path) -> None:
     urls = postgres.fresh_urls()
-    old = polling_place(tmp_path / "old", 2, (in_schema(urls[0], "public"), in_schema(urls[1], "public")))
-    save_locations(old / "private", *urls, spare="")  # as the releases wrote it
+    old = polling_place(tmp_path / "old", 2, urls)
+    assert json.loads((old / "private/stores.json").read_bytes())["version"] == 1  # as the releases wrote it
+    assert postgres.sql("SELECT count(*) FROM voters", database=database_of(urls[0])) == [(2,)]
     new = polling_place(tmp_path / "new", 3, urls)
     assert schemas(postgres, urls) == [2, 2]
     with entered(old) as old_box, entered(new) as new_box:
@@ -157,6 +162,27 @@ def test_election_of_an_earlier_release_stays_in_the_default_schema(postgres, tm
     with pytest.raises(StorageError, match="restore it"):
         entered(new)
     verify_kept(old, receipts)
+
+
+def test_deleting_a_copy_drops_nothing_of_the_vote_itself(postgres, tmp_path) -> None:
+    urls = postgres.fresh_urls()
+    with hosting(tmp_path / "votes") as host, hosting(tmp_path / "elsewhere") as other:
+        office = host.votes.create("agm", hosted_draft(KeyPolicy.server_held("The club"))).office
+        office.use_stores(*urls)
+        office.import_roll([{"voter_id": "1"}, {"voter_id": "2"}])
+        for copy in (host.folder / "elections/copy", other.folder / "elections/copy"):
+            copy_folder(office.folder, copy)
+        host.votes.delete("copy")
+        host.votes["agm"].submit()
+        host.at(host.clock.now)
+        host.at(office.draft.timetable.opens)
+        host.cast("1", "together")
+        with collect_notices() as notices:
+            other.votes.delete("copy")
+        assert "ballots of another copy" in " ".join(notices.sentences)
+        host.cast("2", "together")
+        host.votes.delete("agm")
+    assert schemas(postgres, urls) == [0, 0]
 
 
 def test_role_that_cannot_create_schemas_holds_one_election(postgres, tmp_path) -> None:

@@ -14,9 +14,8 @@ def test_register_of_an_earlier_release_gets_the_new_columns(tmp_path, stores):
     office.import_roll("id,name\n1,Ada\n2,Bo\n")
     before = office.voters()
     with BoxContext.open(office.folder) as context, context.register.transaction() as connection:
-        table = f"{context.register.schema or 'main'}.entitlements"
         for column in ("voter_key", "letter", "signature"):
-            connection.exec_driver_sql(f"ALTER TABLE {table} DROP COLUMN {column}")
+            connection.exec_driver_sql(f"ALTER TABLE entitlements DROP COLUMN {column}")
     assert office.voters() == before
     office.import_keys(Issuer(office.draft.origin, "12").keys)
     assert all(slot.key for voter in office.voters() for slot in voter.slots)

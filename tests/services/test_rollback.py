@@ -166,7 +166,7 @@ def test_ballot_insert_never_uses_generic_postgresql_query_plan(tmp_path, postgr
     with BallotBox.open(folder, clock=Clock(OPENS + 60)) as box:
         database = box._context.ballots.store
         with database.transaction() as connection:
-            connection.exec_driver_sql(f"ANALYZE {database.schema}.ballots")
+            connection.exec_driver_sql(f"ANALYZE {database.schema or 'public'}.ballots")
         for number, ballot in enumerate(encrypted(folder, 20)):
             box.cast(name(number), ballot)
         with database.transaction() as connection:

@@ -61,6 +61,18 @@ def test_vote_runs_by_the_clock_to_a_verified_result(host: Host, tmp_path: Path)
     assert anybody.get("agm/published/..%2Fdraft.json").status_code == 404
 
 
+def test_record_that_does_not_verify_is_reported_and_not_published(tmp_path: Path) -> None:
+    told = []
+    with hosting(tmp_path, on_change=lambda _, status: told.append(status)) as host:
+        host.open()
+        with patch("evote.web._hosting.result_publishing.render_documents", return_value=({}, False)):
+            host.count()
+        assert (told[-1].stage, [alert.kind for alert in told[-1].alerts]) == ("minutes", ["record"])
+        with pytest.raises(TooEarly):
+            host.votes.results("agm")
+        assert "once the votes have been counted" in host.browser().get("agm/results/").text
+
+
 def test_making_it_touches_no_file(tmp_path: Path) -> None:
     votes = Elections(tmp_path / "votes", url=URL, sign_in="/login")
     votes.asgi(authenticate=str)

@@ -10,7 +10,7 @@ import threading
 from collections.abc import Iterator
 from hashlib import sha256
 from pathlib import Path
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 from wsgiref.util import setup_testing_defaults
 
 import httpx
@@ -135,6 +135,21 @@ def test_response_that_the_server_abandons_is_cancelled(host: Host) -> None:
         assert next(chunks) == b"first"
     chunks.close()
     assert has_ended.wait(DEADLINE)
+
+
+@pytest.mark.parametrize("path", ["revoke-proxy", "v1/ballot"])
+def test_upload_that_is_cut_off_is_refused_at_once_also_on_a_unix_socket(host: Host, path: str) -> None:
+    body, started = Mock(read=Mock(side_effect=[b"half", b"", b""])), []
+    environ = {"REQUEST_METHOD": "POST", "PATH_INFO": f"/votes/agm/{path}", "CONTENT_LENGTH": "100"}
+    environ |= {"wsgi.input": body, "SERVER_NAME": "", "SERVER_PORT": "None"}
+    list(host.app(environ, lambda status, *_: started.append(status)))
+    assert started == ["408 Request Timeout"]
+
+
+def test_unexpected_failure_of_a_page_is_logged_by_its_class(host: Host, caplog) -> None:
+    with patch("evote.web.elections.visit.render_screen", side_effect=KeyError("Ada")):
+        assert host.browser().get("agm/proof/").status_code == 500
+    assert [record.getMessage() for record in caplog.records] == ["A request failed: KeyError."]
 
 
 def test_asgi_application_works_without_a_mount_and_with_a_coroutine(host: Host) -> None:

@@ -247,7 +247,8 @@ class Office(Generic[LocationT_co]):
         """Keep the voters and the ballots in two databases, given by URL, instead of the default SQLite ones.
 
         Call it before importing the roll. A storage other than a folder or memory has no default, and needs this call.
-        Any number of elections may name the same two PostgreSQL databases: each gets its own schema in both.
+        Any number of elections may name the same two PostgreSQL databases: the first takes their default schema,
+        and each further one gets its own.
         `spare` is a folder on another disk for a copy of the key that encrypts the stored ballots (BOX-2).
         """
         configure_stores(self.folder, register, box, str(spare))

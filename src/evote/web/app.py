@@ -7,6 +7,7 @@ Spec: WEB
 from __future__ import annotations
 
 import logging
+from contextlib import suppress
 from importlib.metadata import version
 from typing import TYPE_CHECKING, Final
 
@@ -217,7 +218,10 @@ async def _refuse(error: RequestRefused, scope: Scope, receive: Receive, send: S
     await send({"type": "http.response.start", "status": found.status_code, "headers": found.raw_headers})
     await send({"type": "http.response.body", "body": bytes(found.body), "more_body": True})
     if "expect" not in Headers(scope=scope):  # a client waiting for 100 Continue sends no body
-        with anyio.move_on_after(_LINGER_SECONDS):
+        with (
+            anyio.move_on_after(_LINGER_SECONDS),
+            suppress(BodyTooSlow),
+        ):  # a WSGI server says so of a cut upload
             while (await receive()).get("more_body", False):
                 pass
     await send({"type": "http.response.body", "body": b"", "more_body": False})

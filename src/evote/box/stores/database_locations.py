@@ -33,6 +33,9 @@ if TYPE_CHECKING:  # commands that open no database need not load SQLAlchemy
 STORES_FILE: Final = "stores.json"
 """The file in `private/` that holds the databases' URLs; absent if they are SQLite files."""
 _OWNER_FILE: Final = "place"
+_OWN_SCHEMAS_FILE: Final = "own-schemas"
+OWN_SCHEMAS_PREFIX: Final = "s"
+"""Begins the identifier of an election that wants schemas of its own even in empty databases."""
 _MAX_URL: Final = 2000
 MOUNTS: Final = Path("/proc/self/mounts")
 _REMOTE: Final = re.compile(
@@ -102,6 +105,11 @@ def has_database_owner(private: Location) -> bool:
     return exists(private / _OWNER_FILE)
 
 
+def prefer_own_schemas(private: Location) -> None:
+    """Keep a new election out of PostgreSQL's default schema, from which its tables could never be dropped."""
+    write_durably(private / _OWN_SCHEMAS_FILE, b"", mode=0o600)
+
+
 def database_owner_id(private: Location, *, create: bool) -> str:
     """Return the identifier that ties the databases to this election; it is created with them."""
     path = private / _OWNER_FILE
@@ -110,8 +118,11 @@ def database_owner_id(private: Location, *, create: bool) -> str:
             raise StateError(
                 "private/{file} is missing; restore it.", file=_OWNER_FILE, check="BOX-2", subject=_OWNER_FILE
             )
-        write_durably(path, secrets.token_hex(16).encode(), mode=0o600)
-    if not re.fullmatch(rb"[0-9a-f]{32}", mark := read_bounded(path, 64)):
+        owner = secrets.token_hex(16)
+        if exists(private / _OWN_SCHEMAS_FILE):
+            owner = OWN_SCHEMAS_PREFIX + owner[1:]
+        write_durably(path, owner.encode(), mode=0o600)
+    if not re.fullmatch(rb"[0-9a-fs][0-9a-f]{31}", mark := read_bounded(path, 64)):
         raise damaged_file_error(path)
     return mark.decode()
 

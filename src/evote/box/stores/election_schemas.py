@@ -11,13 +11,14 @@ from typing import Final
 
 import sqlalchemy as sa
 
+from evote.box.stores.database_locations import OWN_SCHEMAS_PREFIX
+
 _FACTS: Final = sa.text(
     """SELECT to_regnamespace(:own) IS NOT NULL AS has_own,
         EXISTS (SELECT FROM pg_namespace WHERE nspname = :other AND pg_get_userbyid(nspowner) = current_user)
             AS has_other,
         has_table_privilege(to_regclass('evote_store'), 'SELECT') AS may_read_default,
-        has_database_privilege(current_database(), 'CREATE') AS may_create,
-        (SELECT source IN ('client', 'session') FROM pg_settings WHERE name = 'search_path') AS is_chosen"""
+        has_database_privilege(current_database(), 'CREATE') AS may_create"""
 )
 
 
@@ -34,8 +35,8 @@ def schema_lock(schema: str) -> int:
 def find_schema(connection: sa.Connection, kind: str, owner: str) -> str:
     """Return the schema of an election's store, which may not exist yet; "" for the connection's default schema.
 
-    The default schema holds the elections of earlier releases. A new election gets it only if its role cannot create a
-    schema, or if the caller set `search_path` and no other election is there.
+    A database's first election gets the default schema, where operators' own SQL has always found it, unless it prefers
+    its own. A role that cannot create a schema has no other.
     """
     own, other = schema_name(kind, owner), schema_name("box" if kind == "register" else "register", owner)
     facts = connection.execute(_FACTS, {"own": own, "other": other}).one()
@@ -46,6 +47,6 @@ def find_schema(connection: sa.Connection, kind: str, owner: str) -> str:
     if facts.may_read_default and owner in connection.scalars(sa.text("SELECT owner FROM evote_store")).all():
         return ""
     is_default_free = facts.may_read_default is None  # there is no such table
-    if not facts.may_create or (facts.is_chosen and is_default_free):
+    if not facts.may_create or (is_default_free and not owner.startswith(OWN_SCHEMAS_PREFIX)):
         return ""
     return own

@@ -6,20 +6,28 @@ Spec: BOX-2, SRV-19
 
 from __future__ import annotations
 
-from contextlib import closing
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from typing import TYPE_CHECKING
 
 from evote.box.stores.database_locations import STORES_FILE, StoresFile, database_owner_id, has_database_owner
 from evote.box.stores.shared_locations import shared_schema
+from evote.notices import notice
 from evote.phrases import printable
+from evote.record import paths
 from evote.storage.file_location_type import Location
-from evote.storage.files import read_document, walk_files
+from evote.storage.files import is_file, read_document, walk_files
 from evote.storage.shared_folder import SharedFolder, require_driver
+
+if TYPE_CHECKING:
+    from sqlalchemy import Connection
 
 
 def drop_shared_stores(directory: Location) -> None:
     """Drop the PostgreSQL schemas of every election in or under a folder, before that folder is deleted.
 
-    It leaves SQLite files and tables in a database's default schema alone, and is safe to repeat.
+    It leaves SQLite files and tables in a database's default schema alone, and is safe to repeat. A copy of a folder
+    has the same schemas, so one that was never opened drops nothing if they hold ballots.
 
     Raises:
         CouldNotCheck: This server is the standby, or a database failed. Keep the folder and try again.
@@ -51,30 +59,64 @@ def _drop_in_shared_folder(folder: SharedFolder, schema: str) -> None:
 
 def _drop_in_chosen_databases(private: Location) -> None:
     stores = read_document(private / STORES_FILE, StoresFile)
-    for kind, url in stores.urls().items():
-        if kind in (stores.schemas or ()):
-            _drop_schema(url, kind, database_owner_id(private, create=False))
+    urls = {
+        kind: url
+        for kind, url in stores.urls().items()
+        if kind in (stores.schemas or ()) and url.startswith("postgres")
+    }
+    owner, was_opened = (
+        database_owner_id(private, create=False),
+        is_file(private.parent / "record" / paths.OPEN),
+    )
+    if "box" in urls and not was_opened and _holds_ballots(urls["box"], owner):
+        notice(
+            "The databases of {path} hold the ballots of another copy of it, and are kept.",
+            path=str(private.parent),
+        )
+        return
+    for kind, url in urls.items():
+        _drop_schema(url, kind, owner)
+
+
+def _holds_ballots(location: str, owner: str) -> bool:
+    from sqlalchemy import text
+
+    from evote.box.stores.election_schemas import schema_name
+
+    schema = schema_name("box", owner)
+    with _connected(location) as (connection, _):
+        if not connection.scalar(text("SELECT to_regclass(:table)"), {"table": f"{schema}.sealed"}):
+            return False
+        rows = f"SELECT FROM {schema}.sealed UNION ALL SELECT FROM {schema}.ballots"  # noqa: S608 - a checked id
+        return bool(connection.scalar(text(f"SELECT EXISTS ({rows})")))
 
 
 def _drop_schema(location: str, kind: str, owner: str) -> None:
-    # Elections without a schema need not load SQLAlchemy.
-    from sqlalchemy.exc import SQLAlchemyError
     from sqlalchemy.schema import DropSchema
 
     from evote.box.stores import postgresql
-    from evote.box.stores.connect import connect, read_url
-    from evote.box.stores.database_errors import commit, database_error
+    from evote.box.stores.database_errors import commit
     from evote.box.stores.election_schemas import schema_name
+
+    with _connected(location) as (connection, name):
+        connection.execute(DropSchema(schema_name(kind, owner), cascade=True, if_exists=True))
+        postgresql.write_wal_marker(connection)  # an earlier attempt may have missed the standby
+        commit(connection, name)
+
+
+@contextmanager
+def _connected(location: str) -> Iterator[tuple[Connection, str]]:
+    """Yield a connection and its database's name. The imports are late, since most elections have no schema."""
+    from sqlalchemy.exc import SQLAlchemyError
+
+    from evote.box.stores.connect import connect, read_url
+    from evote.box.stores.database_errors import database_error
     from evote.box.stores.shared_pools import pool_for_url
 
     url = read_url(location)
-    if url.get_backend_name() != "postgresql":  # an operator has edited the file
-        return
     name = printable(url.database or "")
     try:
         with closing(pool_for_url(url, connect)) as pool, pool.engine.connect() as connection:
-            connection.execute(DropSchema(schema_name(kind, owner), cascade=True, if_exists=True))
-            postgresql.write_wal_marker(connection)  # an earlier attempt may have missed the standby
-            commit(connection, name)
+            yield connection, name
     except SQLAlchemyError as error:
         raise database_error(name, error) from None

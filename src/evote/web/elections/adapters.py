@@ -12,11 +12,13 @@ from urllib.parse import quote, unquote
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
 from anyio.to_thread import run_sync
+from starlette.concurrency import iterate_in_threadpool
 from starlette.requests import Request
-from starlette.types import ASGIApp, Receive, Scope, Send
+from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from evote.web.elections.embedded_election import VOTER
 from evote.web.elections.router import Router, is_personal
+from evote.web.errors import BodyTooSlow
 
 Authenticate = Callable[[Any], object]
 _BUFFERED_BYTES: Final = 1 << 20
@@ -69,7 +71,16 @@ class _Bridge:
                 environ[_TASK] = task
                 _running.add(task)
                 task.add_done_callback(_running.discard)
-            await router({**scope, VOTER: environ[VOTER]}, receive, send)
+
+            async def receive_until_cut() -> Message:
+                message = await receive()
+                if (
+                    message.get("more_body") and not message["body"]
+                ):  # a2wsgi would repeat this without a pause
+                    raise BodyTooSlow
+                return message
+
+            await router({**scope, VOTER: environ[VOTER]}, receive_until_cut, send)
 
         self._middleware = ASGIMiddleware(app)  # type: ignore[arg-type]
 
@@ -85,6 +96,8 @@ class _Bridge:
         own = {
             VOTER: voter,
             "SCRIPT_NAME": "",
+            "SERVER_PORT": "0",  # a Unix socket has no port, and no route needs one
+            "REMOTE_PORT": "",
             "PATH_INFO": path if path.isascii() else "/",  # no such path exists, and a2wsgi could fail on it
             "QUERY_STRING": quote(environ.get("QUERY_STRING", ""), safe="%&=+", errors="replace"),
         }
@@ -116,6 +129,7 @@ def wsgi_app(
 
 def django_urls(router: Router, authenticate: Authenticate) -> Any:
     """Return the second argument of Django's `path`."""
+    from django.core.handlers.asgi import ASGIRequest
     from django.db import connections, transaction
     from django.http import HttpRequest, HttpResponse, HttpResponseBase, StreamingHttpResponse
     from django.urls import include, re_path
@@ -136,13 +150,19 @@ def django_urls(router: Router, authenticate: Authenticate) -> Any:
         if rest is None:
             response = HttpResponse(first, status=status)
         else:
-            response = StreamingHttpResponse(chain([first], rest), status=status)
+            chunks = chain([first], rest)  # under ASGI, Django would read a plain iterator to its end first
+            body = iterate_in_threadpool(chunks) if isinstance(request, ASGIRequest) else chunks
+            response = StreamingHttpResponse(body, status=status)
         del response["Content-Type"]
         for name, value in headers:
             if name == "set-cookie":
                 response.cookies.load(value)
             else:
                 response[name] = value
+        if (
+            response.get("Cache-Control") == "no-store"
+        ):  # the cache middleware of older Djangos heeds only `private`
+            response["Cache-Control"] = "no-store, private"
         return response
 
     # The API accepts only JSON, which another site's form cannot send, and the pages have their own tokens and sign-in.

@@ -15,6 +15,7 @@ from evote._internal.clock import Clock, system_clock
 from evote.ballot.receipt_qr_code import base_url
 from evote.board.file_closure_markers import is_voter_data_purged
 from evote.box import BallotBox
+from evote.box.stores.database_locations import database_owner_id, has_database_owner, prefer_own_schemas
 from evote.box.stores.schema_removal import drop_shared_stores
 from evote.documents import ContestResult, read_contest_result
 from evote.errors import ParameterError, StateError, TooEarly
@@ -109,7 +110,8 @@ class Elections:
         with hold_lock(self._settings.lock_path(name, "create")):
             if name in self:
                 raise StateError("There is already a vote called {name}.", name=name)
-            Office.create(self._settings.folder_of(name), draft, clock=self._settings.clock)
+            office = Office.create(self._settings.folder_of(name), draft, clock=self._settings.clock)
+            prefer_own_schemas(office.folder / "private")
         return self[name]
 
     def __getitem__(self, name: str) -> Exchange:
@@ -161,6 +163,8 @@ class Elections:
     def delete(self, name: str) -> None:
         """Remove a vote with its folder, its spare and its stores. Its name is free again.
 
+        Stores that it shares with another vote, as a copy of its folder does, are kept.
+
         Raises:
             KeyError: There is no such vote.
             StateError: It is a real vote that was opened, and `FileClosure` has not purged it (ARC-6).
@@ -173,7 +177,7 @@ class Elections:
             for job in ("create", *WRITING_JOBS):
                 locks.enter_context(hold_lock(self._settings.lock_path(name, job)))
             if is_folder(removed):  # an earlier call was interrupted
-                _erase(removed)
+                self._erase(removed)
                 if name not in self:
                     return
             folder = self._settings.folder_of(name)
@@ -182,7 +186,13 @@ class Elections:
             detach_spare(folder)
             make_folder(removed.parent, mode=0o700)
             move(folder, removed)  # first, so that no other process opens it again, or finds half a vote
-            _erase(removed)
+            self._erase(removed)
+
+    def _erase(self, folder: Path) -> None:
+        owner = _database_owner(folder)
+        if not (owner and any(_database_owner(self._settings.folder_of(other)) == owner for other in self)):
+            drop_shared_stores(folder)
+        remove_tree(folder)
 
     def _verify_deletable(self, name: str) -> None:
         folder, office = self._settings.folder_of(name), self[name].office
@@ -244,6 +254,6 @@ class Elections:
         self._clock.run()
 
 
-def _erase(folder: Path) -> None:
-    drop_shared_stores(folder)
-    remove_tree(folder)
+def _database_owner(folder: Path) -> str:
+    private = folder / "private"
+    return database_owner_id(private, create=False) if has_database_owner(private) else ""

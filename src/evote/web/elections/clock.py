@@ -13,15 +13,17 @@ import logging
 import math
 import time
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 from typing import Final, NoReturn
 
-from evote.errors import EvoteError, VerificationError
+from evote.errors import EvoteError
 from evote.languages import using_zone
 from evote.office.remote.exchange import Exchange
-from evote.office.remote.status import ExchangeStatus
+from evote.office.remote.status import Alert, ExchangeStatus
+from evote.phrases import Phrase
 from evote.record import paths
-from evote.storage.files import holds, try_lock, write_durably
+from evote.storage.files import holds, is_file, try_lock, write_durably
 from evote.web._hosting.job_runner import POLL_SECONDS, JobRunner
 from evote.web._hosting.result_publishing import is_published, publish
 from evote.web.elections.embedded_election import SealedVotes
@@ -33,6 +35,10 @@ WRITING_JOBS: Final = ("publish", "advance")
 """The jobs that change a vote. The third, `report`, runs apart, so that a slow callback delays neither."""
 _PUBLISHING_SECONDS: Final = 10
 _REPORT_FILE: Final = "reported.json"
+_UNVERIFIED_FILE: Final = "unverified"
+_UNVERIFIED: Final = Alert(
+    "record", Phrase("The record does not verify, so no result is published. Run evote verify on it."), ""
+)
 
 
 class _CallbackError(Exception):
@@ -93,7 +99,11 @@ class VoteClock(JobRunner):
     def _report(self, folder: Path, status: ExchangeStatus) -> None:
         """Call `on_change` if the status is news, and note that only after it has returned."""
         if status.stage == "ended" and not is_published(folder):
-            return
+            if not is_file(folder / _UNVERIFIED_FILE):
+                return
+            status = replace(
+                status, stage="minutes", alerts=(*status.alerts, _UNVERIFIED)
+            )  # `ended` promises a result
         awaited = () if status.meeting else status.awaited  # a key meeting has hundreds of rounds
         alerts = sorted({alert.kind for alert in status.alerts})
         report = json.dumps([status.stage, status.act, awaited, alerts]).encode()
@@ -123,6 +133,6 @@ def _advance(folder: Path, exchange: Exchange) -> None:
     if status.stage == "preparation" and status.frozen and not status.server_held:
         exchange.open_key_meeting()
     elif status.stage == "ended" and not is_published(folder) and not publish(folder):
-        raise VerificationError(
-            "The record does not verify, so no result is published. Run evote verify on it."
-        )
+        log.error("The vote %s: %s", folder.name, _UNVERIFIED.text)
+        if not is_file(folder / _UNVERIFIED_FILE):  # a changed file would have it verified again at once
+            write_durably(folder / _UNVERIFIED_FILE, b"")

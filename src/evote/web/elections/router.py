@@ -22,7 +22,7 @@ from evote.web._hosting.screens.assets import library_files
 from evote.web._hosting.screens.page_locale import using_locale
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from evote.web._hosting.static_files import static_response
-from evote.web.app import BodyLimits
+from evote.web.app import BodyLimits, ResponseGuard
 from evote.web.elections import pages
 from evote.web.elections.embedded_election import EmbeddedElection, SealedVotes
 from evote.web.elections.settings import STATIC, Settings, is_name
@@ -98,7 +98,7 @@ class Router:
             scope = {**scope, "root_path": f"/{name}/trustee"}
             app = await run_sync(self._trustee_app, name, page, limiter=self._threads)
         else:
-            app = BodyLimits(self._serve_page, _BODY_SECONDS)
+            app = ResponseGuard(BodyLimits(self._serve_page, _BODY_SECONDS))
         await app(scope, receive, send)
 
     def _web_api(self, name: str) -> ASGIApp:
