@@ -73,6 +73,16 @@ def test_record_that_does_not_verify_is_reported_and_not_published(tmp_path: Pat
         assert "once the votes have been counted" in host.browser().get("agm/results/").text
 
 
+def test_too_few_trustees_for_a_meeting_are_reported(tmp_path: Path) -> None:
+    told = []
+    with hosting(tmp_path, on_change=lambda _, status: told.extend(status.alerts)) as host:
+        host.create(draft=hosted_draft(KeyPolicy.of({"a": "Ada Roy", "b": "Bo Duc"}, threshold=2))).submit()
+        host.at(START)
+    (alert,) = told
+    assert alert.kind == "meeting"
+    assert "three to nine" in str(alert.text)
+
+
 def test_making_it_touches_no_file(tmp_path: Path) -> None:
     votes = Elections(tmp_path / "votes", url=URL, sign_in="/login")
     votes.asgi(authenticate=str)

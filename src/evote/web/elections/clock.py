@@ -17,13 +17,13 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Final, NoReturn
 
-from evote.errors import EvoteError
+from evote.errors import EvoteError, ParameterError
 from evote.languages import using_zone
 from evote.office.remote.exchange import Exchange
 from evote.office.remote.status import Alert, ExchangeStatus
 from evote.phrases import Phrase
 from evote.record import paths
-from evote.storage.files import holds, is_file, try_lock, write_durably
+from evote.storage.files import holds, is_file, read_bounded, try_lock, write_durably
 from evote.web._hosting.job_runner import POLL_SECONDS, JobRunner
 from evote.web._hosting.result_publishing import is_published, publish
 from evote.web.elections.embedded_election import SealedVotes
@@ -35,6 +35,7 @@ WRITING_JOBS: Final = ("publish", "advance")
 """The jobs that change a vote. The third, `report`, runs apart, so that a slow callback delays neither."""
 _PUBLISHING_SECONDS: Final = 10
 _REPORT_FILE: Final = "reported.json"
+_NO_MEETING_FILE: Final = "no-meeting.txt"
 _UNVERIFIED_FILE: Final = "unverified"
 _UNVERIFIED: Final = Alert(
     "record", Phrase("The record does not verify, so no result is published. Run evote verify on it."), ""
@@ -104,6 +105,9 @@ class VoteClock(JobRunner):
             status = replace(
                 status, stage="minutes", alerts=(*status.alerts, _UNVERIFIED)
             )  # `ended` promises a result
+        elif _awaits_meeting(status) and is_file(folder / _NO_MEETING_FILE):
+            reason = Phrase("{text}", text=read_bounded(folder / _NO_MEETING_FILE, 4096).decode())
+            status = replace(status, alerts=(*status.alerts, Alert("meeting", reason, "DKG-1")))
         awaited = () if status.meeting else status.awaited  # a key meeting has hundreds of rounds
         alerts = sorted({alert.kind for alert in status.alerts})
         report = json.dumps([status.stage, status.act, awaited, alerts]).encode()
@@ -127,11 +131,20 @@ class VoteClock(JobRunner):
             )
 
 
+def _awaits_meeting(status: ExchangeStatus) -> bool:
+    return status.stage == "preparation" and status.frozen and not status.server_held
+
+
 def _advance(folder: Path, exchange: Exchange) -> None:
     exchange.advance()
     status = exchange.status()
-    if status.stage == "preparation" and status.frozen and not status.server_held:
-        exchange.open_key_meeting()
+    if _awaits_meeting(status):
+        try:
+            exchange.open_key_meeting()
+        except ParameterError as error:  # such as too few trustees, which only the host can mend
+            log.error("The vote %s: %s", folder.name, error)  # noqa: TRY400
+            if not holds(folder / _NO_MEETING_FILE, reason := str(error).encode()):
+                write_durably(folder / _NO_MEETING_FILE, reason)
     elif status.stage == "ended" and not is_published(folder) and not publish(folder):
         log.error("The vote %s: %s", folder.name, _UNVERIFIED.text)
         if not is_file(folder / _UNVERIFIED_FILE):  # a changed file would have it verified again at once
