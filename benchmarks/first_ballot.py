@@ -35,10 +35,11 @@ SLOW_4G = {"offline": False, "latency": 562.5, "downloadThroughput": 180_000, "u
 READING_SECONDS = 4
 """Spent on each page before the ballot. Waiting for a sign-in code and typing it takes longer."""
 VOTER, CONTEST, CHOICE = "hugo", "csn", "jeunes-medecins"
-NOTE_FORM = """new MutationObserver(() => {
-  if (document.querySelector("#choice")?.hidden === false)
-    requestAnimationFrame(() => (window.shown ??= performance.now()));
-}).observe(document, { subtree: true, attributeFilter: ["hidden"] });"""
+NOTE_FORM = """window.shown = new Promise((resolve) => {
+  const look = () =>
+    document.querySelector("#choice")?.hidden === false && requestAnimationFrame(() => resolve(performance.now()));
+  new MutationObserver(look).observe(document, { subtree: true, attributeFilter: ["hidden"] });
+});"""
 CADDYFILE = """{{
     admin off
     default_bind 127.0.0.1
@@ -145,7 +146,7 @@ def seconds_to_form(person: Person, *, empty_cache: bool) -> float:
         page.wait_for_timeout(1000 * READING_SECONDS)
     with page.expect_navigation(wait_until="commit"):
         page.evaluate(f"""document.querySelector('main a[href$="/{CONTEST}/"]').click()""")
-    seconds = page.wait_for_function("window.shown", polling=250).json_value() / 1000
+    seconds = page.evaluate("window.shown") / 1000
     page.context.close()
     return seconds
 

@@ -5,6 +5,7 @@ import os
 import time
 
 URL = os.environ.get("VOTES_URL", "http://localhost:8000/votes")
+DOMAIN = "club.example.org"  # with a vote's name, it makes the origin that every signature names
 FOLDER = os.environ["VOTES_FOLDER"]
 MEMBERS = {"ada": "Ada Roy", "bo": "Bo Duc", "cy": "Cy Lam", "di": "Di Li"}
 now = time.time  # tests replace it

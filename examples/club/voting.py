@@ -9,13 +9,15 @@ from evote.web import Elections
 
 
 def changed(name, status):
-    for trustee in status.awaited:
-        mailed = votes[name].office.folder / f"mailed-{trustee}-{status.stage}-{status.act}"
+    step = f"{status.stage}-{status.act}"
+    due = [(trustee, step, "Please open your trustee's link.") for trustee in status.awaited]
+    due += [("secretary", alert.kind, alert.detail() or alert.text) for alert in status.alerts]
+    due += [("secretary", f"tie-{number}", f"Tie in {tie}.") for number, tie in enumerate(status.ties)]
+    for member, subject, text in due:
+        mailed = votes[name].office.folder / f"mailed-{member}-{subject}"
         if not mailed.exists():
-            club.mail(trustee, f"The vote {name} needs you. Please open your trustee's link.")
+            club.mail(member, f"The vote {name} needs you. {text}")
             mailed.touch()
-    for problem in [alert.text for alert in status.alerts] + [f"Tie in {tie}." for tie in status.ties]:
-        club.mail("secretary", f"The vote {name} needs you. {problem}")
     if status.stage == "ended":
         club.announce(name, votes.results(name))
 
@@ -26,10 +28,10 @@ votes = Elections(
 
 
 def start(name, contest, *, opens, closes, trustees=(), **changes):
-    majority, origin = len(trustees) // 2 + 1, f"club.example.org/{name}"
+    majority, origin = len(trustees) // 2 + 1, f"{club.DOMAIN}/{name}".replace("_", "-")
     policy = KeyPolicy.of(trustees, threshold=majority) if trustees else KeyPolicy.server_held("The club")
     draft = real_draft(contest, title=contest.title, origin=origin, opens=opens, closes=closes, policy=policy)
-    vote = votes.create(name, draft.replace(languages=["en"], **changes))
+    vote = votes.create(name, draft.replace(**{"languages": ["en"]} | changes))
     vote.office.import_roll({"voter_id": member, "name": full} for member, full in club.MEMBERS.items())
     vote.submit()
     for trustee in trustees:

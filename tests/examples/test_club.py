@@ -130,16 +130,18 @@ def test_guides_own_test_passes(client, monkeypatch) -> None:
 
 
 @pytest.mark.parametrize("framework", ["django"])
-def test_hosts_rollback_does_not_undo_a_ballot(voting, client) -> None:
+def test_hosts_rollback_does_not_undo_a_ballot_and_django_logs_no_vote(voting, client, caplog) -> None:
     """BOX-6."""
     now = int(voting.club.now())
-    voting.start("agm", COUNCIL, opens=now, closes=now + 600, **TOY)
+    voting.start("agm", COUNCIL, opens=now, closes=now + 600, languages=["fr"], **TOY)
     move_to(voting, now)
     with suppress(ConnectionError), transaction.atomic():
         cast(voting, "agm", "ada", Choice.list("blue"))
         raise ConnectionError
     sign_in(client, "ada")
     assert client.get("/votes/agm/v1/voter").json()["contests"] == {"council": "voted"}
+    assert client.get("/votes/agm/v1/record/checkpoint").status_code == 403
+    assert "/votes/" not in caplog.text
 
 
 def ordinary_lines(source: str) -> int:

@@ -15,6 +15,8 @@ from wsgiref.util import setup_testing_defaults
 
 import httpx
 import pytest
+from starlette.applications import Starlette
+from starlette.routing import Mount
 
 from evote import KeyPolicy
 from evote.manifest import Contest
@@ -113,7 +115,7 @@ def test_member_who_is_not_on_the_roll_gets_no_ballot(host: Host) -> None:
 
 def test_id_that_is_not_text_is_the_hosts_error(host: Host) -> None:
     app = host.votes.wsgi(host_site, authenticate=lambda _: 1)
-    with pytest.raises(TypeError, match=r"authenticate returned int.*str\(user.id\)"):
+    with pytest.raises(TypeError, match=r"authenticate returned int.*str\(user.id or ''\)"):
         httpx.Client(transport=httpx.WSGITransport(app)).get(f"{URL}/agm/")
 
 
@@ -161,6 +163,12 @@ def test_asgi_application_works_without_a_mount_and_with_a_coroutine(host: Host)
     )
     assert "Bo Duc" in browser.get(f"{URL}/agm/").text
     assert browser.get(f"{URL}/agm/v1/voter").status_code == 200
+
+
+def test_mount_at_another_path_than_the_url_is_logged(host: Host, caplog) -> None:
+    app = Starlette(routes=[Mount("/polls", host.votes.asgi(authenticate=lambda _: "2"))])
+    assert httpx.Client(transport=AsgiTransport(app)).get("https://club.example.org/polls/agm/").is_success
+    assert "mounted elsewhere than at /votes/" in caplog.text
 
 
 def test_language_is_the_chosen_one_or_the_browsers_best(host: Host) -> None:

@@ -16,6 +16,7 @@ from starlette.concurrency import iterate_in_threadpool
 from starlette.requests import Request
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
+from evote.box import log_for_operator
 from evote.web.elections.embedded_election import VOTER
 from evote.web.elections.router import Router, is_personal
 from evote.web.errors import BodyTooSlow
@@ -33,9 +34,15 @@ def _voter_id(answer: object) -> str:
         return ""
     if not isinstance(answer, str):
         raise TypeError(
-            f"authenticate returned {type(answer).__name__}; return the id as text: str(user.id)."
+            f"authenticate returned {type(answer).__name__}; return the id as text: str(user.id or '')."
         )
     return answer
+
+
+def _log_wrong_mount(prefix: str) -> None:
+    log_for_operator(
+        f"The votes are mounted elsewhere than at {prefix}/, to which their url makes every link lead."
+    )
 
 
 def asgi_app(router: Router, prefix: str, authenticate: Authenticate) -> ASGIApp:
@@ -52,6 +59,8 @@ def asgi_app(router: Router, prefix: str, authenticate: Authenticate) -> ASGIApp
         )
         path, answer = scope["path"].removeprefix(mount), None
         if is_personal(path):
+            if mount != unquote(prefix):
+                _log_wrong_mount(prefix)
             answer = await run_sync(authenticate, Request(scope))
             answer = await answer if inspect.isawaitable(answer) else answer
         await router({**scope, "path": path, "root_path": "", VOTER: _voter_id(answer)}, receive, send)
@@ -127,7 +136,7 @@ def wsgi_app(
     return app
 
 
-def django_urls(router: Router, authenticate: Authenticate) -> Any:
+def django_urls(router: Router, prefix: str, authenticate: Authenticate) -> Any:
     """Return the second argument of Django's `path`."""
     from django.core.handlers.asgi import ASGIRequest
     from django.db import connections, transaction
@@ -137,6 +146,8 @@ def django_urls(router: Router, authenticate: Authenticate) -> Any:
     bridge = _Bridge(router)
 
     def view(request: HttpRequest, path: str) -> HttpResponseBase:
+        if is_personal(f"/{path}") and request.path != f"{unquote(prefix)}/{path}":
+            _log_wrong_mount(prefix)
         started: list[Any] = []
 
         def start_response(*status_and_headers: object) -> Any:
@@ -163,6 +174,8 @@ def django_urls(router: Router, authenticate: Authenticate) -> Any:
             response.get("Cache-Control") == "no-store"
         ):  # the cache middleware of older Djangos heeds only `private`
             response["Cache-Control"] = "no-store, private"
+        # Django would log each refusal with its time, and every vote has one: the log is not public before the closing.
+        vars(response)["_has_been_logged"] = status < 500
         return response
 
     # The API accepts only JSON, which another site's form cannot send, and the pages have their own tokens and sign-in.

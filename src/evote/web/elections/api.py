@@ -234,7 +234,7 @@ class Elections:
         Args:
             authenticate: As for `wsgi`, given Django's request.
         """
-        return adapters.django_urls(self._router, authenticate)
+        return adapters.django_urls(self._router, self._settings.path, authenticate)
 
     # The clock
 
