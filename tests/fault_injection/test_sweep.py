@@ -175,7 +175,12 @@ def test_ctrl_c_at_random_moments_prints_one_message(tmp_path) -> None:
 
 
 def test_sources_check_file_existence_only_through_one_module() -> None:
-    """`pathlib` answers False when the machine fails. `verify/specification_rule_lookup.py` reads only the package's own pages."""
+    """`pathlib` answers False when the machine fails."""
+    exempt = (
+        "storage/folder.py",
+        "verify/specification_rule_lookup.py",  # reads only the package's own pages
+        "web/_hosting/file_watch.py",  # decides only how soon a job runs again
+    )
     found = [
         f"{path.name}:{node.lineno}"
         for path, node in nodes_where(rf"\b({'|'.join(EXISTENCE_CHECKS)}|ignore_errors)\s*[(=]")
@@ -185,7 +190,7 @@ def test_sources_check_file_existence_only_through_one_module() -> None:
             or "ignore_errors" in [keyword.arg for keyword in node.keywords]
         )
         and ast.unparse(node.func) != "sa.exists"  # SQL
-        and path not in (SOURCES / "storage/folder.py", SOURCES / "verify/specification_rule_lookup.py")
+        and path.relative_to(SOURCES).as_posix() not in exempt
     ]
     assert found == []
 

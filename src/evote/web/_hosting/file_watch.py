@@ -53,6 +53,6 @@ def _tree(path: str, depth: int) -> Iterator[str]:
 def _stamp(path: bytes) -> object:
     try:
         found = os.stat(path)  # noqa: PTH116 - a Path would double the cost
-    except OSError as error:
+    except OSError as error:  # the failure is the stamp, so its end is a change
         return error.errno
     return found.st_ino, found.st_size, found.st_ctime_ns  # a copy can keep the mtime, but not the ctime

@@ -68,7 +68,7 @@ def units_of(served: ServedElection) -> tuple[int, ...]:
     try:
         with _reading:
             return served.record.while_still(lambda: _read_units(served, served.record.head()))
-    except EvoteError as error:
+    except EvoteError as error:  # only labels are missing; ballots can still be checked
         log.error("The ballots of the log cannot be read: %s", type(error).__name__)  # noqa: TRY400 - no traceback
         return ()
 
