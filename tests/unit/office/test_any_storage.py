@@ -206,8 +206,8 @@ class SignedElection:
 
     def vote(self, loop: asyncio.AbstractEventLoop) -> None:
         with BallotBox.open(self.office.folder, clock=self.clock) as box:
+            box.connect("ada", signed_in_at=0)
             for voter, choice in (("ada", "x"), ("bea", "y")):
-                box.connect(voter, signed_in_at=0)
                 ballot = encrypt_ballot(box.public, box.slot(voter, "council"), Choice.list(choice))
                 receipt = box.cast(voter, ballot.to_bytes())
             assert loop.run_until_complete(box.cast_async(voter, ballot.to_bytes())) == receipt
