@@ -162,7 +162,7 @@ class Databases:
         return files_under(self.server.base_backup(self.server.data.parent / name))
 
 
-@pytest.mark.exhaustive
+@pytest.mark.resilience
 @pytest.mark.parametrize("issuer", [None, ISSUER], ids=["register", "letters"])
 def test_postgresql_wal_backups_and_standby_do_not_link_voters_to_ballots(
     tmp_path, servers, monkeypatch, issuer

@@ -302,7 +302,6 @@ def kinds(parts: list[dict[tuple[str, object], int]]) -> set[str]:
     return {kind for part in parts for kind, _ in part.keys() - set().union(*chosen) | told}
 
 
-@pytest.mark.exhaustive
 def test_disk_scan_for_leftover_data_finds_voters_and_ballots_in_known_files(found) -> None:
     for name, kind in {
         "office/election/private/register.db": "person",

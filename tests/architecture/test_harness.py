@@ -18,6 +18,7 @@ import pytest
 from evote.manifest.templates import sample_key_policy
 from support import simulator
 from support.ports import reserved_port
+from support.tiers import TOO_SLOW_FOR_CI
 
 TESTS = Path(__file__).parents[1]
 GUARDED = """
@@ -150,3 +151,8 @@ def test_no_fixture_replaces_arithmetic_or_verification() -> None:
     }
     assert is_replacement(members["evote.software.framed_digest"]), "the search finds the caches"
     assert all(isinstance(power, BuiltinFunctionType) for power in (gmpy2.powmod, gmpy2.powmod_sec))
+
+
+def test_list_of_slow_tests_names_only_tests_that_exist() -> None:
+    for file, _, name in (line.partition("::") for line in TOO_SLOW_FOR_CI):
+        assert f"def {name}(" in (Path(__file__).parents[2] / file).read_text(encoding="utf-8"), name

@@ -43,7 +43,6 @@ def test_airgap_fixture_blocks_and_logs_network_access(apart, record_property) -
             assert interfaces.stdout.strip() == "1"  # the loopback, which is down
 
 
-@pytest.mark.exhaustive
 def test_ceremony_and_decryption_work_without_network(at, apart, tmp_path, record_property) -> None:
     """The whole election: the key is dealt, drilled, and the box opened, apart; the office's folder is not even there."""
     record_property("means", apart.means)
@@ -97,7 +96,6 @@ def media(at, tmp_path) -> tuple[Path, Path, Path]:
     return office, tmp_path / "stick", safe
 
 
-@pytest.mark.exhaustive
 def test_key_share_check_and_decryption_work_with_read_only_media(media, tmp_path) -> None:
     office, stick, safe = media
     own = MachineApart(tmp_path / "own", read_only=(stick, safe))

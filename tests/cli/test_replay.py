@@ -194,7 +194,7 @@ def test_simulation_of_2024_election_fails_when_seats_differ_from_official_resul
     verify_replay(tmp_path / "election", plan_for(60))
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_election_simulation_with_worker_processes_gives_planned_counts(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

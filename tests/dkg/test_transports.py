@@ -107,7 +107,7 @@ def test_killed_dkg_relay_leaves_no_key_and_next_attempt_succeeds(machines: Cere
 
 
 @pytest.mark.parametrize("way", ["relay", "stick"])
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_dkg_cheater_is_named_on_every_machine(machines: CeremonyProcesses, way: str, monkeypatch) -> None:
     monkeypatch.setattr(dkg_runner, "_OPENING_TIMEOUT", 0)  # the liar does not wait for the others' openings
     if way == "relay":

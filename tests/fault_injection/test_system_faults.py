@@ -250,7 +250,7 @@ def test_user_without_home_folder_can_verify_and_decrypt(before, monkeypatch) ->
         ("ulimit -n 5; evote integrity e", 3, 1),
     ],
 )
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_cli_exits_without_traceback_on_broken_streams_or_descriptor_limit(
     before, line, status, sentences
 ) -> None:

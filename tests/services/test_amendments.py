@@ -76,7 +76,7 @@ def test_suspension_applies_to_every_running_process(tmp_path, stores) -> None:
     verify_record(folder, "closed")
 
 
-@pytest.mark.exhaustive
+@pytest.mark.resilience
 def test_suspension_under_load_leaves_no_half_cast_ballot(tmp_path, stores) -> None:
     folder = polling_place(tmp_path / "e", VOTERS, stores)
     ballots = encrypted(folder, VOTERS)

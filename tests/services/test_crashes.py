@@ -91,7 +91,7 @@ def test_vote_can_close_after_simulated_kill_during_publication(tmp_path, step) 
     assert list(crashes("before-close", folder, only=step, die=simulate_death_in)) == [step]
 
 
-@pytest.mark.exhaustive
+@pytest.mark.resilience
 @pytest.mark.parametrize("where", ["cast", "copy", "after-cast", "after-publish", "close", "publish"])
 def test_box_recovers_from_process_kill_at_sampled_steps(request, tmp_path, stores, where) -> None:
     kind = "postgresql" if any(stores) else "sqlite"

@@ -225,7 +225,7 @@ def test_integrity_check_runs_when_due_and_failed_alert_email_is_retried(
     assert [watched(seconds) for seconds in (59, 2, 120)] == [(1, 0), (1, 1), (1, 1)]
 
 
-@pytest.mark.exhaustive
+@pytest.mark.resilience
 def test_two_workers_run_one_integrity_check_and_alert_survives_mail_outage(tmp_path: Path) -> None:
     """Two workers both find the check due; the first mail server is away."""
     election = shutil.copytree(open_election(), tmp_path / "election")

@@ -116,7 +116,7 @@ def test_site_with_one_process_answers_too(tmp_path: Path) -> None:
         assert httpx.get(f"{site.url}/metrics", timeout=DEADLINE).status_code == 404
 
 
-@pytest.mark.exhaustive
+@pytest.mark.resilience
 def test_full_disk_is_emailed_once_and_hides_no_finding_and_voting_resumes(
     tmp_path: Path, disk: Path
 ) -> None:

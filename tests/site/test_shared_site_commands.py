@@ -279,7 +279,7 @@ def test_faults_of_postgresql_stop_creation_and_joining_and_fail_the_check_of_a_
                 assert fault in said
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_open_vote_moves_to_two_servers_then_to_new_databases_or_one_machine(
     services, hosted_at, tmp_path
 ) -> None:
@@ -348,7 +348,7 @@ def test_draft_is_held_and_counted_after_an_upgrade(services, hosted_at, tmp_pat
     verify_record(HostedElection(first / "desk", now).run_until("ended").office.record)
 
 
-@pytest.mark.exhaustive
+@pytest.mark.e2e
 def test_interrupted_restore_of_a_closed_vote_is_repeated(services, hosted_at, tmp_path) -> None:
     old, first, file = write_site(tmp_path / "old", 'SPARE = "../spare"'), tmp_path / "a", tmp_path / "file"
     now = hosted_at("decryption").copy_to(old / "desk").clock.now

@@ -11,6 +11,7 @@ import time
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from multiprocessing.process import BaseProcess
+from pathlib import Path
 from typing import NoReturn
 
 import pytest
@@ -25,6 +26,11 @@ MARKERS = {
     "timing": "measures elapsed time; needs an idle machine",
 }
 TIERS = (DEFAULT, *(name for name in MARKERS if name != "smoke"))
+TOO_SLOW_FOR_CI = frozenset(
+    line
+    for line in (Path(__file__).parents[1] / "too_slow_for_ci.txt").read_text().splitlines()
+    if line[0] != "#"
+)
 _AUDITED = {
     "subprocess.Popen": "starts a process",
     "os.fork": "starts a process",
@@ -47,7 +53,10 @@ def marker_of(item: pytest.Item) -> str:
 
 
 def tier_of(item: pytest.Item) -> str:
-    return DEFAULT if (marker := marker_of(item)) == "smoke" else marker
+    marker = marker_of(item)
+    if marker in ("e2e", "resilience", "proofs") and item.nodeid.partition("[")[0] in TOO_SLOW_FOR_CI:
+        return "exhaustive"
+    return DEFAULT if marker == "smoke" else marker
 
 
 def selected_tiers(config: pytest.Config) -> set[str]:
