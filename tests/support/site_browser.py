@@ -254,7 +254,7 @@ def _program() -> str:
 def _catalogue(language: str) -> dict[str, str]:
     catalogues = (read_mo(io.BytesIO(file.read_bytes())) for file in catalogue_files(language, ".mo"))
     texts = [message for catalogue in catalogues for message in catalogue if message.id]
-    return {one.id: one.string for one in texts if isinstance(one.id, str)}
+    return dict(sorted((one.id, one.string) for one in texts if isinstance(one.id, str)))
 
 
 def _beginning(text: str) -> re.Pattern[str]:
