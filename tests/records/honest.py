@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
+from unittest.mock import patch
 
 from evote.ballot import Choice
 from evote.board.operations_journal import Journal, election_detail
@@ -624,7 +625,8 @@ def cancelled_closed(folder: Path) -> Election:
     World.close(world)
     bare = world.record.bytes_of(paths.CLOSING_CHECKPOINT)
     cosign_blindly(world.record.path, world.cosigners)
-    start_tally(world.folder, no_progress, clock=lambda: CLOSES)
+    with patch("evote.box.other_software.software", lambda: world.election.software):  # as in `World.tally`
+        start_tally(world.folder, no_progress, clock=lambda: CLOSES)
     world.write(paths.CLOSING_CHECKPOINT, bare)
     world.cancel()
     return world
