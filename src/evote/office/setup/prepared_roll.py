@@ -45,6 +45,7 @@ class PreparedRoll:
         rules: The rules that were applied, without those that name individuals.
         sexes: (contest, "F", "M" or "" for unknown) -> number of electors; empty if the table has no such column.
         date_doubts: Those whose ballots would differ if the table's dates had the month first, as they may.
+        last_names: Voter id -> last name, for those whose first name was in a column of its own.
     """
 
     roll: Roll
@@ -52,6 +53,7 @@ class PreparedRoll:
     rules: EligibilityRules | None = None
     sexes: Mapping[tuple[str, str], int] = field(default_factory=dict)
     date_doubts: tuple[str, ...] = ()
+    last_names: Mapping[str, str] = field(default_factory=dict)
 
     def describe_colleges(self, election: Election) -> Iterator[Phrase]:
         """Say how many electors each college has, empty ones included."""

@@ -97,6 +97,7 @@ class RollBuilder:
         self._lines: dict[str, int] = {}
         self._tested = {column: set[str]() for column in (rules.headings if rules else ())}
         self._sexes = Counter[tuple[str, str]]()
+        self._last_names: dict[str, str] = {}
         self._slots = lru_cache(1 << 14)(self._read_slots)  # most voters have the same as many others
 
     def lacks_colleges(self, reader: TableReader) -> bool:
@@ -130,6 +131,8 @@ class RollBuilder:
                 "voter_id"
             )
         self._voters.append(voter := RegisteredVoter(voter_id, name, self._slots_of(row, rule)))
+        if first_name := row.get("first_name"):
+            self._last_names[voter_id] = name.removeprefix(first_name).strip()
         if "sex" in row:
             self._sexes.update((slot.contest, read_sex(row["sex"])) for slot in voter.slots)
         return voter
@@ -152,6 +155,7 @@ class RollBuilder:
             rules and rules.publishable(identifying),
             dict(self._sexes),
             self._dates.doubts if self._dates else (),
+            self._last_names,
         )
 
     def _slots_of(self, row: Mapping[str, str], rule: EligibilityRule | None) -> tuple[Slot, ...]:
