@@ -16,6 +16,7 @@ from evote.board.trustee_inbox import inbox_folder
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.errors import ParameterError, StateError
 from evote.keys.dkg.session_parameters import Invitation
+from evote.manifest.regime import REGIMES
 from evote.office.ceremony.share_handover import record_common_folder, unclaimed_share_files
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.organiser_api import Office
@@ -263,7 +264,7 @@ def test_destruction_step_is_done_once_all_key_shares_are_destroyed(at) -> None:
 
 
 def test_wizard_offers_works_council_key_share_destruction_after_expert_agrees(at, monkeypatch) -> None:
-    monkeypatch.setattr("evote.wizard.result_steps.keeps_shares", lambda _: True)
+    monkeypatch.setattr("evote.wizard.result_steps.regime_of", lambda _: REGIMES["fr-works-council"])
     counted = tally_of(at("ended")).counted
     for answers in (("Each trustee keeps", "no"), ("The expert has agreed",)):
         with answering(*answers):

@@ -12,10 +12,11 @@ from evote.board.manifest_draft_file import read_draft
 from evote.cli.documents import council_sheets
 from evote.cli.terminal.console import say
 from evote.cli.terminal.options import OrderedGroup, folder_argument, parse_assignments
-from evote.documents.works_council_details import COLLEGE_FIELDS, EMPLOYER_FIELDS, council_contests
+from evote.documents.works_council_details import COLLEGE_FIELDS, EMPLOYER_FIELDS
 from evote.encoding import name_key
 from evote.errors import ParameterError, StateError
 from evote.manifest import AnyContest
+from evote.manifest.regime import council_contests
 from evote.manifest.substitute_contest_pairing import candidate_names
 from evote.office.setup.contest_names import find_college
 from evote.office.setup.works_council import WorksCouncil

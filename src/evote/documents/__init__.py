@@ -46,13 +46,13 @@ if TYPE_CHECKING:
         EMPLOYER_FIELDS,
         CouncilDetails,
         DetailField,
-        council_contests,
     )
     from evote.documents.works_council_results_text import (
         audience_title,
         describe_audience_basis,
         describe_mandates,
     )
+    from evote.manifest.regime import council_contests
     from evote.record.operations_audit_log import translate_event_detail
     from evote.record.quorum_text import role_name
 

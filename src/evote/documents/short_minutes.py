@@ -45,7 +45,7 @@ from evote.documents.question_text import contest_name, describe_second_round, j
 from evote.documents.record_reader import ContestResult, QuestionResult, RecordContents
 from evote.documents.voting_options_text import describe_ending, describe_options_used
 from evote.manifest import Election, SeatsRule, motion_answers
-from evote.manifest.trustee_threshold_policy import is_civil_service
+from evote.manifest.regime import regime_of
 from evote.phrases import Joined, Phrase
 from evote.record.reseal_and_amendment_incidents import incidents
 
@@ -56,11 +56,10 @@ _MAX_REMARK_LINES, _LINE_LENGTH = 6, 110
 def has_short_minutes(election: Election) -> bool:
     """Tell whether one signed page can serve for the whole election.
 
-    Works councils and the civil service (MAN-20) sign minutes for each contest. A manifest does not name its legal
-    basis, so every vote for lists is treated as theirs.
+    It cannot where the regime demands minutes for each contest (MAN-21), nor for a vote for lists.
     """
     has_lists = any(isinstance(question.result, SeatsRule) for question in election.questions.values())
-    return not (has_lists or is_civil_service(election.policy))
+    return not (has_lists or regime_of(election).has_full_minutes)
 
 
 def signature_page(reading: RecordContents) -> Iterator[Block]:

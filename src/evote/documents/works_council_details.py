@@ -16,8 +16,7 @@ from typing import Final
 
 from evote.encoding import is_visible, plain_words, strip_invisible_marks
 from evote.errors import ParameterError
-from evote.manifest import AnyContest, Election, Option
-from evote.manifest.substitute_contest_pairing import is_works_council
+from evote.manifest import Option
 from evote.phrases import Phrase
 
 _NO_UNION: Final = re.compile(
@@ -25,11 +24,6 @@ _NO_UNION: Final = re.compile(
 )
 _MAX_LENGTH: Final = 1000
 _LA_POSTE: Final = "356000000"  # has too many establishments for the usual check digit
-
-
-def council_contests(election: Election) -> list[AnyContest]:
-    """Return the contests that elect a works council: a vote for lists on which names can be struck out."""
-    return [contest for contest in election.contests if is_works_council(contest)]
 
 
 def is_free_list(option: Option) -> bool:

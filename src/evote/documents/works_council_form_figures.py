@@ -29,6 +29,7 @@ from evote.documents.works_council_results_text import (
 from evote.errors import StateError
 from evote.languages import display_zone, translate, zone_in_words
 from evote.manifest import Option, SeatsRule
+from evote.manifest.regime import regime_of
 from evote.phrases import Phrase
 from evote.record.tally import SeatStep
 from evote.seats.elected_candidates import passed_over_places
@@ -47,12 +48,12 @@ def cerfa_csv(reading: RecordContents) -> bytes:
         StateError: No such vote was opened (DOC-9).
     """
     manifest = reading.election.manifest
-    strikes = any(question.strike for question in manifest.questions.values())
+    has_form = regime_of(manifest).has_council_forms
     found = [
         (counted, result)
         for counted in reading.contests
         for result in counted.questions
-        if result.question.strike or (strikes and not counted.contest.has_candidates)
+        if has_form and (result.question.strike or not counted.contest.has_candidates)
     ]
     if all(counted.is_withheld for counted, _ in found):
         raise StateError(

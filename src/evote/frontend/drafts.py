@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     )  # fmt: skip
     from evote.office.setup.pre_sealing_checklist import short_station_warnings
     from evote.office.setup.pre_sealing_checklist import small_publication_warnings
-    from evote.office.remote.key_meeting import is_own_copy_advised
+    from evote.manifest.regime import is_own_copy_advised
     from evote.office.setup.candidates_on_roll import ineligibility_warnings
     from evote.office.setup.ballot_box_size import large_box_warnings
     from evote.office.setup.first_round_winners import FIRST_ROUND_FILE

@@ -20,11 +20,9 @@ if TYPE_CHECKING:
     )
     from evote.manifest.candidate_checks import (
         PLACEHOLDER_OPTION_ID,
-        SECOND_ROUND_SUFFIX,
         candidate_errors,
         describe_overlong_list,
         is_invented,
-        is_second_round,
         namesake_warnings,
         overlong_lists,
         without_candidates,
@@ -68,6 +66,14 @@ if TYPE_CHECKING:
         Threshold,
     )
     from evote.manifest.real_election_draft import real_draft
+    from evote.manifest.regime import (
+        SECOND_ROUND_SUFFIX,
+        Regime,
+        RegimeId,
+        is_second_round,
+        regime_of,
+        round_of,
+    )
     from evote.manifest.reserved_seats import reserved_seat_warnings, with_reserved_seats
     from evote.manifest.roll_commitment import (
         RollCommitment,
@@ -136,6 +142,8 @@ __all__ = [
     "Question",
     "QuestionContest",
     "RankingRule",
+    "Regime",
+    "RegimeId",
     "ReservedSeats",
     "RollCommitment",
     "SeatsRule",
@@ -166,8 +174,10 @@ __all__ = [
     "namesake_warnings",
     "overlong_lists",
     "real_draft",
+    "regime_of",
     "reserved_seat_warnings",
     "roll_digest",
+    "round_of",
     "small_list_election",
     "spelling_variants",
     "toy_draft",

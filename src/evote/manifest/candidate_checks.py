@@ -17,27 +17,18 @@ from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.model import Election, Mode
 from evote.manifest.none_of_the_above_names import means_blank_vote, means_none_of_the_above
 from evote.manifest.questions import MostVotesRule, Question, SeatsRule
+from evote.manifest.regime import is_second_round
 from evote.manifest.templates import invent_candidates
 from evote.phrases import Phrase
 
 _YEAR_LIKE_RANK: Final = 1000
 PLACEHOLDER_OPTION_ID: Final = "to-be-filled-in"
 """The id of the option that stands in for candidates who are not known yet."""
-SECOND_ROUND_SUFFIX: Final = "/2"
-"""The end of a second round's origin."""
 
 
 def placeholder_option(name: str) -> Option:
     """Return the option that stands in for candidates who are not known yet."""
     return Option.make(id=PLACEHOLDER_OPTION_ID, name=name, candidates=[{"name": name, "age_rank": 1}])
-
-
-def is_second_round(election: Election) -> bool:
-    """Tell whether an election is a second round: its origin ends in `/2` and seats need no quorum (BOX-21)."""
-    rules = (question.result for question in election.questions.values())
-    return election.origin.endswith(SECOND_ROUND_SUFFIX) and not any(
-        isinstance(rule, SeatsRule) and rule.quorum.numerator for rule in rules
-    )
 
 
 def short_name(election: Election, name: str) -> str:

@@ -84,6 +84,8 @@ def format_version(election: Election) -> int:
 
     Spec: MAN-18
     """
+    if election.needs_version_5:
+        return 5
     if election.needs_version_4:
         return 4
     questions = election.questions.values()

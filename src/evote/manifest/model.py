@@ -21,9 +21,10 @@ from evote.manifest.ballot_options import Option, Positive, Profession
 from evote.manifest.contests import AnyContest, Contest, QuestionContest
 from evote.manifest.lot_drawing_model import Drawing, Origin
 from evote.manifest.questions import Question
+from evote.manifest.regime import RegimeId, regime_of
 from evote.manifest.roll_commitment import RollCommitment
-from evote.manifest.substitute_contest_pairing import find_pairs, is_works_council
-from evote.manifest.trustee_threshold_policy import KeyPolicy, is_civil_service
+from evote.manifest.substitute_contest_pairing import find_pairs
+from evote.manifest.trustee_threshold_policy import KeyPolicy
 from evote.params import ParameterSet, parameter_set
 
 MAX_GRACE = 30 * 60
@@ -152,12 +153,16 @@ class Election(Document):
     `early_closing` lets the bureau bring the closing forward; `sign_in` of `link` lets a personal link alone sign a
     voter in; `ballot_audit` of False means that voting pages offer no ballot audit; `paper` adds a polling station or
     postal votes.
+    `regime` names the rules under which the election is held (MAN-21), and `round` counts from 1 (MAN-22). Read them
+    through `regime_of` and `round_of`, which also answer for an election that declares neither.
     """
 
     max_bytes: ClassVar[int] = 16 << 20
-    optional: ClassVar[frozenset[str]] = frozenset({"issuer", "proxy_limit", *VOTING_OPTIONS})
+    optional: ClassVar[frozenset[str]] = frozenset(
+        {"issuer", "proxy_limit", "regime", "round", *VOTING_OPTIONS}
+    )
 
-    version: Literal[1, 2, 3, 4] = 1
+    version: Literal[1, 2, 3, 4, 5] = 1
     mode: Mode
     parameters: str
     origin: Origin
@@ -179,6 +184,8 @@ class Election(Document):
     sign_in: Literal["link"] | None = None
     ballot_audit: Literal[False] | None = None
     paper: PaperVoting | None = None
+    regime: RegimeId | None = None
+    round: Annotated[Count, Field(ge=1, le=100)] | None = None
 
     @property
     def seals_weights(self) -> bool:
@@ -239,6 +246,11 @@ class Election(Document):
         return self._has_version_4_defaults or self._opts_into_version_4
 
     @property
+    def needs_version_5(self) -> bool:
+        """Whether the election declares its regime or its round, which format version 5 introduced."""
+        return bool(self.regime or self.round)
+
+    @property
     def _has_version_4_defaults(self) -> bool:
         """Whether it has a field of version 4 that a program of an earlier release can get without asking."""
         return any(question.reserved_to or question.none_of_the_above for question in self.questions.values())
@@ -267,7 +279,9 @@ class Election(Document):
             return not any(question.preferential for question in self.questions.values())
         if option == "checking_minutes":
             return not self.policy.is_server_held
-        return not (any(map(is_works_council, self.contests)) or is_civil_service(self.policy))
+        if option == "early_closing":
+            return regime_of(self).allows_early_closing
+        return regime_of(self).allows_link_sign_in
 
     def contest(self, contest_id: str) -> AnyContest:
         """Return a contest by id.
@@ -379,6 +393,8 @@ class _DraftFields(TypedDict, total=False):
     sign_in: Literal["link"] | None
     ballot_audit: Literal[False] | None
     paper: PaperVoting | None
+    regime: RegimeId | None
+    round: int | None
 
 
 class Draft(Election):
@@ -425,13 +441,15 @@ class Manifest(Election):
     later: ClassVar[bool] = True
 
     type: Literal["evote/manifest"] = "evote/manifest"
-    version: Literal[1, 2, 3, 4] = 1
+    version: Literal[1, 2, 3, 4, 5] = 1
     roll: Annotated[tuple[RollCommitment, ...], Field(max_length=1000)]
     software: Software
 
     def fits_version(self) -> bool:
         """Tell whether the manifest's format version allows its contents; version 1 has no questions."""
         if (self.version < 3 and self.needs_version_3) or (self.version < 4 and self.needs_version_4):
+            return False
+        if self.version < 5 and self.needs_version_5:
             return False
         return self.version > 1 or all(isinstance(contest, Contest) for contest in self.contests)
 
@@ -447,7 +465,9 @@ class Manifest(Election):
         Programs written for the releases of versions 1 to 3 rely on that. They meet version 4 only through its
         default rules, for reserved seats and for "None of the above".
         """
-        return self.version <= 3 or (self._has_version_4_defaults and not self._opts_into_version_4)
+        if self.version == 4:
+            return self._has_version_4_defaults and not self._opts_into_version_4
+        return self.version <= 3
 
     @property
     def closing_version(self) -> int:

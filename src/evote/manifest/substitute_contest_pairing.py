@@ -125,8 +125,3 @@ def verify_pairs(contests: Sequence[AnyContest]) -> None:
                     full=full.id,
                     name=name,
                 )
-
-
-def is_works_council(contest: AnyContest) -> bool:
-    """Tell whether a contest is a vote for lists on which names can be struck out."""
-    return is_proportional(contest) and contest.questions[0].strike

@@ -282,8 +282,3 @@ def _broken_rules(policy: KeyPolicy) -> dict[str, Phrase]:
         ),
     }
     return {rule: sentence for rule, (is_broken, sentence) in rules.items() if is_broken}
-
-
-def is_civil_service(policy: KeyPolicy) -> bool:
-    """Tell whether a key policy has the civil service's rule that two thirds of the trustees are delegates."""
-    return "delegates-two-thirds" in policy.shape_rules

@@ -4,6 +4,7 @@
 Spec: SEA
 """
 
+from evote.manifest.regime import audience_contests
 from evote.seats.allocation import (
     HIGHEST_AVERAGE,
     INCOMPLETE_RULES,
@@ -29,7 +30,6 @@ from evote.seats.preference_methods import (
 from evote.seats.trade_union_vote_shares import (
     Audience,
     UnionAudience,
-    audience_contests,
     union_audience,
     votes_of_unions,
 )

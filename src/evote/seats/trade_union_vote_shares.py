@@ -10,7 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
 
-from evote.manifest import AnyContest, Election, Question, SeatsRule, is_proportional, is_titled_substitutes
+from evote.manifest import Election, Question
+from evote.manifest.regime import audience_contests
 from evote.record.tally import AnyOutcome
 
 
@@ -95,23 +96,6 @@ class Audience:
     withheld: tuple[str, ...]
     valid: int
     unions: tuple[UnionAudience, ...]
-
-
-def audience_contests(election: Election) -> list[AnyContest]:
-    """Return the contests that measure trade unions' vote shares: a works council's first round for full members.
-
-    There are none in any other election.
-    """
-    pairs = election.pairs
-    with_substitutes = set(pairs.values())
-
-    def is_included(contest: AnyContest) -> bool:
-        question = contest.questions[0]
-        first_round = isinstance(question.result, SeatsRule) and question.result.quorum.numerator > 0
-        alone = question.strike and contest.id not in pairs and not is_titled_substitutes(contest)
-        return is_proportional(contest) and first_round and (contest.id in with_substitutes or alone)
-
-    return list(filter(is_included, election.contests))
 
 
 def union_audience(election: Election, outcomes: Mapping[str, AnyOutcome]) -> Audience | None:

@@ -14,6 +14,7 @@ from evote.board.trustee_inbox import DESTROYED, inbox_folder
 from evote.documents.bureau_members_text import describe_members
 from evote.errors import StateError
 from evote.languages import translate
+from evote.manifest.regime import regime_of
 from evote.office.ceremony.share_check_and_destruction import read_destructions
 from evote.office.count.pipeline import Outcome
 from evote.office.count.provisional_results import read_provisional_results
@@ -30,7 +31,7 @@ from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import MenuEntry, confirm, offer, progress_bar, show_lines, tell
 from evote.wizard.results_summary import show_results
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep
-from evote.wizard.share_operations import RETENTION_ADVICE, SharePrompt, destroy_share, keeps_shares
+from evote.wizard.share_operations import RETENTION_ADVICE, SharePrompt, destroy_share
 from evote.wizard.signing import (
     AT_THIS_MACHINE,
     HELP_SHARES,
@@ -97,7 +98,7 @@ class ResultSteps:
 
     def steps(self, *, ended: bool) -> tuple[GuidedStep, ...]:
         """Return the tally's steps from showing the result to the last verification; `ended` if the log is complete."""
-        may_keep = keeps_shares(self.election.manifest) and not self.expert_agrees
+        may_keep = regime_of(self.election.manifest).keeps_shares and not self.expert_agrees
         keeps = may_keep and undestroyed(self.office.folder, self.election.keys)
         return (
             self._result_step(),

@@ -10,6 +10,7 @@ from evote.documents.paper_results_text import describe_paper_basis
 from evote.documents.question_text import fills_seats, seats_in_words
 from evote.documents.works_council_results_text import audience_title, describe_audience, describe_mandates
 from evote.manifest import AnyContest, Manifest
+from evote.manifest.regime import regime_of
 from evote.office.count.pipeline import Outcome
 from evote.office.setup.first_round_winners import NO_FURTHER_ROUND, follows_first_round
 from evote.phrases import Phrase
@@ -44,7 +45,7 @@ def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
             folder=f"{directory if directory.name not in ('', '..') else directory.resolve()}-2",
             directory=directory,
         )
-    if any(question.strike for question in manifest.questions.values()):
+    if regime_of(manifest).has_council_forms:
         tell_in_terminal(
             "The figures for the State's form: evote council sheets {directory} --out sheets",
             directory=directory,

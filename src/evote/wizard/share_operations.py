@@ -10,7 +10,7 @@ from typing import Final
 
 from evote.documents.bureau_members_text import describe_member
 from evote.errors import ParameterError, StateError
-from evote.manifest import Election
+from evote.manifest.regime import regime_of
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.ceremony.share_handover import read_share_files
 from evote.office.trustee.api import Trustee
@@ -97,14 +97,6 @@ RETENTION_ADVICE: Final = Phrase(
 )
 
 
-def keeps_shares(election: Election) -> bool:
-    """Tell whether the trustees' key shares must be kept after the count, as in a works council election.
-
-    Such an election is recognised by a question that lets voters strike out names.
-    """
-    return any(question.strike for question in election.questions.values())
-
-
 def warn_before_destroying(election: PublicElection, abandoned: str = "") -> None:
     """Warn against destroying key shares that must be kept: for a works council, or during appeals."""
     if abandoned:
@@ -112,7 +104,7 @@ def warn_before_destroying(election: PublicElection, abandoned: str = "") -> Non
         tell("Once the shares are destroyed, these ballots can never be counted.")
     if election.cancellation:
         tell("This vote is cancelled. Keep the share until no appeal against that is possible.")
-    if keeps_shares(election.manifest):
+    if regime_of(election.manifest).keeps_shares:
         tell(RETENTION_ADVICE)
 
 

@@ -15,6 +15,7 @@ from evote.documents.operations_minutes import operations_chapter
 from evote.documents.render import read_verified
 from evote.documents.results_export import results_csv, results_json, results_table
 from evote.documents.works_council_sheets import CouncilSheets
+from evote.manifest.regime import REGIMES
 from support.document_text import cerfa, minutes, words
 from support.hosted import CLOSES
 from support.paper import PAPER, paper_at
@@ -63,9 +64,8 @@ def test_first_page_has_notes_and_corrections_with_former_figures():
 
 
 def test_short_minutes_show_void_votes_without_a_blank_option_and_proxies(monkeypatch):
-    monkeypatch.setattr(
-        "evote.documents.short_minutes.is_civil_service", lambda _: False
-    )  # the samples' bureau is
+    # The samples' bureau is that of the civil service.
+    monkeypatch.setattr("evote.documents.short_minutes.regime_of", lambda _: REGIMES["own-rules"])
     reading = paper_meeting()
     assert not missing(
         first_page(reading),

@@ -25,7 +25,7 @@ from evote.box.service_keys import KEY_FILES
 from evote.box.stores.database_locations import STORES_FILE
 from evote.box.stores.schema_removal import drop_shared_stores
 from evote.errors import ParameterError, StateError
-from evote.manifest.trustee_threshold_policy import is_civil_service
+from evote.manifest.regime import regime_of
 from evote.office.archive.reader import PURGE_FILE, open_bundle, read_contents
 from evote.office.endings import (
     ABANDONED_FILE,
@@ -302,7 +302,7 @@ def closure_times(folder: Location) -> tuple[int, int] | None:
         return 0, 0
     appeals_end = ended + APPEAL_DAYS * 86_400
     return appeals_end, max(
-        appeals_end, read_purge(folder).due if is_civil_service(election.manifest.policy) else 0
+        appeals_end, read_purge(folder).due if regime_of(election.manifest).keeps_voter_data else 0
     )
 
 

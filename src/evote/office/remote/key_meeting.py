@@ -13,8 +13,6 @@ from collections.abc import Mapping, Sequence
 from evote.board.unsealed_key_record_reader import CIRCLE_FILES, KEYS_FILE, ceremony_folder
 from evote.errors import StateError
 from evote.keys.dkg.session_parameters import Invitation
-from evote.manifest import Election
-from evote.manifest.substitute_contest_pairing import is_works_council
 from evote.office.ceremony.dealer_key_generation import (
     dealing_lock,
     read_circle,
@@ -32,16 +30,6 @@ from evote.record import paths
 from evote.record.key_verification import verify_key_record
 from evote.record.keys import KeyRecord
 from evote.storage.file_location_type import Location, as_location
-
-
-def is_own_copy_advised(election: Election) -> bool:
-    """Tell whether a front end should preselect the trustees' own copy of the page for a new election.
-
-    It should for a real works council, whose server is usually the employer's.
-
-    Spec: RMT-27
-    """
-    return election.mode == "REAL" and any(map(is_works_council, election.contests))
 
 
 def open_meeting(

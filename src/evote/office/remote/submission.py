@@ -18,7 +18,7 @@ from evote.board.unsealed_key_record_reader import is_dealt_anew
 from evote.box.store_consistency import verify_unchanged_since_sealing
 from evote.errors import REFUSALS, ParameterError, StateError
 from evote.languages import translate
-from evote.manifest import Draft, complete_draft
+from evote.manifest import Draft, complete_draft, regime_of
 from evote.notices import notice
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
@@ -95,12 +95,8 @@ def _verify_set_up(office: Office[Location], draft: Draft) -> None:
 
 
 def _verify_key_holder(draft: Draft) -> None:
-    """Apply the rule `no-technician` to a real works council election, even if its policy does not list the rule.
-
-    As for its official forms (DOC-9), such an election is recognised by its strike-outs.
-    """
-    is_works_council = any(question.strike for question in draft.questions.values())
-    if draft.policy.is_server_held and draft.mode == "REAL" and is_works_council:
+    """Refuse a key that the server holds where the regime forbids it, even if the policy lists no such rule."""
+    if draft.policy.is_server_held and not regime_of(draft).allows_server_key:
         raise ParameterError(
             "The server may not hold the key of a works council election; name trustees.", check="RMT-21"
         )

@@ -13,9 +13,9 @@ from itertools import islice
 from typing import Final
 
 from evote._internal.clock import Clock
-from evote.documents.works_council_details import council_contests
 from evote.errors import ParameterError
 from evote.manifest import Draft
+from evote.manifest.regime import council_contests
 from evote.notices import collect_notices, notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
 from evote.office.setup.candidate_table import (

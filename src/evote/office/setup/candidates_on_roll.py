@@ -6,10 +6,10 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 
-from evote.documents.works_council_details import council_contests
 from evote.encoding.text_decoding import name_key
 from evote.manifest import Draft
 from evote.manifest.candidate_checks import is_stand_in
+from evote.manifest.regime import council_contests
 from evote.phrases import Phrase
 from evote.record.roll import RegisteredVoter
 

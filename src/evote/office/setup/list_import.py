@@ -15,7 +15,6 @@ from evote._internal.clock import Clock, system_clock
 from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.documents.missing_font_check import missing_fonts, printed_texts
 from evote.documents.question_text import seats_in_words
-from evote.documents.works_council_details import council_contests
 from evote.encoding.text_decoding import name_key
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import (
@@ -40,6 +39,7 @@ from evote.manifest.candidate_checks import (
     without_candidates,
 )
 from evote.manifest.questions import find_none_of_the_above, id_of
+from evote.manifest.regime import council_contests
 from evote.manifest.reserved_seats import reserved_seat_warnings, with_reserved_seats
 from evote.notices import notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together

@@ -13,7 +13,7 @@ from functools import lru_cache
 from typing import Final
 
 from evote.encoding.text_decoding import name_key
-from evote.manifest import AnyContest, Election, is_second_round
+from evote.manifest import AnyContest, Election, is_second_round, regime_of
 from evote.notices import notice
 from evote.office.setup.contest_names import (
     contest_family,
@@ -87,7 +87,7 @@ class RollBuilder:
         unused = {"college"} if len(election.contests) == 1 and not is_second_round(election) else set()
         if not rules and all(len(contest.sections) == 1 for contest in election.contests):
             unused.add("section")
-        if not any(question.strike for question in election.questions.values()):
+        if not regime_of(election).has_council_forms:
             unused.add("sex")  # only works councils need it
         columns = [column for column in ROLL_COLUMNS if column.name not in unused]
         self.columns: list[Column] = rules.with_columns(columns) if rules else columns

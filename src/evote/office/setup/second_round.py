@@ -32,8 +32,9 @@ from evote.manifest import (
     Timetable,
     verify_election,
 )
-from evote.manifest.candidate_checks import SECOND_ROUND_SUFFIX, placeholder_option, with_options
+from evote.manifest.candidate_checks import placeholder_option, with_options
 from evote.manifest.questions import NOTHING
+from evote.manifest.regime import SECOND_ROUND_SUFFIX, round_of
 from evote.manifest.reserved_seats import with_reserved_seats
 from evote.notices import notice
 from evote.office.setup.candidate_list_editing import profession_files
@@ -216,6 +217,10 @@ def second_draft(
             units=[unit for unit in sealed.counting.units if unit.contest in contests]
         ),
     }
+    if (
+        sealed.needs_version_5
+    ):  # otherwise the second round declares nothing either, and keeps its format version
+        changes["round"] = round_of(sealed) + 1
     if paper := paper or sealed.paper:
         changes["paper"] = paper.replace(
             opens=_two_weeks_later(paper.opens), ends=_two_weeks_later(paper.ends)

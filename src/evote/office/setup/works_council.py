@@ -19,13 +19,13 @@ from evote.documents.works_council_details import (
     EMPLOYER_FIELDS,
     CouncilDetails,
     DetailField,
-    council_contests,
     is_free_list,
 )
 from evote.encoding import Document, Part
 from evote.errors import ParameterError
 from evote.manifest import Election
 from evote.manifest.candidate_checks import is_stand_in
+from evote.manifest.regime import council_contests
 from evote.office.setup.election_folder_creation import read_voters
 from evote.office.setup.first_round_winners import follows_first_round
 from evote.office.setup.list_balance import ListBalance, judge_list
