@@ -141,6 +141,24 @@ class Joined(Phrase):
         return separator.join(str(_rendered(part, translations)) for part in self._parts)
 
 
+class Sentence(Phrase):
+    """A phrase that is shown on its own, and so gets a capital and a full stop in whatever language."""
+
+    def __init__(self, phrase: Phrase) -> None:
+        super().__init__("")
+        self._phrase = phrase
+
+    def reworded(self, change: Callable[[str, str], str]) -> Phrase:
+        """Return a copy of the sentence in which `change` has rewritten each placeholder's value."""
+        return Sentence(self._phrase.reworded(change))
+
+    def render(self, translations: NullTranslations = ENGLISH) -> str:
+        """Translate the phrase, and complete it."""
+        words = self._phrase.render(translations)
+        words = words[:1].upper() + words[1:]
+        return words if words.endswith((".", "?")) else f"{words}."
+
+
 def _reworded(name: str, value: object, change: Callable[[str, str], str]) -> object:
     """Apply `change` to a placeholder's value if it is a string, or recursively if a phrase; keep other values."""
     if isinstance(value, Phrase):

@@ -219,6 +219,7 @@ def test_same_name_on_two_lists_requires_confirmation(terminal, at) -> None:
     person.answer("Go on? (yes/no)", "yes")
     assert person.end() == 0
     succeed("lists", "import", folder, folder.parent / "table", "--namesakes")
+    twice = twice.replace("in one", "in Contest one")  # the review names contests by title
     assert twice in succeed("seal", folder, "--check")
     assert twice in succeed("seal", folder)
 

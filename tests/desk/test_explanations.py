@@ -6,6 +6,7 @@ from __future__ import annotations
 import pytest
 
 from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
+from evote.phrases import Phrase
 from support.desk_client import NOW, Laptop
 
 OLDEST = {"b0-0-seats": 1, "b0-0-tie": "oldest-candidate"}
@@ -94,13 +95,9 @@ def test_real_election_review_requires_choosing_whether_to_publish_low_turnout_r
 def test_review_page_shows_already_elected_candidate_error_without_duplicate_warning(
     at: Laptop, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(
-        "voting_site.desk.prepare.review_page.reelection_errors", lambda *_: ["Ada is elected"]
-    )
-    monkeypatch.setattr(
-        "voting_site.desk.prepare.review_page.reelection_warnings",
-        lambda *_: ["Ada is elected", "Bo is elected"],
-    )
+    ada, bo = Phrase("Ada is elected"), Phrase("Bo is elected")
+    monkeypatch.setattr("evote.office.setup.review.reelection_errors", lambda *_: [ada])
+    monkeypatch.setattr("evote.office.setup.review.reelection_warnings", lambda *_: [ada, bo])
     at.open("again", small_list_election(NOW))
     notices = at.step("review/").page.select(".notice")
     assert [(one["class"][1], one.text.split()[0]) for one in notices if "is elected" in one.text] == [

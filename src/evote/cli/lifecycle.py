@@ -13,7 +13,7 @@ import click
 
 from evote._internal.translatable_count_phrases import ballots_in_words
 from evote.board.acts_awaiting_signatures import CLOSE, OPEN, SEAL, ActsFolder
-from evote.board.manifest_draft_file import odd_hours, read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.board.record_folder import ElectionFolder
 from evote.box import BallotBox, Phase
 from evote.cli.operator_commands import say_cosigned
@@ -22,7 +22,7 @@ from evote.cli.terminal.console import format_time, say, say_digest
 from evote.cli.terminal.i18n import usage_error
 from evote.cli.terminal.paper_voting import say_paper_hours, say_paper_steps
 from evote.documents.question_text import describe_seats
-from evote.documents.signed_act_text import describe_act, describe_hours, describe_minimum, describe_warnings
+from evote.documents.signed_act_text import describe_act, describe_hours, describe_minimum
 from evote.errors import StateError
 from evote.manifest import JudgmentRule, Manifest, RankingRule, max_options, roll_digest
 from evote.manifest.candidate_checks import awaiting_candidates, short_name
@@ -30,20 +30,14 @@ from evote.manifest.hospital_election_drafts import cspm_2024
 from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.manifest.voter_anonymity_check import ballots_to_cast, describe_turnout_risks
 from evote.office.organiser_api import Office
-from evote.office.setup.ballot_box_size import large_box_warnings
 from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
-from evote.office.setup.pre_sealing_checklist import (
-    FEW_RANKING_VOTERS,
-    candidate_warnings,
-    small_publication_warnings,
-    small_ranking_warnings,
-)
 from evote.office.setup.second_round import create_second_round
+from evote.office.setup.small_electorates import FEW_RANKING_VOTERS
 from evote.phrases import Phrase
 from evote.storage.files import write_durably
 from evote.wizard.prompts import confirm, show_lines
-from evote.wizard.sealing import show_check_list
+from evote.wizard.sealing import show_check_list, show_review
 
 _HOUR = 3600
 _EARLY = Phrase(" (before the sealed time, mode TEST)")
@@ -168,16 +162,7 @@ def seal(directory: Path, reason: str, actor: str, *, only_check: bool, signed: 
         items = Office(directory).check_list()
         show_check_list(items)
         raise SystemExit(0 if items else 1)
-    draft = read_draft(directory)
-    voters = Office(directory).voters
-    of_roll = [
-        *large_box_warnings(draft, voters),
-        *small_ranking_warnings(draft, voters),
-        *small_publication_warnings(draft, voters),
-    ]
-    show_lines(
-        describe_warnings([*odd_hours(directory), *candidate_warnings(directory, draft, voters), *of_roll])
-    )
+    show_review(Office(directory).review())
     with showing_unsigned_act(directory, SEAL):
         election = Office(directory, actor, signed).seal(reason=reason)
     manifest = election.manifest

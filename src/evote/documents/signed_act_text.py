@@ -42,7 +42,7 @@ from evote.manifest.trustee_threshold_policy import has_disjoint_quorums
 from evote.manifest.voter_anonymity_check import describe_exposed_voters
 from evote.manifest.voting_options import describe_voting_options
 from evote.params import parameter_set
-from evote.phrases import Joined, Phrase, utc
+from evote.phrases import Joined, Phrase, Sentence, utc
 from evote.record import PaperAct, paths
 from evote.record.amendments import (
     Amendment,
@@ -204,7 +204,7 @@ def describe_hours(manifest: Manifest) -> Lines:
 def describe_warnings(doubts: Iterable[Phrase]) -> Lines:
     """Yield each warning about a possible mistake in the election's set-up as an indented line marked [CHECK]."""
     for doubt in doubts:
-        yield Phrase("  [CHECK] {doubt}.", doubt=doubt)
+        yield Phrase("  [CHECK] {doubt}", doubt=Sentence(doubt))
 
 
 def describe_minimum(manifest: Manifest) -> Lines:

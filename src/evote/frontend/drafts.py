@@ -22,8 +22,12 @@ if TYPE_CHECKING:
         FEW_RANKING_VOTERS, MAX_PROFESSION_BYTES, WorksCouncil, follows_first_round, in_drawn_order,
         reelection_errors, reelection_warnings, small_ranking_warnings,
     )  # fmt: skip
-    from evote.office.setup.pre_sealing_checklist import short_station_warnings
-    from evote.office.setup.pre_sealing_checklist import small_publication_warnings
+    from evote.office.setup.paper_checks import (
+        paper_ballot_errors,
+        paper_hours_errors,
+        short_station_warnings,
+    )
+    from evote.office.setup.small_electorates import rare_weights, small_publication_warnings
     from evote.manifest.regime import is_own_copy_advised
     from evote.office.setup.candidates_on_roll import ineligibility_warnings
     from evote.office.setup.ballot_box_size import large_box_warnings
@@ -66,7 +70,10 @@ __all__ = [
     "namesake_warnings",
     "none_of_the_above_warnings",
     "overlong_lists",
+    "paper_ballot_errors",
+    "paper_hours_errors",
     "paper_problems",
+    "rare_weights",
     "read_count",
     "reelection_errors",
     "reelection_warnings",

@@ -44,14 +44,10 @@ if TYPE_CHECKING:
     from evote.office.setup.issuer_notes import AcceptedNotes
     from evote.office.setup.list_balance import ListBalance
     from evote.office.setup.list_import import ImportedLists
-    from evote.office.setup.pre_sealing_checklist import (
-        FEW_RANKING_VOTERS,
-        CheckItem,
-        CheckList,
-        small_ranking_warnings,
-    )
+    from evote.office.setup.pre_sealing_checklist import CheckItem, CheckList
     from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
     from evote.office.setup.proxy_import import MAX_PROXIES_BYTES
+    from evote.office.setup.review import ReviewFinding
     from evote.office.setup.roll_columns import ROLL_COLUMNS
     from evote.office.setup.roll_import import (
         FIRST_VOTER_NUMBER,
@@ -60,6 +56,7 @@ if TYPE_CHECKING:
         read_roll,
     )
     from evote.office.setup.sealing import seal_election
+    from evote.office.setup.small_electorates import FEW_RANKING_VOTERS, small_ranking_warnings
     from evote.office.setup.stray_rows import is_total_row
     from evote.office.setup.table_input import Table
     from evote.office.setup.works_council import WorksCouncil
@@ -117,6 +114,7 @@ __all__ = [
     "RemoteElection",
     "RemotePerson",
     "RemoteState",
+    "ReviewFinding",
     "RollBuilder",
     "Seat",
     "Settings",

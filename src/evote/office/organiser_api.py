@@ -69,6 +69,7 @@ from evote.office.setup.issuer_notes import AcceptedNotes, accept_notes
 from evote.office.setup.list_import import ImportedLists, declare_no_candidates, import_lists
 from evote.office.setup.pre_sealing_checklist import CheckList, check_set_up
 from evote.office.setup.prepared_roll import PreparedRoll
+from evote.office.setup.review import ReviewFinding, SetUp, review_set_up
 from evote.office.setup.roll_details import read_applied_rules
 from evote.office.setup.sealing import seal_election
 from evote.office.setup.table_input import Table, table_reader
@@ -501,8 +502,16 @@ class Office(Generic[LocationT_co]):
         keys = read_verified_keys(self.folder, self.draft)
         complete_drill(self.folder, keys, actor=self.actor, clock=self.clock)
 
+    def review(self, draft: Draft | None = None) -> tuple[ReviewFinding, ...]:
+        """Return the mistakes and likely mistakes in the draft and its roll; those that block the sealing come first.
+
+        It needs neither key nor roll, changes nothing, and waits for no other step. Pass `draft` to review a change
+        before `revise` saves it. Steps that are still to be taken are no findings: see `agenda` (BOX-17).
+        """
+        return review_set_up(SetUp(self.folder, draft or self.draft, self.voters, self.clock()))
+
     def check_list(self) -> CheckList:
-        """Run every check that precedes sealing, without changing anything, and return the results."""
+        """Run every check that precedes sealing, without changing anything; return the results, with their warnings."""
         return check_set_up(self.folder, clock=self.clock)
 
     def seal(self, *, reason: str = "") -> PublicElection:

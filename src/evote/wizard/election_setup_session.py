@@ -11,12 +11,12 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
-from evote.board.manifest_draft_file import DRAFT_FILE, odd_hours
+from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import RecordFolder
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.documents.bureau_members_text import describe_member, describe_quorum
 from evote.documents.question_text import seats_in_words
-from evote.documents.signed_act_text import describe_questions, describe_warnings, group_by_lists
+from evote.documents.signed_act_text import describe_questions, group_by_lists
 from evote.errors import FaultyTrustee, ProtocolError, StateError
 from evote.languages import hour_in_words
 from evote.manifest import Draft, QuestionContest, complete_draft
@@ -30,7 +30,6 @@ from evote.office.organiser_api import Office
 from evote.office.setup.candidate_list_editing import drawing_tables
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.first_round_winners import verify_none_barred
-from evote.office.setup.pre_sealing_checklist import candidate_warnings
 from evote.office.status_and_next_step import Agenda
 from evote.office.trustee.api import Trustee
 from evote.phrases import Phrase
@@ -53,7 +52,6 @@ from evote.wizard.prompts import (
     MenuEntry,
     confirm,
     offer,
-    show_lines,
     tell,
     tell_each,
     tell_in_terminal,
@@ -62,7 +60,7 @@ from evote.wizard.prompts import (
 )
 from evote.wizard.roll_reading import read_roll_asking
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep, QuitSession, SessionPlan, run_session
-from evote.wizard.sealing import SealingSteps
+from evote.wizard.sealing import SealingSteps, show_review
 from evote.wizard.share_operations import ConcurrentChange, SharePrompt, take_part_in_drill
 from evote.wizard.signing import AT_THIS_MACHINE, trustee_menu, usb_drive_entry
 from evote.wizard.ui import WizardUI, current_ui, using_ui
@@ -128,14 +126,10 @@ class CeremonySession:
     def _review_step(self, draft: Draft, *, done: bool) -> GuidedStep:
         def look() -> None:
             show_draft(draft, self.office.voters())
-            folder = self.office.folder
-            show_lines(
-                describe_warnings(
-                    [*odd_hours(folder), *candidate_warnings(folder, draft, self.office.voters)]
-                )
-            )
+            show_review(self.office.review())
+            # Other mistakes can be corrected in the later steps.
             verify_candidates(complete_draft(draft))
-            verify_none_barred(folder, draft)
+            verify_none_barred(self.office.folder, draft)
             if not confirm("Is all of this correct?"):
                 tell_in_terminal(
                     "Correct {path} with a text editor, then continue.", path=self.office.folder / DRAFT_FILE

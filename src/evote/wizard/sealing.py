@@ -15,6 +15,7 @@ from evote.languages import hour_in_words
 from evote.manifest import Draft
 from evote.office.organiser_api import Office
 from evote.office.setup.pre_sealing_checklist import CheckItem
+from evote.office.setup.review import ReviewFinding
 from evote.office.status_and_next_step import Agenda
 from evote.office.trustee.preparation import make_task
 from evote.phrases import Phrase
@@ -34,6 +35,15 @@ from evote.wizard.runner import QUIT_ENTRY, GuidedStep
 from evote.wizard.share_operations import SharePrompt
 from evote.wizard.signing import with_signatures
 from evote.wizard.ui import current_ui
+
+
+def show_review(findings: Iterable[ReviewFinding]) -> None:
+    """Show the findings of `Office.review`, marking those that block the sealing."""
+    for finding in findings:
+        if finding.blocks:
+            tell("  [WRONG] {fault}", fault=finding.text)
+        else:
+            show_lines(describe_warnings([finding.text]))
 
 
 def show_check_list(items: Iterable[CheckItem]) -> None:

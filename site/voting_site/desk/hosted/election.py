@@ -20,7 +20,7 @@ from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 
 from evote.frontend.files import hold_lock, make_folder, remove_file, try_lock
-from evote.frontend.text import display_zone, using_zone
+from evote.frontend.text import collect_notices, display_zone, using_zone
 from evote.office import Exchange
 from evote.web._hosting.result_publishing import is_published, publish
 from evote.web._hosting.screens.endings import early_closing
@@ -83,7 +83,8 @@ class HostedElection:
         before = exchange.status()
         are_together = before.meeting or not before.has_key  # they then sign the seal at the key meeting
         self.desk_election.update_notes(seal_notice="" if are_together else secrets.token_hex(8))
-        exchange.submit(reason)
+        with collect_notices(alone=True):  # the review has shown its warnings
+            exchange.submit(reason)
         self.open_key_meeting()
 
     def open_key_meeting(self, *, again: bool = False) -> None:

@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 
 from evote.box.stores import RegisteredVoter
 from evote.credentials import VoterKeys, voter_with_unusable_key
+from evote.frontend.drafts import rare_weights
 from evote.frontend.files import hold_lock, remove_file
 from evote.frontend.tables import EligibilityRules, PreparedRoll
 from evote.frontend.text import collect_notices
@@ -26,7 +27,7 @@ from voting_site.desk.hosted.late_additions import FILE, LateAdditions, basis_of
 from voting_site.desk.prepare import issuer_files
 from voting_site.desk.prepare.optimistic_locking import digest_of
 from voting_site.desk.roll import issued_numbers, voter_import
-from voting_site.desk.roll.vote_weight_privacy_check import rare_weights, weights_of
+from voting_site.desk.roll.vote_weight_privacy_check import weights_of
 from voting_site.desk.roll.voter_spreadsheet_parsing import Row, VoterTable, check_rows, full_name
 from voting_site.form_validation import FormError
 

@@ -24,6 +24,8 @@ def opening_warning(status: ElectionStatus) -> str:
         _SERVER_SECONDS if is_server_held else _TRUSTEES_SECONDS
     ):
         return ""
+    if status.election.timetable.closes <= time.time():  # the review says that
+        return ""
     if is_server_held:
         first = _("The vote cannot open until the server has sealed the election, which takes a few minutes.")
     elif status.has_key:

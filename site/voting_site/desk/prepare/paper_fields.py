@@ -1,26 +1,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The fields that set up paper voting, and its refusals in an organiser's words.
+"""The fields that set up paper voting.
 
 Spec: PAP-1
 """
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Mapping
 from functools import partial
 from typing import Any, Final, Literal
 from zoneinfo import ZoneInfo
 
-from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from evote.frontend.text import display_zone, zone_by_name
+from evote.frontend.drafts import paper_ballot_errors, paper_hours_errors
+from evote.frontend.text import display_zone, using_zone, zone_by_name
 from evote.manifest import Draft, PaperVoting
-from evote.web._hosting.screens.time_formatting import day_and_time, from_timestamp
-from voting_site.desk.election_templates import titles_of
 from voting_site.desk.prepare.timetable_form import fields_of, parse_time, verify_duration
-from voting_site.form_validation import FormError, collect_errors
+from voting_site.form_validation import FormError, as_sentence, collect_errors
 
 _CHANNELS: Final[tuple[Literal["station", "post"], ...]] = ("station", "post")
 
@@ -39,14 +36,14 @@ def with_paper(draft: Draft, form: Mapping[str, Any]) -> Draft:
     """Return the draft, which has its new timetable already, with the form's answer about paper."""
     if form.get("paper") != "yes":
         return draft.with_paper(None)
-    if refusal := ballots_refusal(draft):
-        raise FormError(refusal, "paper")
     channels = tuple(channel for channel in _CHANNELS if form.get(f"paper_{channel}"))
     if not channels:
         raise FormError(_("Choose a polling station, postal voting, or both."), "paper_station")
     zone, grace_ends = zone_by_name(form["zone"]), draft.timetable.grace_ends
-    paper = _parse_hours(form, zone, channels, draft.paper, grace_ends)
-    return draft.with_paper(paper)
+    changed = draft.with_paper(_parse_hours(form, zone, channels, draft.paper, grace_ends))
+    for error in paper_ballot_errors(changed):
+        raise FormError(as_sentence(error), "paper")
+    return changed
 
 
 def with_small_counts(draft: Draft) -> Draft:
@@ -79,45 +76,10 @@ def _parse_hours(
         *(partial(parse_time, form, f"paper_{name}", zone, getattr(old, name, grace_ends)) for name in names)
     )
     paper = PaperVoting.make(channels=channels, opens=times[0], ends=times[-1])
-    with timezone.override(zone):
-        if refusal := hours_refusal(paper, grace_ends):
-            raise FormError(refusal, f"paper_{names[0]}_day")
+    with using_zone(zone.key):
+        for error in paper_hours_errors(paper, grace_ends):
+            raise FormError(as_sentence(error), f"paper_{names[0]}_day")
     if "station" in channels and paper.ends <= paper.opens:
         raise FormError(_("Paper voting must end after the polling station opens."), "paper_ends_day")
     verify_duration(grace_ends, paper.ends, "paper_ends_day")
     return paper
-
-
-def hours_refusal(paper: PaperVoting, grace_ends: int) -> str:
-    """Say that the paper hours come before the end of the online vote; "" if they follow it."""
-    if grace_ends <= paper.opens:
-        return ""
-    words = (
-        _(
-            "Online voters may finish until %(time)s. Open the polling station then or later, so that nobody "
-            "votes twice."
-        )
-        if "station" in paper.channels
-        else _("Online voters may finish until %(time)s. End postal voting then or later.")
-    )
-    return words % {"time": day_and_time(from_timestamp(grace_ends + 59))}  # never a minute that is too early
-
-
-def ballots_refusal(draft: Draft) -> str:
-    """Say why the ballots cannot be cast on paper; "" if they can."""
-    if draft.permits("paper"):
-        return ""
-    return _(
-        "Rankings and grades cannot be counted on paper. Change those questions, or hold the vote online only."
-    )
-
-
-def weights_refusal(draft: Draft, weights: Mapping[str, Counter[int]]) -> str:
-    """Name a contest whose weights rule out paper; "" if there is none."""
-    for contest, title in titles_of(draft).items():
-        if set(weights.get(contest, ())) - {1}:
-            return _(
-                "In “%(ballot)s”, some electors have several votes, which a paper envelope cannot show. Give "
-                "everybody one vote, or hold the vote online only."
-            ) % {"ballot": title}
-    return ""

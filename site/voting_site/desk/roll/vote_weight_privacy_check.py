@@ -19,14 +19,6 @@ def weights_of(voters: Iterable[RegisteredVoter]) -> dict[str, Counter[int]]:
     return dict(found)
 
 
-def rare_weights(voters: Counter[int], minimum: int) -> list[int]:
-    """Return the voting weights that fewer than `minimum` electors have, so the result could expose their votes.
-
-    There are none if all electors have the same weight. Spec: WGT-1.
-    """
-    return [weight for weight, number in voters.items() if number < minimum and len(voters) > 1]
-
-
 def withdraw_consent(
     desk_election: DeskElection, before: dict[str, Counter[int]], after: dict[str, Counter[int]]
 ) -> None:

@@ -233,8 +233,8 @@ class Exchange:
         """Freeze the draft, the lists and the roll. Their seal is proposed as soon as there is a tested key.
 
         Raises the first failure of `Office.check_list` that does not concern the key. An election that has changed
-        since it was sealed needs a `reason`, which is published (ACT-1). A notice (`evote.notices`) names each contest
-        whose roll is too small ever to have a result without `accept_small`.
+        since it was sealed needs a `reason`, which is published (ACT-1). Each warning of `Office.review` is
+        issued as a notice (`evote.notices`); to act on one, call `unfreeze`.
 
         Spec: RMT-15
         """

@@ -8,10 +8,8 @@ Spec: RMT-15, RMT-18, RMT-22
 
 from __future__ import annotations
 
-from collections import Counter
 from typing import Final
 
-from evote._internal.translatable_count_phrases import voters_in_words
 from evote.board.acts_awaiting_signatures import SEAL
 from evote.board.manifest_draft_file import DRAFT_FILE, set_frozen
 from evote.board.unsealed_key_record_reader import is_dealt_anew
@@ -24,7 +22,7 @@ from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_state import Difference, set_state
 from evote.office.remote.used_keys import UsedKeys
-from evote.office.setup.election_folder_creation import read_voters, roll_commitments
+from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.pre_sealing_checklist import KEY_CHECKS
 from evote.phrases import Phrase
 from evote.protocol.manifest_and_seal_building import commit_to_roll, make_manifest
@@ -57,26 +55,8 @@ def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> N
     digest, now = snapshot.draft.digest().hex(), int(snapshot.now)
     set_state(office.folder, submission="pending", submitted_at=now, draft=digest, reason=reason, failures=())
     set_frozen(office.folder, frozen=True)
-    _note_small_rolls(office.folder, snapshot.draft)
-
-
-def _note_small_rolls(directory: Location, draft: Draft) -> None:
-    """Issue a notice for each contest whose result would be withheld even if everybody voted (SUM-2)."""
-    minimum = draft.counting.minimum
-    contests = [contest for contest in draft.contests if contest.has_candidates and not contest.accept_small]
-    if minimum == 1 or not contests:
-        return
-    voters = Counter(slot.contest for voter in read_voters(directory) for slot in voter.slots)
-    for contest in contests:
-        if 0 < voters[contest.id] < minimum:
-            notice(
-                "“{title}” can have no result: that takes {minimum} ballots, and its roll has {voters}. To count it "
-                "anyway, which may reveal how people voted, unfreeze the draft, set accept_small in the contest, "
-                "and submit again.",
-                title=contest.title,
-                minimum=minimum,
-                voters=voters_in_words(voters[contest.id]),
-            )
+    for finding in office.review():
+        notice("{remark}", remark=finding.text)
 
 
 def verify_with_roll(office: Office[Location], snapshot: Snapshot, roll: Roll) -> None:

@@ -9,23 +9,17 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
-from itertools import chain
 
 from evote._internal.clock import Clock, system_clock
 from evote._internal.translatable_count_phrases import ballots_in_words
-from evote.board.manifest_draft_file import odd_hours, read_draft
+from evote.board.manifest_draft_file import read_draft
 from evote.board.unsealed_key_record_reader import DRILL_FILE, KEYS_FILE
 from evote.box import locks
 from evote.box.shared_box_resources import BoxContext
 from evote.errors import REFUSALS, EvoteError, ParameterError, StateError
 from evote.languages import hour_in_words
-from evote.manifest import Draft, SeatsRule, complete_draft, reserved_seat_warnings, roll_digest, verify_drawn
+from evote.manifest import Draft, SeatsRule, complete_draft, roll_digest, verify_drawn
 from evote.manifest.candidate_checks import (
-    describe_overlong_list,
-    is_second_round,
-    namesake_warnings,
-    none_of_the_above_warnings,
-    overlong_lists,
     verify_candidates,
 )
 from evote.manifest.trustee_threshold_policy import waived_rules
@@ -37,9 +31,8 @@ from evote.manifest.voter_anonymity_check import (
 )
 from evote.manifest.voting_options import describe_voting_options, verify_voting_options
 from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
-from evote.office.setup.ballot_box_size import large_box_warnings
-from evote.office.setup.candidates_on_roll import ineligibility_warnings
-from evote.office.setup.first_round_winners import reelection_warnings, verify_none_barred
+from evote.office.setup.first_round_winners import verify_none_barred
+from evote.office.setup.review import SetUp, Step, review_set_up
 from evote.office.setup.validation import (
     are_in_one_database,
     build_manifest,
@@ -56,15 +49,10 @@ from evote.phrases import Joined, Phrase
 from evote.protocol.drill_verification import required_quorums, verify_drill
 from evote.record.key_verification import verify_key_record
 from evote.record.keys import Drill, KeyRecord
-from evote.record.roll import RegisteredVoter
 from evote.software import software
 from evote.storage.file_location_type import Location
 from evote.verify.dkg_statement_check import describe_circle
 
-FEW_RANKING_VOTERS = 20
-"""With fewer voters than this, a pairwise table often reveals something of their rankings."""
-_MIN_VOTERS_PER_PUBLICATION = 30  # docs/explanation/unlinkability.md
-_MIN_STATION_SECONDS = 8 * 3600  # Code général de la fonction publique, R211-560
 _KEY, _DRILL = Phrase("Key"), Phrase("Drill")
 KEY_CHECKS = (_KEY, _DRILL)
 """The names of the checks that fail until the key ceremony is over."""
@@ -78,7 +66,7 @@ class CheckItem:
         name: The item checked.
         found: A short summary, or None if the check failed.
         failure: The error, or None if the check passed.
-        doubts: Warnings about settings that are allowed but may be mistakes.
+        doubts: Warnings about settings that are allowed but may be mistakes, mostly those of `Office.review`.
     """
 
     name: Phrase
@@ -122,98 +110,20 @@ def check_set_up(directory: Location, *, clock: Clock = system_clock) -> CheckLi
         return CheckList(_run_checks(context, draft))
 
 
-def candidate_warnings(
-    directory: Location, draft: Draft, voters: Callable[[], Iterable[RegisteredVoter]] = tuple
-) -> Iterator[Phrase]:
-    """Yield warnings about the candidates: namesakes, first-round winners, unbalanced or long lists, empty contests.
-
-    The folder is read only during iteration.
-    """
-    yield from namesake_warnings(draft.questions)
-    yield from reserved_seat_warnings(draft.questions)
-    yield from none_of_the_above_warnings(draft.questions)
-    yield from reelection_warnings(directory, draft)
-    yield from (balance.describe() for balance in WorksCouncil(directory).balance(draft) if not balance)
-    if is_second_round(draft):
-        for name, question in draft.questions.items():
-            yield from (describe_overlong_list(name, question, option) for option in overlong_lists(question))
-    for contest in draft.contests:
-        if not contest.has_candidates:
-            yield Phrase(
-                "{contest} has no candidates: nobody votes in it, and its seats stay vacant",
-                contest=contest.title,
-            )
-    yield from ineligibility_warnings(draft, voters)
-
-
-def small_ranking_warnings(draft: Draft, voters: Callable[[], Iterable[RegisteredVoter]]) -> Iterator[Phrase]:
-    """Yield a warning for each contest with a ranking and few voters; `voters` is called only if there is a ranking."""
-    ranked = [contest for contest in draft.contests if any(question.ranked for question in contest.questions)]
-    sizes = Counter(slot.contest for voter in (voters() if ranked else ()) for slot in voter.slots)
-    for contest in ranked:
-        if 0 < sizes[contest.id] < FEW_RANKING_VOTERS:
-            yield Phrase(
-                "“{title}” has a ranking and only {number} voter; with fewer than {few}, the published pairwise "
-                "table may reveal how they ranked the options",
-                "“{title}” has a ranking and only {number} voters; with fewer than {few}, the published pairwise "
-                "table may reveal how they ranked the options",
-                sizes[contest.id],
-                title=contest.title,
-                few=FEW_RANKING_VOTERS,
-            )
-
-
-def small_publication_warnings(
-    draft: Draft, voters: Callable[[], Iterable[RegisteredVoter]]
-) -> Iterator[Phrase]:
-    """Yield a warning if ballots are published during the vote, and a contest has under 30 voters per publication.
-
-    It names the smallest contest. `voters` is called only if the draft has publication times.
-    """
-    if not draft.publication.times:
-        return
-    publications = len(draft.publication.times) + 1  # the closing is one
-    sizes = Counter(slot.contest for voter in voters() for slot in voter.slots)
-    contests = [contest for contest in draft.contests if contest.has_candidates and sizes[contest.id]]
-    smallest = min(contests, key=lambda contest: sizes[contest.id], default=None)
-    if smallest and sizes[smallest.id] < publications * _MIN_VOTERS_PER_PUBLICATION:
-        yield Phrase(
-            "ballots are published in {batches} batches, and “{title}” has fewer than {few} voters per batch, so the "
-            "attendance list may show who cast an encrypted ballot; publish ballots only at the closing",
-            batches=publications,
-            title=smallest.title,
-            few=_MIN_VOTERS_PER_PUBLICATION,
-        )
-
-
-def short_station_warnings(draft: Draft) -> Iterator[Phrase]:
-    """Yield a warning if the polling station is open for less than eight hours (PAP-1)."""
-    paper = draft.paper
-    if paper and "station" in paper.channels and paper.ends - paper.opens < _MIN_STATION_SECONDS:
-        yield Phrase(
-            "the polling station is open for less than eight hours, the minimum in the French civil service; check "
-            "that your rules allow this"
-        )
-
-
 def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
     """Run each check of an election's set-up, and yield its summary and warnings, or the error that it raised."""
-    timing = chain(
-        odd_hours(context.directory),
-        short_station_warnings(draft),
-        small_publication_warnings(draft, context.register.voters),
-    )
-    of_roll = chain(
-        small_ranking_warnings(draft, context.register.voters),
-        large_box_warnings(draft, context.register.voters),
-    )
-    of_candidates = candidate_warnings(context.directory, draft, context.register.voters)
+    set_up = SetUp(context.directory, draft, context.register.voters, context.clock())
+
+    def warnings_of(step: Step) -> Iterator[Phrase]:
+        # What blocks is the failure of a check, in the sealing's own words and with its rule.
+        yield from (finding.text for finding in review_set_up(set_up, step) if not finding.blocks)
+
     checks: list[tuple[Phrase, Callable[[BoxContext, Draft], Phrase], Iterable[Phrase]]] = [
-        (Phrase("Lists and candidates"), _check_lists, of_candidates),
+        (Phrase("Lists and candidates"), _check_lists, warnings_of("ballots")),
         (Phrase("Order of the lists"), _check_order, ()),
-        (Phrase("Electoral roll"), _check_roll, of_roll),
-        (Phrase("Timetable"), _check_timetable, timing),
-        (_KEY, _check_key, ()),
+        (Phrase("Electoral roll"), _check_roll, warnings_of("electors")),
+        (Phrase("Timetable"), _check_timetable, warnings_of("hours")),
+        (_KEY, _check_key, warnings_of("bureau")),
         (_DRILL, _check_drill, ()),
         (Phrase("Counting plan"), _describe_counting_plan, ()),
         (Phrase("Software"), lambda *_: Phrase("digest {digest}", digest=software().digest.hex()[:16]), ()),
@@ -223,10 +133,12 @@ def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
     if list(describe_voting_options(draft)):
         checks.append((Phrase("Voting options"), _check_voting_options, ()))
     for name, check, warnings in checks:
+        doubts: tuple[Phrase, ...] = ()
         try:
-            yield CheckItem(name, check(context, draft), doubts=tuple(warnings))
+            doubts = tuple(warnings)
+            yield CheckItem(name, check(context, draft), doubts=doubts)
         except REFUSALS as error:
-            yield CheckItem(name, failure=error)
+            yield CheckItem(name, failure=error, doubts=doubts)
 
 
 def _verified_keys(context: BoxContext, draft: Draft) -> KeyRecord:

@@ -1,0 +1,407 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The review of a draft: every mistake and likely mistake that Python, commands, sessions and the desk show.
+
+To add one, write a function that yields its sentences, and list it in `CHECKS`.
+
+Spec: BOX-17
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import chain
+from typing import Final, Literal
+
+from evote.board.manifest_draft_file import odd_hours
+from evote.documents.missing_font_check import missing_fonts
+from evote.documents.question_text import contest_name, with_contest_names
+from evote.errors import ParameterError
+from evote.manifest import (
+    AnswerRule,
+    AnyContest,
+    Draft,
+    Question,
+    SeatsRule,
+    abstention_options,
+    is_second_round,
+    motion_answers,
+    reserved_seat_warnings,
+    spelling_variants,
+)
+from evote.manifest.candidate_checks import (
+    PLACEHOLDER_OPTION_ID,
+    candidate_errors,
+    describe_overlong_list,
+    namesake_warnings,
+    none_of_the_above_warnings,
+    overlong_lists,
+)
+from evote.manifest.regime import REGIMES, guessed_regimes, looks_like_works_council, regime_of
+from evote.manifest.voting_options import verify_voting_options
+from evote.office.setup.ballot_box_size import large_box_warnings
+from evote.office.setup.candidates_on_roll import ineligibility_warnings
+from evote.office.setup.first_round_winners import follows_first_round, reelection_errors, reelection_warnings
+from evote.office.setup.paper_checks import paper_ballot_errors, paper_hours_errors, short_station_warnings
+from evote.office.setup.small_electorates import (
+    rare_weights,
+    small_publication_warnings,
+    small_ranking_warnings,
+)
+from evote.office.setup.works_council import WorksCouncil
+from evote.phrases import Phrase, Sentence
+from evote.record.roll import RegisteredVoter
+from evote.storage.file_location_type import Location
+
+Step = Literal["ballots", "hours", "electors", "bureau"]
+
+_MIN_PERCENTAGE: Final = 10
+"""A joint list whose parts are all smaller was meant as a ratio, such as 2 to 1."""
+
+
+@dataclass(frozen=True, slots=True)
+class ReviewFinding:
+    """A mistake, or a likely one, in an election that is not sealed yet.
+
+    Attributes:
+        step: The part of the set-up in which to correct it.
+        text: What is wrong, in whole sentences that name contests by their titles.
+        blocks: Whether the election cannot be sealed until it is corrected.
+        kind: The check that found it, such as `few-candidates`; the specification lists them.
+
+    Spec: BOX-17
+    """
+
+    step: Literal["ballots", "hours", "electors", "bureau"]
+    text: Phrase
+    blocks: bool
+    kind: str
+
+
+@dataclass
+class SetUp:
+    """What the checks look at. The roll is read once, and only if a check asks for it."""
+
+    directory: Location
+    draft: Draft
+    read_voters: Callable[[], Iterable[RegisteredVoter]]
+    now: float
+
+    def voters(self) -> list[RegisteredVoter]:
+        """Return the voters on the roll; none if it is not imported yet."""
+        return self._voters
+
+    @cached_property
+    def _voters(self) -> list[RegisteredVoter]:
+        return list(self.read_voters())
+
+    @cached_property
+    def weights(self) -> dict[str, Counter[int]]:
+        """Contest id -> weight -> the number of its electors who have that weight."""
+        found = defaultdict[str, Counter[int]](Counter)
+        for voter in self.voters():
+            for slot in voter.slots:
+                found[slot.contest][slot.weight] += 1
+        return found
+
+    @cached_property
+    def questions(self) -> dict[str, Question]:
+        """The questions by the titles under which people know them, which are made unique."""
+        found: dict[str, Question] = {}
+        for contest in self.draft.contests:
+            for question in contest.questions:
+                title = self.title(contest)
+                if len(contest.questions) > 1:
+                    title += f" – {question.title}"
+                while title in found:
+                    title += "′"
+                found[title] = question
+        return found
+
+    def title(self, contest: AnyContest) -> str:
+        """Return a contest's title, with its college if another has the same."""
+        return contest_name(self.draft, contest.id)
+
+    def weighted_contests(self) -> list[AnyContest]:
+        """Return the contests in which somebody has more than one vote."""
+        return [contest for contest in self.draft.contests if set(self.weights[contest.id]) - {1}]
+
+    def contests_with_minimum(self) -> list[AnyContest]:
+        """Return the contests whose result is withheld if too few people vote (SUM-2)."""
+        contests = self.draft.contests
+        return [contest for contest in contests if contest.has_candidates and not contest.accept_small]
+
+
+@dataclass(frozen=True, slots=True)
+class Check:
+    """One check of the review. It blocks only if the sealing or the submission refuses what it finds."""
+
+    kind: str
+    step: Step
+    find: Callable[[SetUp], Iterable[Phrase]]
+    blocks: bool = False
+
+
+def review_set_up(set_up: SetUp, step: Step | None = None) -> tuple[ReviewFinding, ...]:
+    """Return the findings of every check, or of one step's; those that block come first."""
+    findings = [
+        ReviewFinding(check.step, Sentence(text), check.blocks, check.kind)
+        for check in CHECKS
+        if step in (None, check.step)
+        for text in check.find(set_up)
+    ]
+    return tuple(sorted(findings, key=lambda finding: not finding.blocks))
+
+
+def _candidate_errors(set_up: SetUp) -> Iterator[Phrase]:
+    draft = set_up.draft
+    for title, question in set_up.questions.items():
+        if PLACEHOLDER_OPTION_ID in question.ids:  # the sealing's own sentence names commands
+            yield Phrase(
+                "“{title}” has no candidates yet. Enter them, or say that nobody stands", title=title
+            )
+        else:
+            yield from candidate_errors({title: question}, draft.mode, second_round=is_second_round(draft))
+
+
+def _elected_members(set_up: SetUp) -> Iterator[Phrase]:
+    for error in reelection_errors(set_up.directory, set_up.draft):
+        yield with_contest_names(set_up.draft, error)
+
+
+def _elected_substitutes(set_up: SetUp) -> Iterator[Phrase]:
+    errors = set(map(str, reelection_errors(set_up.directory, set_up.draft)))
+    for warning in reelection_warnings(set_up.directory, set_up.draft):
+        if str(warning) not in errors:
+            yield with_contest_names(set_up.draft, warning)
+
+
+def _two_spellings(set_up: SetUp) -> Iterator[Phrase]:
+    draft = set_up.draft
+    for substitutes, full in draft.pairs.items():
+        for one, other in spelling_variants(draft.contest(full), draft.contest(substitutes)):
+            yield Phrase(
+                "“{one}” stands as full member, and “{other}” as substitute. If this is one person, write the name "
+                "in the same way; if not, add a second first name",
+                one=one,
+                other=other,
+            )
+
+
+def _few_candidates(set_up: SetUp) -> Iterator[Phrase]:
+    for title, question in set_up.questions.items():
+        if isinstance(question.result, SeatsRule):
+            people = sum(len(option.candidates) for option in question.contenders)
+        else:
+            people = len(question.contenders)
+        if 0 < people < question.seats and PLACEHOLDER_OPTION_ID not in question.ids:
+            yield Phrase(
+                "“{title}” has {seats} seats and only {number} candidate, so some seats will stay vacant",
+                "“{title}” has {seats} seats and only {number} candidates, so some seats will stay vacant",
+                people,
+                title=title,
+                seats=question.seats,
+            )
+
+
+def _no_candidates(set_up: SetUp) -> Iterator[Phrase]:
+    for contest in set_up.draft.contests:
+        if not contest.has_candidates:
+            yield Phrase(
+                "{contest} has no candidates: nobody votes in it, and its seats stay vacant",
+                contest=set_up.title(contest),
+            )
+
+
+def _long_lists(set_up: SetUp) -> Iterator[Phrase]:
+    """In a first round, `_candidate_errors` finds them."""
+    if is_second_round(set_up.draft):
+        for title, question in set_up.questions.items():
+            for option in overlong_lists(question):
+                yield describe_overlong_list(title, question, option)
+
+
+def _joint_list_shares(set_up: SetUp) -> Iterator[Phrase]:
+    for title, question in set_up.questions.items():
+        for option in question.options:
+            parts = [union.parts for union in option.unions]
+            if max(parts, default=0) >= _MIN_PERCENTAGE and sum(parts) != 100:
+                yield Phrase(
+                    "In “{title}”, the shares of the joint list “{list}” add up to {total}, not 100. They will be "
+                    "read as parts of {total}. If you meant percentages, correct them",
+                    title=title,
+                    list=option.name,
+                    total=sum(parts),
+                )
+
+
+def _unrecognised_answers(set_up: SetUp) -> Iterator[Phrase]:
+    for title, question in set_up.questions.items():
+        if not isinstance(question.result, AnswerRule):
+            continue
+        abstentions = abstention_options(question)
+        answers = [option.name for option in question.options if option.id not in abstentions]
+        if len(answers) == 2 and motion_answers(question) is None:
+            yield Phrase(
+                "In “{title}”, “{one}” and “{other}” are not recognised as for and against, so the result will not "
+                "say “Adopted” or “Rejected”. If this is a motion, write “Yes” and “No”, or “For” and “Against”",
+                title=title,
+                one=answers[0],
+                other=answers[1],
+            )
+
+
+def _list_balance(set_up: SetUp) -> Iterator[Phrase]:
+    for balance in WorksCouncil(set_up.directory).balance(set_up.draft):
+        if not balance:
+            yield balance.describe()
+
+
+def _is_over(set_up: SetUp, mode: str) -> Iterator[Phrase]:
+    if set_up.draft.mode == mode and set_up.draft.timetable.closes <= set_up.now:
+        yield Phrase("The closing time has already passed")
+
+
+def _voting_options(set_up: SetUp) -> Iterator[Phrase]:
+    """Yield the first refusal of an option, unless another check has better words for it."""
+    if any(chain(paper_ballot_errors(set_up.draft), _paper_hours(set_up), _server_key(set_up))):
+        return
+    try:
+        verify_voting_options(set_up.draft)
+    except ParameterError as error:
+        yield with_contest_names(set_up.draft, error.phrase)
+
+
+def _paper_hours(set_up: SetUp) -> Iterator[Phrase]:
+    if paper := set_up.draft.paper:
+        yield from paper_hours_errors(paper, set_up.draft.timetable.grace_ends)
+
+
+def _forbidden_weights(set_up: SetUp) -> Iterator[Phrase]:
+    """Find the weights of a roll that was imported before the ballots changed (QST-5)."""
+    for contest in set_up.weighted_contests():
+        title = set_up.title(contest)
+        if any(question.ranked for question in contest.questions):
+            yield Phrase("“{title}” has a ranking, so every voter must have exactly one vote", title=title)
+        if any(question.strike for question in contest.questions):
+            yield Phrase(
+                "In “{title}”, names can be struck out, so every voter must have exactly one vote",
+                title=title,
+            )
+
+
+def _paper_weights(set_up: SetUp) -> Iterator[Phrase]:
+    if set_up.draft.paper:
+        for contest in set_up.weighted_contests():
+            yield Phrase(
+                "In “{title}”, some electors have several votes, which a paper envelope cannot show. Give everybody "
+                "one vote, or hold the vote online only",
+                title=set_up.title(contest),
+            )
+
+
+def _rare_weights(set_up: SetUp) -> Iterator[Phrase]:
+    minimum = set_up.draft.counting.minimum
+    for contest in set_up.contests_with_minimum():
+        if rare_weights(set_up.weights[contest.id], minimum):
+            yield Phrase(
+                "In “{title}”, fewer than {minimum} electors share some weights, so their votes cannot be kept "
+                "secret. Change the weights, or choose to publish the result anyway (accept_small) and tell the voters",
+                title=set_up.title(contest),
+                minimum=minimum,
+            )
+
+
+def _small_roll(set_up: SetUp) -> Iterator[Phrase]:
+    minimum = set_up.draft.counting.minimum
+    for contest in set_up.contests_with_minimum():
+        if 0 < set_up.weights[contest.id].total() < minimum:
+            yield Phrase(
+                "“{title}” has fewer than {minimum} electors, so it could never have a result. Choose to publish "
+                "the result anyway (accept_small), which may reveal how people voted",
+                title=set_up.title(contest),
+                minimum=minimum,
+            )
+
+
+def _guessed_regime(set_up: SetUp) -> Iterator[Phrase]:
+    for regime in guessed_regimes(set_up.draft):
+        yield Phrase(
+            "The election does not declare its rules, so some of {rules} were applied by guess. Set its regime to "
+            "“{regime}” to apply them all, or to “own-rules” to apply none",
+            rules=REGIMES[regime].name,
+            regime=regime,
+        )
+
+
+def _guessed_round(set_up: SetUp) -> Iterator[Phrase]:
+    draft = set_up.draft
+    is_declared = draft.regime or draft.round
+    if not is_declared and is_second_round(draft) and not follows_first_round(set_up.directory, draft):
+        yield Phrase(
+            "The election does not declare its round. Its origin ends in “/2”, so the minutes will call it a second "
+            "round. If it is the first, set its round to 1"
+        )
+
+
+def _council_under_own_rules(set_up: SetUp) -> Iterator[Phrase]:
+    if set_up.draft.regime == "own-rules" and looks_like_works_council(set_up.draft):
+        yield Phrase(
+            "Full members and substitutes are elected on lists with strike-outs, as in a French works council, but "
+            "the election is held under the organisation’s own rules. If it is a works council, declare that: "
+            "otherwise its legal safeguards are not enforced, and there are no Cerfa sheets"
+        )
+
+
+def _server_key(set_up: SetUp) -> Iterator[Phrase]:
+    if set_up.draft.policy.is_server_held and not regime_of(set_up.draft).allows_server_key:
+        yield Phrase("The server may not hold the key of a works council election; name trustees.")
+
+
+def _no_witnesses(set_up: SetUp) -> Iterator[Phrase]:
+    draft = set_up.draft
+    if draft.mode == "REAL" and regime_of(draft).advises_witnesses and not draft.witnesses:
+        yield Phrase(
+            "Witnesses are advised for a civil service election, and it has none. They cosign the public log, so "
+            "that the server cannot show different ballot boxes to different people. See the guide “Being a witness”"
+        )
+
+
+CHECKS: Final = (
+    Check("elected-member", "ballots", _elected_members, blocks=True),
+    Check("candidates", "ballots", _candidate_errors, blocks=True),
+    Check("two-spellings", "ballots", _two_spellings, blocks=True),
+    Check("paper-ballots", "ballots", lambda set_up: paper_ballot_errors(set_up.draft), blocks=True),
+    Check("elected-substitute", "ballots", _elected_substitutes),
+    Check("namesakes", "ballots", lambda set_up: namesake_warnings(set_up.questions)),
+    Check("no-candidates", "ballots", _no_candidates),
+    Check("few-candidates", "ballots", _few_candidates),
+    Check("long-list", "ballots", _long_lists),
+    Check("joint-list-shares", "ballots", _joint_list_shares),
+    Check("motion-answers", "ballots", _unrecognised_answers),
+    Check("reserved-seats", "ballots", lambda set_up: reserved_seat_warnings(set_up.questions)),
+    Check("none-of-the-above", "ballots", lambda set_up: none_of_the_above_warnings(set_up.questions)),
+    Check("not-an-elector", "ballots", lambda set_up: ineligibility_warnings(set_up.draft, set_up.voters)),
+    Check("list-balance", "ballots", _list_balance),
+    Check("fonts", "ballots", lambda set_up: missing_fonts(set_up.draft)),
+    Check("guessed-regime", "ballots", _guessed_regime),
+    Check("guessed-round", "ballots", _guessed_round),
+    Check("own-rules", "ballots", _council_under_own_rules),
+    Check("past-closing", "hours", lambda set_up: _is_over(set_up, "REAL"), blocks=True),
+    Check("paper-hours", "hours", _paper_hours, blocks=True),
+    Check("voting-options", "hours", _voting_options, blocks=True),
+    Check("past-closing", "hours", lambda set_up: _is_over(set_up, "TEST")),
+    Check("utc-offset", "hours", lambda set_up: odd_hours(set_up.directory)),
+    Check("short-station", "hours", lambda set_up: short_station_warnings(set_up.draft)),
+    Check("small-batches", "hours", lambda set_up: small_publication_warnings(set_up.draft, set_up.voters)),
+    Check("weights", "electors", _forbidden_weights, blocks=True),
+    Check("paper-weights", "electors", _paper_weights, blocks=True),
+    Check("rare-weights", "electors", _rare_weights, blocks=True),
+    Check("small-roll", "electors", _small_roll),
+    Check("small-ranking", "electors", lambda set_up: small_ranking_warnings(set_up.draft, set_up.voters)),
+    Check("large-box", "electors", lambda set_up: large_box_warnings(set_up.draft, set_up.voters)),
+    Check("server-key", "bureau", _server_key, blocks=True),
+    Check("no-witnesses", "bureau", _no_witnesses),
+)
