@@ -110,8 +110,8 @@ def test_roll_import_without_voter_numbers_detects_duplicate_voter(at: Laptop) -
     at.read(
         "Nom;Prénom;Mail\nRoy;Ada;r@example.org\nRoy;Bo;r@example.org\nROY;Ada;R@example.org\nTotal : 3;;\n".encode()
     )
-    assert "This person is already on line 2." in at.text
-    at.fill({"4-remove": True, "5-remove": True}).press("Save the corrections")
+    assert "Leave out line 4: Ada ROY, as on line 2" in at.text
+    at.press("Use these lines")
     assert voter_ids(at.office.folder) == ["1001", "1002"]
 
 
@@ -131,7 +131,7 @@ def test_roll_import_warns_of_shared_email_and_phone_only_voters(at: Laptop) -> 
         == "Tennis club"
     )
     rows = "N° de licence;Nom;Courriel;Tél.\n71;Ada;a@example.org;\n72;Bo;A@example.org;\n73;Cy;;0612345678\n;TOTAL;;\n"
-    at.step("electors/").read(rows.encode()).press("Save the corrections")
+    at.step("electors/").read(rows.encode()).press("Use these lines")
     assert sorted(voter_ids(at.office.folder)) == ["71", "72", "73"]
     assert "one could vote for another: Ada, Bo." in at.text
     assert "by letter: Cy." in at.text

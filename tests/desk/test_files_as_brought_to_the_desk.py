@@ -24,8 +24,10 @@ def read(at: Laptop, name: str, roll: str, rules: str = "") -> Laptop:
 
 
 def test_head_counts_are_offered_for_removal(at: Laptop) -> None:
-    assert "2 lines to correct" in read(at, "head-counts", "roll-with-head-counts.csv").text
-    at.press("Save the corrections")
+    at.open("head-counts", QUESTION_TEMPLATES["referendum"](NOW))
+    at.step("electors/").read((TABLES / "roll-with-head-counts.csv").read_bytes()).press("Use these columns")
+    assert "These lines look like headings or counts" in at.text
+    at.press("Use these lines")
     assert sorted(voter_ids(at.office.folder)) == ["2041", "2042", "2043", "2044"]
 
 

@@ -4,14 +4,18 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
-from typing import Any, NamedTuple, Self
+from dataclasses import dataclass, field
+from typing import Any, Final, NamedTuple, Self
 
 from django.utils.translation import gettext as _
 
-from evote.frontend.tables import TableReader, column_letter
-from voting_site.form_validation import FormError, parse_number
+from evote.frontend.tables import LineReason, LineReport, NotedLine, TableReader, column_letter
+from voting_site.desk import line_questions
+from voting_site.form_validation import FormError, parse_number, translated
 from voting_site.languages import language_column
+
+_PART_OF_NAME: Final = "name+"
+_OPTIONS: Final = ("choices", "sheet", "header_line", "skip_hidden", "no_header")
 
 
 class Menu(NamedTuple):
@@ -26,7 +30,12 @@ class Menu(NamedTuple):
 
 @dataclass
 class TablePreview:
-    """How a table was understood. It can be stored as JSON; the attributes are those of `TableReader` and `Header`."""
+    """How a table was understood. It can be stored as JSON; the attributes are those of `TableReader` and `Header`.
+
+    Attributes:
+        name_column: The column that holds people's names, and `name_parts` all the indices that are joined for it.
+        noted: The lists of `LineReport`, by name.
+    """
 
     columns: list[str]
     headings: list[str]
@@ -39,11 +48,20 @@ class TablePreview:
     is_sheet_unclear: bool
     hidden_rows: int
     options: dict[str, Any]
+    has_headings: bool = True
+    is_start_unclear: bool = False
+    first_line: int = 0
+    name_column: str = ""
+    name_parts: list[int] = field(default_factory=list)
+    noted: dict[str, list[Any]] = field(default_factory=dict)
+    people: int = 0
 
     @classmethod
     def of(cls, reader: TableReader) -> Self:
         """Describe a reader that has been opened."""
         header, width = reader.header, len(reader.header.headings)
+        name_place = header.place_of("name")
+        lines = {"skip_lines": sorted(reader.skip_lines), "keep_lines": sorted(reader.keep_lines)}
         return cls(
             [column.name for column in reader.columns],
             header.headings,
@@ -55,19 +73,49 @@ class TablePreview:
             reader.sheets,
             reader.is_sheet_unclear,
             reader.hidden_rows,
-            {name: getattr(reader, name) for name in ("choices", "sheet", "header_line", "skip_hidden")},
+            {name: getattr(reader, name) for name in _OPTIONS} | lines,
+            header.has_headings,
+            header.is_start_unclear,
+            header.first_line,
+            next((column.name for column in reader.columns if column.holds == "name"), ""),
+            [] if name_place is None else header.parts.get(name_place, []),
+            {name: getattr(reader.lines, name) for name in ("left_out", "doubts", "kept")},
+            reader.lines.people,
         )
+
+    @property
+    def report(self) -> LineReport:
+        """What became of the table's lines."""
+        lists = {
+            name: [NotedLine(line, LineReason(reason), text, first) for line, reason, text, first in lines]
+            for name, lines in self.noted.items()
+        }
+        return LineReport(self.people, **lists)
+
+    @property
+    def questions_on_lines(self) -> list[line_questions.Question]:
+        """The boxes for the lines that may be no people."""
+        report = self.report
+        skipped = [noted for noted in report.left_out if noted.reason is LineReason.SKIPPED]
+        return line_questions.questions(report.doubts, skipped=skipped, kept=report.kept)
 
     @property
     def is_unclear(self) -> bool:
         """Whether the organiser must choose something before the table can be read."""
-        return self.is_sheet_unclear or bool(self.missing or self.doubts)
+        return self.are_columns_unclear or bool(self.noted.get("doubts"))
+
+    @property
+    def are_columns_unclear(self) -> bool:
+        """Whether the sheet, the first line or a column is to be chosen."""
+        return self.is_sheet_unclear or self.is_start_unclear or bool(self.missing or self.doubts)
 
     @property
     def unread(self) -> list[str]:
         """The headings of the columns that are ignored."""
-        unchosen = (menu for menu in self.menus if menu.heading and not menu.chosen)
-        return [menu.heading for menu in unchosen if menu.place != self._language_place]
+        unchosen = (
+            menu for menu in self.menus if (menu.heading or not self.has_headings) and not menu.chosen
+        )
+        return [menu.heading or menu.letter for menu in unchosen if menu.place != self._language_place]
 
     @property
     def _language_place(self) -> int | None:
@@ -78,6 +126,7 @@ class TablePreview:
     def menus(self) -> list[Menu]:
         """The file's columns, in order."""
         chosen = {place: name for name, place in reversed(self.positions.items())}  # a substitute comes last
+        chosen = dict.fromkeys(self.name_parts, _PART_OF_NAME) | chosen
         doubted = {place for places in self.doubts.values() for place in places}
         return [
             Menu(place, column_letter(place), heading, chosen.get(place, ""), place in doubted)
@@ -89,7 +138,10 @@ class TablePreview:
         words = _("“%(heading)s” as %(meaning)s")
         read = (
             words
-            % {"heading": menu.heading, "meaning": labels[menu.chosen] if menu.chosen else _("Language")}
+            % {
+                "heading": menu.heading or menu.letter,
+                "meaning": labels[menu.chosen] if menu.chosen else _("Language"),
+            }
             for menu in self.menus
             if menu.chosen or menu.place == self._language_place
         )
@@ -98,10 +150,16 @@ class TablePreview:
     def context(self, labels: Mapping[str, object]) -> dict[str, Any]:
         """Return the context of `desk/parts/column-menus.html`; `labels` has the name to show for each column."""
         labels = {name: labels.get(name, name) for name in self.columns}
+        if self.name_column:
+            labels[_PART_OF_NAME] = _("Further part of the last name")
         questions = [_("Several sheets hold such a table. Choose one.")] * self.is_sheet_unclear
+        if self.is_start_unclear:
+            words = _("No heading is known. Is line %(line)s a person? Say so in the box below the columns.")
+            questions.append(words % {"line": self.first_line})
         for name in dict.fromkeys([*self.missing, *self.doubts]):
             perhaps = ", ".join(
-                f"{self.headings[place]} ({column_letter(place)})" for place in self.doubts.get(name, ())
+                f"{self.headings[place]} ({column_letter(place)})".lstrip()
+                for place in self.doubts.get(name, ())
             )
             words = (
                 _("Which column is “%(meaning)s”? Perhaps: %(perhaps)s.")
@@ -114,6 +172,7 @@ class TablePreview:
             "meanings": labels,
             "column_questions": questions,
             "columns_read": self.describe(labels),
+            "lines_left_out": list(map(translated, self.report.describe_left_out())),
         }
 
     def options_from(self, form: Mapping[str, Any]) -> dict[str, Any]:
@@ -121,15 +180,36 @@ class TablePreview:
         options = self.options | {"sheet": form.get("sheet", ""), "skip_hidden": "skip_hidden" in form}
         # On another sheet or line, the menus no longer stand above the same headings.
         if options["sheet"] not in ("", *self.sheets[:1]):
-            return options | {"choices": {}, "header_line": 0}
-        if (line := parse_number(form.get("header_line", ""), "header_line", 100)) != self.line:
-            return options | {"choices": {}, "header_line": line}
+            return {"sheet": options["sheet"], "choices": {}, "skip_hidden": options["skip_hidden"]}
+        options |= line_questions.decisions(self.questions_on_lines, form)
+        line = (
+            parse_number(typed, "header_line", 100) if (typed := form.get("header_line", "").strip()) else 0
+        )
+        if "no_header" in form:
+            options |= {"no_header": True}
+        elif line not in (0, self.line if self.has_headings else self.first_line):
+            return options | {"choices": {}, "header_line": line, "no_header": False}
+        elif self.is_start_unclear or not self.has_headings or options.get("no_header"):
+            options |= {"header_line": self.first_line, "no_header": False}
+        return options | {"choices": self._choices_from(form)}
+
+    def _choices_from(self, form: Mapping[str, Any]) -> dict[str, str | int]:
         choices: dict[str, str | int] = dict.fromkeys(self.columns, "")
+        parts = []
         for menu in self.menus:
             name = form.get(field_id := f"column-{menu.place}", "")
             # A menu that was changed takes its meaning from the column that had it before.
             if name in choices and (choices[name] == "" or name != menu.chosen):
-                if choices[name] not in ("", self.positions.get(name)):
+                if choices[name] in ("", self.positions.get(name)):
+                    choices[name] = menu.place
+                elif name == self.name_column:
+                    parts.append(menu.place)
+                else:
                     raise FormError(_("Two columns have the same meaning. Ignore one of them."), field_id)
-                choices[name] = menu.place
-        return options | {"choices": choices}
+            elif name == _PART_OF_NAME and self.name_column:
+                parts.append(menu.place)
+        if parts:
+            main = choices[self.name_column]
+            places = sorted([*parts, main] if isinstance(main, int) else parts)
+            choices[self.name_column] = "+".join(map(column_letter, places)) if len(places) > 1 else places[0]
+        return choices

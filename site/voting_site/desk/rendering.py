@@ -19,6 +19,7 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_http_methods
 
 from evote.errors import EvoteError
+from evote.frontend.tables import whole_name
 from evote.frontend.text import council_contests, display_zone, using_zone
 from evote.web._hosting.screens.counting_notices import period_in_words
 from evote.web._hosting.screens.rendering import TEXT_SIZES
@@ -42,6 +43,12 @@ register.filter(ties_in_words)
 register.filter(with_names)
 register.filter(period_in_words)
 register.filter(server_rehearsal_of)
+
+
+@register.filter
+def name_in(row: dict[str, str]) -> str:
+    """Return the whole name in a row of the table of electors."""
+    return whole_name(row.get("first_name", ""), row["name"])
 
 
 @register.filter

@@ -14,12 +14,12 @@ from evote.issuer.state import Recipient, State
 from evote.notices import notice
 from evote.office.setup.proxy_import import VoterIndex, identify_proxies, read_proxy_rows
 from evote.office.setup.roll_import import FIRST_VOTER_NUMBER, MAX_ROLL_BYTES, person_id, person_name
-from evote.office.setup.stray_rows import StrayRows
 from evote.office.setup.table_input import Table, table_reader
 from evote.phrases import Phrase
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter
 from evote.tables import FIRST_NAME, LAST_NAME, VOTER_ID, BadLine, Column, Faults
+from evote.tables.people.stray_rows import StrayRows
 from evote.tables.postal_columns import POSTAL_COLUMNS, find_postal_columns, postal_address
 
 _VOTERS: Final = (

@@ -57,7 +57,6 @@ if TYPE_CHECKING:
     )
     from evote.office.setup.sealing import seal_election
     from evote.office.setup.small_electorates import FEW_RANKING_VOTERS, small_ranking_warnings
-    from evote.office.setup.stray_rows import is_total_row
     from evote.office.setup.table_input import Table
     from evote.office.setup.works_council import WorksCouncil
     from evote.office.status_and_next_step import Agenda, Wait
@@ -68,6 +67,7 @@ if TYPE_CHECKING:
     from evote.office.trustee.proposal import Proposal
     from evote.office.trustee.task import Task
     from evote.office.trustee_usb_file_exchange import Collected, Exported
+    from evote.tables.people.stray_rows import is_total_row
 
 
 __all__ = [

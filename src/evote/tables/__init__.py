@@ -8,6 +8,7 @@ from evote.tables.birth_date_parsing import contains_date, parse_birth_date
 from evote.tables.cell_text_cleaning import clean_cell, read_id, verify_not_rounded, whole_number
 from evote.tables.common_columns import EMAIL, FIRST_NAME, LAST_NAME, PHONE, SEX, VOTER_ID, read_sex
 from evote.tables.header import Column, Header, column_letter
+from evote.tables.line_report import LineReason, LineReport, NotedLine
 from evote.tables.postal_columns import (
     POSTAL_COLUMNS,
     POSTAL_NAMES,
@@ -21,7 +22,8 @@ from evote.tables.writing import write_table
 
 __all__ = [
     "EMAIL", "FIRST_NAME", "LAST_NAME", "PHONE", "POSTAL_COLUMNS", "POSTAL_NAMES", "SEX", "VOTER_ID", "BadLine",
-    "Column", "Faults", "Header", "TableReader", "UnknownName", "clean_cell", "column_letter", "contains_date",
+    "Column", "Faults", "Header", "LineReason", "LineReport", "NotedLine", "TableReader",
+    "UnknownName", "clean_cell", "column_letter", "contains_date",
     "find_postal_columns", "parse_birth_date", "postal_address", "read_id", "read_rows", "read_sex",
     "tidy_postal_cell", "verify_not_rounded", "whole_number", "write_table",
 ]  # fmt: skip

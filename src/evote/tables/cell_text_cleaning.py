@@ -23,7 +23,7 @@ _GARBLED: Final = re.compile("Ã[\u0080-\u00bf‰ˆ‡€]|â€|√[©®´ß]|\
 _SCIENTIFIC: Final = re.compile(r"[0-9]([.,][0-9]+[Ee]\+?|[Ee]\+)[0-9]{1,3}")
 _FORMATTED: Final = re.compile(r"[0-9]+[.,]0+|[1-9][0-9]{0,2}([ ,.'’][0-9]{3})+([.,]0+)?")
 _FULL_WIDTH_DIGITS: Final = str.maketrans("０１２３４５６７８９", "0123456789")
-_WHOLE: Final = re.compile(r"([0-9]{1,15}|[1-9][0-9]{0,2}(?: [0-9]{3}){1,4})(?:[.,]00?)?")
+_WHOLE: Final = re.compile(r"([0-9]{1,15}|[1-9][0-9]{0,2}(?: [0-9]{3}){1,4})(?:[.,](?:00?|0{4,15}))?")
 
 
 class Verbatim(str):

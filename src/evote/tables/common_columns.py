@@ -13,7 +13,13 @@ _PERSON: Final = (
 _OF: Final = "( (de l|du|de|d))?"
 _NUMBER: Final = f"(n|no|num|numero){_OF}"
 _USE: Final = "( (pro|perso|professionnel(le)?|personnel(le)?|principale?|de contact|[12]))?"
-_MAIL: Final = "((work|personal|adresse) )?(e ?mail|mail|mel|courriel|adresse electronique)( address)?"
+_MAIL: Final = (
+    "((work|personal|adresse) )?(e ?mail|mail|mel|courriel|adresse (electronique|de messagerie))( address)?"
+)
+OTHER_LAST_NAMES: Final = (
+    "nachname|familienname|achternaam|(primer )?apellido( 1)?|apellidos|cognome|apelido|sobrenome"
+)
+"""The headings of last names in the voters' further languages."""
 _BIRTH_NAME: Final = "nom (de famille|de naissance|patronymique)"
 _WOMAN: Final = frozenset(
     {
@@ -57,7 +63,9 @@ VOTER_ID: Final = Column(
         "number|numero",
     ),
     # A lone «N°» mostly numbers the rows, and voters do not know it.
-    possible=r"matr|licen[cs]e|identif|\b(n|no|num|numero|code|id|ref)\b(?!.*(postal|tel|portable|rue|secu))",
+    possible=r"matr|licen[cs]e|identif|(?<!postal )(?<!post )(?<!zip )\b(n|no|num|numero|code|id|ref)\b"
+    "(?!.*(postal|tel|portable|rue|secu))",
+    holds="id",
 )
 """The column of a voter's staff, membership or professional number."""
 LAST_NAME: Final = Column(
@@ -67,17 +75,24 @@ LAST_NAME: Final = Column(
         "nom (d ?usage|usuel)",
         f"(noms?( (et )?prenoms?( s)?)?|prenom (et )?nom)({_OF} {_PERSON})?|surname|(family|employee|member) name",
         _BIRTH_NAME,
+        f"{OTHER_LAST_NAMES}|naam|nome( completo)?|nombre (completo|y apellidos)",
     ),
     fallback=_BIRTH_NAME,  # payroll software leaves the «nom d'usage» empty where it is the same
     substitutes=(f"{_MAIL}s?{_USE}({_OF} {_PERSON})?", r".*\b(tel|telephone|portable|mobile|phone)\b.*"),
+    holds="name",
 )
 """The column of last names, or of whole names."""
 FIRST_NAME: Final = Column(
     "first_name",
     ("prénom", "prénoms"),
     optional=True,
-    similar=(f"prenoms?( s)? (usuel|d usage)|prenom{_OF} {_PERSON}|(given|first) names?|forenames?",),
+    similar=(
+        f"prenoms?( s)? (usuel|d usage)|prenom{_OF} {_PERSON}|(given|first) names?|forenames?",
+        "vorname|roepnaam",
+        "voornaam",
+    ),
     possible="^prenom",
+    holds="first_name",
 )
 """An optional column for first names."""
 EMAIL: Final = Column(
@@ -86,6 +101,7 @@ EMAIL: Final = Column(
     optional=True,
     similar=(f"{_MAIL}{_USE}({_OF} {_PERSON})?", f"{_MAIL} payeur"),
     possible="mail|courriel",
+    holds="email",
 )
 """An optional column for email addresses."""
 PHONE: Final = Column(
@@ -105,6 +121,7 @@ PHONE: Final = Column(
         f"({_NUMBER} )?(tel |telephone )?(portable|mobile|gsm){_USE}|(mobile|cell) (phone|number)",
         f"({_NUMBER} )?(tel|telephone)|phone number",  # a «téléphone professionnel» may be a switchboard
     ),
+    holds="phone",
 )
 """An optional column for mobile numbers."""
 SEX: Final = Column(

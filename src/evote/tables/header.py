@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finding a table's header, and matching its headings to the columns that an import needs."""
+"""A table's header: its headings, matched to the columns that an import needs."""
 
 from __future__ import annotations
 
@@ -8,16 +8,16 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
-from itertools import chain, islice, pairwise, zip_longest
-from typing import Final
+from typing import Final, Literal
 
 from evote.encoding.text_decoding import plain_words
 from evote.phrases import printable
+from evote.tables.cell_shapes import Shape
 from evote.tables.cell_text_cleaning import clean_cell
-from evote.tables.formats.sheet import Rows
 from evote.tables.row_errors import BadLine
 
-TITLE_LINES: Final = 100
+SEVERAL_LETTERS: Final = re.compile(r"[A-Z]{1,3}(\+[A-Z]{1,3})+")
+"""A choice of columns that are joined, such as "D+E"."""
 _MAX_HEADING_LENGTH: Final = 100
 Choices = Mapping[str, str | int]
 
@@ -41,6 +41,8 @@ class Column:
         unless: The name of a column that makes this one needless.
         substitutes: Patterns for headings. If a table lacks this column, and all its unread headings match one of them,
             the column that matches the first is read instead.
+        holds: What it tells of a person. A table with a column that holds "name" is also judged by its cells, and may
+            have no headings.
     """
 
     name: str
@@ -53,6 +55,7 @@ class Column:
     fallback: str = ""
     unless: str = ""
     substitutes: tuple[str, ...] = ()
+    holds: Literal["", "id", "name", "first_name", "email", "phone", "weight"] = ""
 
 
 def heading_words(heading: str) -> str:
@@ -78,12 +81,26 @@ def column_letter(place: int) -> str:
 class Header:
     """The row of a table that holds the column headings. `choices` are those of `TableReader`.
 
+    A table without headings has no `cells`, but a `width`.
+
     Attributes:
-        line: Its number in the file; the second, if it has two rows.
+        line: Its number in the file; the second, if it has two rows. Without headings, the line above the table.
+        first_line: The table's first line, whether that holds headings or a person.
+        has_headings: Whether the table has any.
+        is_start_unclear: Whether no heading is known, and the first line may as well be headings as a person.
+        is_known: Whether the headings alone gave all the required columns.
+        above: The rows above the table, with their lines.
+        people_above: The lines among them that are written like its people.
         headings: The heading of each column, fit to be shown.
         positions: Column name -> index.
         doubts: Name of a column that is not read -> the indices at which it may be.
         fallbacks: Index of a column -> index of the one that fills its empty cells.
+        parts: Index of a column -> the indices of all the columns that are joined to make it.
+        address_place: The index of people's email addresses, even if the import does not read them.
+        name_shape: How most names are written.
+        has_whole_names: Whether the column of names also holds the first names, which have a column of their own.
+        program: The voting software whose voter file this is, if any.
+        complete: Fills in what that software implies for an empty field.
         substituted: The names of the columns for which a substitute is read.
         missing: The names of the required columns that are not read.
         twice: The names of the columns whose heading, or whose chosen index, appears twice.
@@ -91,11 +108,27 @@ class Header:
     """
 
     def __init__(
-        self, line: int, cells: Sequence[str], columns: Sequence[Column], choices: Choices | None = None
+        self,
+        line: int,
+        cells: Sequence[str],
+        columns: Sequence[Column],
+        choices: Choices | None = None,
+        *,
+        width: int = 0,
     ) -> None:
-        self.line, self._cells = line, cells
+        self.has_headings, cells = not width, cells or [""] * width
+        self.line = self.first_line = line
+        self._cells, self._columns = cells, columns
+        self.is_start_unclear = self.is_known = self.has_whole_names = False
+        self.above: list[tuple[int, list[str]]] = []
+        self.people_above: set[int] = set()
+        self.parts: dict[int, list[int]] = {}
+        self.address_place: int | None = None
+        self.name_shape = Shape.TEXT
+        self.program = ""
+        self.complete: Callable[[list[str]], list[str]] | None = None
         named = [place for place, cell in enumerate(cells) if cell.strip()]
-        self._width = max(named, default=-1) + 1
+        self._width = max(named, default=width - 1) + 1
         self.headings = [
             printable(" ".join(cell[:_MAX_HEADING_LENGTH].split())) for cell in cells[: self._width]
         ]
@@ -107,13 +140,7 @@ class Header:
         words = {place: heading_words(cells[place]) for place in named}
         self._match(columns, choices or {}, dict(words))
         self._match_alternatives(columns, words)
-        self.missing = [
-            column.name for column in columns if not column.optional and column.name not in self.positions
-        ]
-        self._read = [
-            (column, self.positions[column.name]) for column in columns if column.name in self.positions
-        ]
-        self._empty = dict.fromkeys(self.positions, "")
+        self._index()
         # In «Nom : | Ateliers Tilleul», above a table, the first cell is a label and not a heading.
         labels = sum(cells[place].rstrip().endswith(":") for place in named)
         is_form = 0 < labels < len(named) <= 2 * labels
@@ -121,8 +148,41 @@ class Header:
             0
             if is_form
             else len(set(self.positions.values())) + len(self.twice) - len(self.missing) + len(columns),
-            len(named),
+            len(named) or width,
         )
+
+    def _index(self) -> None:
+        columns, positions = self._columns, self.positions
+        self.missing = [
+            column.name for column in columns if not column.optional and column.name not in positions
+        ]
+        self._read = [(column, positions[column.name]) for column in columns if column.name in positions]
+        self._empty = dict.fromkeys(positions, "")
+
+    def assign(self, name: str, place: int) -> None:
+        """Read the column at this index under this name."""
+        self.positions[name] = place
+        self.doubts.pop(name, None)
+        if name in self.substituted:
+            self.substituted.remove(name)
+        self._index()
+
+    def widen(self, width: int) -> None:
+        """Give a table without headings at least this many columns."""
+        self._width = max(self._width, width)
+        self._cells = self.headings = [""] * self._width
+
+    def place_of(self, holds: str) -> int | None:
+        """Return the index of the column that holds this detail of a person (see `Column.holds`), if it is read."""
+        usual = "voter_id" if holds == "id" else holds
+        return self.positions.get(
+            next((column.name for column in self._columns if column.holds == holds), usual)
+        )
+
+    @property
+    def places_read(self) -> set[int]:
+        """The indices of the columns that are read."""
+        return {*self.positions.values(), *(place for places in self.parts.values() for place in places)}
 
     def _match(self, columns: Sequence[Column], choices: Choices, free: dict[int, str]) -> None:
         """Give each column its place: first the chosen ones, then by exact heading, then by pattern."""
@@ -144,7 +204,14 @@ class Header:
                     yield column
 
         for name, choice in choices.items():
-            assign(name, self._places_of(choice))
+            places = self._places_of(choice)
+            if not places and SEVERAL_LETTERS.fullmatch(str(choice)):
+                parts = [place for letter in str(choice).split("+") for place in self._lettered(letter)]
+                if len(parts) > str(choice).count("+"):
+                    self.parts[parts[0]], places = parts, parts[:1]
+                    for place in parts:
+                        free.pop(place, None)
+            assign(name, places)
         for column in unmatched():
             keys = {place: words.replace(" ", "") for place, words in free.items()}
             accepted = map(heading_key, (column.name, *column.also[-1:], *column.also))
@@ -184,33 +251,47 @@ class Header:
             return [place for place in places if place == choice]
         return (
             [place for place in places if self.headings[place] == choice]
-            or [place for place in places if column_letter(place) == choice]
+            or self._lettered(choice)
             or [place for place in places if heading_key(self._cells[place]) == heading_key(choice)]
         )
 
+    def _lettered(self, letter: str) -> list[int]:
+        return [place for place in range(self._width) if column_letter(place) == letter]
+
     @property
     def unread(self) -> list[str]:
-        """The headings of the columns that are ignored."""
+        """The headings of the columns that are ignored; their letters, if the table has no headings."""
+        read = self.places_read
+        if self.program:  # its other fields mean nothing here
+            return []
         return [
-            heading
+            heading or column_letter(place)
             for place, heading in enumerate(self.headings)
-            if heading and place not in self.positions.values()
+            if (heading or not self.has_headings) and place not in read
         ]
 
     def heading_of(self, column: str) -> str:
         """Return a column's heading as the file spells it, or "" if the file lacks the column."""
-        place = self.positions.get(column)
-        return "" if place is None else self.headings[place] or column_letter(place)
+        if (place := self.positions.get(column)) is None:
+            return ""
+        return " + ".join(
+            self.headings[part] or column_letter(part) for part in self.parts.get(place, [place])
+        )
 
     def is_repeated(self, cells: Sequence[str]) -> bool:
         """Tell whether a row repeats this header, as in concatenated files."""
         own = self._cells
-        return bool(own) and cells[1:] == own[1:] and heading_key(cells[0]) == heading_key(own[0])
+        return (
+            self.has_headings
+            and bool(own)
+            and cells[1:] == own[1:]
+            and heading_key(cells[0]) == heading_key(own[0])
+        )
 
     def is_too_long(self, cells: Sequence[str]) -> bool:
         """Tell whether a row has values beyond the last heading, so that its cells may be in the wrong columns."""
         beyond = self._width
-        if len(cells) > len(self._cells) and beyond - 1 not in self.positions.values():
+        if len(cells) > len(self._cells) and beyond - 1 not in self.places_read:
             beyond -= 1  # a split cell may have spilled into an ignored column
         return any(map(str.strip, cells[beyond:]))
 
@@ -234,39 +315,3 @@ class Header:
                     "{column} is empty; fill it in on every line, without merged cells", column=column.name
                 )
         return defaultdict(str, self._empty | row)
-
-
-def find_header(rows: Rows, columns: Sequence[Column], choices: Choices, line: int = 0) -> Header:
-    """Return the header on this line, or else the first row that has all required headings, or the closest to it."""
-    # An index or a letter fits every row, so only chosen headings help to find the header.
-    named = {name: choice for name, choice in choices.items() if isinstance(choice, str) and len(choice) > 2}
-    best, best_cells = Header(line or 1, [], columns), list[str]()
-    for (number, upper), (below, lower) in pairwise(chain(islice(rows, TITLE_LINES), [(0, list[str]())])):
-        if line and number != line:
-            continue
-        header, cells = Header(number, upper, columns, named), upper
-        if header.positions and below == number + 1:
-            # A heading that spans two rows is in the upper; below the title of a group, it is in the lower.
-            both = [low if low.strip() else high for high, low in zip_longest(upper, lower, fillvalue="")]
-            merged = Header(below, both, columns, named)
-            if len(merged.positions) > len(header.positions) or _has_subheadings(header, lower):
-                header, cells = merged, both
-        # Right below a complete header may come the real one, as below «Trié par | Nom | Prénom».
-        is_complete = not best.missing and len(best.positions) > 1
-        if is_complete and header.headings and header.score[0] <= best.score[0]:
-            break
-        if line or header.score > best.score:
-            best, best_cells = header, cells
-    return Header(best.line, best_cells, columns, choices)
-
-
-def _has_subheadings(header: Header, cells: Sequence[str]) -> bool:
-    """Tell whether a row only divides headings that are not read, as «Email» and «Portable» divide «Coordonnées»."""
-    filled = {place for place, cell in enumerate(cells) if cell.strip()}
-    named = {place for place, heading in enumerate(header.headings) if heading}
-    has_data = re.search("[0-9]{2}|@", " ".join(cells))
-    return (
-        bool(filled & named and filled - named)
-        and filled.isdisjoint(header.positions.values())
-        and not has_data
-    )

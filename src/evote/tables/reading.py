@@ -14,11 +14,14 @@ from typing import Final
 
 from evote.notices import notice
 from evote.phrases import Joined, Phrase, printable
+from evote.tables.cell_shapes import cell_at
 from evote.tables.formats.delimited_text import read_csv
 from evote.tables.formats.detection import read_workbook
 from evote.tables.formats.merged_cells import Covered
-from evote.tables.formats.sheet import Rows, Sheet, Unreadable
-from evote.tables.header import TITLE_LINES, Column, Header, column_letter, find_header, heading_key
+from evote.tables.formats.sheet import Rows, Sheet, Struck, Unreadable
+from evote.tables.header import Column, Header, column_letter, heading_key
+from evote.tables.header_search import TITLE_LINES, find_header
+from evote.tables.line_report import LineReason, LineReport, quoted
 from evote.tables.row_errors import BadLine, Faults
 
 _PREVIEW_ROWS: Final = 3
@@ -37,19 +40,23 @@ class TableReader:
 
     Attributes:
         data: The file; untrusted.
-        choices: Column name -> its heading, letter or index from 0; "" to do without that column. The other columns
-            are found by their headings.
+        choices: Column name -> its heading, letter or index from 0; "" to do without that column, or letters such as
+            "D+E" to join several. The other columns are found by their headings and their cells.
         sheet: The sheet to read; by default the one that has the header.
         header_line: The line of the headings; by default it is searched for.
         skip_lines: Lines to leave out, such as a total.
-        skip_hidden: Whether to leave out the rows that are hidden, by hand or by a filter.
+        skip_hidden: Whether to leave out the rows that are hidden, by hand or by a filter, or struck through.
         progress: Called now and then with ("lines", done, total).
+        keep_lines: Lines to read as people, although they are in doubt.
+        no_header: Whether the table has no headings, so that its first line is a person; by default that is inferred.
         columns: The columns that the import looked for.
         header: The header that was found.
         sheets: The names of a workbook's visible sheets, the one that was read first.
         is_sheet_unclear: Whether several sheets hold such a table, and none was chosen.
         preview: The first rows below the header.
         hidden_rows: How many hidden rows were met.
+        lines: What became of the lines of a table of people.
+        after_gap: The lines that follow an empty one.
     """
 
     data: bytes = field(repr=False)
@@ -59,12 +66,16 @@ class TableReader:
     skip_lines: Collection[int] = ()
     skip_hidden: bool = False
     progress: Callable[[str, int, int], None] | None = None
+    keep_lines: Collection[int] = ()
+    no_header: bool = False
     columns: Sequence[Column] = field(default=(), init=False)
     header: Header = field(default_factory=lambda: Header(0, (), ()), init=False)
     sheets: list[str] = field(default_factory=list, init=False)
     is_sheet_unclear: bool = field(default=False, init=False)
     preview: list[list[str]] = field(default_factory=list, init=False, repr=False)
     hidden_rows: int = field(default=0, init=False)
+    lines: LineReport = field(default_factory=LineReport, init=False, repr=False)
+    after_gap: set[int] = field(default_factory=set, init=False, repr=False)
 
     def open(self, columns: Sequence[Column], faults: Faults, limit: int) -> Iterator[tuple[int, list[str]]]:
         """Find the header, even an incomplete one; return the line number and raw cells of each row that is not empty.
@@ -73,9 +84,10 @@ class TableReader:
         """
         if len(self.data) > limit:
             raise faults.error(Phrase("the file exceeds the limit of {size} MiB", size=limit >> 20))
-        self.columns, self.hidden_rows = columns, 0
+        self.columns, self.hidden_rows, self.lines, self.after_gap = columns, 0, LineReport(), set()
+        choices = self._choices_by_name(faults)
         find = partial(
-            find_header, columns=columns, choices=self._choices_by_name(faults), line=self.header_line
+            find_header, columns=columns, choices=choices, line=self.header_line, no_header=self.no_header
         )
         try:
             sheets = read_workbook(self.data, limit)
@@ -84,15 +96,29 @@ class TableReader:
             )
         except Unreadable as error:
             raise faults.error(error.phrase) from None
-        for name in self.header.substituted:
-            notice(
-                "The table has no names, so people are shown under their {heading!r}.",
-                heading=self.header.heading_of(name),
-            )
+        self._note_start()
         rows = self._rows(sheet, faults)
         first = list(islice(rows, _PREVIEW_ROWS))
         self.preview = [[printable(" ".join(cell[:60].split())) for cell in cells] for _line, cells in first]
         return chain(first, rows)
+
+    def _note_start(self) -> None:
+        header, report = self.header, self.lines
+        for line, cells in header.above:
+            if line not in header.people_above:
+                report.left_out.append(report.noted(line, LineReason.ABOVE, cells))
+        if header.program:
+            notice(
+                "The table has no headings, and was read as a voter file of {program}.",
+                program=header.program,
+            )
+        if header.substituted and header.has_headings:
+            notice(
+                "The table has no names, so people are shown under their {heading!r}.",
+                heading=header.heading_of(header.substituted[0]),
+            )
+        elif header.substituted:
+            notice("The table has no names, so people are shown under their email addresses.")
 
     def _choices_by_name(self, faults: Faults) -> dict[str, str | int]:
         """Return the choices under the columns' own names; a person may use any accepted heading for one."""
@@ -118,30 +144,72 @@ class TableReader:
             raise Unreadable(
                 Phrase("it has no sheet {sheet!r}, but {sheets}", sheet=self.sheet, sheets=known)
             )
-        best = max(headers, key=lambda name: (not headers[name].missing, headers[name].score))
+        best = max(
+            headers, key=lambda name: (headers[name].is_known, not headers[name].missing, headers[name].score)
+        )
         least = min(2, len(headers[best].positions))
+        rivals = [found for found in headers.values() if found.is_known == headers[best].is_known]
         self.is_sheet_unclear = (
-            sum(not found.missing and len(found.positions) >= least for found in headers.values()) > 1
+            sum(not found.missing and len(found.positions) >= least for found in rivals) > 1
         )
         self.sheets = [best, *(name for name in sheets if name != best)]
         return headers[best], sheets[best]
 
     def _rows(self, sheet: Sheet, faults: Faults) -> Rows:
-        used: set[int] = set()
+        header, skipped, used = self.header, frozenset(self.skip_lines), set[int]()
+        previous: tuple[int, list[str]] | None = None
+        is_after_gap = False
         try:
             for line, cells in sheet.rows:
                 if self.progress and line % 1000 == 0:
                     self.progress("lines", line, sheet.length)
-                if (
-                    any(map(str.strip, cells))
-                    and not self.header.is_repeated(cells)
-                    and line not in self.skip_lines
-                ):
-                    self.hidden_rows += line in sheet.hidden
-                    if not (self.skip_hidden and line in sheet.hidden):
-                        yield line, self._with_fallbacks(self._with_merged(cells), used)
+                if not any(map(str.strip, cells)):
+                    continue
+                if previous and line > previous[0] + 1:  # in a text file, a wrapped cell takes several lines
+                    is_after_gap |= line > previous[0] + 1 + "".join(previous[1]).count("\n")
+                previous = line, cells
+                if reason := self._reason_to_skip(line, cells, sheet, skipped):
+                    self.lines.left_out.append(self.lines.noted(line, reason, cells))
+                    is_after_gap &= reason is not LineReason.HEADINGS
+                    continue
+                if is_after_gap:
+                    self.after_gap.add(line)
+                    is_after_gap = False
+                row = self._with_merged(cells)
+                if header.fallbacks:
+                    row = self._with_fallbacks(row, used)
+                if header.parts:
+                    row = self._with_parts(row)
+                yield line, header.complete(row) if header.complete else row
         except Unreadable as error:
             raise faults.error(error.phrase) from None
+
+    def _reason_to_skip(
+        self, line: int, cells: list[str], sheet: Sheet, skipped: Collection[int]
+    ) -> LineReason | None:
+        if self.header.is_repeated(cells):
+            return LineReason.HEADINGS
+        if line in skipped:
+            return LineReason.SKIPPED
+        if line in sheet.hidden:
+            self.hidden_rows += 1
+            return LineReason.HIDDEN if self.skip_hidden else None
+        return LineReason.STRUCK if self.skip_hidden and self.is_struck(cells) else None
+
+    def is_struck(self, cells: Sequence[str]) -> bool:
+        """Tell whether the name in a row is struck through."""
+        if Struck not in map(type, cells):
+            return False
+        place = self.header.place_of("name")
+        return place is not None and place < len(cells) and type(cells[place]) is Struck
+
+    def _with_parts(self, cells: list[str]) -> list[str]:
+        """Join the columns that make one name. A particle comes first, wherever its column is."""
+        cells = [*cells, *[""] * (len(self.header.headings) - len(cells))]
+        for place, places in self.header.parts.items():
+            parts = sorted((cell_at(cells, part) for part in places), key=lambda part: not part.islower())
+            cells[place] = type(cells[place])(" ".join(filter(None, parts)))
+        return cells
 
     def _with_merged(self, cells: list[str]) -> list[str]:
         """Give a row the values of the cells that it shares with the rows above, as the sheet shows them."""
@@ -154,7 +222,7 @@ class TableReader:
         return [
             cell.shown
             if isinstance(cell, Covered) and cell.top > self.header.line and place not in own
-            else str(cell)
+            else cell
             for place, cell in enumerate(cells)
         ]
 
@@ -174,8 +242,9 @@ class TableReader:
 
     @property
     def is_unclear(self) -> bool:
-        """Whether there is something for a person to choose: the sheet, or a column that is missing or in doubt."""
-        return self.is_sheet_unclear or bool(self.header.missing or self.header.doubts)
+        """Whether there is something for a person to choose: the sheet, the first line, or a column."""
+        header = self.header
+        return self.is_sheet_unclear or header.is_start_unclear or bool(header.missing or header.doubts)
 
     def verify_header(self, faults: Faults) -> None:
         """Refuse the table unless its sheet and its required and chosen columns are clear; note what is ignored."""
@@ -197,6 +266,14 @@ class TableReader:
         }
         if missing := ", ".join(words for name, words in absent.items() if name not in header.twice):
             found = self.list_headings(range(len(header.headings))) or "–"
+            if not header.has_headings:
+                raise faults.error(
+                    Phrase(
+                        "it has no headings, and which column is {columns} is unclear (found: {found})",
+                        columns=missing,
+                        found=found,
+                    )
+                )
             faults.add(
                 header.line,
                 BadLine("the header has no column {columns} (found: {found})", columns=missing, found=found),
@@ -206,6 +283,8 @@ class TableReader:
         faults.refuse_if_any()
         if len(self.sheets) > 1:
             notice("Only the sheet {sheet!r} was read.", sheet=self.sheets[0])
+        if header.is_start_unclear:
+            notice("{remark}", remark=self.describe_start())
         if header.unread:
             notice("These columns were ignored: {columns}.", columns=", ".join(header.unread))
         for name, places in header.doubts.items():
@@ -216,12 +295,32 @@ class TableReader:
             )
 
     def list_headings(self, places: Sequence[int]) -> str:
-        """Return the letters and headings of these columns, to choose from."""
+        """Return the letters and headings of these columns, to choose from; without headings, their first cells."""
         headings = self.header.headings
+        if not self.header.has_headings:
+            headings = [
+                max((cell_at(row, place) for row in self.preview), key=bool, default="")
+                for place in range(len(headings))
+            ]
         return ", ".join(
             f"[{column_letter(place)}] {headings[place]}"
             for place in places[:_MAX_HEADINGS_SHOWN]
             if headings[place]
+        )
+
+    def describe_start(self) -> Phrase:
+        """Say whether the first line of a table without a known heading was read as headings or as a person."""
+        header = self.header
+        if header.has_headings:
+            return Phrase(
+                "No heading is known. Line {line} was read as headings, not as a person: {text}.",
+                line=header.first_line,
+                text=quoted(header.headings),
+            )
+        return Phrase(
+            "No heading is known. Line {line} was read as a person, not as headings: {text}.",
+            line=header.first_line,
+            text=quoted(self.preview[0] if self.preview else ()),
         )
 
     def describe_columns(self) -> Phrase:
@@ -231,9 +330,8 @@ class TableReader:
             Phrase("{heading!r} as {column}", heading=self.header.heading_of(name), column=name)
             for name in names
         )
-        return Phrase(
-            "Columns read, from line {line}: {columns}.", line=self.header.line, columns=Joined(", ", read)
-        )
+        line = self.header.line if self.header.has_headings else self.header.first_line
+        return Phrase("Columns read, from line {line}: {columns}.", line=line, columns=Joined(", ", read))
 
     def describe_hidden_rows(self) -> Phrase:
         """Say what became of the hidden rows."""

@@ -7,7 +7,7 @@ Spec: BOX-1, MAN-16
 from __future__ import annotations
 
 from bisect import insort
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from difflib import get_close_matches
 from operator import itemgetter
@@ -102,6 +102,12 @@ class Faults:
         del self.found[_NAMED_LINES:]
         if self.count == _MOST_LINES:
             self.refuse_if_any()
+
+    def forget(self, lines: Collection[int]) -> None:
+        """Drop the errors that are named for these lines, to give each a better one."""
+        others = [(line, fault) for line, fault in self.found if line not in lines]
+        self.count -= len(self.found) - len(others)
+        self.found = others
 
     def error(self, reason: Phrase) -> ParameterError:
         """Return the error that rejects a whole imported table for this reason."""

@@ -12,9 +12,9 @@ from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.roll_details import default_rules
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, read_roll
 from evote.office.setup.table_input import table_reader
-from evote.phrases import Phrase, printable
-from evote.tables import TableReader
+from evote.phrases import Phrase
 from evote.wizard.prompts import choose, confirm, tell, tell_each
+from evote.wizard.table_questions import ask_about_columns, ask_about_lines
 
 
 def read_roll_asking(office: Office, file: Path) -> PreparedRoll:
@@ -27,9 +27,11 @@ def read_roll_asking(office: Office, file: Path) -> PreparedRoll:
             with collect_notices(alone=True) as notices:  # those of a reading that is given up would mislead
                 prepared = read_roll(reader, draft, rules, numbering=True, month_first=month_first)
         except ParameterError:
-            if _ask_what_is_unclear(reader):
+            if ask_about_columns(reader) or ask_about_lines(reader):
                 continue
             raise
+        if ask_about_lines(reader):
+            continue
         if dates := prepared.describe_dates():
             tell(dates)
             days = [Phrase("9 March: the day comes first"), Phrase("3 September: the month comes first")]
@@ -48,27 +50,3 @@ def read_roll_asking(office: Office, file: Path) -> PreparedRoll:
         for remark in notices.sentences.values():
             notice("{remark}", remark=remark)
         return prepared
-
-
-def _ask_what_is_unclear(reader: TableReader) -> bool:
-    """Ask for the sheet, or for one missing column; return whether there is an answer to try."""
-    header = reader.header
-    if reader.is_sheet_unclear:
-        reader.sheet = reader.sheets[choose("Which sheet holds the electors?", _entries(reader.sheets))]
-        return True
-    wanted = next(iter([*header.missing, *header.twice]), "")
-    free = [
-        place
-        for place, heading in enumerate(header.headings)
-        if heading and place not in header.positions.values()
-    ]
-    if not wanted or wanted in reader.choices or not free or len(header.headings) < 2:
-        return False
-    entries = [*_entries([reader.list_headings([place]) for place in free]), Phrase("None of them")]
-    chosen = choose(Phrase("Which column is {column}?", column=wanted), entries)
-    reader.choices = {**reader.choices, wanted: free[chosen] if chosen < len(free) else ""}
-    return True
-
-
-def _entries(names: list[str]) -> list[Phrase]:
-    return [Phrase("{name}", name=printable(name)) for name in names]

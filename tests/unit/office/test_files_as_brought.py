@@ -205,8 +205,9 @@ def test_workbook_with_a_harmless_flaw_is_read(file, voters):
 def test_addresses_stand_for_names_only_if_no_column_can_hold_them(caplog):
     assert names("roll-emails-only.csv") == [f"{name}@example.org" for name in ("maelle", "yanis", "odile")]
     assert "shown under their 'Courriel'" in caplog.text
-    with pytest.raises(ParameterError, match="no column name"):
-        names("Qui;Courriel\nRoy;a@example.org\n")
+    for content in ("Roy;a.roy@example.org", "Ada Roy;a@example.org"):
+        with pytest.raises(ParameterError, match="no column name"):
+            names(f"Qui;Courriel\n{content}\n")
 
 
 @pytest.mark.parametrize(

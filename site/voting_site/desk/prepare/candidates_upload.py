@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import re
 from dataclasses import dataclass
 from typing import Any, Final, Self
 
@@ -19,7 +18,7 @@ from django.utils.translation import gettext as _
 from evote.frontend.tables import MAX_LISTS_BYTES, TableReader
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS
-from voting_site.form_validation import parse_number, read_upload
+from voting_site.form_validation import read_upload
 
 _MAX_CARRIED_BYTES: Final = 400_000  # a server takes forms of 1 MiB
 
@@ -43,11 +42,7 @@ class CandidatesUpload:
             if earlier.get("data") or earlier.get("digest") != hashlib.sha256(data).hexdigest():
                 return cls(TableReader(data), fields)
         options = TablePreview(**earlier["preview"]).options_from(form)
-        lines = [
-            parse_number(line, "skip_lines", 99_999)
-            for line in re.findall("[^ ,;]+", form.get("skip_lines", ""))
-        ]
-        return cls(TableReader(data, skip_lines=lines, **options), earlier["fields"] or fields)
+        return cls(TableReader(data, **options), earlier["fields"] or fields)
 
     def context(self, *, has_filled: bool) -> dict[str, Any]:
         """Return what the page shows of how the file was read; nothing if it is no table."""
@@ -58,16 +53,14 @@ class CandidatesUpload:
             "preview": vars(preview),
             "fields": self.fields if has_filled else {},
         }
-        skipped = ", ".join(map(str, self.reader.skip_lines))
-        return _context(state, skipped) if preview.headings else {}
+        return _context(state) if preview.headings else {}
 
 
-def _context(state: dict[str, Any], skip_lines: str) -> dict[str, Any]:
+def _context(state: dict[str, Any]) -> dict[str, Any]:
     labels = {**CANDIDATE_HEADINGS, "candidate": _("Last name or proposal")}
     return TablePreview(**state["preview"]).context(labels) | {
         "upload": signing.dumps(state, salt=__name__, compress=True),
         "is_carried": bool(state["data"]),
-        "skip_lines": skip_lines,
     }
 
 
@@ -81,4 +74,4 @@ def _state_of(request: HttpRequest) -> dict[str, Any]:
 def earlier_menus(request: HttpRequest) -> dict[str, Any]:
     """Return the context of the menus that were submitted, to show them again after a mistake in them."""
     state = _state_of(request) if request.POST.get("do") == "columns" else {}
-    return _context(state, request.POST.get("skip_lines", "")) if state else {}
+    return _context(state) if state else {}

@@ -138,7 +138,7 @@ def _announce_roll(request: HttpRequest, context: dict[str, Any]) -> bool:
         context["voters"],
     )
     read = words % {"count": context["voters"], "file": table.file}
-    return backend().announce(request, f"{read} {context['columns_read']}")
+    return backend().announce(request, " ".join([read, context["columns_read"], *context["lines_left_out"]]))
 
 
 def _context(desk_election: DeskElection) -> dict[str, Any]:

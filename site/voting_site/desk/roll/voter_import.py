@@ -20,7 +20,7 @@ from evote import Office
 from evote.box.stores import RegisteredVoter
 from evote.errors import ParameterError
 from evote.frontend.files import is_file, remove_file
-from evote.frontend.tables import BadLine, PreparedRoll, RollBuilder, postal_address, read_id
+from evote.frontend.tables import BadLine, PreparedRoll, RollBuilder, name_parts, postal_address, read_id
 from evote.frontend.text import name_key
 from evote.record import MAX_VOTER_ID_LENGTH
 from voting_site.accounts.contact_validation import mail_address, phone_number
@@ -188,10 +188,11 @@ def _derive_accounts(desk_election: DeskElection, key: bytes, *_digests: bytes) 
         row = defaultdict(str, cells_by_column)
         number = sign_in_number(row["voter_id"], doctors=doctors)
         ordre_number = row["ordre_number"] and normal_number(row["ordre_number"])
+        first_name, last_name = name_parts(row["first_name"], row["name"])
         derived = hmac.digest(key, f"{number} {row['email']} {row['phone']}".encode(), "sha256")
         found[read_id(row["voter_id"], "voter_id", MAX_VOTER_ID_LENGTH)] = {
-            "first_name": row["first_name"],
-            "last_name": row["name"],
+            "first_name": first_name,
+            "last_name": last_name,
             "email": row["email"] and mail_address(row["email"]),
             "phone": row["phone"] and phone_number(row["phone"]),
             "postal_address": postal_address(row),

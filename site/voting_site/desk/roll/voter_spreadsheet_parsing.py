@@ -22,17 +22,19 @@ from evote.frontend.tables import (
     ROLL_COLUMNS,
     BadLine,
     EligibilityRules,
+    PeopleReader,
     PreparedRoll,
     RollBuilder,
-    StrayRows,
     TableReader,
     clean_cell,
     find_postal_columns,
     is_total_row,
+    person_key,
     tidy_postal_cell,
+    whole_name,
     write_table,
 )
-from evote.frontend.text import name_key, plain_words
+from evote.frontend.text import plain_words
 from evote.manifest import Election
 from voting_site.accounts.contact_validation import (
     describe_phone_repairs,
@@ -59,14 +61,14 @@ class VoterTable:
     """The rows of an uploaded spreadsheet of voters, which may still contain errors.
 
     Attributes:
-        rows: The rows by their line in the file. The key `doubt` marks a row whose cells did not fit the columns,
-            and `stray` one that looks like a heading or a count.
+        rows: The rows by their line in the file. The key `doubt` marks a row whose cells did not fit the columns.
         numbered: Whether the desk assigned the voters' numbers, because the file has none.
         number_name: The label for the voters' number that the heading implies, if any.
         rules: The eligibility rules that apply to the rows, as CSV.
         excluded: The fields of an `Exclusion` for each person who was taken out of `rows` as no elector.
         asks_weights: Whether the organiser has yet to confirm that a column holds numbers of votes.
         month_first: Whether its dates have the month first; None while the organiser may have to be asked.
+        kept: The lines of which the organiser has said that they are people.
     """
 
     file: str
@@ -77,6 +79,7 @@ class VoterTable:
     excluded: list[list[Any]] = field(default_factory=list)
     asks_weights: bool = False
     month_first: bool | None = False
+    kept: list[int] = field(default_factory=list)
 
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> VoterTable:
@@ -86,6 +89,9 @@ class VoterTable:
                 row["college"] = college
             if row.get("weight") == "":
                 row["weight"] = "1"
+        for row in () if "kept" in stored else stored["rows"].values():
+            if row.pop("stray", None):  # such a row awaited the organiser's decision, and still does
+                row["doubt"] = " ; ".join(row.values())
         return cls(**stored)
 
     @property
@@ -123,13 +129,16 @@ class RowError:
     @property
     def is_total(self) -> bool:
         """Whether this row of the voters' spreadsheet is a line of totals rather than a voter."""
-        return "stray" in self.row or is_total_row(self.row)
+        return is_total_row(self.row)
 
 
 def read_table(name: str, reader: TableReader, election: Election, rules: str = "") -> VoterTable:
-    """Parse a spreadsheet of voters, keeping invalid rows for correction. If `reader.is_unclear`, no row is read."""
+    """Parse a spreadsheet of voters, keeping invalid rows for correction.
+
+    It has no rows while the organiser has to choose a column, or to say whether a line is a person.
+    """
     faults = FaultsWithHeadings("The roll was not imported: {reason}.", "", "", headings=VOTER_HEADINGS)
-    table = VoterTable(name, rules=rules, month_first=None)
+    table = VoterTable(name, rules=rules, month_first=None, kept=sorted(reader.keep_lines))
     builder = RollBuilder(election, table.eligibility_rules)
     # The college is read even for a single ballot, since others may be added later.
     more = [EMAIL, PHONE, *(column for column in ROLL_COLUMNS if column.name == "college" and not rules)]
@@ -137,16 +146,19 @@ def read_table(name: str, reader: TableReader, election: Election, rules: str = 
     columns |= {column.name: column for column in more if column.name not in columns}
     postal_choices = {column: choice for column, choice in reader.choices.items() if column in POSTAL_NAMES}
     reader.choices = {column: choice for column, choice in reader.choices.items() if column in columns}
-    lines, header = reader.open(list(columns.values()), faults, MAX_ROLL_BYTES), reader.header
-    if not reader.preview:
+    people, header = PeopleReader(reader, list(columns.values()), faults, MAX_ROLL_BYTES), reader.header
+    if not (reader.preview or reader.skip_lines or header.people_above):
         faults.refuse_if_any()
         raise FormError(_("This table names nobody."), "table")
     header.missing += ["college"] * builder.lacks_colleges(reader)
     header.missing += ["email"] * {"email", "phone"}.isdisjoint([*header.positions, *reader.choices])
     postal = find_postal_columns(reader, postal_choices)
     if not reader.is_unclear:
-        _read_rows(table, reader, lines, postal)
+        _read_rows(table, people, postal)
         faults.refuse_if_any()
+        if people.settle(_excluded_lines(table, election)).doubts:
+            table.rows.clear()
+        table.asks_weights = any(row.get("weight", "1") != "1" for row in table.rows.values())
     # From here on, the reader only serves the preview and its menus.
     reader.columns, reader.choices = [*reader.columns, *POSTAL_COLUMNS], {**reader.choices, **postal_choices}
     header.positions |= {
@@ -155,10 +167,14 @@ def read_table(name: str, reader: TableReader, election: Election, rules: str = 
     return table
 
 
-def _read_rows(
-    table: VoterTable, reader: TableReader, lines: Iterator[tuple[int, list[str]]], postal: Mapping[str, int]
-) -> None:
-    header, strays = reader.header, StrayRows(reader.header)
+def _excluded_lines(table: VoterTable, election: Election) -> Iterator[int]:
+    """Yield the lines that the rules exclude: a former contract is no double of the present one."""
+    if table.rules:
+        yield from (person.line for person in check_rows(table, election)[0].excluded)
+
+
+def _read_rows(table: VoterTable, people: PeopleReader, postal: Mapping[str, int]) -> None:
+    header = people.header
     table.numbered = "voter_id" not in header.positions
     heading = plain_words(header.heading_of("voter_id"))
     table.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
@@ -168,7 +184,7 @@ def _read_rows(
         if re.fullmatch(ORDRE_HEADING, " ".join(words)) and place not in header.positions.values()
     ]
     language = language_column(header.headings)
-    for number, (line, cells) in enumerate(strays.watch(lines), FIRST_VOTER_NUMBER):
+    for number, (line, cells) in enumerate(people.rows(), FIRST_VOTER_NUMBER):
         row = {
             column: _tidied(cells[index]) if index < len(cells) else ""
             for column, index in header.positions.items()
@@ -184,9 +200,6 @@ def _read_rows(
     if ordre and not table.are_doctors:  # they sign in with a staff number
         for row in table.rows.values():
             row.pop("ordre_number", None)
-    for line in strays.find():
-        table.rows[str(line)]["stray"] = "yes"
-    table.asks_weights = any(row.get("weight", "1") != "1" for row in table.rows.values())
 
 
 def roll_cells(row: Row) -> Row:
@@ -208,7 +221,6 @@ def apply_corrections(table: VoterTable, form: Mapping[str, Any]) -> None:
     for line in [column for column in table.rows if f"{column}-name" in form]:
         row = table.rows[line]
         row.pop("doubt", None)
-        row.pop("stray", None)
         row |= {column: _tidied(form[key]) for column in columns if (key := f"{line}-{column}") in form}
         if f"{line}-remove" in form:
             del table.rows[line]
@@ -228,12 +240,12 @@ def assign_colleges(table: VoterTable, colleges: Mapping[str, str | None]) -> No
 
 def full_name(row: Row) -> str:
     """Return the voter's first and last name from a row of the voters' spreadsheet."""
-    return f"{row.get('first_name', '')} {row['name']}".strip()
+    return whole_name(row.get("first_name", ""), row["name"])
 
 
 def name_and_contacts(row: Row) -> object:
     """Return what tells people apart in a table without numbers; a missing cell counts as an empty one."""
-    return name_key(full_name(row)), row.get("email", "").lower(), row.get("phone", "")
+    return person_key(full_name(row), row.get("email", "")), row.get("phone", "")
 
 
 def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, list[RowError]]:
@@ -243,36 +255,30 @@ def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, lis
     """
     builder, errors = RollBuilder(election, table.eligibility_rules, month_first=table.month_first), []
     doctors, lines = table.are_doctors, dict[object, str]()
-    texts: dict[object, str] = {}
+    texts, kept = dict[object, str](), set(map(str, table.kept))
     for line, row in table.rows.items():
         cells = roll_cells(row)
         try:
             _verify_cells(cells)
-            if builder.add(int(line), cells) is None:
+            if builder.add(int(line), cells, is_person=line in kept) is None:
                 continue
-            if "stray" in row:
-                raise _stray_error()
             number = _validate_account(defaultdict(str, row), doctors=doctors)
-            if table.numbered and (first := lines.setdefault(name_and_contacts(row), line)) != line:
+            # A correction or a late elector may make a double that the reader of people has not seen.
+            if (
+                table.numbered
+                and (first := lines.setdefault(name_and_contacts(row), line)) != line
+                and line not in kept
+            ):
                 raise FormError(_("This person is already on line %(line)s.") % {"line": first}, "name")
             if (first := lines.setdefault(number, line)) != line:
                 raise FormError(_("This number is already on line %(line)s.") % {"line": first}, "voter_id")
         except BadLine as fault:
-            if "stray" in row:  # its empty college is not what is wrong with it
-                errors.append(RowError(line, cells, "name", str(_stray_error())))
-                continue
             if (key := line if fault.unknown is None else (fault.column, fault.unknown)) not in texts:
                 texts[key] = as_sentence(with_headings(fault, VOTER_HEADINGS).phrase)
             errors.append(RowError(line, cells, fault.column, texts[key], fault.unknown))
         except FormError as form_error:
             errors.append(RowError(line, cells, form_error.field_id, str(form_error)))
     return builder.result(), errors
-
-
-def _stray_error() -> FormError:
-    return FormError(
-        _("This looks like a heading or a count. If it is a person, untick the box below."), "name"
-    )
 
 
 def _verify_cells(row: Row) -> None:

@@ -21,7 +21,6 @@ from evote.notices import notice
 from evote.office.setup.candidate_cells import parse_rank, parse_reserved_seats, parse_seats, parse_unions
 from evote.office.setup.candidate_targets import PROPOSALS, CandidateTarget, TargetFinder
 from evote.office.setup.contest_names import id_from_cell, name_words
-from evote.office.setup.stray_rows import is_total_row
 from evote.params import MAX_OPTIONS
 from evote.phrases import Phrase
 from evote.tables import (
@@ -37,6 +36,7 @@ from evote.tables import (
     read_sex,
 )
 from evote.tables.header import heading_words
+from evote.tables.people.stray_rows import is_total_row
 
 MAX_LISTS_BYTES: Final = 16 << 20
 """The size limit of a table of candidates."""

@@ -12,7 +12,6 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
-from evote.encoding.text_decoding import name_key
 from evote.manifest import AnyContest, Election, is_second_round, regime_of
 from evote.notices import notice
 from evote.office.setup.contest_names import (
@@ -29,7 +28,6 @@ from evote.office.setup.eligibility_rules import EligibilityRule, EligibilityRul
 from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
 from evote.office.setup.program_rows import ProgramRows
 from evote.office.setup.roll_columns import ROLL_COLUMNS
-from evote.office.setup.stray_rows import StrayRows, is_total_row
 from evote.office.setup.table_input import Table, list_rows, table_reader
 from evote.phrases import Phrase
 from evote.record.attendance import MAX_VOTER_ID_LENGTH
@@ -38,6 +36,9 @@ from evote.record.roll import RegisteredVoter, Roll
 from evote.storage.file_location_type import Location
 from evote.tables import BadLine, Column, Faults, TableReader, read_id, read_sex, whole_number
 from evote.tables.cell_text_cleaning import Verbatim
+from evote.tables.people.names import whole_name
+from evote.tables.people.reader import PeopleReader
+from evote.tables.people.stray_rows import is_total_row
 
 MAX_ROLL_BYTES: Final = 256 << 20
 """The size limit of a table of electors, also once unpacked."""
@@ -49,11 +50,8 @@ _MIN_ROWS_TO_TELL_IDS: Final = 8
 
 
 def person_name(row: Mapping[str, str]) -> str:
-    """Return the whole name in a row, or raise `BadLine` if it is a total."""
-    if is_total_row(row):
-        raise BadLine("it looks like a total, not a person; leave it out").at("name")
-    first_name = row.get("first_name", "") + " "
-    return (first_name + row.get("name", "").removeprefix(first_name)).strip()
+    """Return the whole name in a row of cleaned cells."""
+    return whole_name(row.get("first_name", ""), row.get("name", ""))
 
 
 def person_id(row: Mapping[str, str], name: str) -> str:
@@ -109,11 +107,16 @@ class RollBuilder:
             and not {"contests", "college"} & set(reader.header.positions)
         )
 
-    def add(self, line: int, row: Mapping[str, str], *, exact_id: bool = False) -> RegisteredVoter | None:
+    def add(
+        self, line: int, row: Mapping[str, str], *, exact_id: bool = False, is_person: bool = False
+    ) -> RegisteredVoter | None:
         """Add a row of cleaned cells by column name; return its voter, or None if a rule excludes the person.
 
-        Ids that differ in letter case are one voter entered twice, unless `exact_id`. Raises `BadLine`.
+        Ids that differ in letter case are one voter entered twice, unless `exact_id`. A total is refused, unless
+        `is_person` says that the reader of people has judged the row. Raises `BadLine`.
         """
+        if not is_person and is_total_row(row):
+            raise BadLine("it looks like a total, not a person; leave it out").at("name")
         name = person_name(row)
         tested = self._rules.tested_cells(row) if self._rules else row
         for column, cells in self._tested.items():
@@ -290,7 +293,7 @@ def _read_program_rows(rows: ProgramRows, builder: RollBuilder) -> PreparedRoll:
             voter_id = row["voter_id"]
             if len(name := person_name(row)) > _MAX_NAME:
                 row.update(first_name="", name=Verbatim(name[:_MAX_NAME].rstrip()))
-            builder.add(number + header.line, row, exact_id=True)
+            builder.add(number + header.line, row, exact_id=True, is_person=True)
         except BadLine as fault:
             is_repeated = fault.column == "voter_id" and voter_id and voter_id in seen
             bad[number] = BadLine("this id is given twice") if is_repeated else fault
@@ -303,32 +306,38 @@ def _read_program_rows(rows: ProgramRows, builder: RollBuilder) -> PreparedRoll:
 
 
 def _read_file(reader: TableReader, builder: RollBuilder, *, numbering: bool, verbatim: bool) -> PreparedRoll:
-    faults, columns = roll_faults(), builder.columns
+    faults, people = roll_faults(), None
     if verbatim:
-        columns = [replace(column, tidy=lambda cell: Verbatim(cell.strip())) for column in columns]
-    rows, header = reader.open(columns, faults, MAX_ROLL_BYTES), reader.header
+        columns = [replace(column, tidy=lambda cell: Verbatim(cell.strip())) for column in builder.columns]
+        cells = reader.open(columns, faults, MAX_ROLL_BYTES)
+    else:
+        people = PeopleReader(reader, builder.columns, faults, MAX_ROLL_BYTES)
+        cells = people.rows()
+    header = reader.header
     is_numbered = "voter_id" not in header.positions
     header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))
     header.missing += ["contests"] * builder.lacks_colleges(reader)
     unknown: set[tuple[str, str | None]] = set()
-    strays, addresses = StrayRows(header), dict[str, int]()
     for number, (line, row) in enumerate(
-        reader.clean_rows(rows if verbatim else strays.watch(rows), faults, 2 - is_numbered),
-        FIRST_VOTER_NUMBER,
+        reader.clean_rows(cells, faults, 2 - is_numbered), FIRST_VOTER_NUMBER
     ):
+        if is_numbered:
+            row["voter_id"] = str(number)
         try:
-            if header.substituted:
-                _verify_address(row["name"], line, addresses if is_numbered else {})
-            builder.add(line, {"voter_id": str(number), **row}, exact_id=verbatim)
+            builder.add(line, row, exact_id=verbatim, is_person=True)
         except BadLine as fault:
             if fault.unknown is None or (fault.column, fault.unknown) not in unknown:  # name each value once
                 unknown.add((fault.column, fault.unknown))
                 faults.add(line, fault)
     prepared = builder.result()
-    strays.refuse(faults, [person.line for person in prepared.excluded])
+    if people:
+        people.finish([person.line for person in prepared.excluded])
     _verify_result(prepared, faults)
     if is_numbered:
-        _note_numbering(prepared.roll)
+        notice(
+            "The table has no voter ids, so its rows were numbered from {first}.",
+            first=str(FIRST_VOTER_NUMBER),
+        )
     return prepared
 
 
@@ -340,26 +349,6 @@ def _verify_result(prepared: PreparedRoll, faults: Faults) -> None:
     if not prepared.roll.entries:
         raise faults.error(
             Phrase("the rules exclude everybody") if prepared.excluded else Phrase("it names no voter")
-        )
-
-
-def _verify_address(cell: str, line: int, lines: dict[str, int]) -> None:
-    """Where an address is all that is known of a person, it must be one, and tell them from the others in `lines`."""
-    if cell.count("@") != 1:
-        raise BadLine("{cell!r} is not one email address", cell=cell[:100])
-    if (first := lines.setdefault(cell.casefold(), line)) != line:
-        raise BadLine("voter {voter} is already on line {first}", voter=cell[:100], first=first)
-
-
-def _note_numbering(roll: Roll) -> None:
-    notice(
-        "The table has no voter ids, so its rows were numbered from {first}.", first=str(FIRST_VOTER_NUMBER)
-    )
-    times = Counter(name_key(voter.name) for voter in roll.entries)
-    if repeated := [voter.name for voter in roll.entries if times.pop(name_key(voter.name), 0) > 1]:
-        notice(
-            "Check that these names, each on several rows, are different people: {names}.",
-            names=", ".join(repeated[:30]),
         )
 
 

@@ -13,9 +13,12 @@ from typing import Final
 from evote.encoding.text_decoding import decode_text, encoding_of
 from evote.notices import notice
 from evote.phrases import Phrase
+from evote.tables.cell_shapes import is_address
 from evote.tables.formats.sheet import MAX_ROWS, Rows, Sheet, Unreadable
-from evote.tables.header import TITLE_LINES, Header
+from evote.tables.header import Header
+from evote.tables.header_search import TITLE_LINES
 from evote.tables.row_errors import BadLine, Faults
+from evote.tables.voter_files import belenios_json_as_csv
 
 _SEPARATORS: Final = ",;\t|"
 _HEADER_LINES: Final = 15  # headings may be wrapped
@@ -30,6 +33,7 @@ def read_csv(data: bytes, find_header: Callable[[Rows], Header], faults: Faults)
     """Detect the separator and the header; return the header and the rows below it."""
     text = _decode(data, faults)
     _verify_size(text)
+    text = _with_one_voter_to_a_line(text)
     lines = io.StringIO(text)
     top = [line[:_LONGEST_HEADER] for line in islice(lines, TITLE_LINES)]
 
@@ -42,6 +46,15 @@ def read_csv(data: bytes, find_header: Callable[[Rows], Header], faults: Faults)
             )
             cells = next(reader)
             yield start + reader.line_num, cells
+        # Without headings, an optional field may first appear far down, as a voter's weight does.
+        if len(top) < TITLE_LINES:
+            return
+        lines.seek(0)
+        widest = max(islice(lines, TITLE_LINES, None), key=lambda line: line.count(separator), default="")
+        yield (
+            TITLE_LINES + 1,
+            next(csv.reader([widest[:_LONGEST_HEADER]], delimiter=separator, skipinitialspace=True)),
+        )
 
     present = [separator for separator in _SEPARATORS if any(separator in line for line in top)]
     headers = {separator: find_header(rows_with(separator)) for separator in present or ","}
@@ -55,9 +68,20 @@ def read_csv(data: bytes, find_header: Callable[[Rows], Header], faults: Faults)
     header = headers[separator := max(headers, key=likelihood)]
     lines.seek(0)
     below: Iterable[str] = islice(lines, header.line, None)
-    if len(header.headings) == 1 and separator in ",;" and separator not in top[header.line - 1]:
+    if len(header.headings) == 1 and separator in ",;" and separator not in top[header.first_line - 1]:
         below, separator = map(_in_single_column, below), _NO_SEPARATOR
     return header, Sheet(_rows_below(header, below, separator, faults), text.count("\n") + 1)
+
+
+def _with_one_voter_to_a_line(text: str) -> str:
+    """Unfold the lists that are no tables: the JSON of Belenios, and addresses copied from a message's recipients."""
+    if re.match(r"\s*\[\s*\{", text):
+        return belenios_json_as_csv(text)
+    if text.find("\n", 0, len(text) - 1) < 0 and text.count("@") > 1:
+        addresses = [item.strip() for item in re.split("[,;]", text) if item.strip()]
+        if all(map(is_address, addresses)):
+            return "\n".join(addresses)
+    return text
 
 
 def _in_single_column(line: str) -> str:

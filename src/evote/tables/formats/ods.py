@@ -20,6 +20,7 @@ from evote.tables.formats.sheet import (
     MAX_SHEETS,
     TOO_LARGE,
     Sheet,
+    Struck,
     Unreadable,
     cell_text,
     read_part,
@@ -41,14 +42,14 @@ def read_sheets(archive: ZipFile, limit: int) -> dict[str, Sheet]:
     if b"encryption-data" in read_part(archive, MANIFEST):
         raise Unreadable(ENCRYPTED)
     sheets: dict[str, Sheet] = {}
-    hidden_styles = set()
+    hidden_styles, struck_styles = set(), set[str | None]()
     rows: list[tuple[int, list[str]]] = []
     hidden: set[int] = set()
     merges: list[Merge] = []
     line = cells_read = 0
     for element in _elements(archive):
         if element.tag == _ROW:
-            cells = _cells(element, line + 1, merges)
+            cells = _cells(element, line + 1, merges, struck_styles)
             times = max(1, int(element.get(f"{_TABLE}number-rows-repeated", 1)))
             lines, line = range(line + 1, line + 1 + times * bool(cells)), line + times
             cells_read += len(lines) * max(len(cells), 10)  # a row takes as much memory as ten cells
@@ -66,6 +67,10 @@ def read_sheets(archive: ZipFile, limit: int) -> dict[str, Sheet]:
             rows, merges, hidden, line = [], [], set(), 0
         elif any(properties.get(f"{_TABLE}display") == "false" for properties in element):
             hidden_styles.add(element.get(f"{_STYLE}name"))
+        elif any(
+            properties.get(f"{_STYLE}text-line-through-style", "none") != "none" for properties in element
+        ):
+            struck_styles.add(element.get(f"{_STYLE}name", ""))
     return sheets
 
 
@@ -83,13 +88,15 @@ def _verify_limits(data: bytes) -> None:
     verify_items(data, 0, len(data), item=b"table:table-row", cell=b"table:table-cell", most=MAX_ROWS)
 
 
-def _cells(row: Element, line: int, merges: list[Merge]) -> list[str]:
+def _cells(row: Element, line: int, merges: list[Merge], struck_styles: set[str | None]) -> list[str]:
     """Return a row's visible cells, and add to `merges` the ranges that go on below it."""
     cells: list[str] = []
     place = 0
     for cell in row:
         times = min(max(1, int(cell.get(f"{_TABLE}number-columns-repeated", 1))), MAX_COLUMNS - place)
         if times and cell.tag != _COVERED and (text := _cell_text(cell)):
+            if cell.get(f"{_TABLE}style-name", row.get(f"{_TABLE}default-cell-style-name")) in struck_styles:
+                text = Struck(text)
             cells += [""] * (place - len(cells)) + [text] * times
             if (height := int(cell.get(_HEIGHT, 1))) > 1 and len(merges) <= MAX_MERGES:
                 merges.append(Merge(line, line + height - 1, place, place + 1))

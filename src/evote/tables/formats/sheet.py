@@ -43,6 +43,12 @@ class Unreadable(Exception):
         self.phrase = phrase
 
 
+class Struck(str):
+    """The text of a cell that is struck through."""
+
+    __slots__ = ()
+
+
 @dataclass(slots=True)
 class Sheet:
     """The rows of one visible sheet.

@@ -18,6 +18,7 @@ from evote.tables.formats.sheet import (
     TOO_LARGE,
     Rows,
     Sheet,
+    Struck,
     Unreadable,
     cell_text,
     guarded,
@@ -49,8 +50,16 @@ def read_sheets(data: bytes) -> dict[str, Sheet]:
 
 
 def _rows(book: Any, sheet: Any) -> Rows:
+    fonts = {font.font_index for font in book.font_list if font.struck_out}
+    struck = {style.xf_index for style in book.xf_list if style.font_index in fonts}
     for line, row in enumerate(sheet.get_rows(), 1):
-        yield line, [_text(book, cell) for cell in row[:MAX_COLUMNS]]
+        yield (
+            line,
+            [
+                Struck(_text(book, cell)) if cell.xf_index in struck else _text(book, cell)
+                for cell in row[:MAX_COLUMNS]
+            ],
+        )
 
 
 def _text(book: Any, cell: Any) -> str:

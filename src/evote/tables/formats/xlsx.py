@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import io
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from functools import reduce
 from itertools import chain
 from typing import Any, Final, NamedTuple
@@ -31,6 +31,7 @@ from evote.tables.formats.sheet import (
     TOO_LARGE,
     Rows,
     Sheet,
+    Struck,
     Unreadable,
     cell_text,
     guarded,
@@ -67,6 +68,7 @@ class _Layout(NamedTuple):
 def read_sheets(archive: ZipFile) -> dict[str, Sheet]:
     """Return the visible sheets of a workbook, by name."""
     package = _Package(archive)
+    struck = _struck_styles(package.styles)
     copy, sheets = io.BytesIO(), {}
     with ZipFile(copy, "w", ZIP_DEFLATED, compresslevel=1) as target:
         for number, (name, path) in enumerate(package.sheets.items()):
@@ -77,18 +79,26 @@ def read_sheets(archive: ZipFile) -> dict[str, Sheet]:
     book = load_workbook(copy, read_only=True, data_only=True)
     return {
         name: Sheet(
-            without_covered(guarded(_rows(sheet, layout)), layout.merges), layout.length, layout.hidden
+            without_covered(guarded(_rows(sheet, layout, struck)), layout.merges),
+            layout.length,
+            layout.hidden,
         )
         for (name, layout), sheet in zip(sheets.items(), book.worksheets, strict=True)
     }
 
 
-def _rows(sheet: Any, layout: _Layout) -> Rows:
+def _rows(sheet: Any, layout: _Layout, struck: Collection[int]) -> Rows:
     sheet.reset_dimensions()
     gap = None  # openpyxl repeats one object for all the rows that the file omits
     for line, row in enumerate(sheet.iter_rows(max_col=MAX_COLUMNS if layout.is_wide else None), 1):
         if row is not gap and any(cell is not EMPTY_CELL for cell in row):
-            yield line, ["" if cell is EMPTY_CELL else _text(cell) for cell in row[:MAX_COLUMNS]]
+            cells = ["" if cell is EMPTY_CELL else _text(cell) for cell in row[:MAX_COLUMNS]]
+            if struck:
+                cells = [
+                    Struck(text) if text and cell._style_id in struck else text  # noqa: SLF001 - the copy has no fonts
+                    for text, cell in zip(cells, row, strict=False)
+                ]
+            yield line, cells
         else:
             gap = row
 
@@ -111,6 +121,7 @@ class _Package:
 
     Attributes:
         sheets: The path of each visible sheet, by name.
+        styles: Its style sheet.
     """
 
     def __init__(self, archive: ZipFile) -> None:
@@ -126,6 +137,7 @@ class _Package:
                 self.sheets[_unescaped(sheet.attrib["name"])] = path
         if len(self.sheets) > min(MAX_SHEETS, len(set(self.sheets.values()))):
             raise Unreadable(TOO_LARGE)
+        self.styles = _parse(self.read("styles") or b"<styleSheet/>")
 
     def _relations(self, path: str) -> dict[str, tuple[str, str]]:
         """Return the type and the path of each part that a part refers to, by the relationship's id."""
@@ -161,7 +173,21 @@ class _Package:
         yield "[Content_Types].xml", types
         yield "xl/_rels/workbook.xml.rels", relations
         yield "xl/workbook.xml", workbook
-        yield "xl/styles.xml", _number_formats(_parse(self.read("styles") or b"<styleSheet/>"))
+        yield "xl/styles.xml", _number_formats(self.styles)
+
+
+def _struck_styles(styles: Element) -> set[int]:
+    """Return the indices of the cell styles whose font is struck through."""
+    fonts = {
+        str(number)
+        for number, font in enumerate(styles.iterfind("{*}fonts/{*}font"))
+        if any(strike.get("val", "1") in ("1", "true") for strike in font.iterfind("{*}strike"))
+    }
+    return {
+        number
+        for number, style in enumerate(styles.iterfind("{*}cellXfs/{*}xf"))
+        if style.get("fontId") in fonts
+    }
 
 
 def _number_formats(styles: Element) -> Element:

@@ -7,15 +7,20 @@ Spec: BOX-1
 from __future__ import annotations
 
 import re
-from collections import Counter
-from collections.abc import Collection, Iterator, Mapping
+from array import array
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Final
 
 from evote.encoding.text_decoding import plain_words
 from evote.notices import notice
-from evote.phrases import Joined, Phrase, printable
-from evote.tables import BadLine, Faults, Header
+from evote.tables.cell_shapes import NAMES, Shape, cell_at, shape_of
 from evote.tables.cell_text_cleaning import Verbatim
+from evote.tables.header import Header
+from evote.tables.line_report import MAX_QUOTED, LineReason, LineReport
+from evote.tables.row_errors import BadLine, Faults
+
+NO_PERSON: Final = BadLine("it looks like a heading or a count; leave it out or, if it is a person, keep it")
 
 _FOOTER: Final = re.compile(
     r"(sous |sub ?)total.*|(grand |effectif |nombre )?(total|totaux|effectif)( general)?( [0-9].*)?|nombre de? .*"
@@ -34,8 +39,7 @@ _GROUP: Final = re.compile(
     r"(?i)(section|service|site|b[aâ]t(iment)?|escalier|[eé]tablissement|[eé]quipe|d[eé]part(e?)ment|coll[eè]ge|agence"
     r"|cat[eé]gorie|secteur|p[oô]le|team|building|branch|division)\b"
 )
-_MAX_KEPT: Final = 1000  # rows with the same signs
-_MAX_NAMED: Final = 10
+_OWN: Final = ("voter_id", "name", "first_name")
 _MIN_DETAILS: Final = 3  # cells beside the names, from which a row that has none stands out
 _SIGNS: Final = {
     "count as first name": 3,
@@ -47,10 +51,12 @@ _SIGNS: Final = {
     "few details": 2,
     "bare": 1,
     "group": 0,  # enough for a warning, but it never adds up to a refusal
+    "unlike a name": 0,
 }
 """What each sign weighs. Two points give a warning and three a refusal, so a firm without a first name passes."""
 _Sign = tuple[str, bool]
 """A sign, and whether it counts against its row. If not, it only shows that the sign is usual in the table."""
+_Own = tuple[str, str, str]
 
 
 def is_total_row(row: Mapping[str, str]) -> bool:
@@ -68,31 +74,29 @@ def is_total_row(row: Mapping[str, str]) -> bool:
     return any(map(_TOTAL_LABEL.fullmatch, words.values()))  # a label beside a count
 
 
-class StrayRows:
-    """Finds the rows of a table of people whose shape is unlike the others', whatever their words.
-
-    Pass the rows of `TableReader.open` through `watch`, and then call `find` or `refuse`.
-    """
+class RowShapes:
+    """Finds the rows of a table of people whose shape is unlike the others', whatever their words."""
 
     def __init__(self, header: Header) -> None:
-        self._positions = header.positions
-        self._places = [header.positions.get(name, -1) for name in ("voter_id", "name", "first_name")]
+        self._has_contests = "contests" in header.positions
+        self._has_weights = header.place_of("weight") is not None
+        self._has_first_names = header.place_of("first_name") is not None
+        self._name_shape = header.name_shape
         self._shapes = Counter[tuple[_Sign, ...]]()
-        self._kept: list[tuple[int, tuple[_Sign, ...], list[str]]] = []
+        self._lines = defaultdict[tuple[_Sign, ...], "array[int]"](lambda: array("I"))
+        self._texts: dict[int, _Own] = {}
 
-    def watch(self, rows: Iterator[tuple[int, list[str]]]) -> Iterator[tuple[int, list[str]]]:
-        """Pass on the rows, noting the shape of each."""
-        if "contests" in self._positions:  # no heading or total names its ballots
-            yield from rows
+    def add(self, line: int, cells: list[str], own: _Own) -> None:
+        """Note the shape of a row, whose `own` cells are the id, the name and the first name."""
+        if self._has_contests:  # no heading or total names its ballots
             return
-        for line, cells in rows:
-            own = [cells[place].strip() if 0 <= place < len(cells) else "" for place in self._places]
-            self._shapes[signs := tuple(self._signs(own, cells))] += 1
-            if signs and self._shapes[signs] <= _MAX_KEPT:
-                self._kept.append((line, signs, own))
-            yield line, cells
+        self._shapes[signs := tuple(self._signs(own, cells))] += 1
+        if signs and own[1]:
+            self._lines[signs].append(line)
+            if self._shapes[signs] <= MAX_QUOTED:
+                self._texts[line] = own
 
-    def _signs(self, own: list[str], cells: list[str]) -> Iterator[_Sign]:
+    def _signs(self, own: _Own, cells: list[str]) -> Iterator[_Sign]:
         voter_id, name, first_name = own
         if name.startswith("'") or voter_id.startswith("'"):
             return
@@ -107,14 +111,14 @@ class StrayRows:
             yield "number as name", True
         if _NUMBER.match(first_name) or _LABEL_AND_COUNT.fullmatch(first_name):
             yield "count as first name", True
-        if (voter_id and first_name) or "weight" in self._positions:
+        if (voter_id and first_name) or self._has_weights:
             return
         others = [cell for cell in map(str.strip, cells) if cell and cell not in own]
         is_bare = not first_name and all(map(_COUNT.fullmatch, others))
         if voter_id:
             if is_bare:
                 yield "bare", True
-        elif "first_name" in self._positions:
+        elif self._has_first_names:
             if is_bare:
                 yield "lone name", True
             elif len(others) < _MIN_DETAILS:
@@ -124,39 +128,69 @@ class StrayRows:
                 yield "count beside name", is_bare
             if name.isupper():
                 yield "capitals", not others
+            if not others and self._is_unlike_a_name(name):
+                yield "unlike a name", True
 
-    def find(self, ignored: Collection[int] = ()) -> list[int]:
-        """Return the lines that are no people, apart from these and from plain totals. A notice names the doubtful."""
+    def _is_unlike_a_name(self, name: str) -> bool:
+        """Tell whether a cell is a phrase among names, or one word among whole names."""
+        if self._name_shape not in NAMES:
+            return False
+        return shape_of(name) not in (Shape.WHOLE_NAME, self._name_shape, Shape.ADDRESS)
+
+    def strays(self) -> list[tuple[int, bool, Sequence[str]]]:
+        """Return the line of each row that stands out, whether it is surely nobody, and its own cells if kept."""
         rows, times = self._shapes.total(), Counter[str]()
         for signs, number in self._shapes.items():
             times.update({sign: number for sign, _ in signs})
-        stray, doubtful = [], []
-        for line, signs, own in self._kept:
+        found: list[tuple[int, bool, Sequence[str]]] = []
+        for signs, lines in self._lines.items():
             # What most rows have is how this table is written.
             unusual = [sign for sign, counts in signs if counts and 3 * times[sign] <= 2 * rows]
             points = sum(_SIGNS[sign] for sign in unusual)
-            row = dict(zip(("voter_id", "name", "first_name"), own, strict=True))
-            if (points < 2 and "group" not in unusual) or line in ignored or not row["name"]:
-                continue
-            if is_total_row({name: cell for name, cell in row.items() if name in self._positions}):
-                continue
-            if points > 2:
-                stray.append(line)
-            elif 2 * times[unusual[0]] <= rows:  # headings never outnumber people
-                cells = printable(" ".join(filter(None, own))[:60])
-                doubtful.append(Phrase("line {line}: {fault}", line=line, fault=cells))
-        if doubtful:
-            notice(
-                "These lines are unlike the others; check that they are people, not headings or counts: {lines}.",
-                lines=Joined("; ", [*doubtful[:_MAX_NAMED], *["…"] * (len(doubtful) > _MAX_NAMED)]),
+            is_doubtful = points == 2 or any(_SIGNS[sign] == 0 for sign in unusual)
+            # Headings never outnumber people.
+            if points > 2 or (is_doubtful and 2 * times[unusual[0]] <= rows):
+                found += ((line, points > 2, self._texts.get(line, ())) for line in lines)
+        return sorted(found)
+
+
+class StrayRows:
+    """Finds the headings and counts among the rows of `TableReader.open`. `PeopleReader` does this and more.
+
+    Pass the rows through `watch`, and then call `find` or `refuse`.
+    """
+
+    def __init__(self, header: Header) -> None:
+        self._header, self._shapes, self._totals = header, RowShapes(header), set[int]()
+
+    def watch(self, rows: Iterator[tuple[int, list[str]]]) -> Iterator[tuple[int, list[str]]]:
+        """Pass on the rows, noting the shape of each."""
+        positions = self._header.positions
+        for line, cells in rows:
+            row = {name: cell_at(cells, positions[name]) for name in _OWN if name in positions}
+            self._shapes.add(
+                line, cells, (row.get("voter_id", ""), row.get("name", ""), row.get("first_name", ""))
             )
-        return stray
+            if is_total_row(row):
+                self._totals.add(line)
+            yield line, cells
+
+    def find(self, ignored: Collection[int] = ()) -> list[int]:
+        """Return the lines that are no people, apart from these and from plain totals. A notice names the doubtful."""
+        strays = [
+            stray
+            for stray in self._shapes.strays()
+            if stray[0] not in ignored and stray[0] not in self._totals
+        ]
+        report = LineReport()
+        report.doubts = [
+            report.noted(line, LineReason.UNLIKE, own) for line, is_sure, own in strays if not is_sure
+        ]
+        for sentence in report.describe_doubts():
+            notice("{remark}", remark=sentence)
+        return [line for line, is_sure, _ in strays if is_sure]
 
     def refuse(self, faults: Faults, ignored: Collection[int] = ()) -> None:
         """Add the lines that `find` returns to the faults."""
-        fault = BadLine(
-            "it looks like a heading or a count; leave it out or, if it is a person, put an apostrophe before the id "
-            "or a one-word name"
-        )
         for line in self.find({*ignored, *(line for line, _ in faults.found)}):
-            faults.add(line, fault)
+            faults.add(line, NO_PERSON)

@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The flags by which a command's user settles what is unclear in a table."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from evote.phrases import Phrase
+from evote.tables.header import Header, column_letter
+from evote.tables.line_report import format_lines
+from evote.tables.reading import TableReader
+
+
+def flag_hints(reader: TableReader) -> Iterator[Phrase]:
+    """Name the flags that answer each open question on a table that was read or refused."""
+    header = reader.header
+    if reader.is_sheet_unclear:
+        yield Phrase("the option is --sheet NAME")
+        return
+    if header.missing or header.doubts:
+        yield _column_hint(reader, header)
+    if header.is_start_unclear and header.has_headings:
+        yield Phrase("if line {line} is a person, add --no-header", line=header.first_line)
+    elif header.is_start_unclear:
+        yield Phrase(
+            "if line {line} holds the headings, add --header-line {line}", line=str(header.first_line)
+        )
+    if lines := format_lines(noted.line for noted in reader.lines.doubts):
+        yield Phrase(
+            "to leave out the lines in doubt, add --skip-line {lines}, or to read them as people, --keep-line {lines}",
+            lines=lines,
+        )
+
+
+def _column_hint(reader: TableReader, header: Header) -> Phrase:
+    name, *_ = (*header.missing, *header.doubts)
+    place, *others = header.doubts.get(name, [int(len(header.headings) > 1)])
+    columns = {column.name: column for column in reader.columns}
+    first_name = next((column.name for column in reader.columns if column.holds == "first_name"), "")
+    if name in columns and columns[name].holds == "name" and others and first_name:
+        return Phrase(
+            "choose the columns of last and first names, as in --column {column}={letter} --column {first}={other}",
+            column=name,
+            letter=column_letter(place),
+            first=first_name,
+            other=column_letter(others[0]),
+        )
+    if name in header.doubts and name in columns and columns[name].optional:
+        return Phrase(
+            "choose a column by its heading or letter, as in --column {column}={letter}, or none with "
+            "--column {column}=",
+            column=name,
+            letter=column_letter(place),
+        )
+    return Phrase(
+        "choose a column by its heading or letter, as in --column {column}={letter}",
+        column=name,
+        letter=column_letter(place),
+    )

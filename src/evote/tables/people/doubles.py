@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finding the lines of a table that give one person twice."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator
+from typing import Final, NamedTuple
+
+from evote.encoding.text_decoding import name_key
+
+_SEPARATOR: Final = "\x1f"
+
+
+class Entry(NamedTuple):
+    """What tells a line's person from the others."""
+
+    line: int
+    voter_id: str
+    address: str
+    name: str
+
+
+def person_key(name: str, address: str) -> tuple[tuple[str, ...], str]:
+    """Return what two lines have in common if they give one person: the name in any spelling, and the address."""
+    return name_key(name), address.strip().lower()
+
+
+class Doubles:
+    """Collects the people of a table, and then tells who is there twice.
+
+    The same name and address twice is a double, with or without ids. Without ids, so is the same name where one of the
+    lines has no address. Namesakes with different addresses are two people, and so are relatives who share one.
+    """
+
+    def __init__(self, *, has_ids: bool) -> None:
+        self._has_ids = has_ids
+        # Most people have no double, so each is one short string until a second line has the same hash.
+        self._firsts: dict[int, str] = {}
+        self._groups: dict[int, list[Entry]] = {}
+
+    def add(self, line: int, voter_id: str, address: str, name: str) -> None:
+        """Note one line's person."""
+        if self._has_ids and not address:
+            return
+        address = address.lower()
+        key = hash(address if self._has_ids else name_key(name))
+        if (first := self._firsts.get(key)) is None:
+            self._firsts[key] = f"{line}{_SEPARATOR}{voter_id}{_SEPARATOR}{address}{_SEPARATOR}{name}"
+            return
+        if key not in self._groups:
+            number, *cells = first.split(_SEPARATOR, 3)
+            self._groups[key] = [Entry(int(number), *cells)]
+        self._groups[key].append(Entry(line, voter_id, address, name))
+
+    @property
+    def has_any(self) -> bool:
+        """Whether any two lines may be one person's."""
+        return bool(self._groups)
+
+    def find(self, ignored: Collection[int]) -> Iterator[tuple[Entry, int]]:
+        """Yield each double, with the first line of that person. The same id twice is left for the import to refuse."""
+        for namesakes in self._namesakes(ignored):
+            firsts: dict[str, Entry] = {}
+            for entry in namesakes:
+                first = firsts.get(entry.address) or firsts.get("")
+                if first is None and not entry.address and firsts:
+                    first = namesakes[0]
+                if first is None:
+                    firsts[entry.address] = entry
+                elif not self._has_ids or first.voter_id.casefold() != entry.voter_id.casefold():
+                    yield entry, first.line
+
+    def namesakes(self, ignored: Collection[int]) -> list[str]:
+        """Return the names that, in a table without ids, are on several lines with different addresses."""
+        return [
+            entries[0].name
+            for entries in self._namesakes(ignored)
+            if len({entry.address for entry in entries} - {""}) > 1
+        ]
+
+    def _namesakes(self, ignored: Collection[int]) -> Iterator[list[Entry]]:
+        for group in self._groups.values():
+            by_name = defaultdict(list)
+            for entry in group:
+                if entry.line not in ignored:
+                    by_name[name_key(entry.name)].append(entry)
+            yield from (entries for entries in by_name.values() if len(entries) > 1)

@@ -1,0 +1,37 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Making a person's name from the cells that hold it."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from evote.encoding.text_decoding import plain_words
+
+_NAME_AND_ADDRESS: Final = re.compile(r'"?([^<>@"]*?)"? ?<([^<>]+@[^<>]+)>')
+
+
+def name_parts(first_name: str, name: str) -> tuple[str, str]:
+    """Return a person's first and last name. `name` may begin with the first name, or be `Name <address>`."""
+    if name.endswith(">") and (found := _NAME_AND_ADDRESS.fullmatch(name)):
+        name = found[1] or found[2]
+    return first_name, name.removeprefix(f"{first_name} ") if first_name else name
+
+
+def whole_name(first_name: str, name: str) -> str:
+    """Return a person's name as rolls, ballots and letters show it. The arguments are those of `name_parts`."""
+    return " ".join(name_parts(first_name, name)).strip()
+
+
+def split_whole_name(first_name: str, name: str) -> tuple[str, str]:
+    """Return first and last name, from a table that has first names beside whole names, in either order."""
+    words, given = name.split(), plain_words(first_name)
+    length = len(first_name.split())
+    if len(words) > length:
+        if plain_words(" ".join(words[:length])) == given:
+            return first_name, " ".join(words[length:])
+        if plain_words(" ".join(words[-length:])) == given:
+            return first_name, " ".join(words[:-length]).rstrip(",")
+        if set(given) <= set(plain_words(name)):  # as in «Dr Maëlle Aubert»
+            return "", name
+    return first_name, name

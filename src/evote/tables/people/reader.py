@@ -1,0 +1,206 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The reader that every table of people goes through: the roll, accounts, candidates, proxies and letters.
+
+Spec: BOX-1, MAN-16
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from itertools import chain
+from typing import Final
+
+from evote.notices import notice
+from evote.tables.cell_shapes import cell_at
+from evote.tables.header import Column
+from evote.tables.line_report import READ_IN_DOUBT, LineReason, LineReport, NotedLine, format_lines
+from evote.tables.people.doubles import Doubles
+from evote.tables.people.names import split_whole_name, whole_name
+from evote.tables.people.stray_rows import NO_PERSON, RowShapes, is_total_row
+from evote.tables.people.table_end import TableEnd
+from evote.tables.reading import TableReader
+from evote.tables.row_errors import BadLine, Faults
+
+_MAX_NAMESAKES_SHOWN: Final = 30
+_REFUSED: Final = frozenset(
+    {LineReason.TOTAL, LineReason.COUNT, LineReason.NO_ADDRESS, LineReason.SAME_ADDRESS}
+)
+
+
+class PeopleReader:
+    """Reads the people of a table, and accounts for its other lines in `reader.lines`.
+
+    Go through `rows` or `clean_rows`, and then call `finish`, or `settle` to ask about the doubts yourself.
+
+    Args:
+        columns: The columns to read. `Column.holds` tells which are the name, the id and so on.
+        faults: Collects the bad lines.
+        limit: The maximum size in bytes, also once unpacked.
+        doubles: Whether to look for people who are there twice.
+
+    Attributes:
+        header: How the columns were understood.
+
+    Raises:
+        ParameterError: The file is too large, or unreadable.
+    """
+
+    def __init__(
+        self,
+        reader: TableReader,
+        columns: Sequence[Column],
+        faults: Faults,
+        limit: int,
+        *,
+        doubles: bool = True,
+    ) -> None:
+        self._reader, self._faults = reader, faults
+        self._rows = reader.open(columns, faults, limit)
+        self.header = header = reader.header
+        self._keep = frozenset(reader.keep_lines)
+        self._id, self._name, self._first_name = map(header.place_of, ("id", "name", "first_name"))
+        self._names_by_address = any(
+            column.holds == "name" and column.substitutes and not column.optional for column in columns
+        )
+        self._strays = RowShapes(header)
+        self._doubles = Doubles(has_ids=self._id is not None) if doubles else None
+        self._doubts: dict[int, NotedLine] = {}
+        self._nameless: list[int] = []
+
+    def rows(self) -> Iterator[tuple[int, list[str]]]:
+        """Yield the line and the raw cells of each person, with first and last name apart where they are known."""
+        header, report = self.header, self._reader.lines
+        above = (
+            (line, cells, LineReason.PERSON_ABOVE)
+            for line, cells in header.above
+            if line in header.people_above
+        )
+        for line, cells, mark in chain(above, TableEnd(self._reader).marked(self._rows)):
+            if mark is LineReason.HEADINGS:
+                report.left_out.append(report.noted(line, mark, cells))
+                continue
+            if mark is LineReason.PERSON_ABOVE and line in self._reader.skip_lines:
+                report.left_out.append(report.noted(line, LineReason.SKIPPED, cells))
+                continue
+            own = cell_at(cells, self._id), cell_at(cells, self._name), cell_at(cells, self._first_name)
+            address = cell_at(cells, header.address_place)
+            reason = (
+                mark
+                if mark and mark not in READ_IN_DOUBT
+                else self._reason_against(cells, own, address) or mark
+            )
+            if reason and self._doubt(line, reason, cells) and reason not in READ_IN_DOUBT:
+                continue
+            self._strays.add(line, cells, own)
+            if not own[1] or header.has_whole_names:
+                cells = self._with_name(line, cells, own, address)  # noqa: PLW2901
+                own = own[0], cell_at(cells, self._name), cell_at(cells, self._first_name)
+            if self._doubles and own[1]:
+                self._doubles.add(line, own[0], address, whole_name(own[2], own[1]))
+            report.people += 1
+            yield line, cells
+
+    def clean_rows(self, least: int = 2) -> Iterator[tuple[int, dict[str, str]]]:
+        """Verify the header, and yield each person's line and cleaned cells by column name, as `read_rows` does."""
+        return self._reader.clean_rows(self.rows(), self._faults, least)
+
+    def _reason_against(self, cells: list[str], own: tuple[str, str, str], address: str) -> LineReason | None:
+        """Return what a row by itself says against being a person."""
+        header, (voter_id, name, first_name) = self.header, own
+        if not (
+            first_name[:1].isalpha() or "@" in address or cell_at(cells, header.positions.get("contests"))
+        ):
+            row = {column: cell_at(cells, place) for column, place in header.positions.items()}
+            for column in self._reader.columns:
+                if column.holds in ("id", "name") and column.name in row:
+                    row["voter_id" if column.holds == "id" else "name"] = row.pop(column.name)
+            if not (voter_id.startswith("'") or name.startswith("'")) and is_total_row(row):
+                return LineReason.TOTAL
+        if header.substituted and name.count("@") != 1 and (name or not voter_id):
+            return LineReason.NO_ADDRESS
+        return LineReason.STRUCK if self._reader.is_struck(cells) else None
+
+    def _doubt(self, line: int, reason: LineReason, cells: Iterable[str], first: int = 0) -> bool:
+        """Note a line that may be nobody; return whether that is still open, as it is unless the person kept it."""
+        report = self._reader.lines
+        if line in self._keep:
+            report.kept.append(report.noted(line, reason, cells, first))
+            return False
+        if line not in self._doubts or reason in _REFUSED:
+            self._doubts[line] = report.noted(line, reason, cells, first)
+        return True
+
+    def _with_name(self, line: int, cells: list[str], own: tuple[str, str, str], address: str) -> list[str]:
+        """Return a row in which the column of names has a last name, or else what the person is shown under."""
+        voter_id, name, first_name = own
+        if name:
+            first_name, name = split_whole_name(first_name, name) if first_name else ("", name)
+        elif not self._names_by_address:
+            return cells
+        elif first_name:
+            first_name, name = "", first_name
+        elif address.count("@") == 1:
+            name = address
+            self._nameless.append(line)
+        elif self.header.program:
+            name = voter_id
+        cells = [*cells, *[""] * (len(self.header.headings) - len(cells))]
+        for place, text in ((self._name, name), (self._first_name, first_name)):
+            if place is not None:
+                cells[place] = text
+        return cells
+
+    def settle(self, ignored: Iterable[int] = ()) -> LineReport:
+        """Complete the report, after the last row. The `ignored` lines are excluded anyway, and raise no doubt."""
+        report, strays = self._reader.lines, self._strays.strays()
+        has_doubts = strays or self._doubts or self._nameless or (self._doubles and self._doubles.has_any)
+        ignored = frozenset(ignored if has_doubts else ())  # a caller may have to compute them
+        for line, is_sure, cells in strays:
+            if line not in ignored and self._doubt(
+                line, LineReason.COUNT if is_sure else LineReason.UNLIKE, cells
+            ):
+                report.people -= is_sure
+        if self._doubles:
+            # Where an address is all that is known of a person, it cannot be two people's.
+            is_sure = bool(self.header.substituted) and self._id is None
+            nobody = ignored | self._doubts.keys()
+            for entry, first in self._doubles.find(nobody):
+                reason = LineReason.SAME_ADDRESS if is_sure else LineReason.DOUBLE
+                if self._doubt(entry.line, reason, [entry.name], first):
+                    report.people -= is_sure
+            if self._id is None and (namesakes := self._doubles.namesakes(nobody)):
+                notice(
+                    "Check that these names, each on several rows, are different people: {names}.",
+                    names=", ".join(namesakes[:_MAX_NAMESAKES_SHOWN]),
+                )
+        if (nameless := [line for line in self._nameless if line not in ignored]) and not self.header.program:
+            notice(
+                "These lines have no name, so their people are shown under their email addresses: {lines}.",
+                lines=format_lines(nameless),
+            )
+        report.doubts = sorted(noted for line, noted in self._doubts.items() if line not in ignored)
+        return report
+
+    def finish(self, ignored: Collection[int] = ()) -> None:
+        """Settle the report without asking: add the lines that are surely nobody to the faults, and note the others."""
+        report, faults = self.settle(ignored), self._faults
+        refused = [noted for noted in report.doubts if noted.reason in _REFUSED]
+        faults.forget(
+            {noted.line for noted in refused}
+        )  # its empty college is not what is wrong with a heading
+        for noted in refused:
+            faults.add(noted.line, _fault_of(noted))
+        others = LineReport(doubts=[noted for noted in report.doubts if noted.reason not in _REFUSED])
+        for sentence in (*report.describe_left_out(), *others.describe_doubts()):
+            notice("{remark}", remark=sentence)
+
+
+def _fault_of(noted: NotedLine) -> BadLine:
+    match noted.reason:
+        case LineReason.TOTAL:
+            return BadLine("it looks like a total, not a person; leave it out")
+        case LineReason.NO_ADDRESS:
+            return BadLine("{cell!r} is not one email address", cell=noted.text)
+        case LineReason.SAME_ADDRESS:
+            return BadLine("voter {voter} is already on line {first}", voter=noted.text, first=noted.first)
+    return NO_PERSON

@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The questions of a guided session on how to read a table of people. Each answer changes the reader's options."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from evote.phrases import Phrase, printable
+from evote.tables import NotedLine, TableReader
+from evote.tables.line_report import group_by_reason, listed
+from evote.wizard.prompts import choose, confirm, tell
+
+
+def ask_about_columns(reader: TableReader) -> bool:
+    """Ask for the sheet, or for one missing column; return whether there is an answer to try."""
+    header = reader.header
+    if reader.is_sheet_unclear:
+        reader.sheet = reader.sheets[choose("Which sheet holds the electors?", _entries(reader.sheets))]
+        return True
+    wanted = next(iter([*header.missing, *header.twice]), "")
+    labels = {
+        place: label
+        for place in range(len(header.headings))
+        if place not in header.positions.values() and (label := reader.list_headings([place]))
+    }
+    if not wanted or wanted in reader.choices or not labels or len(header.headings) < 2:
+        return False
+    others = header.doubts.get(wanted, [])
+    _choose_column(reader, wanted, labels)
+    first_name = next((column.name for column in reader.columns if column.holds == "first_name"), "")
+    is_name = any(column.holds == "name" and column.name == wanted for column in reader.columns)
+    if is_name and first_name and first_name not in header.positions and len(others) > 1:
+        _choose_column(
+            reader, first_name, {place: labels[place] for place in labels if place != reader.choices[wanted]}
+        )
+    return True
+
+
+def _choose_column(reader: TableReader, name: str, labels: dict[int, str]) -> None:
+    entries = [*_entries(list(labels.values())), Phrase("None of them")]
+    chosen = choose(Phrase("Which column is {column}?", column=name), entries)
+    reader.choices = {**reader.choices, name: [*labels, ""][chosen]}
+
+
+def ask_about_lines(reader: TableReader) -> bool:
+    """Ask whether the first line and the lines in doubt are people; return whether anything was asked."""
+    header = reader.header
+    if header.is_start_unclear:
+        tell(reader.describe_start())
+        reader.no_header = confirm(Phrase("Is line {line} a person?", line=header.first_line))
+        reader.header_line = 0 if reader.no_header else header.first_line
+        return True
+    for reason, lines in group_by_reason(reader.lines.doubts).items():
+        tell("{reason}: {lines}.", reason=reason.describe(len(lines)), lines=listed(lines))
+        skipped = _lines_to_skip(lines)
+        reader.skip_lines = {*reader.skip_lines, *skipped}
+        reader.keep_lines = {*reader.keep_lines, *(noted.line for noted in lines)} - reader.skip_lines
+    return bool(reader.lines.doubts)
+
+
+def _lines_to_skip(lines: Sequence[NotedLine]) -> list[int]:
+    if len(lines) > 1:
+        entries = [Phrase("Leave them out"), Phrase("Read them as people"), Phrase("Decide line by line")]
+        match choose("What is to be done with these lines?", entries):
+            case 0:
+                return [noted.line for noted in lines]
+            case 1:
+                return []
+    return [noted.line for noted in lines if confirm(Phrase("Leave out {line}?", line=noted.phrase))]
+
+
+def _entries(names: list[str]) -> list[Phrase]:
+    return [Phrase("{name}", name=printable(name)) for name in names]
