@@ -22,6 +22,10 @@ _WORDS: Final = re.compile(r"[^\W\d_][^0-9@:;!?()/=]*")
 _PARTICLE: Final = re.compile(
     "d[aeiou]|d[aeo]s|de[lnr]|della|l[ae]s?|los|v[ao]n|te[nr]?|zu|zur|af|al|el|ben|bin|ibn|y|e|dit|n[ée]e|[eé]p(ouse|[.])?"
 )
+_SUMMARY: Final = re.compile(
+    r"(?i:((sous|sub|grand)[- ]?)?tota(l|ux)\s*($|[:=(0-9]|g[eé]n|des? )|(nombre|nb|number) (de?|of)\b|effectif"
+    r"|(femmes|hommes|women|men)\s*($|[:=(0-9]))|[0-9]+ [a-zé]+$"
+)
 _ELIDED_PARTICLE: Final = re.compile("^([dl]['’]|[ae]l-)")
 
 
@@ -75,6 +79,12 @@ def _shape_of_words(words: Sequence[str]) -> Shape:
 def cell_at(cells: Sequence[str], place: int | None) -> str:
     """Return the stripped cell in a column; "" if the row ends before it, or if there is no such column."""
     return cells[place].strip() if place is not None and place < len(cells) else ""
+
+
+def is_summary(cells: Sequence[str]) -> bool:
+    """Tell whether a row is one or two cells worded as a total or a head count, in whatever columns they stand."""
+    filled = [cell for cell in map(str.strip, cells) if cell]
+    return 0 < len(filled) <= 2 and bool(_SUMMARY.match(filled[0][:100])) and "@" not in filled[-1]
 
 
 class ColumnSample:

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from evote.encoding.text_decoding import name_key, plain_words
-from evote.tables.cell_shapes import NAMES, Sample, Shape, cell_at, column_samples
+from evote.tables.cell_shapes import NAMES, Sample, Shape, cell_at, column_samples, is_summary
 from evote.tables.common_columns import EMAIL, OTHER_LAST_NAMES, read_sex
 from evote.tables.formats.sheet import MAX_COLUMNS
 from evote.tables.header import Choices, Column, Header, heading_words
@@ -31,7 +31,7 @@ def judge_columns(
     header: Header, columns: Sequence[Column], choices: Choices, sample: Sample, layout: Layout | None
 ) -> None:
     """Complete and correct what a header's headings say, from the first rows below it."""
-    judge = _Judge(header, columns, choices, sample)
+    judge = _Judge(header, columns, choices, [row for row in sample if not is_summary(row)])
     if layout:
         judge.apply_layout(layout)
     judge.find_addresses()
@@ -136,7 +136,7 @@ class _Judge:
             "email": lambda cells: cells.shape in (Shape.ADDRESS, Shape.EMPTY),
             "weight": lambda cells: any(any(map(str.isdigit, cell)) for cell in cells.cells),
         }
-        # A title, a total or a footer among the first rows leaves every column with an empty cell.
+        # A title or a footer among the first rows leaves every column with an empty cell.
         filled = [sum(bool(cell.strip()) for cell in row) for row in self._sample]
         people = [row for row, number in zip(self._sample, filled, strict=True) if 2 * number > max(filled)]
         samples = column_samples(people, len(self._cells))

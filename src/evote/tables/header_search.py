@@ -9,7 +9,16 @@ from itertools import chain, islice, pairwise, zip_longest
 from statistics import median_high
 from typing import Final, NamedTuple
 
-from evote.tables.cell_shapes import DATA, ColumnSample, Shape, cell_at, column_samples, is_address, shape_of
+from evote.tables.cell_shapes import (
+    DATA,
+    ColumnSample,
+    Shape,
+    cell_at,
+    column_samples,
+    is_address,
+    is_summary,
+    shape_of,
+)
 from evote.tables.column_evidence import judge_columns
 from evote.tables.common_columns import EMAIL, PHONE
 from evote.tables.formats.sheet import MAX_COLUMNS, Rows
@@ -56,7 +65,7 @@ def find_header(
         width = min(max(map(_width, sample), default=0), MAX_COLUMNS)
         last_above = top[start.first - 1][0] if start.first else 0
         header = Header(last_above, [], columns, choices, width=width)
-        layout = recognise_layout(sample, width)
+        layout = recognise_layout([cells for cells in sample if not is_summary(cells)], width)
     header.first_line = top[start.first][0]
     header.is_start_unclear = start.is_unclear
     header.is_known = is_known and not header.missing
@@ -165,9 +174,13 @@ def _start_by_shapes(top: Sequence[_Row], fullest: _Start) -> _Start:
             else:
                 break
         return _Start(person, 0, [])
-    full = [index for index in indices if is_full(index)]
+    full = [
+        index
+        for index in indices
+        if is_full(index) or (fits(index) and _has_whole_name(top[index][1], shapes))
+    ]
     first = next((index for index in full if usual > 1 or not _is_followed_by_gap(top, index)), full[0])
-    if fits(first) and any(shape.shape is Shape.WHOLE_NAME for shape in shapes):
+    if fits(first) and _has_whole_name(top[first][1], shapes):
         return _Start(first, 0, [], is_unclear=True)
     if _filled(top[fullest.first][1]) > _filled(top[first][1]) and not fits(first):
         first = min(fullest.first, next((index - 1 for index in full if fits(index)), fullest.first))
@@ -180,6 +193,12 @@ def _is_followed_by_gap(top: Sequence[_Row], index: int) -> bool:
     line = top[index][0]
     following = [number for number, cells in top[index + 1 :] if _filled(cells)][:2]
     return len(following) == 2 and line + 1 < following[0] == following[1] - 1
+
+
+def _has_whole_name(cells: Sequence[str], shapes: Sequence[ColumnSample]) -> bool:
+    return any(
+        shape.shape is shape_of(cell) is Shape.WHOLE_NAME for shape, cell in zip(shapes, cells, strict=False)
+    )
 
 
 def _has_data(cells: Sequence[str], shapes: Sequence[ColumnSample]) -> bool:

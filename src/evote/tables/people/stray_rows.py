@@ -14,7 +14,7 @@ from typing import Final
 
 from evote.encoding.text_decoding import plain_words
 from evote.notices import notice
-from evote.tables.cell_shapes import NAMES, Shape, cell_at, shape_of
+from evote.tables.cell_shapes import NAMES, Shape, cell_at, is_summary, shape_of
 from evote.tables.cell_text_cleaning import Verbatim
 from evote.tables.header import Header
 from evote.tables.line_report import MAX_QUOTED, LineReason, LineReport
@@ -52,6 +52,7 @@ _SIGNS: Final = {
     "bare": 1,
     "group": 0,  # enough for a warning, but it never adds up to a refusal
     "unlike a name": 0,
+    "summary": 0,
 }
 """What each sign weighs. Two points give a warning and three a refusal, so a firm without a first name passes."""
 _Sign = tuple[str, bool]
@@ -84,17 +85,17 @@ class RowShapes:
         self._name_shape = header.name_shape
         self._shapes = Counter[tuple[_Sign, ...]]()
         self._lines = defaultdict[tuple[_Sign, ...], "array[int]"](lambda: array("I"))
-        self._texts: dict[int, _Own] = {}
+        self._texts: dict[int, Sequence[str]] = {}
 
     def add(self, line: int, cells: list[str], own: _Own) -> None:
         """Note the shape of a row, whose `own` cells are the id, the name and the first name."""
         if self._has_contests:  # no heading or total names its ballots
             return
         self._shapes[signs := tuple(self._signs(own, cells))] += 1
-        if signs and own[1]:
+        if signs and (own[1] or ("summary", True) in signs):
             self._lines[signs].append(line)
             if self._shapes[signs] <= MAX_QUOTED:
-                self._texts[line] = own
+                self._texts[line] = own if own[1] else cells
 
     def _signs(self, own: _Own, cells: list[str]) -> Iterator[_Sign]:
         voter_id, name, first_name = own
@@ -111,6 +112,8 @@ class RowShapes:
             yield "number as name", True
         if _NUMBER.match(first_name) or _LABEL_AND_COUNT.fullmatch(first_name):
             yield "count as first name", True
+        if not (name and first_name) and is_summary(cells):
+            yield "summary", True
         if (voter_id and first_name) or self._has_weights:
             return
         others = [cell for cell in map(str.strip, cells) if cell and cell not in own]
