@@ -81,7 +81,11 @@ def table(data: bytes, columns: dict[str, str], about: str) -> list[Object]:
 
 def read_list(data: bytes) -> list[Object]:
     """ATT-7, ELG-10: the lines of the bureau's list."""
-    lines = table(data, LIST, "ATT-7 list")
+    header = data.partition(b"\n")[0]
+    optional = {
+        name: ".*" for name in ("holder", "last_name") if name.encode() in header
+    }  # only for printing
+    lines = table(data, LIST | optional, "ATT-7 list")
     for line in lines:
         check(
             bool(line.minute) == bool(line.signature), f"ATT-7 list (minute and signature of {line.voter_id})"

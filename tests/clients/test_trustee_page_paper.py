@@ -189,7 +189,12 @@ def test_figures_replaced_after_the_press_need_another(
 def test_seal_and_postponement_state_the_paper_vote_and_a_checking_period_overlaps_it(
     tmp_path: Path, serve, visitor: Visitor
 ) -> None:
-    hosted = HostedElection.create(tmp_path / "server", paper_draft(checking_minutes=15), voters=40)
+    hosted = HostedElection.create(tmp_path / "server", paper_draft(checking_minutes=15, round=1))
+    names = [("Ada", "Zola"), ("Zoé", "Abel"), *(("", f"Voter {number}") for number in range(1, 39))]
+    hosted.office.import_roll(
+        {"voter_id": number, "first_name": first, "name": last}
+        for number, (first, last) in enumerate(names, 1)
+    )
     alice = visitor(serve(hosted.run_until("seal")).hosted, "alice")
     alice.unlock()
     alice.reads("Polling station: from")
@@ -205,7 +210,11 @@ def test_seal_and_postponement_state_the_paper_vote_and_a_checking_period_overla
     alice.set_clock(later.ends)
     hosted.run_until("paper", votes=ONLINE[:6])
     alice.reaches("fingerprints")
-    assert "Voted online" in alice.print_sheets()
+    sheets = alice.print_sheets()
+    assert all(
+        text in sheets for text in ("Voted online", "signature on the outer envelope", "Annex the blank")
+    )
+    assert sheets.index("Abel, Zoé") < sheets.index("Voter 1") < sheets.index("Zola, Ada")
     alice.compare([None, None])
     alice.reads("publishes the online turnout")
     alice.decrypt()

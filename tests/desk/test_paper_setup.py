@@ -15,15 +15,17 @@ from desk.test_ballot_page import complete
 from desk.test_endings import voters_read
 from desk.test_endings_browser import examine
 from desk.test_hosted_election import SUBMIT, deal_key, next_step, prepare_meeting, site  # noqa: F401
+from evote.box.last_names import read_last_names
 from evote.frontend.drafts import read_count
 from evote.office import Exchange
 from evote.record.attendance import AttendanceNote
 from support.accessibility import axe  # noqa: F401 - a fixture
-from support.desk_client import Desk
+from support.desk_client import Desk, Laptop
 from support.desk_data import text_of_pdf
 from support.form_client import Tab, text_of
 from support.hosted_browser import browser_site
 from support.hosted_desk import BUREAU, CLOSES, DAY, HOUR, HOURS, OPENS, Bureau, Site, mails_to
+from support.paper import paper_draft
 from support.waiting import wait_until
 
 # ruff: noqa: F811
@@ -252,3 +254,9 @@ def test_second_round_offers_the_same_channels_two_weeks_later(site: Site) -> No
     site.look().press("Prepare the second round").save({}).save({})
     assert "Polling station: on Tuesday 9 April 2030, from 09:00 to 17:00. Postal votes" in desk.text
     assert not desk.press(SUBMIT).alert
+
+
+def test_desk_keeps_last_names_for_the_printed_list(at: Laptop) -> None:
+    at.open("vote", paper_draft())
+    at.step("electors/").read("Matricule;Nom;Prénom;Mail\n7;Le Gall;Anne;a@example.org\n".encode())
+    assert read_last_names(at.office.folder / "private") == {"7": "Le Gall"}

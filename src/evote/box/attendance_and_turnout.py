@@ -16,6 +16,7 @@ from evote.board.paper_sheets_marker import mark_sheets_fetched
 from evote.box import locks
 from evote.box.casting import settled_state
 from evote.box.election_phase import Phase, is_past_grace
+from evote.box.last_names import with_last_names
 from evote.box.proxies import holder_of, read_proxies
 from evote.box.roll_proofs import build_unit_trees, is_closed, prove_mark, prove_roll_entry
 from evote.box.service_keys import REGISTER_KEY
@@ -23,7 +24,7 @@ from evote.box.shared_box_resources import BoxContext
 from evote.box.stores.interfaces import Attendance, MarkCount
 from evote.encoding import decode_base64url
 from evote.errors import NotEligible, ParameterError, StateError, VerificationError
-from evote.manifest import Election
+from evote.manifest import Election, Manifest
 from evote.record import paths
 from evote.record.attendance import (
     AttendanceLine,
@@ -45,6 +46,9 @@ _STATUS: Final[dict[Attendance, VoterStatus]] = {
     Attendance.IN_PROGRESS: "in progress",
     Attendance.VOTED: "voted",
 }
+
+_LAST_NAMES_VERSION: Final = 5
+"""Trustees may print an earlier format with an earlier release, which refuses a list with a column of last names."""
 
 
 def voter_status(context: BoxContext, voter: str) -> dict[str, VoterStatus]:
@@ -158,13 +162,15 @@ def _is_abandoned(context: BoxContext) -> bool:
     return event is not None and event.detail == election_detail(context.election.id)
 
 
-def attendance_csv(election: Election, trees: Mapping[str, UnitTrees], private: Location) -> bytes:
+def attendance_csv(election: Manifest, trees: Mapping[str, UnitTrees], private: Location) -> bytes:
     """Return the secret attendance list, ordered by contest and voter. The caller logs the export (ATT-7)."""
     order = {contest.id: place for place, contest in enumerate(election.contests)}
     lines = [line for tree in trees.values() for line in tree.lines]
     lines.sort(key=lambda line: (order[line.contest], line.voter))
     if election.paper and (proxies := read_proxies(private)):
         lines = [replace(line, holder=holder_of(proxies, line.voter, line.contest) or "") for line in lines]
+    if election.paper and election.version >= _LAST_NAMES_VERSION:
+        lines = with_last_names(lines, private)
     return write_attendance_list(lines)
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Final
 
+from evote.documents.alphabetical_order import alphabetical_key, listed_name
 from evote.documents.building_blocks import (
     Cell,
     Chapter,
@@ -41,7 +42,11 @@ def attendance_printout(
     by_contest: dict[str, list[AttendanceLine]] = {
         contest.id: [] for contest in manifest.contests if contest.has_candidates
     }
-    for line in sorted(lines, key=lambda line: (len(line.voter), line.voter)):  # 9 before 10
+    if any(line.last_name for line in lines):
+        lines = sorted(lines, key=alphabetical_key)
+    else:
+        lines = sorted(lines, key=lambda line: (len(line.voter), line.voter))  # 9 before 10
+    for line in lines:
         by_contest.get(line.contest, []).append(line)
     voted = Phrase("Present or represented") if manifest.proxy_limit else Phrase("Voters")
     summary = Table(
@@ -90,7 +95,7 @@ def _chapter(
     is_weighted, names = any(line.weight > 1 for line in lines), {line.voter: line.name for line in lines}
 
     def cells(line: AttendanceLine) -> Iterator[Cell]:
-        yield from (line.voter, line.name)
+        yield from (line.voter, listed_name(line))
         yield from [line.weight] * is_weighted
         if not line.voted:
             yield from (Phrase("Did not vote online") if manifest.paper else Phrase("Did not vote"), "")

@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
+from evote.documents.alphabetical_order import alphabetical_key, listed_name
 from evote.documents.attendance_list import bureau_signatures
 from evote.documents.building_blocks import (
     BlankLines,
@@ -32,7 +33,6 @@ from evote.documents.building_blocks import (
 )
 from evote.documents.paper_form import count_sheet
 from evote.documents.question_text import contest_name
-from evote.encoding.text_decoding import plain_words
 from evote.manifest import AnyContest, Manifest, PaperVoting
 from evote.phrases import Phrase
 from evote.record import Closing
@@ -58,7 +58,7 @@ def sheets_printout(
     contests = {contest.id: contest for contest in manifest.contests if contest.has_candidates}
     names = {line.voter: line.name for line in lines}
     electors: dict[str, dict[str, AttendanceLine]] = {}
-    for line in sorted(lines, key=lambda line: (plain_words(line.name), len(line.voter), line.voter)):
+    for line in sorted(lines, key=alphabetical_key):
         if line.contest in contests:
             electors.setdefault(line.voter, {})[line.contest] = line
     lists = [
@@ -116,11 +116,16 @@ def _instructions(manifest: Manifest, paper: PaperVoting) -> Iterator[Phrase]:
         )
     if "post" in paper.channels:
         yield Phrase(
+            "Where the rules require the elector's signature on the outer envelope, set aside unopened any postal "
+            "envelope that lacks it."
+        )
+        yield Phrase(
             "Take the postal envelopes last, once voting has ended. If the elector's box is free, tick “By post”, "
             "initial it, and put the inner envelope into the ballot box. Otherwise set the envelope aside unopened, "
             "and write the reason on it."
         )
     yield Phrase("Mix each contest's envelopes before opening any, then fill in its count sheet.")
+    yield Phrase("Annex the blank and void ballots, and the empty envelopes, to the minutes.")
 
 
 def _summary(manifest: Manifest, contests: Sequence[str], lines: Sequence[AttendanceLine]) -> Table:
@@ -182,7 +187,7 @@ def _attendance_chapter(
             boxes = [box(elector.get(contest)) for contest in titles]
         else:
             boxes = [box(elector[contest], title) for contest, title in titles.items() if contest in elector]
-        return FormRow((FormCell(first.name, note), FormCell(first.voter)), boxes)
+        return FormRow((FormCell(listed_name(first), note), FormCell(first.voter)), boxes)
 
     heads: list[Phrase | str] = [*titles.values()] if has_columns else [Phrase("Contest")] * _BOXES_PER_LINE
     columns = (

@@ -55,6 +55,7 @@ class AttendanceLine:
         number: The number of the issuer's note in force at the cast; 1 for the sealed key.
         signature: With voting codes, the signature of a voter who has voted (ELG-7).
         holder: With paper voting, the id of the elector who casts this ballot by proxy, or ""; not committed to.
+        last_name: The end of `name` by which printed lists are sorted, or "" if unknown; not committed to.
 
     Spec: ATT-7, ELG-10
     """
@@ -70,6 +71,7 @@ class AttendanceLine:
     number: int = field(default=1, repr=False)
     signature: bytes = field(default=b"", repr=False)
     holder: str = field(default="", repr=False)
+    last_name: str = field(default="", repr=False)
 
     @property
     def voted(self) -> bool:

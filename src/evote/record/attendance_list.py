@@ -27,7 +27,7 @@ from evote.record.attendance import MAX_VOTER_ID_LENGTH, AttendanceLine
 MAX_LIST_BYTES: Final = 1 << 30
 _COLUMNS: Final = ["voter_id", "name", "contest", "section", "weight", "minute", "salt"]
 _CREDENTIAL_COLUMNS: Final = [*_COLUMNS, "key", "number", "signature"]
-_HOLDER: Final = "holder"
+_OPTIONAL_COLUMNS: Final = ("holder", "last_name")
 _MINUTE: Final = "%Y-%m-%dT%H:%MZ"
 _SALT_BYTES: Final = 32
 _MAX_DIGITS: Final = 15
@@ -42,15 +42,15 @@ def write_attendance_list(lines: Iterable[AttendanceLine]) -> bytes:
     writer = csv.writer(text, lineterminator="\n")
     lines = list(lines)
     has_keys = any(line.key for line in lines)
-    has_holders = any(line.holder for line in lines)
-    writer.writerow((_CREDENTIAL_COLUMNS if has_keys else _COLUMNS) + [_HOLDER] * has_holders)
+    optional = [name for name in _OPTIONAL_COLUMNS if any(getattr(line, name) for line in lines)]
+    writer.writerow((_CREDENTIAL_COLUMNS if has_keys else _COLUMNS) + optional)
     for line in lines:
         minute = datetime.fromtimestamp(line.minute, UTC).strftime(_MINUTE) if line.minute else ""
         salt = encode_base64url(line.salt)
         row = [line.voter, line.name, line.contest, line.section, line.weight, minute, salt]
         if has_keys:
             row += [encode_base64url(line.key), line.number, encode_base64url(line.signature)]
-        writer.writerow(row + [line.holder] * has_holders)
+        writer.writerow(row + [getattr(line, name) for name in optional])
     return text.getvalue().encode()
 
 
@@ -74,7 +74,8 @@ def read_attendance_list(data: bytes) -> tuple[AttendanceLine, ...]:
     reader = csv.reader(io.StringIO(text, newline=""), strict=True)
     try:
         header = next(reader, [])
-        if (header[:-1] if header[-1:] == [_HOLDER] else header) not in (_COLUMNS, _CREDENTIAL_COLUMNS):
+        optional = [name for name in _OPTIONAL_COLUMNS if name in header]
+        if header not in (_COLUMNS + optional, _CREDENTIAL_COLUMNS + optional):
             raise ParameterError("the first line must be {columns}", columns=",".join(_COLUMNS))
         return tuple(_read_row(row, header) for row in reader)
     except (ValueError, csv.Error) as error:
@@ -100,7 +101,8 @@ def _read_row(row: list[str], header: list[str]) -> AttendanceLine:
             )
         )
     voter, name, contest, section, weight, minute, salt, *rest = row
-    holder = rest.pop() if header[-1] == _HOLDER else ""
+    last_name = rest.pop() if "last_name" in header else ""
+    holder = rest.pop() if "holder" in header else ""
     if not 0 < len(voter) <= MAX_VOTER_ID_LENGTH:
         raise ParameterError("the voter id must have 1 to {limit} characters", limit=MAX_VOTER_ID_LENGTH)
     if not (weight.isascii() and weight.isdigit() and len(weight) <= _MAX_DIGITS):
@@ -116,6 +118,7 @@ def _read_row(row: list[str], header: list[str]) -> AttendanceLine:
         _read_salt(salt),
         *credential,
         holder,
+        last_name,
     )
 
 

@@ -54,6 +54,8 @@ def test_one_trustee_prints_from_a_proposed_closing(paper_at):
     assert all(("Voted online" in row) == (int(voter) <= 52) != ("By post" in row) for voter, row in rows)
     assert "Struck out: C4" in html
     assert "every name is struck out" in html
+    assert "signature on the outer envelope, set aside unopened" in html
+    assert "Annex the blank and void ballots, and the empty envelopes, to the minutes." in html
     assert "The names come from the server" in html
     state = parse_state(hosted.client("bruno").get("state").content, str)
     assert (state.duties, state.sheets_fetched) == ((), True)

@@ -2,7 +2,7 @@
 // Lays out the attendance list and the count sheets of a paper vote, from a verified list (PAP-2).
 
 import { hasCandidates } from "../verify/manifest.js";
-import { plainWords } from "../verify/roll-file.js";
+import { inAlphabeticalOrder, listedName } from "./alphabetical_order.js";
 import { contestName, describePaperHours, electionName, row, table } from "./describe_election.js";
 import { CLOSING_DIGEST, HOURS, countSheet } from "./describe_paper.js";
 import { bullets, element, h2, h3, p, small, strong } from "./dom.js";
@@ -12,7 +12,7 @@ import { grouped, t } from "./words.js";
 /** @typedef {import("../../src/kinds.js").Contest} Contest */
 /** @typedef {import("./dom.js").Content} Content */
 /** @typedef {import("./words.js").Phrase} Phrase */
-/** @typedef {{ id: string, name: string, order: string, lines: Map<string, Attendance["lines"][0]> }} Elector */
+/** @typedef {{ voter: string, name: string, lastName: string, lines: Map<string, Attendance["lines"][0]> }} Elector */
 
 /** With more contests, a column would be too narrow to sign in. */
 const MAX_COLUMNS = 4;
@@ -36,12 +36,11 @@ function electorsOf(lines) {
   /** @type {Map<string, Elector>} */
   const electors = new Map();
   for (const line of lines) {
-    const elector = electors.get(line.voter) ?? { id: line.voter, name: line.name, order: plainWords(line.name).join(" "), lines: new Map() };
+    const elector = electors.get(line.voter) ?? { voter: line.voter, name: line.name, lastName: line.lastName, lines: new Map() };
     elector.lines.set(line.contest, line);
     electors.set(line.voter, elector);
   }
-  const compare = (/** @type {string} */ one, /** @type {string} */ other) => Number(one > other) - Number(one < other);
-  return new Map([...electors].sort(([, a], [, b]) => compare(a.order, b.order) || a.id.length - b.id.length || compare(a.id, b.id)));
+  return new Map(inAlphabeticalOrder([...electors.values()]).map((elector) => [elector.voter, elector]));
 }
 
 /** Group the contests so that each elector is on one part of the list only. @param {Contest[]} contests @param {Map<string, Elector>} electors */
@@ -77,9 +76,11 @@ function cover(attendance, contests) {
     station && t("At the polling station, the elector signs in the box of each contest in which they vote."),
     manifest.proxy_limit !== undefined &&
       t("The holder of a proxy signs on the giver's line. Holders' names come from the server: check each mandate, and the limit of {limit} for each holder.", { limit: manifest.proxy_limit }),
+    post && t("Where the rules require the elector's signature on the outer envelope, set aside unopened any postal envelope that lacks it."),
     post &&
       t("Take the postal envelopes last, once voting has ended. If the elector's box is free, tick “By post”, initial it, and put the inner envelope into the ballot box. Otherwise set the envelope aside unopened, and write the reason on it."),
     t("Mix each contest's envelopes before opening any, then fill in its count sheet."),
+    t("Annex the blank and void ballots, and the empty envelopes, to the minutes."),
   ];
   return element(
     "section",
@@ -140,7 +141,8 @@ function attendanceList(attendance, contests, electors) {
     if (line.voted) return element("td", { class: "barred" }, label, strong(t("Voted online")));
     return element("td", { class: "free" }, label, manifest.paper?.channels.includes("post") && element("p", { class: "post" }, t("By post")));
   };
-  const rows = [...electors.values()].flatMap(({ id, name, lines }) => {
+  const rows = [...electors.values()].flatMap((elector) => {
+    const { voter, lines } = elector;
     const own = contests.flatMap((contest) => lines.get(contest.id) ?? []);
     if (own.length === 0) return [];
     const places = inColumns ? contests.map((contest) => lines.get(contest.id)) : own;
@@ -151,8 +153,8 @@ function attendanceList(attendance, contests, electors) {
       element(
         "tr",
         { class: inColumns ? "elector" : line ? "elector labelled continued" : "elector labelled" },
-        element("th", { scope: "row" }, name, holder && small(t("Proxy held by {name} ({id})", { name: holder.name, id: holder.id }))),
-        element("td", {}, id),
+        element("th", { scope: "row" }, listedName(elector), holder && small(t("Proxy held by {name} ({id})", { name: holder.name, id: holder.voter }))),
+        element("td", {}, voter),
         Array.from({ length: width }, (_, column) => box(places[line * width + column])),
       ),
     );

@@ -17,9 +17,9 @@ import { plainWords, readRollFile } from "./roll-file.js";
 
 /**
  * A line of the list. `entry` (ATT-2) is in hexadecimal; `key` and `signature` are in base64url, or "" without voting codes.
- * `holder` is the id of whoever holds the voter's proxy, or ""; nothing sealed fixes it.
+ * `holder` is the id of whoever holds the voter's proxy, or ""; `lastName` is "" if unknown. Nothing sealed fixes them.
  *
- * @typedef {RollLine & { salt: string, voted: boolean, key: string, number: number, signature: string, holder: string, entry: string }} SealedLine
+ * @typedef {RollLine & { salt: string, voted: boolean, key: string, number: number, signature: string, holder: string, lastName: string, entry: string }} SealedLine
  */
 
 const COLUMNS = ["voter_id", "name", "contest", "section", "weight", "minute", "salt"];
@@ -89,16 +89,20 @@ function readList(list, manifest) {
     if (!(error instanceof TypeError)) throw error;
   }
   const [header, ...rows] = readCsv(text, ",") ?? [];
-  const [hasCodes, hasHolders] = [manifest.issuer !== undefined, manifest.paper && manifest.proxy_limit && header?.at(-1) === "holder"];
-  const columns = [...COLUMNS, ...(hasCodes ? CREDENTIAL_COLUMNS : []), ...(hasHolders ? ["holder"] : [])];
+  const hasCodes = manifest.issuer !== undefined;
+  const required = [...COLUMNS, ...(hasCodes ? CREDENTIAL_COLUMNS : [])];
+  const hasHolders = manifest.paper && manifest.proxy_limit && header?.includes("holder");
+  const hasLastNames = manifest.paper && header?.includes("last_name");
+  const columns = [...required, ...(hasHolders ? ["holder"] : []), ...(hasLastNames ? ["last_name"] : [])];
   ensure(header?.length === columns.length && header.join() === columns.join(), "ATT-7", "", DIFFERS);
   return rows.map((row, i) => {
-    const [voter, name, contest, section, weight, minute, salt, key = "", number = "1", signature = ""] = hasHolders ? row.slice(0, -1) : row;
-    const holder = hasHolders ? row[row.length - 1] : "";
+    const [voter, name, contest, section, weight, minute, salt, key = "", number = "1", signature = ""] = row.slice(0, required.length);
+    const holder = hasHolders ? row[required.length] : "";
+    const lastName = hasLastNames ? row[row.length - 1] : "";
     const isValid = row.length === columns.length && voter && [...voter].length <= MAX_VOTER_ID_LENGTH && /^[0-9]{1,15}$/.test(weight);
     ensure(isValid && /^(\d{4}-\d\d-\d\dT\d\d:\d\dZ)?$/.test(minute) && digest(salt), "ATT-7", String(i + 2), DIFFERS);
     if (hasCodes) ensure(digest(key) && /^[1-9][0-9]{0,5}$/.test(number) && (minute ? SIGNATURE(signature) : !signature), "ATT-7", String(i + 2), DIFFERS);
-    return { voter, name, contest, section, weight: Number(weight), salt, voted: minute !== "", key, number: Number(number), signature, holder, entry: "" };
+    return { voter, name, contest, section, weight: Number(weight), salt, voted: minute !== "", key, number: Number(number), signature, holder, lastName, entry: "" };
   });
 }
 

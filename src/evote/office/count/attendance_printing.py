@@ -7,6 +7,7 @@ Spec: ATT-7, ATT-11, PRX-4
 from __future__ import annotations
 
 from evote.box.attendance_and_turnout import export_attendance
+from evote.box.last_names import with_last_names
 from evote.box.proxies import count_represented, holder_of, read_proxies
 from evote.box.roll_proofs import is_closed
 from evote.box.shared_box_resources import BoxContext
@@ -25,7 +26,8 @@ def print_attendance(
     if not is_closed(context):
         raise StateError("The attendance list can be printed once the vote is closed.", check="ATT-11")
     election, proxies = context.election, read_proxies(context.private)
-    lines = read_attendance_list(export_attendance(context, actor=actor, reason=reason))
+    data = export_attendance(context, actor=actor, reason=reason)
+    lines = with_last_names(read_attendance_list(data), context.private)
     closing, by_proxy = read_closing(context.record, election), count_represented(context.private, lines)
     verify_attendance_list(election, closing, lines)
     if any(by_proxy[turnout.contest] != (turnout.represented or 0) for turnout in closing.turnout):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an election's folder keeps beside the roll: its eligibility rules, and its numbers of women and men."""
+"""What an election's folder keeps beside the roll: its eligibility rules, numbers of women and men, and last names."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import ClassVar, Final, Literal
 
 from evote.board.record_folder import ElectionFolder
+from evote.box.last_names import LAST_NAMES_FILE, save_last_names
 from evote.encoding import Count, Document, Identifier, Part
 from evote.errors import ParameterError
 from evote.notices import notice
@@ -39,7 +40,7 @@ class _Electorate(Document):
 
 def forget_details(directory: Location) -> None:
     """Remove the details of a roll that is about to be replaced, so that they never describe another."""
-    for name in (RULES_FILE, _SEXES_FILE):
+    for name in (RULES_FILE, _SEXES_FILE, LAST_NAMES_FILE):
         if is_file(path := ElectionFolder(directory).private / name):
             remove_file(path)
 
@@ -47,6 +48,7 @@ def forget_details(directory: Location) -> None:
 def save_details(directory: Location, prepared: PreparedRoll) -> None:
     """Keep the details of the roll that was just imported."""
     private = ElectionFolder(directory).private
+    save_last_names(private, prepared.last_names)
     if prepared.rules:
         write_durably(private / RULES_FILE, prepared.rules.to_csv(), mode=0o600)
     if prepared.sexes:

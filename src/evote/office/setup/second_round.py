@@ -15,6 +15,7 @@ from typing import Any, Final
 
 from evote.board.manifest_draft_file import DRAFT_FILE, read_draft
 from evote.board.record_folder import ElectionFolder
+from evote.box.last_names import read_last_names
 from evote.box.shared_box_resources import BoxContext
 from evote.documents.record_reader import read_record, verify_so_far
 from evote.encoding.text_decoding import name_key
@@ -301,7 +302,9 @@ def _remaining_roll(first: Location, draft: Draft) -> PreparedRoll:
             ):
                 voters.append(RegisteredVoter(voter.id, voter.name, slots))
     sexes = {key: electors for key, electors in read_sexes(first).items() if key[0] in contests}
-    return PreparedRoll(Roll(tuple(voters)), (), read_applied_rules(first), sexes)
+    known = read_last_names(ElectionFolder(first).private)
+    last_names = {voter.id: known[voter.id] for voter in voters if voter.id in known}
+    return PreparedRoll(Roll(tuple(voters)), (), read_applied_rules(first), sexes, last_names=last_names)
 
 
 @dataclass(frozen=True, slots=True)

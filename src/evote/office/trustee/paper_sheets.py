@@ -16,6 +16,7 @@ from evote._internal.clock import Clock, system_clock
 from evote.board.acts_awaiting_signatures import CLOSE, ActsFolder
 from evote.board.record_folder import ElectionFolder
 from evote.box.attendance_and_turnout import export_attendance, verify_roll_file
+from evote.box.last_names import with_last_names
 from evote.box.shared_box_resources import BoxContext
 from evote.documents.paper_sheets import sheets_printout
 from evote.errors import REFUSALS, CouldNotCheck, StateError, VerificationError
@@ -94,11 +95,12 @@ def prepare_paper_sheets(
         )
     # Only now, since an export makes the closing final.
     if attendance is None:
-        data = _export(directory, "office", clock)
+        lines: Sequence[AttendanceLine] = _export(directory, "office", clock)
     else:
         given = attendance() if callable(attendance) else attendance
         data = given if isinstance(given, bytes) else read_bounded(as_location(given), MAX_LIST_BYTES)
-    return _checked_sheets(election, paper, closing, data, roll)
+        lines = read_attendance_list(data)
+    return _checked_sheets(election, paper, closing, lines, roll)
 
 
 def office_sheets(directory: Location, actor: str, clock: Clock, roll: bytes | None) -> PaperSheets:
@@ -130,19 +132,22 @@ def _read_due(directory: Location) -> tuple[PublicElection, PaperVoting, Closing
     return election, paper, closing
 
 
-def _export(directory: Location, actor: str, clock: Clock) -> bytes:
+def _export(directory: Location, actor: str, clock: Clock) -> list[AttendanceLine]:
     with BoxContext.open(directory, clock=clock) as context:
-        return export_attendance(
-            context, actor=actor, reason=translate(context.manifest.languages[0], EXPORT_REASON)
-        )
+        reason = translate(context.manifest.languages[0], EXPORT_REASON)
+        data = export_attendance(context, actor=actor, reason=reason)
+        return with_last_names(read_attendance_list(data), context.private)
 
 
 def _checked_sheets(
-    election: PublicElection, paper: PaperVoting, closing: Closing, data: bytes, roll: bytes | None
+    election: PublicElection,
+    paper: PaperVoting,
+    closing: Closing,
+    lines: Sequence[AttendanceLine],
+    roll: bytes | None,
 ) -> PaperSheets:
     from evote.documents.render import render_printout
 
-    lines = read_attendance_list(data)
     verify_attendance_list(election, closing, lines)
     _verify_holders(election.manifest, closing, lines)
     if roll is not None:
