@@ -165,9 +165,9 @@ class _Judge:
             self._offer("id", [place for place in ids if place not in weights])
         if self._is_open("name"):
             places = [place for place in self._free(*NAMES) if self._may_name_people(place)]
-            if not places and header.address_place is None:
-                places = self._free(Shape.TEXT, Shape.LOGIN)
             self._offer("name", places)
+            if not places and header.address_place is None and (texts := self._free(Shape.TEXT, Shape.LOGIN)):
+                header.doubts[self._columns["name"].name] = texts  # the file may be no table at all
 
     def _is_mostly_filled(self, place: int) -> bool:
         return 2 * len(self._cells[place].cells) > len(self._sample)
