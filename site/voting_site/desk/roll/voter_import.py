@@ -27,13 +27,13 @@ from voting_site.accounts.contact_validation import mail_address, phone_number
 from voting_site.accounts.identifier_normalisation import normal_number, number_field
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.roll import issued_numbers, voter_upload
+from voting_site.desk.roll.account_validation import sign_in_number
 from voting_site.desk.roll.vote_weight_privacy_check import weights_of, withdraw_consent
 from voting_site.desk.roll.voter_spreadsheet_parsing import (
     VoterTable,
     check_rows,
     full_name,
     roll_cells,
-    sign_in_number,
 )
 from voting_site.languages import read_language
 

@@ -9,7 +9,6 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
 from evote.frontend.tables import (
@@ -38,20 +37,17 @@ from evote.frontend.text import plain_words
 from evote.manifest import Election
 from voting_site.accounts.contact_validation import (
     describe_phone_repairs,
-    mail_address,
-    phone_number,
     without_decimals,
 )
-from voting_site.accounts.identifier_normalisation import ORDRE_HEADING, normal_number, plain_number
+from voting_site.accounts.identifier_normalisation import ORDRE_HEADING
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF
+from voting_site.desk.roll.account_validation import CONTACTS, RPPS, validate_account
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS, FaultsWithHeadings, with_headings
 from voting_site.form_validation import FormError, as_sentence
 from voting_site.languages import language_column, read_language
 
 MAX_TABLE_BYTES: Final = 64 << 20
 _NUMBER_NAMES: Final = {"licence": LICENCES, "matricule": STAFF, "staff": STAFF, "adherent": MEMBERS}
-_RPPS: Final = re.compile("[0-9]{11}")
-_CONTACTS: Final = {"email": mail_address, "phone": phone_number}
 _FOR_MESSAGES: Final = frozenset({*POSTAL_NAMES, "voter_language"})
 Row = dict[str, str]
 
@@ -113,7 +109,7 @@ class VoterTable:
     @property
     def are_doctors(self) -> bool:
         """Whether most voters' numbers have 11 digits, as in the French register of health professionals (RPPS)."""
-        return 2 * sum(bool(_RPPS.fullmatch(row["voter_id"])) for row in self.rows.values()) > len(self.rows)
+        return 2 * sum(bool(RPPS.fullmatch(row["voter_id"])) for row in self.rows.values()) > len(self.rows)
 
 
 @dataclass(frozen=True)
@@ -262,7 +258,7 @@ def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, lis
             _verify_cells(cells)
             if builder.add(int(line), cells, is_person=line in kept) is None:
                 continue
-            number = _validate_account(defaultdict(str, row), doctors=doctors)
+            number = validate_account(defaultdict(str, row), doctors=doctors)
             # A correction or a late elector may make a double that the reader of people has not seen.
             if (
                 table.numbered
@@ -287,42 +283,12 @@ def _verify_cells(row: Row) -> None:
         raise FormError(words % {"cells": row["doubt"]}, "name")
     for column, cell in row.items():
         try:
-            if column not in _CONTACTS:
+            if column not in CONTACTS:
                 clean_cell(cell)
         except BadLine as fault:  # such as a formula error or garbled accents
             raise FormError(as_sentence(fault.phrase), column) from None
     if not (row["name"] or is_total_row(row)) or len(row.get("first_name", "") + row["name"]) > 150:
         raise FormError(_("The name is missing, or far too long."), "name")
-
-
-def _validate_account(row: Row, *, doctors: bool) -> str:
-    """Validate what an elector needs to sign in, and return their normalised number."""
-    column = "voter_id"
-    try:
-        number = sign_in_number(row["voter_id"], doctors=doctors)
-        if row[column := "ordre_number"]:
-            normal_number(row[column])
-        for column, read in _CONTACTS.items():
-            if row[column]:
-                read(clean_cell(row[column]))
-    except BadLine as fault:
-        raise fault.at(column) from None
-    except (ValueError, ValidationError):
-        words = {
-            "voter_id": _("The number is missing, or is not one: up to ten letters and digits."),
-            "ordre_number": _("An Ordre registration number has 4 to 6 digits."),
-            "email": _("This is not an email address."),
-            "phone": _("This is not a phone number."),
-        }
-        raise FormError(words[column], column) from None
-    return number
-
-
-def sign_in_number(cell: str, *, doctors: bool) -> str:
-    """Return a voter's staff, membership or professional number, normalised as it is used for signing in."""
-    if doctors and not _RPPS.fullmatch(cell):
-        raise FormError(_("The other numbers have eleven digits."), "voter_id")
-    return cell if doctors else plain_number(cell)
 
 
 def table_warnings(table: VoterTable) -> Iterator[str]:

@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Validates the cells of the desk's spreadsheet with which an elector signs in."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Final
+
+from django.core.exceptions import ValidationError
+from django.utils.translation import gettext as _
+
+from evote.frontend.tables import BadLine, clean_cell
+from voting_site.accounts.contact_validation import mail_address, phone_number
+from voting_site.accounts.identifier_normalisation import normal_number, plain_number
+from voting_site.form_validation import FormError
+
+RPPS: Final = re.compile("[0-9]{11}")
+CONTACTS: Final = {"email": mail_address, "phone": phone_number}
+
+
+def validate_account(row: Mapping[str, str], *, doctors: bool) -> str:
+    """Validate what an elector needs to sign in, and return their normalised number."""
+    column = "voter_id"
+    try:
+        number = sign_in_number(row["voter_id"], doctors=doctors)
+        if row[column := "ordre_number"]:
+            normal_number(row[column])
+        for column, read in CONTACTS.items():
+            if row[column]:
+                read(clean_cell(row[column]))
+    except BadLine as fault:
+        raise fault.at(column) from None
+    except (ValueError, ValidationError):
+        words = {
+            "voter_id": _("The number is missing, or is not one: up to ten letters and digits."),
+            "ordre_number": _("An Ordre registration number has 4 to 6 digits."),
+            "email": _("This is not an email address."),
+            "phone": _("This is not a phone number."),
+        }
+        raise FormError(words[column], column) from None
+    return number
+
+
+def sign_in_number(cell: str, *, doctors: bool) -> str:
+    """Return a voter's staff, membership or professional number, normalised as it is used for signing in."""
+    if doctors and not RPPS.fullmatch(cell):
+        raise FormError(_("The other numbers have eleven digits."), "voter_id")
+    return cell if doctors else plain_number(cell)
