@@ -255,10 +255,11 @@ evote/manifest  =REAL|TEST mode; text parameters event title; origin origin; =fr
     timetable; publication publication; =register|letters eligibility; contest*1-1000 contests; policy policy;
     counting counting; witness*0-50 witnesses; 0-50 witness_quorum; roll*0-1000 roll; software software;
     1-100 proxy_limit; text issuer; 5-10080 checking_minutes; true early_closing; =link sign_in;
-    false ballot_audit; channels paper
+    false ballot_audit; channels paper; =own-rules|fr-works-council|fr-civil-service regime; 1-100 round
 evote/manifest:2  roll:2*0-1000 roll
 evote/manifest:3  3-3 version
 evote/manifest:4  4-4 version
+evote/manifest:5  5-5 version
 timetable  time opens closes grace_ends
 channels  =station|post*1-2 channels; time opens ends
 publication  time*0-1000 times; =bureau|public audience; 0-86400 delay
@@ -412,8 +413,9 @@ OPTIONAL = {
     "reserved",
     "category",
 }  # ENC-5: only from version 3 of a manifest
-OPTIONAL_4 = {"reserved_to", "quorum_of", "none_of_the_above"}  # only in version 4
+OPTIONAL_4 = {"reserved_to", "quorum_of", "none_of_the_above"}  # only from version 4
 OPTIONAL_4 |= {"checking_minutes", "early_closing", "sign_in", "ballot_audit", "paper"}
+OPTIONAL_5 = {"regime", "round"}  # only from version 5
 LIMITS = {
     "manifest": 2**22,
     "drill": 2**26,
@@ -451,7 +453,7 @@ PATTERNS["dotted"] = rf"{PATTERNS['id']}(\.{PATTERNS['id']})?"
 def optional(kind: str) -> set[str]:
     """ENC-5, RNK-9: the fields that an object of this kind may lack."""
     own = {"decided": {"table", "order"}, "evote/minutes:4": {"quotient", "shares"}}
-    return own.get(kind, OPTIONAL | OPTIONAL_4)
+    return own.get(kind, OPTIONAL | OPTIONAL_4 | OPTIONAL_5)
 
 
 def typed(kind: str, value: Any, bits: int, at: str) -> Any:
@@ -1135,25 +1137,24 @@ def pairs(contests: list[Object]) -> dict[str, str]:
     return found
 
 
-def audience(contests: list[Object]) -> dict[str, tuple[Fraction, Fraction]]:
+def audience(m: Object) -> dict[str, tuple[Fraction, Fraction]]:
     """SEA-21: share and weight of each union in a works council's first round; the weight is 0 below a tenth."""
-    full = {*pairs(contests).values()}
-    counted = [
-        c
-        for c in contests
-        if is_of_seats(c)
-        and c.questions[0].result.quorum.numerator
-        and (
-            c.id in full
-            or c.questions[0].strike
-            and "substitutes_of" not in c
-            and named_for(c) != [SUBSTITUTE]
-        )
-    ]
-    votes = Counter()
-    for c in counted:
-        votes.update(union_votes(c.questions[0], c.decided[0].votes, 3))
-    if not (total := votes.total()) or any(c.withheld and c.questions[0].options for c in counted):
+    if m.get("round", 1) > 1 or m.get("regime", "fr-works-council") != "fr-works-council":
+        return {}
+    full, counted, votes = {*pairs(m.contests).values()}, [], Counter()
+    for c in m.contests:
+        of_lists = [place for place, q in enumerate(c.questions) if q.result.rule == "seats"]
+        if len(of_lists) != 1:
+            continue
+        q, alone = c.questions[of_lists[0]], "substitutes_of" not in c and named_for(c) != [SUBSTITUTE]
+        if "regime" in m:
+            included = c.id in full or alone
+        else:  # MAN-21: it is guessed
+            included = is_of_seats(c) and q.result.quorum.numerator and (c.id in full or q.strike and alone)
+        if included:
+            counted.append((c, q))
+            votes.update(union_votes(q, c.decided[of_lists[0]].votes, 3))
+    if not (total := votes.total()) or any(c.withheld and q.options for c, q in counted):
         return {}
     representative = {name: v for name, v in votes.items() if 10 * v >= total}
     return {
@@ -1294,6 +1295,7 @@ class Verifier:
             check(m.version >= 3 or not later, "ENC-5 manifest.json (needs version 3)")
             later = OPTIONAL_4 & item.keys() or item.get("tie_rule") == ["run-off"]
             check(m.version >= 4 or not later, "ENC-5 manifest.json (needs version 4)")
+        check(m.version >= 5 or not OPTIONAL_5 & m.keys(), "ENC-5 manifest.json (needs version 5)")
         check((m.eligibility == "letters") == ("issuer" in m), "ELG-4 eligibility")
         if "issuer" in m:
             self.issuer = note_key(m.issuer, 1, "ELG-4 issuer")
@@ -2358,7 +2360,7 @@ class Verifier:
     def note_rules(self) -> None:
         """SEA-21, SEA-22: the unions' audience, and where an election sealed today would be counted otherwise."""
         m, holders = self.manifest, {}
-        for name, (share, weight) in audience(m.contests).items():
+        for name, (share, weight) in audience(m).items():
             passed = "above 50 %" if 2 * weight > 1 else "above 30 %" if 10 * weight > 3 else "at most 30 %"
             told = f"reaches 10 %; weight {weight}, {passed}" if weight else "below 10 %"
             self.notes.append(f"audience of {name}: {share} of the valid votes, {told}")

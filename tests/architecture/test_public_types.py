@@ -15,7 +15,7 @@ from sqlalchemy import Engine
 
 import evote
 from evote import errors
-from evote.manifest import Mode
+from evote.manifest import Election, Mode
 from evote.verify import Progress
 from support.public_api import PUBLIC_MODULES
 
@@ -48,7 +48,13 @@ def hints(value: object) -> dict[str, object]:
     try:
         return typing.get_type_hints(value)
     except NameError:  # some names are imported only for the type checker
-        known = {"Engine": Engine, "Mode": Mode, "Progress": Progress, "Report": evote.Report}
+        known = {
+            "Election": Election,
+            "Engine": Engine,
+            "Mode": Mode,
+            "Progress": Progress,
+            "Report": evote.Report,
+        }
         return typing.get_type_hints(value, localns=known)
 
 

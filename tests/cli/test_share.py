@@ -11,6 +11,7 @@ import pytest
 
 from evote.board.trustee_inbox import inbox_folder, post
 from evote.keys.share_encryption import open_key_share
+from evote.manifest.regime import REGIMES
 from evote.office.ceremony.share_files import read_share_file
 from evote.record.key_share import ShareCheck, ShareDestruction, sign_statement
 from support.simulator import dealt
@@ -146,3 +147,14 @@ def test_share_destroy_is_rejected_before_tally_finishes(at, stage: str) -> None
     refused = run("share", "destroy", folder, *share_options(folder, "moreau"))
     assert (refused.exit_code, "[KEY-12]" in refused.stderr) == (1, True)
     assert contents(folder) == before
+
+
+@pytest.mark.parametrize("regime", ["own-rules", "fr-works-council"])
+def test_advice_to_keep_a_share_comes_before_the_code_is_asked_for(at, monkeypatch, regime: str) -> None:
+    """MAN-21"""
+    folder = at("ended")
+    monkeypatch.setattr("evote.wizard.share_operations.regime_of", lambda _: REGIMES[regime])
+    (wrong := folder / "wrong.code").write_text("not the activation code")
+    share = folder / "shares" / "moreau.share"
+    stopped = run("share", "destroy", folder, "--share", share, "--code-file", wrong)
+    assert ("R2314-17" in stopped.output, share.exists()) == (regime == "fr-works-council", True)

@@ -254,6 +254,17 @@ def test_tally_wizard_fails_when_log_is_not_finalised_or_record_does_not_verify(
     assert (refused.value.check, counted.verified) == ("END-1", False)
 
 
+def test_ceremony_declares_a_regime_and_shows_the_draft_again(tmp_path) -> None:
+    """MAN-21"""
+    succeed("new", folder := tmp_path / "election", "--template", "small")
+    session = ceremony_of(folder)
+    with answering("no", "Declare that it is held under the rules of French civil service"):
+        step(session, "as it is set up").perform()
+    assert (read_draft(folder).regime, session.looked_at) == ("fr-civil-service", False)
+    with answering("no"), pytest.raises(QuitSession):
+        step(session, "as it is set up").perform()
+
+
 def test_destruction_step_is_done_once_all_key_shares_are_destroyed(at) -> None:
     session = tally_of(folder := at("ended"))
     for one in session.election.keys.trustees:

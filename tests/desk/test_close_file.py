@@ -192,7 +192,7 @@ def test_interrupted_closing_is_finished_and_leaves_another_vote_alone(site: Sit
     desk.save({"key_holder": "server"}).press(SUBMIT)
     site.tick()
     site.return_at(OPENS).follow("Conseil").fill({"cancel-reason": "Wrong lists"}).press("Cancel this vote")
-    assert "civil service" in site.look().follow("Close the file").text
+    assert "civil service" not in site.look().follow("Close the file").text
 
     def remove_until_the_register(file: Path) -> None:
         file.unlink()

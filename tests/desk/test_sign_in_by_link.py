@@ -237,13 +237,6 @@ def test_link_by_text_message_signs_in_and_the_voting_code_is_still_asked_for(si
 
 
 @pytest.mark.e2e
-def test_whole_lists_say_what_is_not_for_the_civil_service(site: Site) -> None:
-    desk = prepare_lists(site.desk, {"key_holder": "server"})
-    assert "civil service" in desk.page.find(id="sign_in").text
-    assert "civil service" in desk.step("hours/").page.find(id="early-hint").text
-
-
-@pytest.mark.e2e
 def test_server_held_vote_names_no_committee(site: Site) -> None:
     desk = prepare_meeting(site.desk)
     assert "committee" not in desk.page.find(id="ballot_audit").text

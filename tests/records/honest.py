@@ -431,6 +431,16 @@ def quorum_of_people(folder: Path) -> Election:
     return world
 
 
+def declared(folder: Path) -> Election:
+    """A works council that says so, and whose origin does not give its round."""
+    plan = draft((asking(question([2, 2], strike=True)),), regime="fr-works-council", round=2)
+    manifest = sealed_manifest(plan, {"one-all": Counter({1: 6})})
+    world = Election(folder, manifest, LAWFUL)
+    world.open()
+    world.answer({"one-all": ("o1", "o1", "o2")})
+    return world
+
+
 def run_off(folder: Path) -> Election:
     """Two seats: o1 wins one, and o2 and o3 are tied for the other."""
     asked = ranking(3, seats=2)
@@ -689,6 +699,7 @@ RIGHT: Mapping[str, Callable[[Path], Election]] = {
     "reserved-by-age": reserved_by_age,
     "quorum-of-people": quorum_of_people,
     "run-off": run_off,
+    "declared": declared,
     "none-of-the-above": none_of_the_above,
     "borda": borda,
     "attachment": attachment,

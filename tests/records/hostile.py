@@ -60,6 +60,7 @@ from records.honest import (
     cancelled,
     circle,
     circle_unbound,
+    declared,
     letters,
     may_close_early,
     merged,
@@ -823,6 +824,10 @@ def with_a_circle_for_a_dealer(folder: Path) -> Election:
     return plain(folder, version=3, circle=made_in_a_circle(small_bureau()).finished.circle.digest())
 
 
+def claim_version_4(world: Election) -> None:
+    reseal(world, manifest=world.election.manifest.model_copy(update={"version": 4}))
+
+
 def invent_an_observer(name: str) -> Callable[[Election], None]:
     return lambda world: world.write(
         paths.CIRCLE, made_in_a_circle(small_bureau()).with_observer(name).to_bytes()
@@ -957,6 +962,7 @@ LIES: tuple[Lie, ...] = (
     Lie("paired-errors", "Paired errors cancel in a batch", "SEL-4", err_in_pairs),
     Lie("no-unit", "A ciphertext that is not a unit", "SEL-2", cast_no_unit),
     Lie("second-form", "A second form of the same number", "PAR-3 SEL-2", write_a_number_otherwise),
+    Lie("regime-in-version-4", "Lenient parsing", "ENC-5", claim_version_4, declared),
     Lie("other-json", "Lenient parsing", "ENC-1", write_json_otherwise),
     Lie("foreign-ballot", "One key serves two elections", "BAL-2", take_a_ballot_of_another_election),
     Lie("another-closing", "A log is shown in two histories", "ACT-5", show_another_closing),

@@ -132,7 +132,7 @@ def compare(one: Round) -> dict[str, AnyOutcome]:
         if audience and audience.valid
         else {}
     )
-    assert shares == SECOND.audience(judge.manifest.contests) == one.audience
+    assert shares == SECOND.audience(judge.manifest) == one.audience
     judge.note_rules()
     notes = " ".join(map(str, outdated_rule_notes(manifest, outcomes))), " ".join(judge.notes)
     assert [words in notes[0] for words in NOTES] == [words in notes[1] for words in NOTES.values()]

@@ -34,6 +34,7 @@ from evote.office.ceremony.share_check_and_destruction import sign_destruction_s
 from evote.office.ceremony.share_files import read_share_file
 from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.proposal import read_verified_closing
+from evote.office.trustee.task import meet_need
 from evote.record.key_share import KeyShareSecret
 from evote.record.keys import KeyRecord
 from evote.storage import Location, MemoryStorage, StoragePath, read_files
@@ -279,7 +280,7 @@ class HostedElection:
             return
         with self.acting(trustee) as holder:
             if duty.act.startswith(("amend", "paper")) or (
-                (duty.act or duty.step) in ("close", "decrypt")
+                (duty.act or duty.step) in ("open", "close", "decrypt")
                 and not self.office.election.manifest.allows_skipped_checks
             ):
                 self._perform(holder, duty.act or duty.step)
@@ -297,6 +298,8 @@ class HostedElection:
         task = prepare_duty(holder.folder, name, holder.file, clock=self.clock).with_nobody_decrypted()
         if task.fingerprint:
             task = task.with_fingerprints([])
+        if "voting-codes" in task.needs:  # the check with the issuer's files has its own tests
+            task = meet_need(task, "voting-codes")
         if "checking-list" in task.needs:
             sent, manifest = task.checking_list(), task.election.manifest
             if manifest.mode == "REAL":

@@ -333,7 +333,7 @@ def contest_outcomes(given: Given) -> Gives:
         judge.counts = {contest.id: counts}
         judge.add_paper(contest)
         seats[contest.id] = json.loads(seats_file(judge, contest, judge.counts[contest.id], {}))
-    audience = SECOND.audience(judge.manifest.contests)
+    audience = SECOND.audience(judge.manifest)
     return {"seats": seats, "audience": {name: list(map(str, both)) for name, both in audience.items()}}
 
 

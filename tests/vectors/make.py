@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import sys
 from pathlib import Path
+from unittest.mock import patch
 
 ROOT = Path(__file__).parents[2]
 FOLDER = ROOT / "tests" / "vectors"
@@ -27,9 +28,11 @@ def main(*arguments: str) -> int:
         confirmations,
         counts,
         credentials,
+        elections,
         encoding,
         format_version_3,
         format_version_4,
+        format_version_5,
         keys,
         log,
         paper,
@@ -55,8 +58,11 @@ def main(*arguments: str) -> int:
     rankings.extend(files)
     format_version_4.extend(files)
     paper.extend(files)
-    for module in (counts, trustee_memory):  # last, since their batches draw from the source
-        files |= {one.name: one for one in module.files()}
+    # A count by other software than the sealed one is logged with its digest, which every commit changes.
+    with patch("evote.box.other_software.software", lambda: elections.TOY.manifest.software):
+        for module in (counts, trustee_memory):  # last, since their batches draw from the source
+            files |= {one.name: one for one in module.files()}
+    format_version_5.extend(files)
     made = {FOLDER / f"{name}.json": one.to_text().encode() for name, one in files.items()}
     before = {path: path.read_bytes() for path in FOLDER.glob("*.json")}
     if "--check" not in arguments:

@@ -188,7 +188,9 @@ const UNIT = object({
 
 /**
  * @typedef {object} Manifest
- * @property {1 | 2 | 3 | 4} version
+ * @property {1 | 2 | 3 | 4 | 5} version
+ * @property {"own-rules" | "fr-works-council" | "fr-civil-service"} [regime] The rules under which the election is held.
+ * @property {number} [round] From 1.
  * @property {number} [checking_minutes] How long electors may check the closed box before it is decrypted.
  * @property {true} [early_closing] The bureau may bring the closing forward.
  * @property {"link"} [sign_in] A personal link alone signs a voter in.
@@ -238,6 +240,7 @@ const VOTING_OPTIONS = {
   sign_in: oneOf("link"),
   ballot_audit: (/** @type {unknown} */ value) => value === false,
 };
+const DECLARED = { regime: oneOf("own-rules", "fr-works-council", "fr-civil-service"), round: integer(1, 100) };
 
 /** @type {Kind<Manifest>} */
 export const MANIFEST = new Kind(
@@ -248,8 +251,9 @@ export const MANIFEST = new Kind(
     2: { ...ELECTION, contests: contests(2), roll: WEIGHED_ROLL },
     3: { ...ELECTION, contests: contests(3), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
     4: { ...ELECTION, contests: contests(4), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
+    5: { ...ELECTION, contests: contests(5), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
   },
-  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS } },
+  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED } },
 );
 
 /** @typedef {{ index: number, id: string, name: string, role: string, key: string }} Trustee */

@@ -211,7 +211,15 @@ export type PaperVoting = {
     ends: number;
 };
 export type Manifest = {
-    version: 1 | 2 | 3 | 4;
+    version: 1 | 2 | 3 | 4 | 5;
+    /**
+     * The rules under which the election is held.
+     */
+    regime?: "own-rules" | "fr-works-council" | "fr-civil-service" | undefined;
+    /**
+     * From 1.
+     */
+    round?: number | undefined;
     /**
      * How long electors may check the closed box before it is decrypted.
      */

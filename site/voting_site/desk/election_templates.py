@@ -9,12 +9,17 @@ import time
 from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from django.utils.translation import gettext_lazy as _
 
-from evote.frontend.drafts import QUESTION_TEMPLATES, small_list_election
-from evote.manifest import DEFAULT_PARAMETERS, Draft, Election
+from evote.frontend.drafts import (
+    QUESTION_TEMPLATES,
+    advises_stored_shares,
+    is_own_copy_advised,
+    small_list_election,
+)
+from evote.manifest import DEFAULT_PARAMETERS, Draft, Election, RegimeId
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend
 from voting_site.desk.preference_limits import describe_limits
@@ -39,6 +44,7 @@ class ElectionTemplate:
         template: Builds the draft, given the current time.
         questions: The indexes of each contest's questions that a new election starts with.
         contests: The titles of its contests, if it has several.
+        regime: The rules that its elections declare.
     """
 
     title: Words
@@ -48,6 +54,7 @@ class ElectionTemplate:
     number_name: str
     questions: tuple[int, ...] = (0,)
     contests: tuple[Words, ...] = ()
+    regime: RegimeId = "own-rules"
 
     @property
     def limits(self) -> list[str]:
@@ -64,6 +71,17 @@ TEMPLATES: Final = {
         QUESTION_TEMPLATES["works-council"],
         STAFF,
         contests=(_("Full members"), _("Substitutes")),
+        regime="fr-works-council",
+    ),
+    "civil-service": ElectionTemplate(
+        _("A civil service election"),
+        _(
+            "Staff choose one list, under the rules of the French civil service. For example: a social committee."
+        ),
+        "lists",
+        small_list_election,
+        STAFF,
+        regime="fr-civil-service",
     ),
     "lists": ElectionTemplate(
         _("Whole lists"),
@@ -140,9 +158,21 @@ def first_draft(example: ElectionTemplate, title: str, *, real: bool) -> Draft:
         event=title,
         title=title,
         origin=new_origin(title),
+        regime=example.regime,
+        round=1,
         mode="REAL" if real else "TEST",
         parameters=DEFAULT_PARAMETERS if real else parameters_for_tests(),
     )
+
+
+def advised_notes(draft: Draft) -> dict[str, Any]:
+    """Return the `DeskNotes` that a new election's regime advises, where they are safer than the usual ones."""
+    notes: dict[str, Any] = {}
+    if is_own_copy_advised(draft):
+        notes["own_copy"] = True
+    if not advises_stored_shares(draft):
+        notes["stores_shares"] = False
+    return notes
 
 
 def titles_of(election: Election) -> dict[str, str]:

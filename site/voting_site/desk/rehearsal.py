@@ -107,6 +107,8 @@ def _rehearsal_draft(draft: Draft, parameters: str = "") -> Draft:
             contest.replace(accept_small=True, sections=contest.sections[:1]) for contest in draft.contests
         ],
         policy=draft.policy,
+        regime=draft.regime,
+        round=draft.round,
     )
     return copy.replace(
         sign_in=draft.sign_in if draft.permits("sign_in") else None,

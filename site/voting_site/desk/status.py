@@ -14,10 +14,17 @@ from django.utils.timezone import override
 from django.utils.translation import gettext as _
 
 from evote.errors import EvoteError
-from evote.frontend.drafts import is_proportional
-from evote.frontend.text import describe_error, display_zone, using_zone, zone_in_words
+from evote.frontend.drafts import may_be_civil_service, offered_regime
+from evote.frontend.text import (
+    describe_error,
+    describe_regime,
+    describe_round,
+    display_zone,
+    using_zone,
+    zone_in_words,
+)
 from evote.frontend.wizards import voters_finishing
-from evote.manifest import Election, Timetable
+from evote.manifest import Election, Regime, Timetable
 from evote.office import Agenda, ElectionStage, ExchangeStatus
 from evote.web._hosting.screens.endings import Ending, ending_of
 from evote.web._hosting.screens.paper_notices import PaperNotices
@@ -150,7 +157,17 @@ class ElectionStatus(ABC):
     @property
     def may_be_civil_service(self) -> bool:
         """Whether it has whole lists, as the civil service has, and nothing that tells whether it is one."""
-        return self.election.permits("sign_in") and any(map(is_proportional, self.election.contests))
+        return may_be_civil_service(self.election)
+
+    @property
+    def regime(self) -> Regime:
+        """What follows from the rules under which the election is held, and so what the desk offers."""
+        return offered_regime(self.election, self.notes.example)
+
+    @property
+    def declared_rules(self) -> str:
+        """The election's regime and round in words, as far as it declares them."""
+        return " ".join(map(translated, (*describe_regime(self.election), *describe_round(self.election))))
 
     @property
     def may_be_copied(self) -> bool:

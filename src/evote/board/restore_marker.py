@@ -13,7 +13,13 @@ from evote.board.record_folder import ElectionFolder
 from evote.encoding import Count, Document, Time
 from evote.errors import StateError
 from evote.phrases import Phrase
-from evote.record.amendments import Amendment, reports_data_loss, reports_restore
+from evote.record.amendments import (
+    DATA_LOSS_REASON,
+    RESTORE_REASON,
+    Amendment,
+    reports_data_loss,
+    reports_restore,
+)
 from evote.record.sealed_election_data import PublicElection
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
@@ -56,19 +62,10 @@ class Restored(Document):
 
     @property
     def reason(self) -> str:
-        """The reason of the amendment that lifts a halt. It is signed and compared, so no catalogue may change it."""
+        """The reason of the amendment that lifts a halt."""
         when = f"{datetime.fromtimestamp(self.backup_time, UTC):%Y-%m-%d %H:%M:%S} UTC"
-        if self.cause:
-            return (
-                f"Perte de données constatée le {when}. Bulletins conservés\u00a0: {self.ballots}\u202f; d\u2019autres "
-                f"ont pu être perdus. / Loss of data noticed on {when}. Ballots kept: {self.ballots}; others may "
-                "have been lost."
-            )
-        return (
-            f"Sauvegarde du {when} restaurée. Bulletins conservés\u00a0: {self.ballots}\u202f; tout autre bulletin "
-            f"déposé depuis est perdu. / Backup of {when} restored. Ballots kept: {self.ballots}; any other cast "
-            "since is lost."
-        )
+        template = DATA_LOSS_REASON if self.cause else RESTORE_REASON
+        return template.format(when=when, ballots=self.ballots)
 
 
 def last_continuation(public: PublicElection) -> Amendment | None:

@@ -32,7 +32,7 @@ _SECTIONS: Final = {
         "roll": ("roll", Phrase("Import or show the electoral roll.")),
         "letters": ("letters", Phrase("Make or replace the letters with voting codes.")),
         "proxies": ("proxies", Phrase("Allow, import or revoke proxies.")),
-        "options": ("voting_options", Phrase("Show or set the voting options.")),
+        "options": ("voting_options", Phrase("Show or set the regime and the voting options.")),
         "ceremony": ("ceremony", Phrase("Guide the bureau from the key to the opening.")),
         "seal": ("lifecycle", Phrase("Check the set-up and seal the election.")),
         "checker": ("checker", Phrase("Write the page with which voters audit ballots.")),

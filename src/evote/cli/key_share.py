@@ -32,7 +32,7 @@ from evote.phrases import Phrase
 from evote.record.keys import KeyRecord
 from evote.record.quorum_text import describe_need, role_name
 from evote.storage.files import is_file
-from evote.wizard.share_operations import destroy_share
+from evote.wizard.share_operations import destroy_share, warn_before_destroying
 
 file_argument = click.argument("file", type=options.FILE_PATH)
 
@@ -136,7 +136,9 @@ def destroy(
             finish_destruction(share_file, out or directory)
         say("{file}: the interrupted destruction is now complete.", file=share_file)
         return
-    unlocked = unlock_share(directory, share_file, code_file, ElectionFolder(directory).election().keys, out)
+    election = ElectionFolder(directory).election()
+    warn_before_destroying(election)  # before the code is asked for, so that the trustee can still stop
+    unlocked = unlock_share(directory, share_file, code_file, election.keys, out)
     destroy_share(unlocked, workers, by_hand=by_hand, abandoned=abandoned)
 
 

@@ -27,6 +27,7 @@ from evote.errors import StateError
 from evote.manifest import JudgmentRule, Manifest, RankingRule, max_options, roll_digest
 from evote.manifest.candidate_checks import awaiting_candidates, short_name
 from evote.manifest.hospital_election_drafts import cspm_2024
+from evote.manifest.regime import RegimeId
 from evote.manifest.templates import QUESTION_TEMPLATES, small_list_election
 from evote.manifest.voter_anonymity_check import ballots_to_cast, describe_turnout_risks
 from evote.office.organiser_api import Office
@@ -54,11 +55,16 @@ _TEMPLATES = {"cspm-2024": cspm_2024, "small": small_list_election, **QUESTION_T
               help="Rehearsal folder: copy only its manifest, switched to REAL mode.")  # fmt: skip
 @click.option("--second-round", "first", type=options.FOLDER_PATH,
               help="Folder of a counted first round: elect the seats that it left vacant.")  # fmt: skip
-def new(directory: Path, template: str, rehearsal: Path | None, first: Path | None) -> None:
+@options.regime_option
+def new(
+    directory: Path, template: str, rehearsal: Path | None, first: Path | None, regime: RegimeId | None
+) -> None:
     """Create an election folder with an editable manifest.json.
 
     Example: evote new election --template small
     """
+    if regime and (first or rehearsal):
+        raise usage_error("A copy or a second round keeps its regime. To change that, use evote options.")
     if first is not None:
         if rehearsal is not None:
             raise usage_error("Give --from or --second-round, not both.")
@@ -77,7 +83,9 @@ def new(directory: Path, template: str, rehearsal: Path | None, first: Path | No
         say("Next: evote ceremony {directory}", directory=directory)
         return
     opens = (int(time.time()) // _HOUR + 24) * _HOUR
-    Office.create(directory, draft := _TEMPLATES[template](opens))
+    # The round is stated, or an origin that the organiser ends in /2 would make it a second.
+    draft = _TEMPLATES[template](opens).replace(regime=regime, round=1)
+    Office.create(directory, draft)
     say(
         "Created {directory}/manifest.json from the template {template}, in TEST mode. Edit it: lists, times, bureau.",
         directory=directory,

@@ -12,11 +12,17 @@ from evote.board import ElectionFolder
 from evote.cli.amend import paper_hours_options, with_paper_hours
 from evote.cli.terminal.console import say, say_each
 from evote.cli.terminal.i18n import usage_error
-from evote.cli.terminal.options import folder_argument
+from evote.cli.terminal.options import folder_argument, regime_option
 from evote.cli.terminal.paper_voting import say_paper_hours
-from evote.manifest import Draft, PaperVoting
-from evote.manifest.voting_options import describe_voting_options, verify_voting_options
+from evote.manifest import Draft, PaperVoting, RegimeId
+from evote.manifest.voting_options import (
+    describe_regime,
+    describe_round,
+    describe_voting_options,
+    verify_voting_options,
+)
 from evote.office.organiser_api import Office
+from evote.office.setup.first_round_winners import verify_round, with_regime
 from evote.phrases import Phrase
 
 _CHANNELS: Final = {"station": ("station",), "post": ("post",), "both": ("station", "post"), "none": ()}
@@ -24,6 +30,8 @@ _CHANNELS: Final = {"station": ("station",), "post": ("post",), "both": ("statio
 
 @click.command()
 @folder_argument
+@regime_option
+@click.option("--round", "number", type=click.IntRange(1, 100), help="Which round this is, from 1.")
 @click.option(
     "--checking-minutes",
     type=click.IntRange(0, 10_080),
@@ -45,6 +53,8 @@ _CHANNELS: Final = {"station": ("station",), "post": ("post",), "both": ("statio
 def options(
     directory: Path,
     *,
+    regime: RegimeId | None,
+    number: int | None,
     checking_minutes: int | None,
     early_closing: bool | None,
     sign_in: str | None,
@@ -53,12 +63,16 @@ def options(
     paper_opens: int | None,
     paper_ends: int | None,
 ) -> None:
-    """Show or set the voting options.
+    """Show or set the regime and the voting options.
 
     Example: evote options election --checking-minutes 15 --early-closing
     """
     office = Office(directory)
     draft = before = office.draft
+    if number:
+        draft = draft.replace(round=number)
+    if regime:
+        draft = with_regime(directory, draft, regime)
     if checking_minutes is not None:
         draft = draft.replace(checking_minutes=checking_minutes or None)
     if early_closing is not None:
@@ -72,7 +86,9 @@ def options(
     needs_new_seal = draft != before and ElectionFolder(directory).is_sealed
     if draft != before:
         verify_voting_options(draft)
+        verify_round(directory, draft)
         office.revise(draft)
+    say_each([*describe_regime(draft), *describe_round(draft)])
     say_each(list(describe_voting_options(draft)) or [Phrase("No voting option is set.")])
     if draft.paper:
         say_paper_hours(draft.paper)

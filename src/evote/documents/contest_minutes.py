@@ -37,6 +37,7 @@ from evote.documents.server_key_text import server_decryption_summary
 from evote.documents.voting_options_text import describe_options_used
 from evote.documents.works_council_results_text import describe_double_mandates, describe_seat_changes
 from evote.manifest import QuestionContest, SeatsRule
+from evote.manifest.voting_options import describe_regime
 from evote.phrases import Phrase
 from evote.record.reseal_and_amendment_incidents import suspensions
 from evote.record.tally import SeatsRecord
@@ -78,6 +79,7 @@ def contest_chapter(reading: RecordContents, counted: ContestResult) -> Chapter:
         minutes.title,
         (minutes.body, minutes.college),
         (
+            *map(Paragraph, describe_regime(reading.election.manifest)),
             *map(Paragraph, (*describe_second_round(reading.election.manifest), *done)),
             *paper_notices(reading, [counted]),
         ),

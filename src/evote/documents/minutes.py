@@ -61,6 +61,7 @@ from evote.documents.works_council_results_text import (
     describe_seat_changes,
 )
 from evote.manifest import Question
+from evote.manifest.voting_options import describe_regime
 from evote.phrases import Phrase
 from evote.seats.trade_union_vote_shares import UnionAudience, union_audience
 from evote.verify.paper_text import EXCEPT_PAPER
@@ -128,7 +129,12 @@ def _warnings(reading: RecordContents) -> Iterator[Block]:
 
 def _first_page(reading: RecordContents) -> Iterator[Block]:
     manifest = reading.election.manifest
-    course = (*describe_second_round(manifest), *describe_ending(reading), *describe_options_used(manifest))
+    course = (
+        *describe_regime(manifest),
+        *describe_second_round(manifest),
+        *describe_ending(reading),
+        *describe_options_used(manifest),
+    )
     yield from map(Paragraph, course)
     yield from paper_notices(reading, reading.contests)
     yield _contests_table(reading)

@@ -29,6 +29,7 @@ from evote.manifest import (
     RankingRule,
     SeatsRule,
     is_second_round,
+    round_of,
 )
 from evote.manifest.questions import HALF
 from evote.phrases import Joined, Phrase
@@ -112,7 +113,13 @@ def with_contest_names(election: Election, text: Phrase) -> Phrase:
 
 def describe_second_round(election: Election) -> Iterator[Phrase]:
     """Yield a note that the results cover only an election's second round; nothing if this is not a second round."""
-    if is_second_round(election):
+    if round_of(election) > 2:
+        yield Phrase(
+            "This is round {number}, for the seats that are still vacant. Anybody elected in an earlier round is named "
+            "in that round's minutes.",
+            number=round_of(election),
+        )
+    elif is_second_round(election):
         yield Phrase(
             "This is a second round, for the seats that the first left vacant. Anybody elected in the first round is "
             "named in that round's minutes."

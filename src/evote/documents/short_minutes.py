@@ -46,6 +46,7 @@ from evote.documents.record_reader import ContestResult, QuestionResult, RecordC
 from evote.documents.voting_options_text import describe_ending, describe_options_used
 from evote.manifest import Election, SeatsRule, motion_answers
 from evote.manifest.regime import regime_of
+from evote.manifest.voting_options import describe_regime
 from evote.phrases import Joined, Phrase
 from evote.record.reseal_and_amendment_incidents import incidents
 
@@ -72,6 +73,7 @@ def signature_page(reading: RecordContents) -> Iterator[Block]:
         zone=ZoneName(),
     )
     course = [
+        *describe_regime(manifest),
         *describe_second_round(manifest),
         hours,
         *describe_paper_hours(reading),

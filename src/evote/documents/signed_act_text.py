@@ -40,7 +40,7 @@ from evote.manifest import (
 from evote.manifest.small_unit_merging import merge_small_units
 from evote.manifest.trustee_threshold_policy import has_disjoint_quorums
 from evote.manifest.voter_anonymity_check import describe_exposed_voters
-from evote.manifest.voting_options import describe_voting_options
+from evote.manifest.voting_options import describe_regime, describe_round, describe_voting_options
 from evote.params import parameter_set
 from evote.phrases import Joined, Phrase, Sentence, utc
 from evote.record import PaperAct, paths
@@ -222,6 +222,8 @@ def describe_minimum(manifest: Manifest) -> Lines:
     if few := describe_exposed_voters(manifest, in_full=True):
         yield Phrase("Anyone can see whether they voted, and the result may reveal how: {few}.", few=few)
     yield from describe_proxies(manifest)
+    yield from describe_regime(manifest)
+    yield from describe_round(manifest)
     yield from describe_voting_options(manifest)
 
 

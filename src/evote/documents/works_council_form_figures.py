@@ -29,7 +29,7 @@ from evote.documents.works_council_results_text import (
 from evote.errors import StateError
 from evote.languages import display_zone, translate, zone_in_words
 from evote.manifest import Option, SeatsRule
-from evote.manifest.regime import regime_of
+from evote.manifest.regime import elects_council, regime_of
 from evote.phrases import Phrase
 from evote.record.tally import SeatStep
 from evote.seats.elected_candidates import passed_over_places
@@ -53,7 +53,7 @@ def cerfa_csv(reading: RecordContents) -> bytes:
         (counted, result)
         for counted in reading.contests
         for result in counted.questions
-        if has_form and (result.question.strike or not counted.contest.has_candidates)
+        if elects_council(manifest, result.question) or (has_form and not counted.contest.has_candidates)
     ]
     if all(counted.is_withheld for counted, _ in found):
         raise StateError(

@@ -42,7 +42,7 @@ from evote.documents.works_council_form_figures import affiliation_cell, average
 from evote.documents.works_council_results_text import audience_title, describe_audience, describe_mandates
 from evote.errors import StateError
 from evote.manifest import AnyContest, SeatsRule, is_titled_substitutes
-from evote.manifest.regime import council_contests
+from evote.manifest.regime import council_contests, council_place
 from evote.phrases import Phrase
 from evote.record.quorum_text import role_name
 
@@ -114,7 +114,8 @@ class CouncilSheets:
         yield from paper_notices(self.reading, contests)
         rows: list[Sequence[Cell]] = []
         for counted in contests:
-            seats, vacant = counted.contest.questions[0].seats, counted.outcome.questions[0].vacant
+            result = _list_result(counted)
+            seats, vacant = result.question.seats, result.outcome.vacant
             rows.append((counted.contest.college, *self._form_of(counted.contest), seats, seats - vacant))
         yield _table(
             "Une fiche par collège et par scrutin", ("Collège", "Scrutin"), ("Cerfa", "Sièges", "Élus"), rows
@@ -135,7 +136,9 @@ class CouncilSheets:
             _facts(f"Résultats du {self._round}", self._totals(counted)),
         ]
         if contest.has_candidates and not counted.is_withheld:
-            sections.append(Section("Listes et candidats", tuple(self._lists(contest, counted.questions[0]))))
+            sections.append(
+                Section("Listes et candidats", tuple(self._lists(contest, _list_result(counted))))
+            )
         sections.append(Section("Bureau de vote", tuple(self._bureau())))
         return Chapter(
             _french(f"Cerfa {number}, {self._round}"), f"{kind} – {contest.college}", (), (), sections
@@ -154,7 +157,7 @@ class CouncilSheets:
         )
 
     def _totals(self, counted: ContestResult) -> Iterator[tuple[Cell, Cell]]:
-        (result,), registered = counted.questions, counted.minutes.registered
+        result, registered = _list_result(counted), counted.minutes.registered
         question, outcome, sexes = result.question, result.outcome, self.electors.get(counted.contest.id)
         yield "Ouverture du scrutin", DateTime(self.reading.opened)
         yield "Clôture du scrutin", DateTime(self.reading.all_closed)
@@ -214,6 +217,10 @@ class CouncilSheets:
         members = (member for _, member in self.reading.election.manifest.policy.members)
         places = tuple((member.name, role_name(member.role), "") for member in members)
         yield BlankLines(3) if self.reading.is_server_held else Signatures(places)
+
+
+def _list_result(counted: ContestResult) -> QuestionResult:
+    return counted.questions[council_place(counted.contest)]
 
 
 def _allocation(result: QuestionResult) -> Iterator[Block]:

@@ -28,7 +28,13 @@ if TYPE_CHECKING:
         short_station_warnings,
     )
     from evote.office.setup.small_electorates import rare_weights, small_publication_warnings
-    from evote.manifest.regime import is_own_copy_advised
+    from evote.manifest.regime import (
+        advises_stored_shares,
+        council_question,
+        is_own_copy_advised,
+        may_be_civil_service,
+        offered_regime,
+    )
     from evote.office.setup.candidates_on_roll import ineligibility_warnings
     from evote.office.setup.ballot_box_size import large_box_warnings
     from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
@@ -48,9 +54,11 @@ __all__ = [
     "PaperProblem",
     "WorksCouncil",
     "abstention_options",
+    "advises_stored_shares",
     "candidate_errors",
     "candidates_in_both",
     "check_capacity",
+    "council_question",
     "count_as_text",
     "count_sheet",
     "daily_publication_times",
@@ -65,10 +73,12 @@ __all__ = [
     "is_titled_substitutes",
     "large_box_warnings",
     "max_options",
+    "may_be_civil_service",
     "means_none_of_the_above",
     "motion_answers",
     "namesake_warnings",
     "none_of_the_above_warnings",
+    "offered_regime",
     "overlong_lists",
     "paper_ballot_errors",
     "paper_hours_errors",

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
-    from evote.manifest.voting_options import describe_voting_options
+    from evote.manifest.voting_options import describe_regime, describe_round, describe_voting_options
     from evote.documents.outcome_text import describe_weighting
     from evote.documents.paper_act_text import describe_early_station
     from evote.documents.paper_results_text import (
@@ -79,6 +79,8 @@ __all__ = [
     "describe_paper_remarks",
     "describe_proxies",
     "describe_quorum",
+    "describe_regime",
+    "describe_round",
     "describe_seats",
     "describe_strike_out_rule",
     "describe_table",

@@ -12,6 +12,7 @@ from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.model import Draft, Election
 from evote.manifest.motion_answer_recognition import abstention_options
 from evote.manifest.questions import Question
+from evote.manifest.regime import round_of
 from evote.manifest.substitute_contest_pairing import candidates_in_both, spelling_variants
 
 
@@ -20,7 +21,8 @@ def complete_draft(draft: Draft, *, sealed: Election | None = None) -> Draft:
 
     Empty ballots become blank votes where they would raise a majority. An answer called abstention is declared as
     one. Contests of full members and of substitutes are paired if somebody stands in both. A reserved seat goes to
-    the oldest candidate, unless the draft says otherwise.
+    the oldest candidate, unless the draft says otherwise. A first round without a regime is stated only if it would be
+    taken for a second, so that the manifest keeps a version that earlier readers accept.
 
     Args:
         sealed: The manifest with which this draft was sealed before. Seats that it reserves keep their rule.
@@ -46,7 +48,10 @@ def complete_draft(draft: Draft, *, sealed: Election | None = None) -> Draft:
             )
         if candidates_in_both(full, substitutes):
             contests[substitutes_id] = substitutes.replace(substitutes_of=full_id)
-    return draft.replace(contests=list(contests.values()))
+    completed = draft.replace(contests=list(contests.values()))
+    if draft.round == 1 and not draft.regime and round_of(unstated := completed.replace(round=None)) == 1:
+        return unstated
+    return completed
 
 
 def _complete_contest(contest: AnyContest, earlier: Mapping[str, Question]) -> AnyContest:

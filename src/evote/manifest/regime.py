@@ -9,11 +9,11 @@ Spec: MAN-21, MAN-22
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final, Literal
 
 from evote.manifest.contests import AnyContest
-from evote.manifest.questions import SeatsRule
+from evote.manifest.questions import Question, SeatsRule
 from evote.manifest.substitute_contest_pairing import is_proportional, is_titled_substitutes
 from evote.phrases import Phrase
 
@@ -40,6 +40,7 @@ class Regime:
         keeps_shares: Trustees keep their shares after the count, until any dispute is settled.
         keeps_voter_data: The voters' data is kept for two years.
         has_council_forms: The Cerfa forms, the rule on women and men (L2314-30) and the unions' audience apply.
+        offers_proxies: A front end offers proxies. Nothing refuses them.
         advises_own_copy: The trustees of a new real election should use their own copy of their page.
         stores_shares: The server should keep the encrypted shares of a new real election's trustees.
         advises_witnesses: A real election's log should have witnesses.
@@ -53,6 +54,7 @@ class Regime:
     keeps_shares: bool
     keeps_voter_data: bool
     has_council_forms: bool
+    offers_proxies: bool
     advises_own_copy: bool
     stores_shares: bool
     advises_witnesses: bool
@@ -68,6 +70,7 @@ REGIMES: Final[Mapping[RegimeId, Regime]] = {
         keeps_shares=False,
         keeps_voter_data=False,
         has_council_forms=False,
+        offers_proxies=True,
         advises_own_copy=False,
         stores_shares=True,
         advises_witnesses=False,
@@ -81,6 +84,7 @@ REGIMES: Final[Mapping[RegimeId, Regime]] = {
         keeps_shares=True,
         keeps_voter_data=False,
         has_council_forms=True,
+        offers_proxies=False,
         advises_own_copy=True,  # the server is usually the employer's
         stores_shares=True,
         advises_witnesses=False,
@@ -94,6 +98,7 @@ REGIMES: Final[Mapping[RegimeId, Regime]] = {
         keeps_shares=False,
         keeps_voter_data=True,
         has_council_forms=False,
+        offers_proxies=True,
         advises_own_copy=True,
         stores_shares=False,
         advises_witnesses=True,
@@ -120,9 +125,33 @@ def regime_of(election: Election) -> Regime:
         keeps_shares=strikes,
         keeps_voter_data=civil,
         has_council_forms=strikes,
+        offers_proxies=True,
         advises_own_copy=council,
         stores_shares=True,
         advises_witnesses=civil,
+    )
+
+
+def offered_regime(election: Election, template: str) -> Regime:
+    """Return `regime_of`, narrowed to what a front end should offer: fewer elections get a key held by the server.
+
+    Args:
+        template: The name of the template from which the draft was made, or "". It is a sign only where no regime
+            is declared.
+
+    Spec: MAN-21
+    """
+    regime, bars_technicians = regime_of(election), "no-technician" in election.policy.shape_rules
+    if election.regime == "fr-civil-service":
+        return replace(regime, allows_server_key=not bars_technicians)
+    if election.regime:
+        return regime
+    # Every template has the rule on technicians, though only a works council needs it.
+    is_barred = template == "works-council" if template else bars_technicians
+    return replace(
+        regime,
+        allows_server_key=not (is_barred or election.pairs or _has_strikes(election)),
+        offers_proxies=template != "works-council",
     )
 
 
@@ -171,14 +200,34 @@ def is_second_round(election: Election) -> bool:
 
 
 def council_contests(election: Election) -> list[AnyContest]:
-    """Return the contests that elect a works council: its votes for lists on which names can be struck out."""
+    """Return the contests that elect a works council: those with one vote for lists; see `council_question`.
+
+    If no regime is declared, that vote must have strike-outs, and be alone on its ballot.
+    """
     if not election.regime:
         return list(filter(_has_only_struck_lists, election.contests))
-    if not regime_of(election).has_council_forms:
-        return []
     return [
-        contest for contest in election.contests if any(question.strike for question in contest.questions)
+        contest
+        for contest in election.contests
+        if sum(elects_council(election, question) for question in contest.questions) == 1
     ]
+
+
+def elects_council(election: Election, question: Question) -> bool:
+    """Tell whether a question is a works council's vote for lists, whatever else is on its ballot."""
+    if not election.regime:
+        return question.strike
+    return regime_of(election).has_council_forms and isinstance(question.result, SeatsRule)
+
+
+def council_place(contest: AnyContest) -> int:
+    """Return the place, from 0, of the vote for lists among the questions of one of the `council_contests`."""
+    return [isinstance(question.result, SeatsRule) for question in contest.questions].index(True)
+
+
+def council_question(contest: AnyContest) -> Question:
+    """Return the vote for lists in one of the `council_contests`, whose ballot may also carry motions."""
+    return contest.questions[council_place(contest)]
 
 
 def audience_contests(election: Election) -> list[AnyContest]:
@@ -211,6 +260,14 @@ def is_own_copy_advised(election: Election) -> bool:
     Spec: RMT-27
     """
     return election.mode == "REAL" and regime_of(election).advises_own_copy
+
+
+def advises_stored_shares(election: Election) -> bool:
+    """Tell whether a front end should preselect that the server keeps a new election's encrypted shares.
+
+    Spec: RMT-27
+    """
+    return election.mode != "REAL" or regime_of(election).stores_shares
 
 
 def _has_strikes(election: Election) -> bool:

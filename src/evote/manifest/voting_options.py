@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checking and describing an election's voting options.
+"""Checking and describing an election's voting options and regime.
 
-Spec: MAN-20
+Spec: MAN-20, MAN-21
 """
 
 from __future__ import annotations
@@ -9,7 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
+from evote.errors import ParameterError
 from evote.manifest.model import Election
+from evote.manifest.regime import regime_of
 from evote.manifest.trustee_threshold_policy import refuse
 from evote.manifest.validation import verify_paper_voting
 from evote.phrases import Phrase
@@ -23,6 +25,8 @@ SMALL_CHANNEL: Final = Phrase(
 def verify_voting_options(election: Election) -> None:
     """Raise `ParameterError` if the election has a voting option that it cannot be sealed with."""
     verify_paper_voting(election)
+    if election.regime:  # otherwise only a server refuses, when the draft is submitted
+        verify_key_holder(election)
     if election.checking_minutes and not election.permits("checking_minutes"):
         raise refuse(
             "MAN-20", "checking_minutes", "A checking period needs trustees, but the server holds the key."
@@ -37,6 +41,26 @@ def verify_voting_options(election: Election) -> None:
             "sign_in",
             "In a works council or civil service election, a link alone cannot sign a voter in.",
         )
+
+
+def verify_key_holder(election: Election) -> None:
+    """Refuse a key that the server holds where the regime forbids it, even if the policy lists no such rule."""
+    if election.policy.is_server_held and not regime_of(election).allows_server_key:
+        raise ParameterError(
+            "The server may not hold the key of a works council election; name trustees.", check="RMT-21"
+        )
+
+
+def describe_regime(election: Election) -> Iterator[Phrase]:
+    """Yield a sentence that names the rules under which an election is held, if it declares them."""
+    if name := regime_of(election).name:
+        yield Phrase("The election is held under {rules}.", rules=name)
+
+
+def describe_round(election: Election) -> Iterator[Phrase]:
+    """Yield a sentence that gives the round, if it is declared and is not the first."""
+    if election.round and election.round > 1:
+        yield Phrase("This is round {number}.", number=election.round)
 
 
 def describe_voting_options(election: Election) -> Iterator[Phrase]:

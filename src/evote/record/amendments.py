@@ -9,6 +9,7 @@ Spec: ACT-7, AMD, CAN-1
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, replace
 from typing import Annotated, ClassVar, Final, Literal, Self
 
@@ -29,15 +30,34 @@ Cause = Literal["lost", "stolen"]
 What = Literal["reference-key", "hours", "software", "suspend", "resume"]
 CANCELLED: Final = Phrase("Cancelled by the bureau: no result.")
 
+# These reasons are signed and compared, so no catalogue may change them (BAK-7, SRV-38).
+RESTORE_REASON: Final = (
+    "Sauvegarde du {when} restaurée. Bulletins conservés\u00a0: {ballots}\u202f; tout autre bulletin déposé depuis "
+    "est perdu. / Backup of {when} restored. Ballots kept: {ballots}; any other cast since is lost."
+)
+DATA_LOSS_REASON: Final = (
+    "Perte de données constatée le {when}. Bulletins conservés\u00a0: {ballots}\u202f; d\u2019autres ont pu être "
+    "perdus. / Loss of data noticed on {when}. Ballots kept: {ballots}; others may have been lost."
+)
+_WHEN_AND_BALLOTS: Final = re.compile(
+    r"(?P<when>\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC)\D+(?P<ballots>\d+)", re.ASCII
+)
+
 
 def reports_restore(what: str, reason: str) -> bool:
     """Tell whether an amendment of this kind and reason continues a vote after a restore (BAK-7)."""
-    return what == "reference-key" and " restored. Ballots kept: " in reason
+    return what == "reference-key" and _is_generated(RESTORE_REASON, reason)
 
 
 def reports_data_loss(what: str, reason: str) -> bool:
     """Tell whether an amendment of this kind and reason continues a vote after a loss in its databases (SRV-38)."""
-    return what == "reference-key" and " / Loss of data noticed on " in reason
+    return what == "reference-key" and _is_generated(DATA_LOSS_REASON, reason)
+
+
+def _is_generated(template: str, reason: str) -> bool:
+    """Tell whether a reason is the whole of a generated one; an organiser's own words may resemble a part."""
+    found = _WHEN_AND_BALLOTS.search(reason)
+    return found is not None and reason == template.format(**found.groupdict())
 
 
 class ReferenceKeyChange(Part):

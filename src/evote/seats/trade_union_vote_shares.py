@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from fractions import Fraction
 
 from evote.manifest import Election, Question
-from evote.manifest.regime import audience_contests
+from evote.manifest.regime import audience_contests, council_place
 from evote.record.tally import AnyOutcome
 
 
@@ -118,7 +118,9 @@ def union_audience(election: Election, outcomes: Mapping[str, AnyOutcome]) -> Au
         return Audience(ids, withheld, 0, ())
     lists: list[tuple[int, Mapping[str, int]]] = []
     for contest in contests:
-        lists += zip(outcomes[contest.id].questions[0].votes, union_parts(contest.questions[0]), strict=True)
+        place = council_place(contest)
+        counted = outcomes[contest.id].questions[place]
+        lists += zip(counted.votes, union_parts(contest.questions[place]), strict=True)
     votes, valid = votes_of_unions(lists), sum(ballots for ballots, _ in lists)
     reaching = {union: number for union, number in votes.items() if 10 * number >= valid}
     among = sum(reaching.values()) or 1

@@ -23,6 +23,7 @@ from evote.manifest import Draft, QuestionContest, complete_draft
 from evote.manifest.candidate_checks import verify_candidates
 from evote.manifest.validation import undrawn
 from evote.manifest.voter_anonymity_check import ballots_to_cast
+from evote.manifest.voting_options import describe_regime, describe_round
 from evote.office.ceremony.dealer_key_generation import describe_trustee_change, read_verified_keys
 from evote.office.ceremony.quorum_decryption_drill import position_of, remove_drill_shares
 from evote.office.ceremony.share_handover import common_folders, unclaimed_share_files
@@ -58,6 +59,7 @@ from evote.wizard.prompts import (
     waiting,
     wording_for_ui,
 )
+from evote.wizard.regime_choice import mention_missing_regime, offer_regimes
 from evote.wizard.roll_reading import read_roll_asking
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep, QuitSession, SessionPlan, run_session
 from evote.wizard.sealing import SealingSteps, show_review
@@ -130,7 +132,10 @@ class CeremonySession:
             # Other mistakes can be corrected in the later steps.
             verify_candidates(complete_draft(draft))
             verify_none_barred(self.office.folder, draft)
+            mention_missing_regime(self.office)
             if not confirm("Is all of this correct?"):
+                if offer_regimes(self.office):
+                    return  # the draft is shown again, with its rules
                 tell_in_terminal(
                     "Correct {path} with a text editor, then continue.", path=self.office.folder / DRAFT_FILE
                 )
@@ -359,6 +364,7 @@ def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
         tell(Phrase("{text}", text=draft.event))
     else:
         tell("{event}: {title}", event=draft.event, title=draft.title)
+    show_lines([*describe_regime(draft), *describe_round(draft)])
     tell("Opens: {time}", time=hour_in_words(draft.timetable.opens))
     tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
     _show_contests(draft, voters)

@@ -6,6 +6,7 @@ import { isRanked, questionsOf, scaleOf } from "../../src/questions.js";
 import { hasDisjointQuorums } from "../keys/policy.js";
 import { paperCountOf } from "../verify/paper.js";
 import { bullets, details, digest, element, facts, h2, h3, notice, p, paper, small, strong } from "./dom.js";
+import { REGIMES } from "./regime.js";
 import { listed, moment, number, period, plural, say, sentences, t } from "./words.js";
 
 /** @typedef {import("../../src/kinds.js").Manifest} Manifest */
@@ -105,6 +106,8 @@ export function describeSettings(manifest) {
   return paper(
     h2(electionName(manifest)),
     facts(
+      manifest.regime && [t("Held under"), REGIMES[manifest.regime].name],
+      manifest.round !== undefined && [t("Round"), number(manifest.round)],
       [t("Opens"), moment(timetable.opens)],
       [t("Closes"), moment(timetable.closes)],
       timetable.grace_ends > timetable.closes && [t("Connected voters may finish until"), moment(timetable.grace_ends)],

@@ -2,12 +2,15 @@
 // The last screen: a trustee destroys their key share, and tells the server (KEY-12).
 
 import { readHex } from "../../src/bytes.js";
+import { readDocument } from "../../src/documents.js";
+import { MANIFEST } from "../../src/kinds.js";
 import { verifyEnding } from "../verify/index.js";
 import { isAnnouncementDue, showAnnouncement } from "./announcement.js";
 import { describeResults, electionName } from "./describe_election.js";
 import { details, lead, notice, p, quoted, strong } from "./dom.js";
 import { offerFinalMinutes } from "./minutes.js";
 import { sending } from "./problems.js";
+import { keepsShares } from "./regime.js";
 import { ask, conclude, report, requireTicked, show, submit, tick } from "./screen.js";
 import { showStatus } from "./status.js";
 import { memory, shareEntry } from "./storage.js";
@@ -36,16 +39,24 @@ function describeEnding(ended) {
   ];
 }
 
+/** @param {import("../../src/kinds.js").Manifest} manifest */
+const adviseKeeping = (manifest) =>
+  keepsShares(manifest) &&
+  notice("wait", t("A works council's count must remain repeatable until any dispute is settled (code du travail, R2314-17). Keep your share and your activation code under seal. Ask the independent expert before destroying them."));
+
 /** Destruction is for later, so it gets a screen only when the organiser or the trustee asks. @param {Visit} visit @param {AbortSignal} signal */
 export async function offerToDestroy(visit, signal) {
   const call = Boolean(visit.state.destruction_requested) && t("The organiser is closing the file, and asks you to destroy your key share.");
   if (call && visit.state.stage === "minutes") {
-    // KEY-12 allows no statement here.
+    // KEY-12 allows no statement here. The manifest is unverified, like the rest of this screen.
+    const manifest = readDocument((await visit.api.file("record/manifest.json", MANIFEST.limit)) ?? new Uint8Array(), MANIFEST);
+    signal.throwIfAborted();
     show(
       "destroy",
       t("The file is closed without minutes"),
       lead(call),
       notice("wait", t("According to the server, too few trustees have signed the minutes, and the result stays provisional. This page has not checked that, and signs nothing.")),
+      adviseKeeping(manifest),
       p(t("If the other trustees confirm that the vote is over, destroy every note of your activation code and every copy of your share file. Then tell the organiser.")),
     );
     for (;;) await visit.changed(signal);
@@ -65,7 +76,7 @@ export async function offerToDestroy(visit, signal) {
   const ended = await verifyEnding(visit.context(share, signal));
   const { election } = ended;
   signal.throwIfAborted();
-  show("destroy", t("Destroy your key share"), describeEnding(ended), call && p(call));
+  show("destroy", t("Destroy your key share"), describeEnding(ended), adviseKeeping(election.manifest), call && p(call));
   if (call && isAnnouncementDue(visit)) {
     await showAnnouncement(visit, signal); // without a call, the screen before has offered it
     report();

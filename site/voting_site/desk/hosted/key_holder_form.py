@@ -12,11 +12,10 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
-from evote.frontend.drafts import is_own_copy_advised
+from evote.frontend.drafts import advises_stored_shares, is_own_copy_advised
 from evote.manifest import KeyPolicy
 from voting_site.accounts.contact_validation import mail_address
 from voting_site.desk.election_folders import LAPTOP, SERVER, TRUSTEES
-from voting_site.desk.election_templates import TEMPLATES
 from voting_site.desk.prepare import key_policy_form
 from voting_site.desk.prepare.key_policy_form import BureauForm
 from voting_site.desk.status import ElectionStatus
@@ -45,12 +44,7 @@ class KeyHolderForm:
 
 def may_server_hold_key(status: ElectionStatus) -> bool:
     """Tell whether the server may hold this election's key; it never may for a works council (RMT-21)."""
-    draft = status.election
-    if draft.pairs or any(question.strike for question in draft.questions.values()):
-        return False
-    if status.notes.example in TEMPLATES:  # every template has the rule, though only a works council needs it
-        return status.notes.example != "works-council"
-    return "no-technician" not in draft.policy.shape_rules
+    return status.regime.allows_server_key
 
 
 def saved_form(status: ElectionStatus) -> KeyHolderForm:
@@ -65,7 +59,8 @@ def saved_form(status: ElectionStatus) -> KeyHolderForm:
     emails = [by_name.get(name, "") for name, _role in bureau.people]
     is_undecided = not (notes.key_holder or status.has_begun_key)
     own_copy = status.uses_own_copy or (is_undecided and is_own_copy_advised(status.election))
-    return KeyHolderForm(notes.key_holder, bureau, emails, notes.stores_shares, own_copy)
+    stores_shares = notes.stores_shares and (not is_undecided or advises_stored_shares(status.election))
+    return KeyHolderForm(notes.key_holder, bureau, emails, stores_shares, own_copy)
 
 
 def from_form(form: Mapping[str, Any]) -> KeyHolderForm:

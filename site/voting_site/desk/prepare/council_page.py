@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET
 
 from evote.errors import ParameterError
-from evote.frontend.drafts import PLACEHOLDER_OPTION_ID, WorksCouncil
+from evote.frontend.drafts import PLACEHOLDER_OPTION_ID, WorksCouncil, council_question
 from evote.frontend.text import COLLEGE_FIELDS, EMPLOYER_FIELDS, CouncilDetails, DetailField, council_contests
 from evote.manifest import AnyContest
 from evote.web._hosting.result_publishing import is_published
@@ -64,7 +64,9 @@ def _sections(contests: list[AnyContest]) -> list[tuple[str, list[_Input]]]:
         for contest in contests
     }
     for contest in contests:
-        options = (option for option in contest.questions[0].options if option.id != PLACEHOLDER_OPTION_ID)
+        options = (
+            option for option in council_question(contest).options if option.id != PLACEHOLDER_OPTION_ID
+        )
         names = dict.fromkeys(person.name for option in options for person in option.candidates)
         colleges[contest.college] += [
             _Input("sexes", (contest.id, name), f"{name} ({contest.title})") for name in names

@@ -12,14 +12,21 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_GET, require_POST
 
-from evote.frontend.drafts import MAX_PROFESSION_BYTES, is_own_copy_advised, weighted_contests
+from evote.frontend.drafts import MAX_PROFESSION_BYTES, is_second_round, weighted_contests
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, read_bounded
 from evote.frontend.text import decode_text_file, using_zone
 from evote.manifest import Draft, Manifest, verify_election
 from voting_site.desk import second_round
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import STEPS, DeskElection, create, list_elections
-from voting_site.desk.election_templates import TEMPLATES, first_draft, new_origin, titles_of, with_mode
+from voting_site.desk.election_templates import (
+    TEMPLATES,
+    advised_notes,
+    first_draft,
+    new_origin,
+    titles_of,
+    with_mode,
+)
 from voting_site.desk.prepare import candidates_table, key_policy_form, paper_fields, timetable_form
 from voting_site.desk.prepare.ballot_editor_page import initial_form
 from voting_site.desk.prepare.optimistic_locking import locking_context, verify_current
@@ -69,7 +76,12 @@ def _create_from_form(request: HttpRequest) -> DeskElection:
         data = read_upload(request.FILES.get("manifest"), Draft.max_bytes, "manifest")
         draft = Draft.from_edited_text(decode_text_file(data, DRAFT_FILE, "ENC-5").encode())
         verify_election(draft)
-        return create(_without_shared_issuer(draft), to_do=["electors", "review"], zone=zone)
+        opened = create(_without_shared_issuer(draft), to_do=["electors", "review"], zone=zone)
+        if (
+            is_second_round(opened.election) and not opened.is_second_round
+        ):  # only its origin says so (MAN-22)
+            opened.office.revise(opened.office.draft.replace(round=1))
+        return opened
     (title, organiser), kind = collect_errors(partial(parse_names, form), partial(_chosen_template, form))
     template = TEMPLATES[kind]
     draft = first_draft(template, title, real="trial" not in form).replace(title=organiser or title)
@@ -221,8 +233,7 @@ def rename(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
                 verify_current(request, desk_election, "rename")
             if (draft.mode, changed.mode) == ("TEST", "REAL"):
                 desk_election.mark_step("review", done=False)  # a trial is not asked about small counts
-                if is_own_copy_advised(changed):
-                    desk_election.update_notes(own_copy=True)
+                desk_election.update_notes(**advised_notes(changed))
             desk_election.office.revise(changed)
             desk_election.update_notes(organiser=organiser)
             return redirect(desk_election.page("review"))

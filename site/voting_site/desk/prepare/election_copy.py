@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from evote.frontend.drafts import FIRST_ROUND_FILE, SECOND_ROUND_SUFFIX, WorksCouncil, is_own_copy_advised
+from evote.frontend.drafts import FIRST_ROUND_FILE, SECOND_ROUND_SUFFIX, WorksCouncil
 from evote.frontend.files import ElectionFolder, is_file, write_durably
 from evote.frontend.tables import POSTAL_NAMES
 from evote.frontend.text import council_contests
@@ -14,7 +14,7 @@ from evote.web._hosting.result_publishing import is_published
 from voting_site.desk import birth_dates
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import CARRIED_NOTES, TRUSTEES, DeskElection, create
-from voting_site.desk.election_templates import new_origin
+from voting_site.desk.election_templates import advised_notes, new_origin
 from voting_site.desk.roll import voter_import, voter_upload
 
 
@@ -45,8 +45,7 @@ def create_copy(
     """Create the copy's folder. Whatever has changed or was purged is left as a step to do."""
     old = source.notes
     kept = {name: getattr(old, name) for name in CARRIED_NOTES} | notes
-    if is_own_copy_advised(draft):  # the source may be a test, or older than this choice
-        kept["own_copy"] = True
+    kept |= advised_notes(draft)  # the source may be a test, or older than these choices
     lacks_addresses = old.key_holder == TRUSTEES and not old.trustee_emails
     # Steps are marked as done only once they are copied, so an interrupted copy asks for the rest.
     to_do = ["ballots", "electors", *["bureau"] * lacks_addresses, "review"]

@@ -76,7 +76,7 @@ def empty_form(example: str) -> BureauForm:
 
     Only elections between candidate lists have the role of delegate.
     """
-    other = "delegate" if example in ("works-council", "lists") else "trustee"
+    other = "delegate" if example in ("works-council", "civil-service", "lists") else "trustee"
     return BureauForm([("", role) for role in (*_OFFICERS, other, other, other)])
 
 

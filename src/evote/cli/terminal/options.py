@@ -20,6 +20,7 @@ from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.cli.terminal.i18n import Misuse, translated
 from evote.cli.terminal.raw_keyboard_input import keyboard
 from evote.errors import NoRecord, StateError, TooEarly
+from evote.manifest.regime import REGIMES
 from evote.phrases import printable
 from evote.record import paths
 from evote.storage.files import exists
@@ -184,3 +185,11 @@ def parse_assignments(
     if len(found) < len(given) or "" in found:
         raise click.BadParameter(translated("Write NAME=VALUE, and each name only once."))
     return found
+
+
+regime_option = click.option(
+    "--regime",
+    type=click.Choice(list(REGIMES)),
+    help="The rules under which the election is held: the organisation's own, or those of a French works council or "
+    "civil service election.",
+)

@@ -284,6 +284,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "reserved": Phrase("One reserved seat went to a candidate of its category, and another stayed vacant."),
     "reserved-by-age": Phrase("Two lists could fill a reserved seat, and the older candidate took it."),
     "quorum-of-people": Phrase("A single voter reached a quorum of votes, but not one of people."),
+    "declared": Phrase("A works council declares its regime and its round, in format version 5."),
     "run-off": Phrase("Two options are tied for the last seat, which is left to a run-off."),
     "none-of-the-above": Phrase(
         "A seat stayed vacant, as only one candidate came ahead of 'None of the above'."
@@ -415,6 +416,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
         "A reserved seat that had to stay vacant went to a candidate outside its category."
     ),
     "reserved-seat-by-votes": Phrase("Votes decided a reserved seat, although age was sealed."),
+    "regime-in-version-4": Phrase("A manifest declares its regime, which its format version does not allow."),
     "quorum-by-votes": Phrase("A quorum of people was counted in votes."),
     "elected-without-run-off": Phrase("A tied option wins, although the rule calls for a run-off."),
     "none-of-the-above-wins": Phrase("'None of the above' is declared elected."),

@@ -14,9 +14,10 @@ from evote.board.acts_awaiting_signatures import SEAL
 from evote.board.manifest_draft_file import DRAFT_FILE, set_frozen
 from evote.board.unsealed_key_record_reader import is_dealt_anew
 from evote.box.store_consistency import verify_unchanged_since_sealing
-from evote.errors import REFUSALS, ParameterError, StateError
+from evote.errors import REFUSALS, StateError
 from evote.languages import translate
-from evote.manifest import Draft, complete_draft, regime_of
+from evote.manifest import Draft, complete_draft
+from evote.manifest.voting_options import verify_key_holder
 from evote.notices import notice
 from evote.office.organiser_api import Office
 from evote.office.remote.snapshot import Snapshot
@@ -68,18 +69,10 @@ def verify_with_roll(office: Office[Location], snapshot: Snapshot, roll: Roll) -
 
 
 def _verify_set_up(office: Office[Location], draft: Draft) -> None:
-    _verify_key_holder(draft)
+    verify_key_holder(draft)
     for item in office.check_list():
         if item.failure and item.name not in KEY_CHECKS:
             raise item.failure
-
-
-def _verify_key_holder(draft: Draft) -> None:
-    """Refuse a key that the server holds where the regime forbids it, even if the policy lists no such rule."""
-    if draft.policy.is_server_held and not regime_of(draft).allows_server_key:
-        raise ParameterError(
-            "The server may not hold the key of a works council election; name trustees.", check="RMT-21"
-        )
 
 
 def withdraw_submission(office: Office[Location], snapshot: Snapshot) -> None:

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Iterator
 from evote.encoding.text_decoding import name_key
 from evote.manifest import Draft
 from evote.manifest.candidate_checks import is_stand_in
-from evote.manifest.regime import council_contests
+from evote.manifest.regime import council_contests, council_question
 from evote.phrases import Phrase
 from evote.record.roll import RegisteredVoter
 
@@ -22,7 +22,7 @@ def ineligibility_warnings(draft: Draft, voters: Callable[[], Iterable[Registere
     standing = dict.fromkeys(
         (candidate.name, contest.college)
         for contest in council_contests(draft)
-        for option in contest.questions[0].options
+        for option in council_question(contest).options
         if not is_stand_in(option, second_round=False)
         for candidate in option.candidates
     )

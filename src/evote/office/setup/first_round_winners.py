@@ -11,7 +11,7 @@ from typing import Final, Literal
 
 from evote.encoding import Document, Part, Text, name_key, plain_words
 from evote.errors import ParameterError
-from evote.manifest import Election, is_second_round
+from evote.manifest import Draft, Election, RegimeId, is_second_round
 from evote.phrases import Joined, Phrase
 from evote.storage.file_location_type import Location
 from evote.storage.files import is_file, read_document
@@ -46,11 +46,32 @@ class FirstRound(Document):
 def follows_first_round(directory: Location, election: Election) -> bool:
     """Tell whether an election is the second round of an earlier one.
 
-    Folders made by older releases lack `first-round.json`, and are recognised by their origin and name.
+    If it does not declare its round, a folder that an older release made without `first-round.json` is recognised by
+    its origin and name.
     """
+    if election.round:
+        return election.round > 1
     names = (" ".join(plain_words(name)) for name in (election.event, election.title))
     has_title = any(name.endswith(("second round", "second tour")) for name in names)
     return is_file(directory / FIRST_ROUND_FILE) or (has_title and is_second_round(election))
+
+
+def with_regime(directory: Location, draft: Draft, regime: RegimeId) -> Draft:
+    """Return a folder's draft with this regime, and with its round, which is then no longer guessed (MAN-22)."""
+    number = draft.round or (2 if follows_first_round(directory, draft) else 1)
+    return draft.replace(regime=regime, round=number)
+
+
+def round_errors(directory: Location, draft: Draft) -> Iterator[Phrase]:
+    """Yield an error if the folder was made as a second round, and its draft declares a first (MAN-22)."""
+    if draft.needs_version_5 and not is_second_round(draft) and is_file(directory / FIRST_ROUND_FILE):
+        yield Phrase('This election was made as a second round, but does not say so: set "round" to 2.')
+
+
+def verify_round(directory: Location, draft: Draft) -> None:
+    """Raise `ParameterError` for the error that `round_errors` finds."""
+    for error in round_errors(directory, draft):
+        raise ParameterError("{reason}", reason=error, check="MAN-22")
 
 
 def reelection_warnings(directory: Location, election: Election) -> list[Phrase]:

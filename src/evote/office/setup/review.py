@@ -43,7 +43,12 @@ from evote.manifest.regime import REGIMES, guessed_regimes, looks_like_works_cou
 from evote.manifest.voting_options import verify_voting_options
 from evote.office.setup.ballot_box_size import large_box_warnings
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
-from evote.office.setup.first_round_winners import follows_first_round, reelection_errors, reelection_warnings
+from evote.office.setup.first_round_winners import (
+    follows_first_round,
+    reelection_errors,
+    reelection_warnings,
+    round_errors,
+)
 from evote.office.setup.paper_checks import paper_ballot_errors, paper_hours_errors, short_station_warnings
 from evote.office.setup.small_electorates import (
     rare_weights,
@@ -386,6 +391,7 @@ CHECKS: Final = (
     Check("not-an-elector", "ballots", lambda set_up: ineligibility_warnings(set_up.draft, set_up.voters)),
     Check("list-balance", "ballots", _list_balance),
     Check("fonts", "ballots", lambda set_up: missing_fonts(set_up.draft)),
+    Check("wrong-round", "ballots", lambda set_up: round_errors(set_up.directory, set_up.draft), blocks=True),
     Check("guessed-regime", "ballots", _guessed_regime),
     Check("guessed-round", "ballots", _guessed_round),
     Check("own-rules", "ballots", _council_under_own_rules),

@@ -19,7 +19,7 @@ from evote.errors import StateError
 from evote.manifest import Draft, Election, Manifest, RollCommitment, complete_draft
 from evote.manifest.candidate_checks import verify_candidates
 from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES
-from evote.office.setup.first_round_winners import verify_none_barred
+from evote.office.setup.first_round_winners import verify_none_barred, verify_round
 from evote.office.setup.voter_keys import verify_keys_sealable
 from evote.phrases import Phrase
 from evote.protocol.manifest_and_seal_building import commit_to_roll, make_manifest
@@ -32,6 +32,7 @@ from evote.storage.files import AnyDocument, is_file, read_document
 def build_manifest(context: BoxContext, *, check_candidates: bool = True) -> Manifest:
     """Build and verify the manifest to seal: the completed draft, the roll's commitments and the software digest."""
     planned, roll = plan_with_roll(context, check_keys=True)
+    verify_round(context.directory, planned)
     draft = completed_draft(context.directory, planned)
     if check_candidates:
         verify_candidates(draft)

@@ -25,7 +25,7 @@ from evote.encoding import Document, Part
 from evote.errors import ParameterError
 from evote.manifest import Election
 from evote.manifest.candidate_checks import is_stand_in
-from evote.manifest.regime import council_contests
+from evote.manifest.regime import council_contests, council_question
 from evote.office.setup.election_folder_creation import read_voters
 from evote.office.setup.first_round_winners import follows_first_round
 from evote.office.setup.list_balance import ListBalance, judge_list
@@ -110,7 +110,7 @@ class WorksCouncil:
         standing = {
             (contest.id, person.name)
             for contest in council_contests(read_draft(self._directory))
-            for option in contest.questions[0].options
+            for option in council_question(contest).options
             for person in option.candidates
         }
         stored = _StoredDetails.make(
@@ -169,7 +169,7 @@ class WorksCouncil:
         second = follows_first_round(self._directory, draft)
         shares = {contest: Fraction(women, women + men) for contest, (women, men) in self.electors().items()}
         for contest in council_contests(draft):
-            (question,), agreed = contest.questions, details.colleges.get((contest.college, "share"))
+            question, agreed = council_question(contest), details.colleges.get((contest.college, "share"))
             share = (
                 Fraction(COLLEGE_FIELDS["share"].parse(agreed)) / 100 if agreed else shares.get(contest.id)
             )
@@ -219,7 +219,9 @@ def carry_details(first: Location, second: Location) -> None:
     if contests := council_contests(read_draft(first)):
         details = WorksCouncil(first).details()
         details.employer.setdefault("colleges", str(len({contest.college for contest in contests})))
-        details.union_lists = {option.name for contest in contests for option in contest.questions[0].options}
+        details.union_lists = {
+            option.name for contest in contests for option in council_question(contest).options
+        }
         counted = WorksCouncil(first).electors()
         for contest in contests:
             if contest.id not in counted:  # typed for an earlier, larger roll

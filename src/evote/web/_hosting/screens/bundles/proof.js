@@ -1471,6 +1471,7 @@ var VOTING_OPTIONS = {
   sign_in: oneOf("link"),
   ballot_audit: (value) => value === false
 };
+var DECLARED = { regime: oneOf("own-rules", "fr-works-council", "fr-civil-service"), round: integer(1, 100) };
 var MANIFEST = new Kind(
   "evote/manifest",
   { ...ELECTION, contests: list(object(OF_LISTS), 1, 1e3), roll: list(object(ROLL), 0, 1e3) },
@@ -1478,9 +1479,10 @@ var MANIFEST = new Kind(
   {
     2: { ...ELECTION, contests: contests(2), roll: WEIGHED_ROLL },
     3: { ...ELECTION, contests: contests(3), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
-    4: { ...ELECTION, contests: contests(4), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") }
+    4: { ...ELECTION, contests: contests(4), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
+    5: { ...ELECTION, contests: contests(5), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") }
   },
-  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS } }
+  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED } }
 );
 var KEYS = new Kind("evote/keys", {
   mode: MODE,
