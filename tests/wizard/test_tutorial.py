@@ -42,7 +42,7 @@ def _introduce(told: Tutorial) -> None:
         "exécution, sont remplacées par des points."
     )
     told.explain(
-        "La veille, le bureau a créé le dossier `repetition` avec `evote new` et renseigné dans\n"
+        "La veille, le bureau a créé le dossier `repetition` avec `evote new`, déclaré son régime et renseigné dans\n"
         "`manifest.json` les deux scrutins, leurs listes, les horaires et sa propre composition.\n"
         "L'ordinateur est hors ligne. Tous les détenteurs sont présents, munis chacun d'une clé USB et\n"
         "d'une enveloppe."

@@ -73,6 +73,7 @@ def small_draft() -> Draft:
     substitute = Member.make(index=1, id="noel", name=NAMES["noel"], role="substitute")
     members = (delegates.members[0], substitute, *delegates.members[1:])
     return draft.replace(
+        regime="fr-civil-service",
         parameters="toy-512",
         title="CSPM et CSN",
         contests=tuple(draft.contest(one) for one in CONTESTS),

@@ -364,7 +364,8 @@ def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
         tell(Phrase("{text}", text=draft.event))
     else:
         tell("{event}: {title}", event=draft.event, title=draft.title)
-    show_lines([*describe_regime(draft), *describe_round(draft)])
+    for line in (*describe_regime(draft), *describe_round(draft)):
+        tell(line)
     tell("Opens: {time}", time=hour_in_words(draft.timetable.opens))
     tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
     _show_contests(draft, voters)
