@@ -19,6 +19,7 @@ _COMMON: Final = "éèêëàâçîïôùûüöäÉ’\u00a0"
 _RARE: Final = "áãåæíìñóòõøœßšúýÿž«»“”‘–—…°€§•·ºª"
 _NON_ASCII_RUN: Final = re.compile(rb"(?s).?[\x80-\xff]{1,5}")
 _UTF8_SEQUENCE: Final = re.compile(rb"[\xc2-\xc5][\x80-\xbf]|\xe2\x80[\x80-\xbf]")
+_ASCII_WORD: Final = re.compile("[0-9a-zA-Z]+")
 _SAMPLE: Final = 10_000
 _INVISIBLE: Final = re.compile("[\u00ad\u200b\u200e\u200f\u202a\u202c\u202d\u2060\ufeff]")
 
@@ -103,8 +104,10 @@ def plain_words(text: str) -> list[str]:
 
 def name_key(name: str) -> tuple[str, ...]:
     """Return a key for comparing people's names that ignores case, accents, punctuation and word order."""
+    if (folded := _fold(name)).isascii():
+        return tuple(sorted(_ASCII_WORD.findall(folded)))
     # Unlike `plain_words`, keep vowel signs (category M): they distinguish names in Indic scripts.
-    letters = (ch if ch.isalnum() or unicodedata.category(ch)[0] == "M" else " " for ch in _fold(name))
+    letters = (ch if ch.isalnum() or unicodedata.category(ch)[0] == "M" else " " for ch in folded)
     return tuple(sorted("".join(letters).split()))
 
 

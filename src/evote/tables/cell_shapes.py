@@ -83,8 +83,8 @@ def cell_at(cells: Sequence[str], place: int | None) -> str:
 
 def is_summary(cells: Sequence[str]) -> bool:
     """Tell whether a row is one or two cells worded as a total or a head count, in whatever columns they stand."""
-    filled = [cell for cell in map(str.strip, cells) if cell]
-    return 0 < len(filled) <= 2 and bool(_SUMMARY.match(filled[0][:100])) and "@" not in filled[-1]
+    first, *others = [*filter(None, map(str.strip, cells))] or [""]
+    return len(others) <= 1 and bool(_SUMMARY.match(first, 0, 100)) and "@" not in "".join(cells)
 
 
 class ColumnSample:

@@ -74,7 +74,7 @@ def read_id(text: str, column: str, most: int) -> str:
         raise BadLine("{column} has no value", column=column)
     if len(text) > most:
         raise BadLine("{column} has more than {most} characters", column=column, most=most)
-    if isinstance(text, Verbatim):
+    if isinstance(text, Verbatim) or (text.isascii() and text.isdigit()):
         return str(text)
     verify_not_rounded(text, column)
     if _NO_ID.fullmatch(text) or _FORMATTED.fullmatch(text):

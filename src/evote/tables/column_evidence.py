@@ -201,9 +201,11 @@ class _Judge:
                 header.substituted.append(column.name)
 
     def _names_people(self, place: int) -> bool:
-        """Tell whether a column under an unknown heading has whole names, or names that the addresses repeat."""
+        """Tell whether a column under an unknown heading has whole or last names, or names that addresses repeat."""
         cells, addresses = self._cells[place], self._header.address_place
-        if cells.shape is Shape.WHOLE_NAME and cells.is_varied:
+        if cells.is_varied and (
+            cells.shape is Shape.WHOLE_NAME or self._header.place_of("first_name") is not None
+        ):
             return True
         repeated = sum(
             any(

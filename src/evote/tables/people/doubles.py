@@ -3,8 +3,11 @@
 
 from __future__ import annotations
 
+from array import array
 from collections import defaultdict
 from collections.abc import Collection, Iterator
+from functools import cached_property
+from itertools import pairwise
 from typing import Final, NamedTuple
 
 from evote.encoding.text_decoding import name_key
@@ -35,27 +38,34 @@ class Doubles:
 
     def __init__(self, *, has_ids: bool) -> None:
         self._has_ids = has_ids
-        # Most people have no double, so each is one short string until a second line has the same hash.
-        self._firsts: dict[int, str] = {}
-        self._groups: dict[int, list[Entry]] = {}
+        # Most people have no double, so they are packed: an object for each would add a fifth to an import's memory.
+        self._hashes, self._ends, self._texts = array("q"), array("Q", [0]), bytearray()
 
     def add(self, line: int, voter_id: str, address: str, name: str) -> None:
-        """Note one line's person."""
-        if self._has_ids and not address:
-            return
+        """Note one line's person. In a table with ids, only those who have an address are to be added."""
         address = address.lower()
-        key = hash(address if self._has_ids else name_key(name))
-        if (first := self._firsts.get(key)) is None:
-            self._firsts[key] = f"{line}{_SEPARATOR}{voter_id}{_SEPARATOR}{address}{_SEPARATOR}{name}"
-            return
-        if key not in self._groups:
-            number, *cells = first.split(_SEPARATOR, 3)
-            self._groups[key] = [Entry(int(number), *cells)]
-        self._groups[key].append(Entry(line, voter_id, address, name))
+        self._hashes.append(hash(address if self._has_ids else name_key(name)))
+        self._texts += f"{line}{_SEPARATOR}{voter_id}{_SEPARATOR}{address}{_SEPARATOR}{name}".encode(
+            errors="replace"
+        )
+        self._ends.append(len(self._texts))
+
+    @cached_property
+    def _groups(self) -> list[list[Entry]]:
+        """The entries that have the same hash as another, together."""
+        repeated = {one for one, following in pairwise(sorted(self._hashes)) if one == following}
+        groups = defaultdict(list)
+        for index, key in enumerate(self._hashes):
+            if key in repeated:
+                line, *cells = (
+                    self._texts[self._ends[index] : self._ends[index + 1]].decode().split(_SEPARATOR, 3)
+                )
+                groups[key].append(Entry(int(line), *cells))
+        return list(groups.values())
 
     @property
     def has_any(self) -> bool:
-        """Whether any two lines may be one person's."""
+        """Whether any two lines may be one person's. Like the methods below, it is for after the last `add`."""
         return bool(self._groups)
 
     def find(self, ignored: Collection[int]) -> Iterator[tuple[Entry, int]]:
@@ -80,7 +90,7 @@ class Doubles:
         ]
 
     def _namesakes(self, ignored: Collection[int]) -> Iterator[list[Entry]]:
-        for group in self._groups.values():
+        for group in self._groups:
             by_name = defaultdict(list)
             for entry in group:
                 if entry.line not in ignored:

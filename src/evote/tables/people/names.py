@@ -20,7 +20,8 @@ def name_parts(first_name: str, name: str) -> tuple[str, str]:
 
 def whole_name(first_name: str, name: str) -> str:
     """Return a person's name as rolls, ballots and letters show it. The arguments are those of `name_parts`."""
-    return " ".join(name_parts(first_name, name)).strip()
+    first_name, name = name_parts(first_name, name)
+    return f"{first_name} {name}".strip()
 
 
 def split_whole_name(first_name: str, name: str) -> tuple[str, str]:

@@ -16,7 +16,7 @@ from evote.tables.header import Column
 from evote.tables.line_report import READ_IN_DOUBT, LineReason, LineReport, NotedLine, format_lines
 from evote.tables.people.doubles import Doubles
 from evote.tables.people.names import split_whole_name, whole_name
-from evote.tables.people.stray_rows import NO_PERSON, RowShapes, is_total_row
+from evote.tables.people.stray_rows import NO_PERSON, RowShapes, is_total_row, may_be_total
 from evote.tables.people.table_end import TableEnd
 from evote.tables.reading import TableReader
 from evote.tables.row_errors import BadLine, Faults
@@ -95,7 +95,7 @@ class PeopleReader:
             if not own[1] or header.has_whole_names:
                 cells = self._with_name(line, cells, own, address)  # noqa: PLW2901
                 own = own[0], cell_at(cells, self._name), cell_at(cells, self._first_name)
-            if self._doubles and own[1]:
+            if self._doubles and own[1] and (address or self._id is None):
                 self._doubles.add(line, own[0], address, whole_name(own[2], own[1]))
             report.people += 1
             yield line, cells
@@ -107,18 +107,20 @@ class PeopleReader:
     def _reason_against(self, cells: list[str], own: tuple[str, str, str], address: str) -> LineReason | None:
         """Return what a row by itself says against being a person."""
         header, (voter_id, name, first_name) = self.header, own
-        if not (
-            first_name[:1].isalpha() or "@" in address or cell_at(cells, header.positions.get("contests"))
-        ):
-            row = {column: cell_at(cells, place) for column, place in header.positions.items()}
-            for column in self._reader.columns:
-                if column.holds in ("id", "name") and column.name in row:
-                    row["voter_id" if column.holds == "id" else "name"] = row.pop(column.name)
-            if not (voter_id.startswith("'") or name.startswith("'")) and is_total_row(row):
-                return LineReason.TOTAL
+        if not (first_name[:1].isalpha() or "@" in address) and may_be_total(cells) and self._is_total(cells):
+            return LineReason.TOTAL
         if header.substituted and name.count("@") != 1 and (name or not voter_id):
             return LineReason.NO_ADDRESS
         return LineReason.STRUCK if self._reader.is_struck(cells) else None
+
+    def _is_total(self, cells: list[str]) -> bool:
+        row = {column: cell_at(cells, place) for column, place in self.header.positions.items()}
+        for column in self._reader.columns:
+            if column.holds in ("id", "name") and column.name in row:
+                row["voter_id" if column.holds == "id" else "name"] = cell = row.pop(column.name)
+                if cell.startswith("'"):  # marked as intentional
+                    return False
+        return is_total_row(row)
 
     def _doubt(self, line: int, reason: LineReason, cells: Iterable[str], first: int = 0) -> bool:
         """Note a line that may be nobody; return whether that is still open, as it is unless the person kept it."""

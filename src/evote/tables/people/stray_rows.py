@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from array import array
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
 from evote.encoding.text_decoding import plain_words
@@ -27,6 +27,9 @@ _FOOTER: Final = re.compile(
     r"|[0-9]+ (adherent|candidate?|salarie|membre|personne|agent|electeur|ligne"
     r"|enregistrement|member|row|record)s?( .*)?"
     r"|page [0-9]+( .*)?|(edite|imprime|exporte|genere|printed|exported|generated)e? (le|par|on|by) .*"
+)
+_TOTAL_STEM: Final = re.compile(
+    r"tota|effectif|nombre|nb|somme|page|dit|imprim|export|g\w\W?n\w\W?r|printed|[0-9]\W+[^\W\d]"
 )
 _TOTAL_LABEL: Final = re.compile("((sous |sub ?)?total|nombre|nb|effectif|somme)( .*)?|.* total")
 _NUMBER: Final = re.compile(r"\(?[0-9][0-9\s.,/%()-]*")
@@ -60,10 +63,17 @@ _Sign = tuple[str, bool]
 _Own = tuple[str, str, str]
 
 
+def may_be_total(cells: Iterable[str]) -> bool:
+    """Tell quickly whether a row has a trace of the words that `is_total_row` looks for. Most rows have none."""
+    return bool(_TOTAL_STEM.search("_".join(cells).lower()))
+
+
 def is_total_row(row: Mapping[str, str]) -> bool:
     """Tell whether a row, given by column name, is a total, a subtotal or a footer rather than a person."""
     name = row.get("name", "")
     if row.get("first_name", "")[:1].isalpha() or row.get("contests") or "@" in row.get("email", ""):
+        return False
+    if not may_be_total(row.values()):
         return False
     words = {
         column: " ".join(plain_words(cell)) for column, cell in row.items() if not isinstance(cell, Verbatim)
