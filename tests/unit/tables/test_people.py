@@ -10,10 +10,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from evote import Office
 from evote.errors import ParameterError
 from evote.frontend.tables import StrayRows
 from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.office import ROLL_COLUMNS, EligibilityRules, read_roll
+from evote.storage import MemoryStorage
 from evote.tables import Faults, TableReader
 from evote.tables.formats import xls
 from evote.tables.line_report import format_lines, parse_lines
@@ -113,6 +115,18 @@ def test_double_is_named_and_read_until_it_is_decided(content, doubles):
         == len(names(content, skip_lines=doubles)) + len(doubles)
         == content.count("\n") - 1
     )
+
+
+def test_review_warns_of_a_double_until_it_is_decided():
+    office, data = (
+        Office.create(MemoryStorage(), MOTION),
+        (TABLES / "roll-one-line-per-purchase.csv").read_bytes(),
+    )
+    office.import_roll(data)
+    (finding,) = (finding for finding in office.review() if finding.kind == "doubtful-lines")
+    assert "no people: 5." in str(finding.text)
+    assert office.import_roll(TableReader(data, skip_lines=[5])).voters == 3
+    assert "doubtful-lines" not in [finding.kind for finding in office.review()]
 
 
 def test_excluded_line_is_no_double():

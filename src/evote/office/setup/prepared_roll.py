@@ -46,6 +46,7 @@ class PreparedRoll:
         sexes: (contest, "F", "M" or "" for unknown) -> number of electors; empty if the table has no such column.
         date_doubts: Those whose ballots would differ if the table's dates had the month first, as they may.
         last_names: Voter id -> last name, for those whose first name was in a column of its own.
+        doubtful_lines: The lines of the table of which nobody has said whether they are people.
     """
 
     roll: Roll
@@ -54,6 +55,7 @@ class PreparedRoll:
     sexes: Mapping[tuple[str, str], int] = field(default_factory=dict)
     date_doubts: tuple[str, ...] = ()
     last_names: Mapping[str, str] = field(default_factory=dict)
+    doubtful_lines: tuple[int, ...] = ()
 
     def describe_colleges(self, election: Election) -> Iterator[Phrase]:
         """Say how many electors each college has, empty ones included."""

@@ -50,6 +50,7 @@ from evote.office.setup.first_round_winners import (
     round_errors,
 )
 from evote.office.setup.paper_checks import paper_ballot_errors, paper_hours_errors, short_station_warnings
+from evote.office.setup.roll_details import read_doubtful_lines
 from evote.office.setup.small_electorates import (
     rare_weights,
     small_publication_warnings,
@@ -360,6 +361,15 @@ def _council_under_own_rules(set_up: SetUp) -> Iterator[Phrase]:
         )
 
 
+def _doubtful_lines(set_up: SetUp) -> Iterator[Phrase]:
+    if lines := read_doubtful_lines(set_up.directory):
+        yield Phrase(
+            "The roll was imported with lines in doubt, which may be doubles or no people: {lines}. Import it again, "
+            "and decide on them with --skip-line or --keep-line",
+            lines=lines,
+        )
+
+
 def _server_key(set_up: SetUp) -> Iterator[Phrase]:
     if set_up.draft.policy.is_server_held and not regime_of(set_up.draft).allows_server_key:
         yield Phrase("The server may not hold the key of a works council election; name trustees.")
@@ -405,6 +415,7 @@ CHECKS: Final = (
     Check("weights", "electors", _forbidden_weights, blocks=True),
     Check("paper-weights", "electors", _paper_weights, blocks=True),
     Check("rare-weights", "electors", _rare_weights, blocks=True),
+    Check("doubtful-lines", "electors", _doubtful_lines),
     Check("small-roll", "electors", _small_roll),
     Check("small-ranking", "electors", lambda set_up: small_ranking_warnings(set_up.draft, set_up.voters)),
     Check("large-box", "electors", lambda set_up: large_box_warnings(set_up.draft, set_up.voters)),

@@ -18,10 +18,13 @@ from evote.office.setup.roll_columns import ROLL_COLUMNS
 from evote.office.setup.roll_import import MAX_ROLL_BYTES, roll_faults
 from evote.phrases import printable
 from evote.storage.file_location_type import Location
-from evote.storage.files import is_file, read_document, remove_file, write_durably
+from evote.storage.files import is_file, read_bounded, read_document, remove_file, write_durably
 from evote.tables import TableReader
+from evote.tables.line_report import format_lines
 
 _SEXES_FILE: Final = "electorate.json"
+_DOUBTS_FILE: Final = "roll-doubts.txt"
+_MAX_DOUBTS_BYTES: Final = 1 << 16
 
 
 class _SexCount(Part):
@@ -40,7 +43,7 @@ class _Electorate(Document):
 
 def forget_details(directory: Location) -> None:
     """Remove the details of a roll that is about to be replaced, so that they never describe another."""
-    for name in (RULES_FILE, _SEXES_FILE, LAST_NAMES_FILE):
+    for name in (RULES_FILE, _SEXES_FILE, _DOUBTS_FILE, LAST_NAMES_FILE):
         if is_file(path := ElectionFolder(directory).private / name):
             remove_file(path)
 
@@ -49,6 +52,8 @@ def save_details(directory: Location, prepared: PreparedRoll) -> None:
     """Keep the details of the roll that was just imported."""
     private = ElectionFolder(directory).private
     save_last_names(private, prepared.last_names)
+    if prepared.doubtful_lines:
+        write_durably(private / _DOUBTS_FILE, format_lines(prepared.doubtful_lines).encode(), mode=0o600)
     if prepared.rules:
         write_durably(private / RULES_FILE, prepared.rules.to_csv(), mode=0o600)
     if prepared.sexes:
@@ -63,6 +68,12 @@ def read_applied_rules(directory: Location) -> EligibilityRules | None:
     """Return the rules with which the roll was imported, if any."""
     path = ElectionFolder(directory).private / RULES_FILE
     return EligibilityRules.read(path) if is_file(path) else None
+
+
+def read_doubtful_lines(directory: Location) -> str:
+    """Return the roll's `PreparedRoll.doubtful_lines`, as in "5,8-12"; "" if there are none."""
+    path = ElectionFolder(directory).private / _DOUBTS_FILE
+    return printable(read_bounded(path, _MAX_DOUBTS_BYTES).decode(errors="replace")) if is_file(path) else ""
 
 
 def read_sexes(directory: Location) -> dict[tuple[str, str], int]:

@@ -332,6 +332,7 @@ def _read_file(reader: TableReader, builder: RollBuilder, *, numbering: bool, ve
     prepared = builder.result()
     if people:
         people.finish([person.line for person in prepared.excluded])
+        prepared = replace(prepared, doubtful_lines=tuple(noted.line for noted in reader.lines.doubts))
     _verify_result(prepared, faults)
     if is_numbered:
         notice(
