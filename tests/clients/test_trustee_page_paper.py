@@ -189,7 +189,9 @@ def test_figures_replaced_after_the_press_need_another(
 def test_seal_and_postponement_state_the_paper_vote_and_a_checking_period_overlaps_it(
     tmp_path: Path, serve, visitor: Visitor
 ) -> None:
-    hosted = HostedElection.create(tmp_path / "server", paper_draft(checking_minutes=15, round=1))
+    hosted = HostedElection.create(
+        tmp_path / "server", paper_draft(checking_minutes=15, regime="fr-works-council")
+    )
     names = [("Ada", "Zola"), ("Zoé", "Abel"), *(("", f"Voter {number}") for number in range(1, 39))]
     hosted.office.import_roll(
         {"voter_id": number, "first_name": first, "name": last}
