@@ -65,7 +65,7 @@ def decisions(asked: Sequence[Question], form: Mapping[str, Any]) -> dict[str, l
         skipped = set(parse_lines(form.get("skip_lines", "")))
     except ParameterError as error:
         raise FormError(translated(error), "skip_lines") from None
-    kept = set()
+    kept = set[int]()
     for question in asked:
         for box in question.boxes:
             (skipped if box.field in form else kept).update(box.lines)

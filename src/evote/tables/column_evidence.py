@@ -7,11 +7,11 @@ A person's choice always stands. Where the cells allow two readings, the column 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Final
 
 from evote.encoding.text_decoding import name_key, plain_words
-from evote.tables.cell_shapes import NAMES, Sample, Shape, cell_at, column_samples, is_summary
+from evote.tables.cell_shapes import NAMES, ColumnSample, Sample, Shape, cell_at, column_samples, is_summary
 from evote.tables.common_columns import EMAIL, OTHER_LAST_NAMES, read_sex
 from evote.tables.formats.sheet import MAX_COLUMNS
 from evote.tables.header import Choices, Column, Header, heading_words
@@ -47,7 +47,9 @@ def judge_columns(
 class _Judge:
     def __init__(self, header: Header, columns: Sequence[Column], choices: Choices, sample: Sample) -> None:
         self._header, self._choices, self._sample = header, choices, sample
-        self._columns = {column.holds: column for column in reversed(columns) if column.holds}
+        self._columns: dict[str, Column] = {
+            column.holds: column for column in reversed(columns) if column.holds
+        }
         self._cells = column_samples(sample, min(len(header.headings), MAX_COLUMNS))
         self._words = list(map(heading_words, header.headings))
 
@@ -131,7 +133,7 @@ class _Judge:
     def drop_false_doubts(self) -> None:
         """Forget the columns whose heading suggests what their cells cannot be."""
         header = self._header
-        tests = {
+        tests: dict[str, Callable[[ColumnSample], bool]] = {
             "id": lambda cells: cells.is_full and cells.is_distinct,
             "email": lambda cells: cells.shape in (Shape.ADDRESS, Shape.EMPTY),
             "weight": lambda cells: any(any(map(str.isdigit, cell)) for cell in cells.cells),

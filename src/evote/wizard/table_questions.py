@@ -39,7 +39,7 @@ def ask_about_columns(reader: TableReader) -> bool:
 def _choose_column(reader: TableReader, name: str, labels: dict[int, str]) -> None:
     entries = [*_entries(list(labels.values())), Phrase("None of them")]
     chosen = choose(Phrase("Which column is {column}?", column=name), entries)
-    reader.choices = {**reader.choices, name: [*labels, ""][chosen]}
+    reader.choices = {**reader.choices, name: list(labels)[chosen] if chosen < len(labels) else ""}
 
 
 def ask_about_lines(reader: TableReader) -> bool:

@@ -42,7 +42,7 @@ _GROUP: Final = re.compile(
     r"(?i)(section|service|site|b[aâ]t(iment)?|escalier|[eé]tablissement|[eé]quipe|d[eé]part(e?)ment|coll[eè]ge|agence"
     r"|cat[eé]gorie|secteur|p[oô]le|team|building|branch|division)\b"
 )
-_OWN: Final = ("voter_id", "name", "first_name")
+_OWN: Final[Sequence[str]] = ("voter_id", "name", "first_name")
 _MIN_DETAILS: Final = 3  # cells beside the names, from which a row that has none stands out
 _SIGNS: Final = {
     "count as first name": 3,
