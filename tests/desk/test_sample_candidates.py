@@ -126,9 +126,9 @@ def test_unknown_headings_are_chosen_and_reading_again_undoes_the_first_reading(
     )
     assert (
         "looks like a total"
-        in at.fill({"column-1": "list", "column-2": "candidate"}).press("Use these columns").alert
+        in at.fill({"column-1": "list", "column-2": "candidate"}).press("Use these columns").text
     )
-    assert "ignored: Autre" in at.fill(skip_lines="3").press("Use these columns").text
+    assert "ignored: Autre" in at.press("Use these lines").text
     at.fill({"column-3": "list"}).press("Use these columns")
     at.save({"b0-0-seats": 1, "b1-0-seats": 1, "b1-0-nobody": True})
     for where in (office, at.office):

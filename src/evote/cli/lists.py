@@ -26,7 +26,8 @@ from evote.errors import ParameterError
 from evote.manifest import Question
 from evote.office.organiser_api import Office
 from evote.office.setup.candidate_cells import parse_reserved_seats, parse_seats
-from evote.office.setup.candidate_table import MAX_LISTS_BYTES
+from evote.office.setup.candidate_columns import MAX_LISTS_BYTES
+from evote.office.setup.independent_candidates import ALONE, TOGETHER
 from evote.office.setup.list_import import Removing
 from evote.phrases import Phrase
 from evote.tables import BadLine
@@ -79,6 +80,11 @@ def lists() -> None:
     callback=parse_assignments,
     help="The reserved seats of a college or a contest; separate categories by semicolons.",
 )
+@click.option(
+    "--independents",
+    type=click.Choice([ALONE, TOGETHER]),
+    help="Whether candidates whose list is 'Sans étiquette' or the like each stand alone, or form one list.",
+)
 @_yes_option
 @table_options
 def import_(
@@ -90,6 +96,7 @@ def import_(
     sure: bool,
     seats: dict[str, str],
     reserve: dict[str, str],
+    independents: str | None,
     **options: Any,
 ) -> None:
     """Import lists from a CSV, .xlsx, .xls or .ods file with one candidate to a line.
@@ -125,6 +132,7 @@ def import_(
             add=add,
             seats=numbers,
             reserved=reserved,
+            independents=independents or "",
         )
     questions = Office(directory).draft.questions
     for contest, entered in found.contests.items():

@@ -14,21 +14,19 @@ from datetime import date
 from fractions import Fraction
 from typing import Final
 
-from evote.encoding import is_visible, plain_words, strip_invisible_marks
+from evote.encoding import is_visible, strip_invisible_marks
 from evote.errors import ParameterError
 from evote.manifest import Option
+from evote.manifest.independent_names import means_independent
 from evote.phrases import Phrase
 
-_NO_UNION: Final = re.compile(
-    r"^(liste )?(sans etiquette|libres?|independante?s?|non syndiques?|candidat(ure)?s? libres?)$"
-)
 _MAX_LENGTH: Final = 1000
 _LA_POSTE: Final = "356000000"  # has too many establishments for the usual check digit
 
 
 def is_free_list(option: Option) -> bool:
     """Tell whether a list's affiliation, which by default is its name, says that no union presents it."""
-    return not option.unions and bool(_NO_UNION.search(" ".join(plain_words(option.affiliation))))
+    return not option.unions and means_independent(option.affiliation)
 
 
 @dataclass

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Recognising the option "None of the above" by its name, in French and English.
+"""Recognising the option "None of the above" by its name, in the voters' seven languages.
 
 Spec: MAN-16
 """
@@ -22,9 +22,17 @@ _NAME: Final = re.compile(
     r"|(personne|nobody|no one)( (de ces|parmi|of) .*)?|ni l une? ni l autre"
     r"|contre tous( les candidats)?|against all( candidates)?"
     r"|(ron )?re ?open nominations?( ron)?|(rouvrir les|reouverture des) candidatures|nota none of the above"
+    r"|keine?( ?[rs])?( (der|dieser|von|davon|(kandidat|bewerber)(in)?)( .*)?)?"
+    r"|nichts davon|niemand( (davon|von|van)( .*)?)?"
+    r"|ningun([oa]( a)?)?( (de (l[oa]s|est[oa]s|ell[oa]s)|candidat[oa]|opcion)( .*)?)?|nadie"
+    r"|nessun([oa]( a)?)?( (dei|degli|delle|di (quest[ie]|loro|ess[ie])|candidat[oa])( .*)?)?"
+    r"|nenhum( ?a)?( (d[oa]s|dest[ea]s|del[ea]s|candidat[oa]|opcao)( .*)?)?|ninguem"
+    r"|geen( (van (de|deze|(het )?bovenstaanden?|allen|beiden?|hen)|(enkele )?kandidaat)( .*)?)?"
 )
 _BLANK: Final = re.compile(
     "(vote|bulletin) (blanc|nul)|blank (vote|ballot)|abstention|abstain|ne se prononce pas"
+    "|(stimm)?enthaltung|voto (en blanco|em branco)|scheda bianca|blanco stem"
+    "|abstencion|astensione|abstencao|onthouding"
 )
 
 

@@ -23,10 +23,9 @@ if TYPE_CHECKING:
     from evote.office.remote_client.server_state import RemotePerson, RemoteState
     from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
     from evote.office.setup.candidate_cells import parse_reserved_seats
+    from evote.office.setup.candidate_columns import LIST_COLUMNS, MAX_LISTS_BYTES
     from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES, in_drawn_order
     from evote.office.setup.candidate_table import (
-        LIST_COLUMNS,
-        MAX_LISTS_BYTES,
         TableCandidate,
         TableContest,
         TableList,

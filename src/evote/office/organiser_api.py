@@ -48,6 +48,7 @@ from evote.office.lifecycle import ElectionStage, stage_of
 from evote.office.lots.commit_reveal import DrawingTable
 from evote.office.lots.manual_drawing_correction import correct_drawing
 from evote.office.setup import proxy_import
+from evote.office.setup.candidate_columns import MAX_LISTS_BYTES
 from evote.office.setup.candidate_list_editing import (
     apply_drawing,
     attach_text,
@@ -56,7 +57,6 @@ from evote.office.setup.candidate_list_editing import (
     profession_files,
     verify_lists_editable,
 )
-from evote.office.setup.candidate_table import MAX_LISTS_BYTES
 from evote.office.setup.election_folder_creation import (
     configure_stores,
     create_election_folder,
@@ -360,6 +360,7 @@ class Office(Generic[LocationT_co]):
         add: bool | None = None,
         seats: Mapping[str, int] | None = None,
         reserved: Mapping[str, Mapping[str, int]] | None = None,
+        independents: str = "",
     ) -> ImportedLists:
         """Import candidate lists from a table, making contests for any new colleges and kinds of seat (MAN-16).
 
@@ -370,6 +371,8 @@ class Office(Generic[LocationT_co]):
             add: Whether to keep the lists that the table omits; by default only in a second round.
             seats: College or contest id -> its seats. A contest that is made needs them, here or in the table.
             reserved: College or contest id -> category of staff -> the seats reserved for it.
+            independents: Whether candidates whose list is given as «Sans étiquette» or the like stand "alone" or
+                "together". By default each is a list of one, unless the table ranks them, and a notice names them.
         """
         data = table_reader(table, MAX_LISTS_BYTES)
         return import_lists(
@@ -382,6 +385,7 @@ class Office(Generic[LocationT_co]):
             reserved=reserved,
             voters=self.voters,
             clock=self.clock,
+            independents=independents,
         )
 
     def declare_no_candidates(

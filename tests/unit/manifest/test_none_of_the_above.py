@@ -18,9 +18,13 @@ def test_rejections_are_told_from_names_and_proposals() -> None:
     for name in (
         "Aucun de ces candidats", "AUCUN", "Aucun(e) des candidat(e)s", "Aucune de ces propositions", "Aucun d’entre eux",
         "Ni l'un ni l'autre", "Personne", "None of the above", "None of these", "Re-open nominations (RON)", "NOTA",
+        "Keiner der Kandidaten", "Keine/r der Genannten", "Ninguno de los anteriores", "Ningún candidato", "Niemand",
+        "Nessuno dei candidati", "Nessuna di queste", "Nenhum dos candidatos", "Geen van de kandidaten",
     ):  # fmt: skip
         assert means_none_of_the_above(name), name
     for name in ("Paul Personne", "Personne Paul", "Ron", "Ada Nota", "Aucune augmentation", "No", "Nonet"):
+        assert not means_none_of_the_above(name), name
+    for name in ("Keine Erhöhung", "Nessun aumento", "Ninguna subida", "Geen van Dijk", "Nadie Roy"):
         assert not means_none_of_the_above(name), name
 
 

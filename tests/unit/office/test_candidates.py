@@ -58,7 +58,7 @@ def ranks(office: Office) -> dict[str, int]:
 def test_non_interactive_list_import_reports_removed_candidates() -> None:
     office = council()
     with collect_notices() as told:
-        found = office.import_lists(NEWCOMER + "titulaires,Libre,CYD,1970-01-01\n")
+        found = office.import_lists(NEWCOMER + "titulaires,Libre,CYD,1970-01-01\n", independents="together")
     assert list(told.sentences) == [
         "Taken off the ballot: Ada, Bea (titulaires.listes).",
         "The file has nobody for suppleants; import its lists, or record that nobody stands (evote lists none).",

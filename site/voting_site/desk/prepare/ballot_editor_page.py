@@ -109,16 +109,25 @@ def _read_table(
     invented: set[str],
     context: dict[str, Any],
 ) -> bool:
-    """Fill the form from a spreadsheet; return False if the organiser must first say what its columns hold."""
+    """Fill the form from a spreadsheet; return False if the organiser must first say how to read it."""
     context |= earlier_menus(request)
     upload = CandidatesUpload.of(request, ballot_form.to_form(ballots))
     ballots[:], trial = ballot_form.from_form(upload.fields), ballot_form.from_form(upload.fields)
+    reader = upload.reader
     try:
         with collect_notices(alone=True) as noticed:
             filled = fill_from_table(
-                trial, upload.reader, invented, may_add=not desk_election.is_second_round
+                trial,
+                reader,
+                invented,
+                may_add=not desk_election.is_second_round,
+                independents=upload.standing,
             )
-        if not upload.reader.is_unclear:
+        upload.independents = list(dict.fromkeys(filled.independents))
+        if upload.independents and not upload.standing:
+            upload.standing = "together" if filled.are_together else "alone"
+            context["asks_about_independents"] = True
+        elif not (reader.is_unclear or reader.lines.doubts):
             ballots[:] = trial
             context |= {
                 "filled": filled,
@@ -126,7 +135,7 @@ def _read_table(
                 "remarks": noticed.sentences.values(),
             }
     except ParameterError:
-        if not (upload.reader.is_unclear and upload.reader.header.headings):
+        if not ((reader.is_unclear or reader.lines.doubts) and reader.header.headings):
             raise
     finally:
         context |= upload.context(has_filled="filled" in context)

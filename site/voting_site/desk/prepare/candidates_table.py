@@ -44,6 +44,7 @@ class ImportSummary:
         made: The ballots that were added.
         empty: The ballots of full members or substitutes that still have nobody.
         lost_affiliations: Whether people without a list had an affiliation, for which the form has no field.
+        independents: The candidates who may as well stand alone as together, and `are_together` how they were read.
     """
 
     names: list[str] = field(default_factory=list)
@@ -52,18 +53,27 @@ class ImportSummary:
     made: list[str] = field(default_factory=list)
     empty: list[str] = field(default_factory=list)
     lost_affiliations: bool = False
+    independents: list[str] = field(default_factory=list)
+    are_together: bool = True
 
 
 def fill_from_table(
-    ballots: list[BallotForm], reader: TableReader, invented: Collection[str] = (), *, may_add: bool = True
+    ballots: list[BallotForm],
+    reader: TableReader,
+    invented: Collection[str] = (),
+    *,
+    may_add: bool = True,
+    independents: str = "",
 ) -> ImportSummary:
     """Add a spreadsheet's candidates to the ballot-editing form, and return a summary of the changes.
 
     They replace the candidate lists of the same name, and the sample candidates named in `invented`. With `may_add`,
-    ballots are made for new colleges and kinds of seat.
+    ballots are made for new colleges and kinds of seat. `independents` is as in `Office.import_lists`.
     """
     forms = {
-        _target(ballot, question_form): question_form
+        replace(
+            _target(ballot, question_form), staying={} if may_add else _lists_on(question_form)
+        ): question_form
         for ballot in ballots
         for question_form in ballot.parts
         if question_form.has_seats
@@ -73,7 +83,14 @@ def fill_from_table(
     models = [ballot for ballot in ballots if [part.kind for part in ballot.parts] == ["lists"]]
     faults = FaultsWithHeadings("The lists were not imported: {reason}.", "", "", headings=CANDIDATE_HEADINGS)
     ignored = () if may_add else ("seats", "reserved")  # in a second round, these follow from the first
-    table = read_candidates(reader, list(forms), faults, ignored=ignored, may_add=may_add and bool(models))
+    table = read_candidates(
+        reader,
+        list(forms),
+        faults,
+        ignored=ignored,
+        may_add=may_add and bool(models),
+        independents=independents,
+    )
     faults.refuse_if_any()
     summary = ImportSummary()
     if _is_untouched(ballots, invented) and all(
@@ -88,6 +105,9 @@ def fill_from_table(
         question_form = forms[target]
         question_form.seats = str(contest.seats or question_form.seats)
         question_form.reserved = reserved_text(contest.reserved) or question_form.reserved
+        if contest.independents:
+            summary.independents += contest.independents.names
+            summary.are_together &= contest.independents.are_together
         if contest.lists:
             question_form.nobody = ""
             summary.names += [person.name for person in contest.candidates]
@@ -113,6 +133,13 @@ def _target(ballot: BallotForm, question_form: QuestionForm) -> CandidateTarget:
         kind,
         question_form.options * question_form.is_preferential,
     )
+
+
+def _lists_on(question_form: QuestionForm) -> dict[str, list[str]]:
+    return {
+        entry.name: [name for name, _age in question_form.people_in(entry.people)]
+        for entry in question_form.parts
+    }
 
 
 def _people_on(question_form: QuestionForm) -> list[str]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Final, Self
 
 from django.core import signing
@@ -25,10 +25,17 @@ _MAX_CARRIED_BYTES: Final = 400_000  # a server takes forms of 1 MiB
 
 @dataclass
 class CandidatesUpload:
-    """A file's reader, and the fields of the ballot form that it is to fill."""
+    """A file's reader, and the fields of the ballot form that it is to fill.
+
+    Attributes:
+        independents: The candidates who may stand alone or together, once the file has been read.
+        standing: "alone" or "together", as the organiser has said or is asked to confirm.
+    """
 
     reader: TableReader
     fields: dict[str, str]
+    independents: list[str] = field(default_factory=list)
+    standing: str = ""
 
     @classmethod
     def of(cls, request: HttpRequest, fields: dict[str, str]) -> Self:
@@ -42,7 +49,13 @@ class CandidatesUpload:
             if earlier.get("data") or earlier.get("digest") != hashlib.sha256(data).hexdigest():
                 return cls(TableReader(data), fields)
         options = TablePreview(**earlier["preview"]).options_from(form)
-        return cls(TableReader(data, **options), earlier["fields"] or fields)
+        standing = form.get("independents", "")
+        return cls(
+            TableReader(data, **options),
+            earlier["fields"] or fields,
+            earlier.get("independents", []),
+            standing if standing in ("alone", "together") else "",
+        )
 
     def context(self, *, has_filled: bool) -> dict[str, Any]:
         """Return what the page shows of how the file was read; nothing if it is no table."""
@@ -52,6 +65,8 @@ class CandidatesUpload:
             "digest": hashlib.sha256(data).hexdigest(),
             "preview": vars(preview),
             "fields": self.fields if has_filled else {},
+            "independents": self.independents,
+            "standing": self.standing,
         }
         return _context(state) if preview.headings else {}
 
@@ -60,6 +75,8 @@ def _context(state: dict[str, Any]) -> dict[str, Any]:
     labels = {**CANDIDATE_HEADINGS, "candidate": _("Last name or proposal")}
     return TablePreview(**state["preview"]).context(labels) | {
         "upload": signing.dumps(state, salt=__name__, compress=True),
+        "independents": state.get("independents"),
+        "standing": state.get("standing"),
         "is_carried": bool(state["data"]),
     }
 

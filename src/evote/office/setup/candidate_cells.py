@@ -15,6 +15,10 @@ from evote.encoding.text_decoding import plain_words
 from evote.manifest import MAX_UNION_PARTS
 from evote.office.setup.contest_names import name_words
 from evote.tables import BadLine, whole_number
+from evote.tables.people.names import whole_name
+
+Row = tuple[int, dict[str, str]]
+"""A line of a table of candidates, and its cleaned cells by column."""
 
 MAX_SEATS: Final = 1000
 _MAX_CELL_LENGTH: Final = 5000
@@ -82,3 +86,13 @@ def _union_and_parts(item: str) -> tuple[str, int]:
     if not (re.fullmatch("[0-9]{1,9}", digits) and 1 <= int(digits) <= MAX_UNION_PARTS):
         raise BadLine("{item!r} is not in the form union:parts", item=item)
     return name, int(digits)
+
+
+def candidate_name(row: dict[str, str]) -> str:
+    """Return the name of a row's candidate, as the ballot shows it."""
+    return whole_name(row["first_name"], row["candidate"])
+
+
+def list_label(row: dict[str, str], *, has_lists: bool) -> str:
+    """Return the cell that tells which list a row is on; "" if none does."""
+    return row["list"] or (row.get("name", "") if has_lists else "")

@@ -18,38 +18,37 @@ from evote.manifest import Draft
 from evote.manifest.regime import council_contests
 from evote.notices import collect_notices, notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
-from evote.office.setup.candidate_table import (
-    LIST_COLUMNS,
-    MAX_CANDIDATES,
-    MAX_LISTS_BYTES,
-    TableContest,
-    read_candidates,
-)
+from evote.office.setup.candidate_columns import LIST_COLUMNS, MAX_CANDIDATES, MAX_LISTS_BYTES
+from evote.office.setup.candidate_table import TableContest, read_candidates
 from evote.office.setup.candidate_targets import CandidateTarget, college_in, seat_kind
 from evote.office.setup.contest_names import find_college, id_from_cell, name_words
 from evote.office.setup.contests_from_table import targets_of, with_contests
 from evote.phrases import Phrase
 from evote.tables import BadLine, Faults, TableReader
 from evote.tables.header import heading_key
+from evote.tables.people.reader import PeopleReader
 
 _OF_A_COUNCIL: Final = ("college", "seat", "seats", "reserved", "category", "sex")
 
 
-def columns_to_ignore(reader: TableReader, draft: Draft, *, second_round: bool, clock: Clock) -> set[str]:
+def columns_to_ignore(
+    reader: TableReader, draft: Draft, *, second_round: bool, clock: Clock, independents: str
+) -> set[str]:
     """Return the extra columns that do not concern this election, or for which the table would be refused."""
     probe, targets = replace(reader, progress=None), targets_of(draft)
     columns = [
         replace(column, optional=column.name != "candidate", similar=column.similar * (column.name != "list"))
         for column in LIST_COLUMNS
     ]
+    nobody = Faults("{reason}", "", "")
     try:
-        with collect_notices():
+        with collect_notices(alone=True):
+            people = PeopleReader(probe, columns, nobody, MAX_LISTS_BYTES, doubles=False)
             rows = [
                 {name: cells[place] for name, place in probe.header.positions.items() if place < len(cells)}
-                for _, cells in islice(
-                    probe.open(columns, Faults("{reason}", "", ""), MAX_LISTS_BYTES), MAX_CANDIDATES
-                )
+                for _, cells in islice(people.rows(), MAX_CANDIDATES)
             ]
+            people.finish()
     except ParameterError:
         return set()  # the import itself says why
     by_id = {name: target for target in targets for name in (target.name, target.name.partition(".")[0])}
@@ -67,8 +66,11 @@ def columns_to_ignore(reader: TableReader, draft: Draft, *, second_round: bool, 
     else:
         ignored |= extra & {*_OF_A_COUNCIL, "affiliation", "unions"}
 
+    if nobody.found:  # a total or a head count is no fault of a column
+        return ignored
+
     def fault_without(names: Collection[str]) -> Phrase | None:
-        return _fault(probe, draft, names, may_add=not second_round, clock=clock)
+        return _fault(probe, draft, names, may_add=not second_round, clock=clock, independents=independents)
 
     if extra == ignored or fault_without(ignored) is None or fault_without(extra) is not None:
         return ignored
@@ -109,15 +111,18 @@ def _telling_apart(
 
 def read_with_ages(
     reader: TableReader,
-    draft: Draft,
+    targets: Sequence[CandidateTarget],
     faults: Faults,
     ignored: Collection[str],
     clock: Clock,
     *,
     may_add: bool,
+    independents: str,
 ) -> tuple[dict[CandidateTarget, TableContest], AgeColumn]:
     """Read a table's candidates and their ages without these columns, or refuse its bad lines."""
-    table = read_candidates(reader, targets_of(draft), faults, may_add=may_add, ignored=ignored, clock=clock)
+    table = read_candidates(
+        reader, targets, faults, may_add=may_add, ignored=ignored, clock=clock, independents=independents
+    )
     cells = {person.line: person.age for contest in table.values() for person in contest.candidates}
     ages = AgeColumn(cells, faults, clock)
     faults.refuse_if_any()
@@ -125,13 +130,27 @@ def read_with_ages(
 
 
 def _fault(
-    reader: TableReader, draft: Draft, ignored: Collection[str], *, may_add: bool, clock: Clock
+    reader: TableReader,
+    draft: Draft,
+    ignored: Collection[str],
+    *,
+    may_add: bool,
+    clock: Clock,
+    independents: str,
 ) -> Phrase | None:
     """Return why the table is refused without these columns, if it is."""
     faults = Faults("{reason}", "", "")
     try:
-        with collect_notices():
-            table, _ = read_with_ages(replace(reader), draft, faults, ignored, clock, may_add=may_add)
+        with collect_notices(alone=True):
+            table, _ = read_with_ages(
+                replace(reader),
+                targets_of(draft),
+                faults,
+                ignored,
+                clock,
+                may_add=may_add,
+                independents=independents,
+            )
             with_contests(draft, table)
     except BadLine as fault:
         return fault.phrase

@@ -8,116 +8,44 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import dataclass, field
 from functools import cache
 from hashlib import sha256
 from itertools import islice
 from typing import Final
 
 from evote._internal.clock import Clock, system_clock
-from evote.encoding.text_decoding import plain_words
+from evote.manifest.none_of_the_above_names import means_blank_vote, means_none_of_the_above
 from evote.notices import notice
-from evote.office.setup.candidate_cells import parse_rank, parse_reserved_seats, parse_seats, parse_unions
-from evote.office.setup.candidate_targets import PROPOSALS, CandidateTarget, TargetFinder
+from evote.office.setup.candidate_cells import (
+    Row,
+    candidate_name,
+    list_label,
+    parse_rank,
+    parse_reserved_seats,
+    parse_seats,
+    parse_unions,
+)
+from evote.office.setup.candidate_columns import (
+    MAX_CANDIDATES,
+    MAX_LISTS_BYTES,
+    choose_columns,
+    is_headed_as_options,
+    proposal_targets,
+)
+from evote.office.setup.candidate_targets import CandidateTarget, TargetFinder
 from evote.office.setup.contest_names import id_from_cell, name_words
+from evote.office.setup.independent_candidates import Independents, separate_independents
 from evote.params import MAX_OPTIONS
 from evote.phrases import Phrase
-from evote.tables import (
-    FIRST_NAME,
-    LAST_NAME,
-    SEX,
-    BadLine,
-    Column,
-    Faults,
-    TableReader,
-    contains_date,
-    parse_birth_date,
-    read_sex,
-)
-from evote.tables.header import heading_words
-from evote.tables.people.stray_rows import is_total_row
+from evote.tables import BadLine, Faults, Header, TableReader, contains_date, parse_birth_date, read_sex
+from evote.tables.cell_shapes import cell_at
+from evote.tables.people.names import whole_name
+from evote.tables.people.reader import PeopleReader
 
-MAX_LISTS_BYTES: Final = 16 << 20
-"""The size limit of a table of candidates."""
-MAX_CANDIDATES: Final = 20_000
-_UNION: Final = "syndicat|organisation( syndicale)?|etiquette( syndicale)?|(trade )?union"
-LIST_COLUMNS: Final = (
-    Column("contest", ("scrutin",), filled=True, similar=("ballot",)),
-    Column("list", ("liste",), filled=True, similar=("liste (de candidats|syndicale|presentee)", _UNION)),
-    Column("name", ("list name", "nom de la liste"), optional=True),
-    Column(
-        "affiliation",
-        ("appartenance",),
-        optional=True,
-        similar=("(affiliation|appartenance) syndicale", _UNION),
-        possible="affili",
-    ),
-    Column(
-        "unions",
-        ("syndicats",),
-        optional=True,
-        similar=("repartition( des (suffrages|voix))?",),
-        possible="liste commune|repartition",
-    ),
-    Column(
-        "candidate",
-        ("last name", "nom", "candidat"),
-        filled=True,
-        similar=(*LAST_NAME.similar, "nom complet|(full|candidate) name|candidate?s|candidat e"),
-    ),
-    FIRST_NAME,
-    Column(
-        "position",
-        ("rank", "order", "ordre", "rang"),
-        optional=True,
-        filled=True,
-        similar=(
-            "(rang|ordre|position|place) (sur la liste|dans la liste|de presentation)|(n|no|numero) d ordre",
-        ),
-        possible=r"\b(rang|ordre|place)\b",
-    ),
-    Column("age", ("age rank", "rang d'âge"), optional=True),
-    Column(
-        "born",
-        ("date of birth", "birth date", "naissance", "né(e) le", "date de naissance"),
-        optional=True,
-        similar=("date (de )?naiss(ance)?|nee? le|ddn|dob",),
-    ),
-    Column(
-        "college",
-        ("collège",),
-        optional=True,
-        filled=True,
-        similar=("college electoral|((n|no|numero|nom|libelle) )(d[eu] )?college",),
-        possible="college",
-    ),
-    Column(
-        "seat",
-        ("kind of seat", "T/S", "type de siège"),
-        optional=True,
-        filled=True,
-        similar=("titulaires? (ou )?suppleant(s| e)?|tit supp?",),
-        possible="titulaire|suppleant|^(siege|mandat|type|qualite)$",
-    ),
-    Column(
-        "seats",
-        ("nombre de sièges", "sièges", "sièges à pourvoir"),
-        optional=True,
-        similar=("nb (de )?sieges",),
-    ),
-    Column("reserved", ("reserved seats", "sièges réservés"), optional=True),
-    Column("category", ("catégorie",), optional=True, similar=("categorie professionnelle|csp",)),
-    SEX,
-)
-"""The columns of a table of candidates, for `evote.tables.read_rows`."""
 _ONE_UNION: Final = re.compile("(?!.* (et|and|-) )[^;:,%/+&]+")
-_PROPOSAL_HEADING: Final = (
-    "((nom|titre|intitule|libelle) (du|de la|de l) )?"
-    "(proposal|proposition|projec?t|idee|idea|resolution|motion|suggestion)s?"
-)
 _OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
-_Row = tuple[int, dict[str, str]]  # its line, and its cells by column
 
 
 @dataclass(frozen=True, slots=True)
@@ -159,12 +87,14 @@ class TableList:
 class TableContest:
     """What a table says of one question: its lists by id, its seats or 0, and its reserved seats by category.
 
-    Proposals have no id yet, and are listed by line.
+    Proposals have no id yet, and are listed by line. `independents` is set if some candidates may as well stand
+    alone as together.
     """
 
     lists: dict[str, TableList] = field(default_factory=dict)
     seats: int = 0
     reserved: dict[str, int] = field(default_factory=dict)
+    independents: Independents | None = None
 
     @property
     def candidates(self) -> list[TableCandidate]:
@@ -180,6 +110,7 @@ def read_candidates(
     may_add: bool = True,
     ignored: Collection[str] = (),
     clock: Clock = system_clock,
+    independents: str = "",
 ) -> dict[CandidateTarget, TableContest]:
     """Read a table of candidates, and return what it says of each target that it names or adds.
 
@@ -187,6 +118,7 @@ def read_candidates(
         faults: Collects the bad lines; call its `refuse_if_any` before using the result.
         may_add: Whether a college or kind of seat that no target has gives a new one. Such a target may have no lists.
         ignored: The optional columns that are not read unless they are chosen.
+        independents: As in `Office.import_lists`.
 
     Raises:
         ParameterError: The file is unreadable, lacks a column, or names nobody (MAN-16).
@@ -194,10 +126,27 @@ def read_candidates(
     choices, finder = reader.choices, TargetFinder(targets, may_add=may_add)
     reader.choices = {**dict.fromkeys(ignored, ""), **choices}
     try:
-        rows = list(_rows(reader, targets, faults))
+        people = PeopleReader(
+            reader, choose_columns(reader, targets, faults), faults, MAX_LISTS_BYTES, doubles=False
+        )
+        of_proposals = proposal_targets(people.header, targets)
+        cells = list(
+            islice(people.rows(_option_test(people.header, targets, of_proposals)), MAX_CANDIDATES + 1)
+        )
+        if len(cells) > MAX_CANDIDATES:
+            raise faults.error(
+                Phrase("the file exceeds the limit of {most:,} candidates", most=MAX_CANDIDATES)
+            )
+        rows = list(reader.clean_rows(iter(cells), faults, least=1 + all(target.kind for target in targets)))
     finally:
         reader.choices = choices
-    found = _read_contests(rows, finder, _proposal_targets(reader, targets) if rows else set(), faults, clock)
+    found = defaultdict[CandidateTarget, TableContest](TableContest)
+    for target, own in _rows_by_target(rows, finder, faults).items():
+        if target not in of_proposals:
+            people.find_doubles_among((line, candidate_name(row)) for line, row in own)
+            found[target].independents = separate_independents(own, target, independents)
+        _enter_rows(found[target], target, own, faults, clock, are_proposals=target in of_proposals)
+    people.finish()
     if not found and not faults.found:
         raise faults.error(Phrase("it names no candidate"))
     for target, contest in found.items():
@@ -209,116 +158,74 @@ def read_candidates(
     return {target: found[target] for target in finder.targets if target in found}
 
 
-def _proposal_targets(reader: TableReader, targets: Sequence[CandidateTarget]) -> set[CandidateTarget]:
-    """Return the targets whose options are proposals and not people, by the draft or by the column's heading."""
-    says_so = re.fullmatch(_PROPOSAL_HEADING, " ".join(plain_words(reader.header.heading_of("candidate"))))
-    return {target for target in targets if target.options == PROPOSALS or (target.options and says_so)}
+def _option_test(
+    header: Header, targets: Sequence[CandidateTarget], of_proposals: Collection[CandidateTarget]
+) -> Callable[[list[str]], bool]:
+    """Return a test for the rows that are options but not people: proposals, and "None of the above"."""
+    finder, positions = TargetFinder(targets, may_add=False), header.positions
+    are_all = len(of_proposals) == len(targets) or is_headed_as_options(header)
+
+    @cache
+    def has_proposals(contest: str, college: str) -> bool:
+        try:
+            return finder.find(contest, college, is_only_college=True) in of_proposals
+        except BadLine:
+            return False
+
+    def is_option(cells: list[str]) -> bool:
+        first_name, name, contest, college = (
+            cell_at(cells, positions.get(column))
+            for column in ("first_name", "candidate", "contest", "college")
+        )
+        if name and (are_all or (of_proposals and has_proposals(contest, college))):
+            return True
+        name = whole_name(first_name, name)
+        return means_none_of_the_above(name) or means_blank_vote(name)
+
+    return is_option
 
 
-def _read_contests(
-    rows: list[_Row], finder: TargetFinder, of_proposals: set[CandidateTarget], faults: Faults, clock: Clock
-) -> defaultdict[CandidateTarget, TableContest]:
-    """Enter each row under its target, and collect the bad lines in `faults`."""
-    found = defaultdict[CandidateTarget, TableContest](TableContest)
+def _rows_by_target(
+    rows: list[Row], finder: TargetFinder, faults: Faults
+) -> dict[CandidateTarget, list[Row]]:
+    found = defaultdict(list)
     colleges, find = defaultdict(set), cache(finder.find)
     for _, row in rows:
         colleges[id_from_cell(row["contest"])].add(name_words(row["college"]))
     for line, row in rows:
+        is_only = len(colleges[id_from_cell(row["contest"])]) == 1
         try:
-            if not of_proposals:  # a total is refused as such, before its contest is looked for
-                _verify_person(row, clock)
-            is_only = len(colleges[id_from_cell(row["contest"])]) == 1
-            target = find(row["contest"], row["college"], row["seat"], is_only_college=is_only)
-            _read_seats(found[target], row)
-            if target in of_proposals:
-                _add_proposal(found[target].lists, line, row)
-                continue
-            if of_proposals:
-                _verify_person(row, clock)
-            _add_candidate(found[target].lists, line, row, has_lists=bool(target.kind))
+            found[find(row["contest"], row["college"], row["seat"], is_only_college=is_only)].append(
+                (line, row)
+            )
         except BadLine as fault:
             faults.add(line, fault)
     return found
 
 
-def _rows(reader: TableReader, targets: Sequence[CandidateTarget], faults: Faults) -> Iterator[_Row]:
-    """Return the rows. Whether `contest` and `list` are required depends on the election and on the other columns."""
-
-    def columns(*, contest: bool, lists: bool) -> list[Column]:
-        of_contest, of_list, *others = LIST_COLUMNS
-        return [
-            replace(of_contest, optional=not contest, filled=len(targets) > 1),
-            # People who stand alone must not be grouped by their union.
-            replace(of_list, optional=not lists, filled=only_lists, similar=of_list.similar * lists),
-            *(
-                replace(column, similar=column.similar + more * (column.name == "candidate"))
-                for column in others
-            ),
-        ]
-
-    more = (_PROPOSAL_HEADING, "options?") * any(target.options for target in targets)
-    only_lists = all(target.kind for target in targets)
-    reader.open(columns(contest=False, lists=False), replace(faults, found=[]), MAX_LISTS_BYTES)
-    if more and not any(target.kind for target in targets):
-        _choose_proposals_or_names(reader, targets)
-    present = reader.header.positions.keys()
-    needed = columns(
-        contest=len(targets) > 1 and present.isdisjoint({"college", "seat"}),
-        lists=only_lists and "name" not in present,
-    )
-    rows = list(islice(reader.open(needed, faults, MAX_LISTS_BYTES), MAX_CANDIDATES + 1))
-    if len(rows) > MAX_CANDIDATES:
-        raise faults.error(Phrase("the file exceeds the limit of {most:,} candidates", most=MAX_CANDIDATES))
-    return reader.clean_rows(_without_totals(iter(rows), reader, faults), faults, least=1 + only_lists)
-
-
-def _choose_proposals_or_names(reader: TableReader, targets: Sequence[CandidateTarget]) -> None:
-    """If a table has proposals and names, choose the proposals, unless the names are headed as candidates."""
-    header, chosen = reader.header, set(map(heading_words, reader.choices))
-    places = [
-        place
-        for place, heading in enumerate(header.headings)
-        if re.fullmatch(f"{_PROPOSAL_HEADING}|options?", heading_words(heading))
-        # A column of 1, 2, 3 or A, B, C only numbers them.
-        and not all(re.fullmatch("[0-9]*|[A-Z]", "".join(row[place : place + 1])) for row in reader.preview)
-    ]
-    if not places or (read := header.positions.get("candidate")) is None:
-        return
-    if read not in places and chosen.isdisjoint({"candidate", "candidat", "nom", "last name"}):
-        other = places[0]
-        if "candidat" not in heading_words(header.headings[read]) or all(
-            target.options == PROPOSALS for target in targets
-        ):
-            read, other = other, read
-            reader.choices = {**reader.choices, "candidate": header.headings[read]}
-        notice(
-            "The options were read from {heading!r}; if the vote is on {other!r}, choose that column instead.",
-            heading=header.headings[read],
-            other=header.headings[other],
-        )
-    if read in places:
-        reader.choices = {**reader.choices, "first_name": ""}
-
-
-def _without_totals(
-    rows: Iterator[tuple[int, list[str]]], reader: TableReader, faults: Faults
-) -> Iterator[tuple[int, list[str]]]:
-    """Refuse a total that names nobody as what it is, rather than for its empty cells."""
-    place = reader.header.positions["candidate"]
-    for line, cells in rows:
-        is_nobody = not any(map(str.isalpha, "".join(cells[place : place + 1])))
-        if is_nobody and any(is_total_row({"voter_id": cell}) for cell in cells):
-            faults.add(line, BadLine("it looks like a total, not a person; leave it out"))
-        else:
-            yield line, cells
+def _enter_rows(
+    contest: TableContest,
+    target: CandidateTarget,
+    rows: list[Row],
+    faults: Faults,
+    clock: Clock,
+    *,
+    are_proposals: bool,
+) -> None:
+    for line, row in rows:
+        try:
+            _read_seats(contest, row)
+            if are_proposals:
+                _add_proposal(contest.lists, line, row)
+            else:
+                _verify_person(row, clock)
+                _add_candidate(contest.lists, line, row, has_lists=bool(target.kind))
+        except BadLine as fault:
+            faults.add(line, fault)
 
 
 def _verify_person(row: dict[str, str], clock: Clock) -> None:
-    cells = {column: row[column] for column in ("contest", "college", "list", "first_name")}
-    has_first_name = any(map(str.isalpha, row["first_name"])) and any(map(str.isalpha, row["candidate"]))
-    if not has_first_name and is_total_row(cells | {"name": row["candidate"]}):
-        raise BadLine("it looks like a total, not a person; leave it out")
-    if contains_date(f"{row['first_name']} {row['candidate']}", clock) or any(
+    if contains_date(candidate_name(row), clock) or any(
         parse_birth_date(row[column], clock=clock) for column in ("candidate", "affiliation", "unions")
     ):
         raise BadLine("a name contains a date, which would be published; dates belong in the age column")
@@ -336,7 +243,7 @@ def _read_seats(contest: TableContest, row: dict[str, str]) -> None:
 
 def _add_proposal(lists: dict[str, TableList], line: int, row: dict[str, str]) -> None:
     """Add a proposal. Unlike a name, it may be long, hold a date, or differ from another by a sign alone."""
-    name = f"{row['first_name']} {row['candidate']}".strip()
+    name = candidate_name(row)
     if len(lists) >= MAX_OPTIONS:
         raise BadLine("there are too many options")
     for earlier in lists.values():
@@ -360,10 +267,7 @@ def _id_of(name: str) -> str:
 
 
 def _add_candidate(lists: dict[str, TableList], line: int, row: dict[str, str], *, has_lists: bool) -> None:
-    name, label = (
-        f"{row['first_name']} {row['candidate']}".strip(),
-        row["list"] or row.get("name", "") * has_lists,
-    )
+    name, label = candidate_name(row), list_label(row, has_lists=has_lists)
     list_id = _id_of(label)
     if not label:
         if has_lists:

@@ -6,8 +6,8 @@ Spec: MAN-16
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from difflib import get_close_matches
 from typing import Final
 
@@ -40,6 +40,7 @@ class CandidateTarget:
         titles: Its contest's title and its own; none for a contest that the table adds.
         kind: Whether lists stand for "full" members' seats or for "substitutes"; "" where people stand without lists.
         options: In a ranking or a majority judgment, whether it has "people" or "proposals"; otherwise "".
+        staying: The lists that it keeps unless the table restates them: their candidates, by the list's name.
     """
 
     name: str
@@ -47,6 +48,7 @@ class CandidateTarget:
     college: str
     kind: str
     options: str = ""
+    staying: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     @property
     def is_new(self) -> bool:

@@ -46,8 +46,9 @@ from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together
 from evote.office.setup.candidate_extra_columns import columns_to_ignore, read_with_ages
 from evote.office.setup.candidate_list_editing import in_drawn_order, verify_lists_editable
 from evote.office.setup.candidate_table import TableContest, TableList
+from evote.office.setup.candidate_targets import CandidateTarget
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
-from evote.office.setup.contests_from_table import set_seats, with_contests
+from evote.office.setup.contests_from_table import set_seats, targets_of, with_contests
 from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
 from evote.office.setup.list_balance import ListBalance
 from evote.office.setup.works_council import WorksCouncil
@@ -55,6 +56,7 @@ from evote.phrases import Joined, Phrase
 from evote.record.roll import RegisteredVoter
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.tables import BadLine, Faults, TableReader
+from evote.tables.line_report import LineReason
 
 _MAX_NAMESAKES_SHOWN: Final = 10
 Removing = Callable[[Phrase], bool]
@@ -91,6 +93,7 @@ def import_lists(
     reserved: Mapping[str, Mapping[str, int]] | None = None,
     clock: Clock = system_clock,
     voters: Callable[[], Iterable[RegisteredVoter]] = tuple,
+    independents: str = "",
 ) -> ImportedLists:
     """Import candidate lists from a spreadsheet into the draft manifest, for the contests that the file names.
 
@@ -99,7 +102,8 @@ def import_lists(
 
     Args:
         data: A table with the columns of `LIST_COLUMNS`, at most 16 MiB; untrusted.
-        two_people: The `namesakes` of `Office.import_lists`, which also describes `removing`, `seats` and `reserved`.
+        two_people: The `namesakes` of `Office.import_lists`, which also describes `removing`, `seats`, `reserved` and
+            `independents`.
         add: Whether the lists that the file does not have stay. By default they do in a second round only, where the
             first round's lists are deemed maintained. A template's invented lists never stay in a first round.
             When adding, lines for an existing list are appended to it, unless they repeat one of its names.
@@ -122,18 +126,25 @@ def import_lists(
     reader = data if isinstance(data, TableReader) else TableReader(data)
     ignored = {"seats", "reserved"} if second_round else set()  # these follow from the first round
     if not (seats or reserved):
-        ignored |= columns_to_ignore(reader, draft, second_round=second_round, clock=clock)
-    table, ages = read_with_ages(reader, draft, faults, ignored, clock, may_add=not second_round)
+        ignored |= columns_to_ignore(
+            reader, draft, second_round=second_round, clock=clock, independents=independents
+        )
+    targets = _targets(draft, add=add, second_round=second_round)
+    table, ages = read_with_ages(
+        reader, targets, faults, ignored, clock, may_add=not second_round, independents=independents
+    )
     try:
         set_seats(table, seats or {}, reserved or {})
         changed, entered = with_contests(draft, table)
     except BadLine as fault:
         raise faults.error(fault.phrase) from None
+    if not independents:
+        _note_independents(entered)
     contests, kept = _merge_questions(changed, entered, ages, faults, second_round, add=add)
     for name, question in contests.items():
         changed = changed.with_question(name, question)
     verify_election(changed)
-    if twice := [namesake for namesake in namesake_warnings(contests) if not two_people(namesake)]:
+    if twice := [each for each in _open_namesakes(contests, entered, reader) if not two_people(each)]:
         named = Joined("; ", twice[:_MAX_NAMESAKES_SHOWN])
         raise faults.error(Phrase("{named}; if these are different people, add --namesakes", named=named))
     doubts = [*reelection_warnings(directory, changed), *missing_fonts(printed_texts(changed))]
@@ -150,6 +161,51 @@ def import_lists(
     undrawn = (name for name, question in contests.items() if question.needs_drawing and not question.drawing)
     balance = WorksCouncil(directory).balance(changed)
     return ImportedLists(options, tuple(undrawn), removed, kept, tuple(balance))
+
+
+def _targets(draft: Draft, *, add: bool, second_round: bool) -> list[CandidateTarget]:
+    """Return the questions that can take candidates; when adding, each with the lists that it has."""
+    return [
+        replace(
+            target,
+            staying={
+                option.name: [person.name for person in option.candidates]
+                for option in draft.questions[target.name].options
+                if add and not is_stand_in(option, second_round=second_round)
+            },
+        )
+        for target in targets_of(draft)
+    ]
+
+
+def _note_independents(entered: _Entered) -> None:
+    for name, contest in entered.items():
+        if (found := contest.independents) and found.are_together:
+            notice(
+                "In {contest}, these independents were read as one list, since the table ranks them: {names}. If each "
+                "stands alone, add: --independents alone",
+                contest=name,
+                names=", ".join(found.names),
+            )
+        elif found:
+            notice(
+                "In {contest}, each of these independents was read as standing alone: {names}. If they stand together, "
+                "add: --independents together",
+                contest=name,
+                names=", ".join(found.names),
+            )
+
+
+def _open_namesakes(
+    questions: Mapping[str, Question], entered: _Entered, reader: TableReader
+) -> Iterator[Phrase]:
+    """Yield the names that a question has twice, unless the organiser has kept such a line as another person."""
+    kept = {noted.line for noted in reader.lines.kept if noted.reason is LineReason.DOUBLE}
+    for name, question in questions.items():
+        settled = {name_key(person.name) for person in entered[name].candidates if person.line in kept}
+        for warning in namesake_warnings({name: question}):
+            if name_key(str(warning.values["name"])) not in settled:
+                yield warning
 
 
 def _merge_questions(

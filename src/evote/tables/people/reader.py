@@ -6,7 +6,7 @@ Spec: BOX-1, MAN-16
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from itertools import chain
 from typing import Final
 
@@ -22,6 +22,7 @@ from evote.tables.reading import TableReader
 from evote.tables.row_errors import BadLine, Faults
 
 _MAX_NAMESAKES_SHOWN: Final = 30
+_BY_SHAPE: Final = frozenset({None, LineReason.UNLIKE, LineReason.FOOTER})
 _REFUSED: Final = frozenset(
     {LineReason.TOTAL, LineReason.COUNT, LineReason.NO_ADDRESS, LineReason.SAME_ADDRESS}
 )
@@ -67,8 +68,11 @@ class PeopleReader:
         self._doubts: dict[int, NotedLine] = {}
         self._nameless: list[int] = []
 
-    def rows(self) -> Iterator[tuple[int, list[str]]]:
-        """Yield the line and the raw cells of each person, with first and last name apart where they are known."""
+    def rows(self, is_option: Callable[[list[str]], bool] | None = None) -> Iterator[tuple[int, list[str]]]:
+        """Yield the line and the raw cells of each person, with first and last name apart where they are known.
+
+        The rows for which `is_option` holds, such as proposals, are yielded too, but not judged or counted as people.
+        """
         header, report = self.header, self._reader.lines
         above = (
             (line, cells, LineReason.PERSON_ABOVE)
@@ -81,6 +85,9 @@ class PeopleReader:
                 continue
             if mark is LineReason.PERSON_ABOVE and line in self._reader.skip_lines:
                 report.left_out.append(report.noted(line, LineReason.SKIPPED, cells))
+                continue
+            if is_option and mark in _BY_SHAPE and is_option(cells) and not self._reader.is_struck(cells):
+                yield line, cells
                 continue
             own = cell_at(cells, self._id), cell_at(cells, self._name), cell_at(cells, self._first_name)
             address = cell_at(cells, header.address_place)
@@ -104,10 +111,19 @@ class PeopleReader:
         """Verify the header, and yield each person's line and cleaned cells by column name, as `read_rows` does."""
         return self._reader.clean_rows(self.rows(), self._faults, least)
 
+    def find_doubles_among(self, names: Iterable[tuple[int, str]]) -> None:
+        """Look for doubles among these lines and whole names only, as among the candidates of one contest."""
+        doubles = Doubles(has_ids=False)
+        for line, name in names:
+            doubles.add(line, "", "", name)
+        for entry, first in doubles.find(()):
+            self._doubt(entry.line, LineReason.DOUBLE, [entry.name], first)
+
     def _reason_against(self, cells: list[str], own: tuple[str, str, str], address: str) -> LineReason | None:
         """Return what a row by itself says against being a person."""
         header, (voter_id, name, first_name) = self.header, own
-        if not (first_name[:1].isalpha() or "@" in address) and may_be_total(cells) and self._is_total(cells):
+        has_first_name = first_name[:1].isalpha() and not name[:1].isdigit()
+        if not (has_first_name or "@" in address) and may_be_total(cells) and self._is_total(cells):
             return LineReason.TOTAL
         if header.substituted and name.count("@") != 1 and (name or not voter_id):
             return LineReason.NO_ADDRESS

@@ -71,7 +71,8 @@ def may_be_total(cells: Iterable[str]) -> bool:
 def is_total_row(row: Mapping[str, str]) -> bool:
     """Tell whether a row, given by column name, is a total, a subtotal or a footer rather than a person."""
     name = row.get("name", "")
-    if row.get("first_name", "")[:1].isalpha() or row.get("contests") or "@" in row.get("email", ""):
+    has_first_name = row.get("first_name", "")[:1].isalpha() and not name[:1].isdigit()
+    if has_first_name or row.get("contests") or "@" in row.get("email", ""):
         return False
     if not may_be_total(row.values()):
         return False
