@@ -34,7 +34,8 @@ def flag_hints(reader: TableReader) -> Iterator[Phrase]:
 
 def _column_hint(reader: TableReader, header: Header) -> Phrase:
     name, *_ = (*header.missing, *header.doubts)
-    place, *others = header.doubts.get(name, [int(len(header.headings) > 1)])
+    example = int(len(header.headings) > 1 and (header.has_headings or 0 in header.places_read))
+    place, *others = header.doubts.get(name, [example])
     columns = {column.name: column for column in reader.columns}
     first_name = next((column.name for column in reader.columns if column.holds == "first_name"), "")
     if name in columns and columns[name].holds == "name" and others and first_name:

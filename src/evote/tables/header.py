@@ -42,7 +42,7 @@ class Column:
         substitutes: Patterns for headings. If a table lacks this column, and all its unread headings match one of them,
             the column that matches the first is read instead.
         holds: What it tells of a person. A table with a column that holds "name" is also judged by its cells, and may
-            have no headings.
+            have no headings. A "group", such as a list, is shared by several people.
     """
 
     name: str
@@ -55,7 +55,7 @@ class Column:
     fallback: str = ""
     unless: str = ""
     substitutes: tuple[str, ...] = ()
-    holds: Literal["", "id", "name", "first_name", "email", "phone", "weight"] = ""
+    holds: Literal["", "id", "name", "first_name", "email", "phone", "weight", "group"] = ""
 
 
 def heading_words(heading: str) -> str:
@@ -178,6 +178,11 @@ class Header:
         return self.positions.get(
             next((column.name for column in self._columns if column.holds == holds), usual)
         )
+
+    @property
+    def group_places(self) -> list[int]:
+        """The indices of the columns that hold a group."""
+        return [place for column, place in self._read if column.holds == "group"]
 
     @property
     def places_read(self) -> set[int]:

@@ -12,6 +12,7 @@ from evote.notices import collect_notices
 from evote.office import CandidateTarget, read_candidates
 from evote.storage import MemoryStorage
 from evote.tables import Faults, TableReader
+from support.spreadsheets import TABLES
 
 PEOPLE = CandidateTarget("chair", ("Chair",), "All", "", "people")
 PROPOSALS = CandidateTarget("works", ("Works",), "All", "", "proposals")
@@ -21,7 +22,8 @@ SUBSTITUTES = CandidateTarget("substitutes", ("Suppléants",), "All", "substitut
 
 def read(text, *targets, independents="", **options):
     """Return each list's name and candidates, and the lines in doubt."""
-    reader, faults = TableReader(text.encode(), **options), Faults("{reason}", "", "")
+    data = text if isinstance(text, bytes) else text.encode()
+    reader, faults = TableReader(data, **options), Faults("{reason}", "", "")
     with collect_notices():
         table = read_candidates(reader, targets, faults, independents=independents)
     faults.refuse_if_any()
@@ -77,9 +79,30 @@ def test_what_follows_the_table_is_left_out_and_named(more, doubts):
     )
 
 
-def test_total_is_refused_in_whichever_column_its_label_stands():
+@pytest.mark.parametrize(
+    "text", ["Prénom;Nom\nAda;Roy\nBo;Li\nTotal;2\n", "Candidat\nAda Roy\nBo Li\nTotal candidats\n"]
+)
+def test_total_is_refused(text):
     with pytest.raises(ParameterError, match="line 4: it looks like a total"):
-        read("Prénom;Nom\nAda;Roy\nBo;Li\nTotal;2\n", PEOPLE)
+        read(text, PEOPLE)
+
+
+@pytest.mark.parametrize(
+    ("text", "line"),
+    [
+        ("Liste;Nom;Prénom\nSud;Sortants;\nSud;Roy;Ada\nSud;Li;Bo\n", 2),
+        ("Liste;Nom\nSud;Ada Roy\nSud;Bo Li\n\nFait à Brest;Le secrétaire\n", 5),
+    ],
+)
+def test_heading_or_footer_is_named_although_it_fills_the_column_of_lists(text, line):
+    assert read(text, LISTS)[1] == {line: "unlike"}
+
+
+def test_struck_candidate_is_named_and_can_be_left_out():
+    data = (TABLES / "roll-struck-through.xlsx").read_bytes()
+    options, doubts = read(data, PEOPLE)
+    assert (len(options), list(doubts.values())) == (4, ["struck"])
+    assert len(read(data, PEOPLE, skip_hidden=True)[0]) == 3
 
 
 def test_double_is_somebody_who_stands_twice_in_one_contest():

@@ -24,8 +24,14 @@ MAX_LISTS_BYTES: Final = 16 << 20
 MAX_CANDIDATES: Final = 20_000
 _UNION: Final = "syndicat|organisation( syndicale)?|etiquette( syndicale)?|(trade )?union"
 LIST_COLUMNS: Final = (
-    Column("contest", ("scrutin",), filled=True, similar=("ballot",)),
-    Column("list", ("liste",), filled=True, similar=("liste (de candidats|syndicale|presentee)", _UNION)),
+    Column("contest", ("scrutin",), filled=True, similar=("ballot",), holds="group"),
+    Column(
+        "list",
+        ("liste",),
+        filled=True,
+        similar=("liste (de candidats|syndicale|presentee)", _UNION),
+        holds="group",
+    ),
     Column("name", ("list name", "nom de la liste"), optional=True),
     Column(
         "affiliation",
@@ -73,6 +79,7 @@ LIST_COLUMNS: Final = (
         filled=True,
         similar=("college electoral|((n|no|numero|nom|libelle) )(d[eu] )?college",),
         possible="college",
+        holds="group",
     ),
     Column(
         "seat",
@@ -81,6 +88,7 @@ LIST_COLUMNS: Final = (
         filled=True,
         similar=("titulaires? (ou )?suppleant(s| e)?|tit supp?",),
         possible="titulaire|suppleant|^(siege|mandat|type|qualite)$",
+        holds="group",
     ),
     Column(
         "seats",

@@ -26,6 +26,7 @@ _FOOTER: Final = re.compile(
     r"(sous |sub ?)total.*|(grand |effectif |nombre )?(total|totaux|effectif)( general)?( [0-9].*)?|nombre de? .*"
     r"|[0-9]+ (adherent|candidate?|salarie|membre|personne|agent|electeur|ligne"
     r"|enregistrement|member|row|record)s?( .*)?"
+    r"|(total|nombre)( des?)? candidat(e|ure)?s( .*)?"
     r"|page [0-9]+( .*)?|(edite|imprime|exporte|genere|printed|exported|generated)e? (le|par|on|by) .*"
 )
 _TOTAL_STEM: Final = re.compile(
@@ -93,6 +94,7 @@ class RowShapes:
         self._has_contests = "contests" in header.positions
         self._has_weights = header.place_of("weight") is not None
         self._has_first_names = header.place_of("first_name") is not None
+        self._groups = header.group_places
         self._name_shape = header.name_shape
         self._shapes = Counter[tuple[_Sign, ...]]()
         self._lines = defaultdict[tuple[_Sign, ...], "array[int]"](lambda: array("I"))
@@ -133,7 +135,9 @@ class RowShapes:
             if is_bare:
                 yield "bare", True
         elif self._has_first_names:
-            if is_bare:
+            if is_bare or (
+                not first_name and set(others) <= {cell_at(cells, place) for place in self._groups}
+            ):
                 yield "lone name", True
             elif len(others) < _MIN_DETAILS:
                 yield "few details", not others

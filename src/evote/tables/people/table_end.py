@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from evote.tables.cell_shapes import NAMES, cell_at, is_address, shape_of
+from evote.tables.cell_shapes import NAMES, Shape, cell_at, is_address, shape_of
 from evote.tables.header import Header, heading_key
 from evote.tables.line_report import LineReason
 from evote.tables.reading import TableReader
@@ -57,8 +57,17 @@ class TableEnd:
                 if self._rows < 100:  # enough to tell how the table is written
                     self._rows += 1
                     self._single_cell_rows += _has_one_cell(cells)
-                yield line, cells, None
+                yield line, cells, LineReason.UNLIKE if is_apart and self._is_prose(cells) else None
         yield from self._judged(apart, is_last=True)
+
+    def _is_prose(self, cells: Sequence[str]) -> bool:
+        """Tell whether a row has a phrase where the others have a name, as in «Fait à Brest | Le secrétaire»."""
+        header = self._header
+        return (
+            header.name_shape in NAMES
+            and shape_of(cell_at(cells, header.place_of("name"))) is Shape.TEXT
+            and not any(map(is_address, cells))
+        )
 
     def _as_header(self, line: int, cells: Sequence[str], *, is_apart: bool) -> Header | None:
         """Return the headings in a row, if it names the people's column and another."""
