@@ -136,7 +136,7 @@ def test_declining_draft_exits_ceremony_wizard(at) -> None:
     folder = at("ready")
     shutil.rmtree(folder / "ceremony")
     session = ceremony_of(folder)
-    with answering("no"), pytest.raises(QuitSession):
+    with answering("no", "Correct something else"), pytest.raises(QuitSession):
         step(session, "as it is set up").perform()
     assert not step(session, "as it is set up").done
     with answering("yes"):

@@ -195,6 +195,7 @@ def test_dropped_ballot_is_found_by_its_receipt_and_the_vote_cancelled_without_a
     alice.reaches("destroy")
     assert REASON in alice.text()
     assert "The organiser is closing the file" in alice.text()
+    assert "R2314-17" not in alice.text()
     examine(alice, axe)
     alice.tick("destroyed")
     alice.press("destroy")
@@ -269,7 +270,9 @@ def test_withdrawn_cancellation_binds_its_signer_and_abandonment_binds_nobody(
 def test_unattended_checking_screen_locks_and_share_of_an_abandoned_vote_is_destroyed(
     tmp_path: Path, serve: Callable, visitor: Visitor
 ) -> None:
-    hosted = HostedElection.create(tmp_path / "server", hosted_draft(checking_minutes=1440))
+    hosted = HostedElection.create(
+        tmp_path / "server", hosted_draft(checking_minutes=1440, regime="fr-works-council")
+    )
     serve(hosted.run_until("decryption"))
     alice = visitor(hosted, "alice")
     alice.unlock()
@@ -284,6 +287,7 @@ def test_unattended_checking_screen_locks_and_share_of_an_abandoned_vote_is_dest
     alice.reads("The organiser is closing the file")
     alice.unlock()
     alice.reads("these ballots can never be counted")
+    assert "R2314-17" in alice.text()
     alice.tick("destroyed")
     alice.press("destroy")
     alice.reads("and is closing its file")
@@ -325,9 +329,10 @@ def test_second_seal_lists_its_differences_and_shared_rules_once_until_it_is_del
 def test_file_closed_on_a_provisional_result_takes_no_statement(
     tmp_path: Path, serve: Callable, visitor: Visitor
 ) -> None:
-    hosted = HostedElection.create(tmp_path / "server", hosted_draft())
+    hosted = HostedElection.create(tmp_path / "server", hosted_draft(regime="fr-works-council"))
     serve(hosted.run_until("minutes"))
     alice = visitor(hosted, "alice")
     record_provisional_result(hosted.folder, hosted.clock.now)
     close_the_file(hosted, alice)
     alice.reads("This page has not checked that, and signs nothing")
+    assert "R2314-17" in alice.text()
