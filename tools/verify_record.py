@@ -1149,7 +1149,7 @@ def audience(m: Object) -> dict[str, tuple[Fraction, Fraction]]:
         q, alone = c.questions[of_lists[0]], "substitutes_of" not in c and named_for(c) != [SUBSTITUTE]
         if "regime" in m:
             included = c.id in full or alone
-        else:  # MAN-21: it is guessed
+        else:  # it is guessed
             included = is_of_seats(c) and q.result.quorum.numerator and (c.id in full or q.strike and alone)
         if included:
             counted.append((c, q))

@@ -284,8 +284,8 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "reserved": Phrase("One reserved seat went to a candidate of its category, and another stayed vacant."),
     "reserved-by-age": Phrase("Two lists could fill a reserved seat, and the older candidate took it."),
     "quorum-of-people": Phrase("A single voter reached a quorum of votes, but not one of people."),
-    "declared": Phrase("A works council declares its regime and its round, in format version 5."),
     "run-off": Phrase("Two options are tied for the last seat, which is left to a run-off."),
+    "declared": Phrase("A works council declares its regime and its round, in format version 5."),
     "none-of-the-above": Phrase(
         "A seat stayed vacant, as only one candidate came ahead of 'None of the above'."
     ),
@@ -347,6 +347,7 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
     "paired-errors": Phrase("The proofs of two ballots are wrong in a way that cancels out."),
     "no-unit": Phrase("A ballot holds a number that would destroy the sum."),
     "second-form": Phrase("A ballot writes its number in another form."),
+    "regime-in-version-4": Phrase("A manifest declares its regime, which its format version does not allow."),
     "other-json": Phrase("A ballot has a space that does not belong there."),
     "foreign-ballot": Phrase("A ballot of another election is in the box."),
     "another-closing": Phrase(
@@ -416,7 +417,6 @@ SENTENCES: Final[Mapping[str, Phrase]] = {
         "A reserved seat that had to stay vacant went to a candidate outside its category."
     ),
     "reserved-seat-by-votes": Phrase("Votes decided a reserved seat, although age was sealed."),
-    "regime-in-version-4": Phrase("A manifest declares its regime, which its format version does not allow."),
     "quorum-by-votes": Phrase("A quorum of people was counted in votes."),
     "elected-without-run-off": Phrase("A tied option wins, although the rule calls for a run-off."),
     "none-of-the-above-wins": Phrase("'None of the above' is declared elected."),
