@@ -18,6 +18,7 @@ if TYPE_CHECKING:
         parse_birth_date, postal_address, read_id, read_rows, read_sex, tidy_postal_cell, verify_not_rounded,
         whole_number, write_table,
     )  # fmt: skip
+    from evote.tables.cell_text_cleaning import Verbatim
     from evote.tables.flag_hints import flag_hints
     from evote.tables.line_report import (
         LineReason,
@@ -69,6 +70,7 @@ __all__ = [
     "TableList",
     "TableReader",
     "UnknownName",
+    "Verbatim",
     "clean_cell",
     "column_letter",
     "contains_date",

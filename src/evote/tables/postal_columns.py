@@ -47,18 +47,21 @@ POSTAL_COLUMNS: Final = (
     _column("postal_locality", f"{_LINE}3|lieu ?dit|boite postale|bp"),
     _column("postal_postcode", f"code ?postal{_HOME}|post(al)? ?code|zip( ?code)?", "c ?p|npa"),
     _column("postal_town", f"((cp|code postal) (et )?)?ville{_HOME}|city|town", f"(commune|localite){_HOME}"),
-    _column("postal_country", f"pays{_HOME}|country"),
+    _column("postal_country", f"pays{_HOME}|country( of residence)?", "land|pais|paese|(code|iso) pays"),
 )
 """The optional columns that `postal_address` reads."""
 POSTAL_NAMES: Final = tuple(column.name for column in POSTAL_COLUMNS)
 """Their names, in the order of an address."""
 
 
-def find_postal_columns(reader: TableReader, choices: Mapping[str, str | int]) -> dict[str, int]:
+def find_postal_columns(
+    reader: TableReader, choices: Mapping[str, str | int], *, always_country: bool = False
+) -> dict[str, int]:
     """Return the index of each postal column in a table that was opened without them.
 
     Looked for afterwards, they cannot change which sheet, header or other columns are read. Of two headings that fit,
-    the first is taken. `choices` gives a column's index, or "" to do without it.
+    the first is taken. `choices` gives a column's index, or "" to do without it. A table without streets has none of
+    these columns, except its country if `always_country`.
     """
     header, found = reader.header, {}
     emails = {place for row in reader.preview for place, cell in enumerate(row) if "@" in cell}
@@ -76,7 +79,9 @@ def find_postal_columns(reader: TableReader, choices: Mapping[str, str | int]) -
         # A column that an eligibility rule tests has no second menu in which to choose it.
         elif places and (choice is None or places[0] in header.positions.values()):
             found[column.name] = places[0]
-    return found if "postal_street" in found else {}  # a town alone is rather a place of work
+    if "postal_street" in found:  # a town alone is rather a place of work
+        return found
+    return {name: place for name, place in found.items() if always_country and name == "postal_country"}
 
 
 def postal_address(row: Mapping[str, str]) -> str:

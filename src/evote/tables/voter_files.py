@@ -102,6 +102,7 @@ def _zeus(columns: Sequence[ColumnSample], width: int) -> Layout | None:
         and ids.is_varied
         and (addresses.shape is Shape.ADDRESS or (addresses.shape is Shape.EMPTY and bool(phones.cells)))
         and has_names
+        and bool(last_names.cells or not fathers.cells)  # that column would rather hold their own names
         and all(sum(map(str.isdigit, phone)) > 7 for phone in phones.cells[:3])
         and weights.shape in (Shape.NUMBER, Shape.EMPTY)
     )

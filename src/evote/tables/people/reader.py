@@ -38,6 +38,7 @@ class PeopleReader:
         faults: Collects the bad lines.
         limit: The maximum size in bytes, also once unpacked.
         doubles: Whether to look for people who are there twice.
+        is_elector: Tells whether an id is on the roll already. Its line is then a person, whatever it looks like.
 
     Attributes:
         header: How the columns were understood.
@@ -54,6 +55,7 @@ class PeopleReader:
         limit: int,
         *,
         doubles: bool = True,
+        is_elector: Callable[[str], bool] | None = None,
     ) -> None:
         self._reader, self._faults = reader, faults
         self._rows = reader.open(columns, faults, limit)
@@ -67,6 +69,7 @@ class PeopleReader:
         self._doubles = Doubles(has_ids=self._id is not None) if doubles else None
         self._doubts: dict[int, NotedLine] = {}
         self._nameless: list[int] = []
+        self._is_elector, self._electors = is_elector, set[int]()
 
     def rows(self, is_option: Callable[[list[str]], bool] | None = None) -> Iterator[tuple[int, list[str]]]:
         """Yield the line and the raw cells of each person, with first and last name apart where they are known.
@@ -96,6 +99,9 @@ class PeopleReader:
                 if mark and mark not in READ_IN_DOUBT
                 else self._reason_against(cells, own, address) or mark
             )
+            if self._is_elector and self._is_elector(own[0]):
+                self._electors.add(line)
+                reason = reason if reason is LineReason.STRUCK else None
             if reason and self._doubt(line, reason, cells) and reason not in READ_IN_DOUBT:
                 continue
             self._strays.add(line, cells, own)
@@ -170,7 +176,8 @@ class PeopleReader:
 
     def settle(self, ignored: Iterable[int] = ()) -> LineReport:
         """Complete the report, after the last row. The `ignored` lines are excluded anyway, and raise no doubt."""
-        report, strays = self._reader.lines, self._strays.strays()
+        report = self._reader.lines
+        strays = [stray for stray in self._strays.strays() if stray[0] not in self._electors]
         has_doubts = strays or self._doubts or self._nameless or (self._doubles and self._doubles.has_any)
         ignored = frozenset(ignored if has_doubts else ())  # a caller may have to compute them
         for line, is_sure, cells in strays:
@@ -199,16 +206,20 @@ class PeopleReader:
         report.doubts = sorted(noted for line, noted in self._doubts.items() if line not in ignored)
         return report
 
-    def finish(self, ignored: Collection[int] = ()) -> None:
-        """Settle the report without asking: add the lines that are surely nobody to the faults, and note the others."""
+    def finish(self, ignored: Collection[int] = (), *, strict: bool = True) -> None:
+        """Settle the report without asking: add the lines that are surely nobody to the faults, and note the others.
+
+        Unless `strict`, all are only noted. That suits an import which takes nobody but those of `is_elector`.
+        """
         report, faults = self.settle(ignored), self._faults
-        refused = [noted for noted in report.doubts if noted.reason in _REFUSED]
+        reasons = _REFUSED if strict else frozenset()
+        refused = [noted for noted in report.doubts if noted.reason in reasons]
         faults.forget(
             {noted.line for noted in refused}
         )  # its empty college is not what is wrong with a heading
         for noted in refused:
             faults.add(noted.line, _fault_of(noted))
-        others = LineReport(doubts=[noted for noted in report.doubts if noted.reason not in _REFUSED])
+        others = LineReport(doubts=[noted for noted in report.doubts if noted.reason not in reasons])
         for sentence in (*report.describe_left_out(), *others.describe_doubts()):
             notice("{remark}", remark=sentence)
 
