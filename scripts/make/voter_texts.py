@@ -20,6 +20,7 @@ from site_catalogue import SCREENS, SITE, messages_of, source_files
 CLIENT = ROOT / "clients" / "js"
 STAFF_ONLY = (
     "accounts/contact_validation.py",
+    "accounts/national_phones.py",
     "backup/schedule.py",
     "command/*",
     "demo/*",

@@ -169,7 +169,7 @@ def table_of(*rows: str) -> voter_spreadsheet_parsing.VoterTable:
             {"3": "voter_id", "5": "voter_id"},
         ),
         (["1;A;a@example.org", "2;A;a@example.org"], {}),
-        (["1234567890;A;a@example.org", "12345678901;B;b@example.org"], {"3": "voter_id"}),
+        (["1234567890;A;a@example.org", "12345678901;B;b@example.org"], {}),
     ],
     ids=["long name", "same number", "namesakes with numbers", "half are doctors"],
 )

@@ -122,6 +122,7 @@ def test_refused_addition_changes_nothing(site: Site, bureau: Bureau) -> None:
     ):
         add(desk, ZOE | {field: value})
         assert [wrong["name"] for wrong in desk.page.select("[aria-invalid]")] == [field]
+    assert "its country code" in add(desk, ZOE | {"phone": "639980001", "postal_country": "Belgique"}).alert
     assert "another tab" in desk.post("add-elector/", name="Roy").alert
     with patch.object(Exchange, "verify_submission", side_effect=OSError(5, "Input/output error")):
         assert add(desk, ZOE).alert
@@ -182,6 +183,7 @@ def test_server_seals_at_once_with_rules_weights_and_assigned_numbers(tmp_path: 
         desk.press("Continue").save({"key_holder": "server"}).fill(invite=False, small=small).press(SUBMIT)
         site.tick()
         row = {"name": "Noël", "weight": "5", "position": "actif", "postal_street": "3 rue A"}
+        row |= {"phone": "639 980 001", "postal_country": "Espagne"}
         assert "not an elector" in add(desk, row | {"position": "parti"}).alert
         assert "may show how they voted" in add(desk, row).alert
         if small == "publish":
@@ -190,9 +192,8 @@ def test_server_seals_at_once_with_rules_weights_and_assigned_numbers(tmp_path: 
             add(desk, row := row | {"weight": "2"})
         assert "has already been added" in add(desk, row).text
         assert "opens by itself" in site.look().text
-        assert (
-            voter_import.accounts_of(DeskElection(desk.office.folder))["1022"]["postal_address"] == "3 rue A"
-        )
+        added = voter_import.accounts_of(DeskElection(desk.office.folder))["1022"]
+        assert (added["postal_address"], added["phone"]) == ("3 rue A\nEspagne", "+34639980001")
         assert (len(accounts()), len(desk.office.eligibility_rules().rules)) == (21, 2)
 
 

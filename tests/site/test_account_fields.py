@@ -11,6 +11,7 @@ from evote.notices import collect_notices
 from evote.tables import BadLine
 from voting_site.accounts.contact_validation import phone_number
 from voting_site.accounts.identifier_normalisation import plain_number
+from voting_site.accounts.national_phones import read_phone
 
 pytestmark = pytest.mark.usefixtures("django_alone")
 LINE = {
@@ -30,7 +31,7 @@ def read(**changed: str) -> dict[str, str]:
 
 def test_account_table_cells_are_normalised() -> None:
     for changed, expected in (
-        ({}, {"first_name": "Anna Marie", "last_name": "Lemaire", "identifier": "ANNA7K2M", "rpps": ""}),
+        ({}, {"first_name": "", "last_name": "Anna Marie Lemaire", "identifier": "ANNA7K2M", "rpps": ""}),
         ({"first_name": "Anna", "name": "Le Maire"}, {"first_name": "Anna", "last_name": "Le Maire"}),
         ({"name": "n" * 150, "identifier": "A" * 20}, {"last_name": "n" * 150, "identifier": "A" * 20}),
         ({"number": "10000000001", "rpps": "12345"}, {"rpps": "10000000001", "professional_number": "12345"}),
@@ -95,9 +96,54 @@ def test_doubtful_phone_cell_is_refused() -> None:
         assert reason in str(raised.value.phrase)
 
 
-def test_staff_number_allows_ten_characters_after_leading_zeros() -> None:
-    assert [plain_number(one) for one in ("00 ab-12", "01234567890", "0")] == ["AB12", "1234567890", "0"]
-    for typed in ("", "12345678901", "é1"):
+def test_national_number_is_read_in_the_country_of_its_line() -> None:
+    for cell, countries, number, origin in (
+        (
+            "639 980 001",
+            "Spain Espagne España Spanien Spagna Spanje Espanha es ESP 724",
+            "+34639980001",
+            "ABROAD",
+        ),
+        ("06-39980002", "Netherlands PAYS-BAS Nederland Hollande", "+31639980002", "ABROAD"),
+        ("0470 12 34 56 (perso) / 02 223 45 67", "Belgique", "+32470123456", "ABROAD"),
+        ("078 123 45 67", "Suisse", "+41781234567", "ABROAD"),
+        ("75 12 34", "Nouvelle-Calédonie", "+687751234", "ABROAD"),
+        ("06 12 34 56 78", "Belgique Suisse Luxembourg Allemagne Frnace", "06 12 34 56 78", "LOCAL"),
+        ("0612345678", "Belgique Espagne", "0612345678", "LOCAL"),
+        ("06 12 34 56 78", "Monaco Pays-Bas", "", "UNCLEAR"),  # a mobile there too, but written as in France
+        ("0612345678", "Suisse Atlantis", "", "UNCLEAR"),  # a landline in Basel
+        ("639980001", "Belgique Atlantis", "", "UNCLEAR"),
+        ("+33 6 12 34 56 78", "Suisse Atlantis", "+33 6 12 34 56 78", "PLAIN"),
+        ("692123456", "Réunion France F 99100", "+262692123456", "PLAIN"),
+        ("06 12 34 56 78", "Guadeloupe Mayotte", "06 12 34 56 78", "PLAIN"),
+    ):
+        for country in countries.split():
+            found = read_phone(cell, country)
+            assert (found.number, found.origin.name) == (number, origin), (cell, country)
+    with override_settings(PHONE_REGION="BE"):
+        assert read_phone("06 12 34 56 78", "France").number == "+33612345678"
+        assert read_phone("0692 12 34 56", "France").number == "+262692123456"
+
+
+def test_country_may_end_the_address() -> None:
+    assert read(phone="639980001", postal_street="Calle del Olmo 1, Madrid, Spain")["phone"] == "+34639980001"
+    assert (
+        read(phone="639980001", postal_street="3 rue d’Espagne", postal_extra="ES")["phone"] == "+33639980001"
+    )
+
+
+def test_any_id_is_a_number_to_sign_in_with() -> None:
+    for typed, stored in {
+        "00 ab-12": "AB12",
+        "01234567890": "1234567890",
+        "00": "0",
+        "2024 / 017": "2024/017",
+        "Zoe\u0301.Roy": "ZOÉ.ROY",
+        "0jean-luc@example.org": "0JEAN-LUC@EXAMPLE.ORG",
+        "ß" * 100: "S" * 100,
+    }.items():
+        assert plain_number(typed) == stored
+    for typed in ("", "a\0"):
         with pytest.raises(ValueError, match=f"^{typed}$"):
             plain_number(typed)
 

@@ -279,5 +279,5 @@ def test_voter_signs_in_with_staff_number_when_site_is_configured_for_it(
     for path in ("/", "/sign-in/", "/recover/"):
         page = anna.http.get(path).text
         assert ("staff number" in page.lower(), "RPPS" in page, "Ordre" in page) == (True, False, False), path
-    assert "up to ten letters and digits" in anna.ask(ANNA["identifier"], ANNA["rpps"]).text
+    assert "Enter this number." in anna.ask(ANNA["identifier"], "\u200b").text
     assert anna.enters(anna.code_of(ANNA | {"number": "7B"}))

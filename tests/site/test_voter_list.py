@@ -114,6 +114,10 @@ def test_downloaded_list_is_corrected_and_read_back(site, language: str) -> None
     report = upload(fixed + b"1001;Anna;reached@example.org;;\n")
     for words in ("corrected: 1.", "(1003) – Type one email", "(1004) – Anna Lemaire has this address too"):
         assert words in report
+    assert "or is on an earlier line: 5." in report
+    abroad = "Numéro;Portable;Pays\n1003;639980001;Belgique\n1004;;\nTotal;2;".encode()
+    for words in ("(1003) – The country of 639980001 is unclear", "new address: 3.", "line 4: Total 2"):
+        assert words in upload(abroad)
     assert "Accounts corrected: 0." in upload(fixed)
     assert [message.to for message in mail.outbox] == [[ANNA["email"]], ["new@example.org"]]
     assert "own records. Personnel" in officer(site, "member").text

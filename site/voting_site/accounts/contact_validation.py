@@ -5,8 +5,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Callable, Iterable, Mapping
-from contextlib import suppress
+from collections.abc import Callable, Mapping
 
 from django.core.exceptions import ValidationError
 from django.core.validators import validate_email
@@ -15,11 +14,10 @@ from django.utils.translation import gettext as _
 from evote.frontend.tables import BadLine, verify_not_rounded
 from evote.frontend.text import notice
 from voting_site.accounts.identifier_normalisation import strip_invisible
-from voting_site.providers.phones import mobile_e164, phone_country, phone_region
+from voting_site.providers.phones import mobile_e164, phone_country, phone_region, valid_e164
 
 _LONGEST_ADDRESS = 254
 _LONGEST_PHONE_CELL = 100
-_PHONES_NAMED = 10
 _DECIMALS = re.compile(r"^([0-9][0-9 ]*)[.,]00?$")
 _PUNCTUATION = re.compile(r"[ ./()-]")
 _DIGITS = re.compile(r"\+?[0-9]{8,17}")
@@ -61,7 +59,7 @@ def phone_number(cell: str) -> str:
     """
     digits = _PUNCTUATION.sub("", cell := without_decimals(cell))
     if _needs_repair(digits):
-        number = _repaired(cell)
+        number = only_number(cell)
         words = _(
             "Some phone numbers were corrected: unusual dashes, labels and a landline beside a mobile are dropped, "
             "and a missing 0 is restored."
@@ -79,16 +77,9 @@ def phone_number(cell: str) -> str:
     return cell if len(cell) <= 20 else digits
 
 
-def describe_phone_repairs(people: Iterable[tuple[str, str]]) -> str:
-    """Name the first of these people, given with their phone cells, whose number is repaired; "" if there is none."""
-    cells = ((name, without_decimals(cell)) for name, cell in people if cell)
-    changed = [(name, cell) for name, cell in cells if _needs_repair(_PUNCTUATION.sub("", cell))]
-    named = []
-    for name, cell in changed[:_PHONES_NAMED]:
-        with suppress(ValueError, BadLine):  # the cell of somebody who is no elector was not validated
-            named.append(f"{name} ({cell} → {_repaired(cell)})")
-    more = f" (+{len(changed) - _PHONES_NAMED})" * (len(changed) > _PHONES_NAMED)
-    return _("Corrected phone numbers: %s.") % (", ".join(named) + more) if named else ""
+def is_repaired(cell: str) -> bool:
+    """Tell whether `phone_number` has to repair a cell."""
+    return _needs_repair(_PUNCTUATION.sub("", without_decimals(cell)))
 
 
 def _needs_repair(digits: str) -> bool:
@@ -99,13 +90,21 @@ def _has_lost_zero(digits: str) -> bool:
     return len(digits) == 9 and digits[0] in "67" and phone_region() == "FR"
 
 
-def _repaired(cell: str) -> str:
-    """Return a cell's only mobile, or else its only number. Every digit must belong to a possible number."""
+def written_numbers(cell: str) -> list[str]:
+    """Return the runs of digits in a cell, with the signs that group them."""
     if len(cell) > _LONGEST_PHONE_CELL or "@" in cell:
         raise ValueError(cell)
     text = strip_invisible(unicodedata.normalize("NFKC", cell))
     text = "".join("-" if unicodedata.category(character) == "Pd" else character for character in text)
-    numbers = {number for written in _WRITTEN_NUMBER.findall(text) for number in _numbers_in(written)}
+    return _WRITTEN_NUMBER.findall(text)
+
+
+def only_number(cell: str, region: str = "") -> str:
+    """Return a cell's only mobile, or else its only number. Every digit must belong to a possible number.
+
+    A number without a country code must exist in `region`, if that is given.
+    """
+    numbers = {number for written in written_numbers(cell) for number in _numbers_in(written, region)}
     if len(chosen := set(filter(None, map(mobile_e164, numbers))) or numbers) > 1:
         words = _("“%(cell)s” holds several phone numbers; keep one mobile number")
         raise BadLine("{remark}", remark=words % {"cell": cell})
@@ -114,18 +113,21 @@ def _repaired(cell: str) -> str:
     return chosen.pop()
 
 
-def _numbers_in(written: str) -> list[str]:
+def _numbers_in(written: str, region: str) -> list[str]:
     """Read one number or two: the signs that part two numbers also group the digits of one."""
-    if number := _possible_number(written):
+    if number := _possible_number(written, region):
         return [number]
     for gap in _PUNCTUATION.finditer(written):
-        if all(pair := [_possible_number(written[: gap.start()]), _possible_number(written[gap.end() :])]):
+        parts = written[: gap.start()], written[gap.end() :]
+        if all(pair := [_possible_number(part, region) for part in parts]):
             return pair
     raise ValueError(written)
 
 
-def _possible_number(written: str) -> str:
+def _possible_number(written: str, region: str) -> str:
     digits = _PUNCTUATION.sub("", written)
+    if region and not digits.startswith(("+", "00")):
+        return valid_e164(digits, region)
     digits = "0" * _has_lost_zero(digits) + digits
     is_whole = _DIGITS.fullmatch(digits) and (digits[0] in "+0" or len(digits) >= 10)
     return digits if is_whole and phone_country(digits) else ""

@@ -6,6 +6,8 @@ from __future__ import annotations
 import re
 import unicodedata
 
+LONGEST_NUMBER = 100
+"""The length of the longest id on a roll."""
 _DASHES = re.compile("[\u2010-\u2015\u2212]")
 _NUMBER = re.compile("(?=[0-9]{4,6}[A-Za-z]?$)0*([1-9][0-9]*)[A-Za-z]?")
 ORDRE_HEADING = (
@@ -49,22 +51,28 @@ def begins_with_department(typed: str) -> bool:
 
 
 def plain_number(typed: str) -> str:
-    """Return a staff or membership number as it is stored: without leading zeros, which spreadsheets drop.
+    """Return a staff number, login or other id as it is stored: in capitals and without spaces.
+
+    Unless it is an email address, it also loses its hyphens, and its leading zeros, which spreadsheets drop.
 
     Raises:
-        ValueError: It does not have one to ten letters and digits.
+        ValueError: It is empty, or has a control character.
     """
-    if found := re.fullmatch("0*([A-Z0-9]{1,10})", normal_identifier(typed)):
-        return found[1]
-    raise ValueError(typed)
+    text = "".join(strip_invisible(unicodedata.normalize("NFKC", typed)).split()).upper()
+    if not text or any(unicodedata.category(character) in ("Cc", "Cs") for character in text):
+        raise ValueError(typed)
+    if "@" not in text:
+        text = text.replace("-", "").lstrip("0") or "0"
+    return text[:LONGEST_NUMBER]  # the longest id may have grown, as ß does in capitals
 
 
-def number_field(number: str) -> str:
+def number_field(number: str, *, is_plain: bool = False) -> str:
     """Return which account field stores a voter's normalised number: "rpps" or "professional_number".
 
-    A number of 11 characters is an RPPS number (French register of health professionals). An empty one gives "".
+    A doctor's number of 11 digits is an RPPS number (French register of health professionals); `is_plain` says that it
+    comes from `plain_number` instead. An empty one gives "".
     """
-    return number and ("rpps" if len(number) == 11 else "professional_number")
+    return number and ("rpps" if len(number) == 11 and not is_plain else "professional_number")
 
 
 def normal_identifier(typed: str) -> str:

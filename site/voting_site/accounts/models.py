@@ -10,10 +10,16 @@ from django.conf import settings
 from django.contrib.auth.models import AbstractBaseUser
 from django.db import models
 from django.db.models import QuerySet
+from django.db.models.functions import Reverse, Right, StrIndex
 from django.utils import timezone
 
 from voting_site import sql
-from voting_site.accounts.identifier_normalisation import normal_number, number_field, plain_number
+from voting_site.accounts.identifier_normalisation import (
+    LONGEST_NUMBER,
+    normal_number,
+    number_field,
+    plain_number,
+)
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.providers.texts import GATEWAYS
 from voting_site.votes import current_vote
@@ -38,7 +44,7 @@ class Account(models.Model):
     user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE)
     vote = models.CharField(max_length=12, blank=True, default="")  # its key
     identifier = models.CharField(max_length=20, null=True, blank=True)  # noqa: DJ001 - unique unless null
-    professional_number = models.CharField(max_length=11, blank=True, db_index=True)
+    professional_number = models.CharField(max_length=LONGEST_NUMBER, blank=True, db_index=True)
     rpps = models.CharField(max_length=11, blank=True, db_index=True)
     needs_ordre_number = models.BooleanField(default=False)
     phone = models.CharField(max_length=20, blank=True)
@@ -101,6 +107,15 @@ def active_accounts() -> QuerySet[Account]:
     return vote_accounts().exclude(identifier=None).select_related("user")
 
 
+def by_last_name(accounts: QuerySet[Account]) -> QuerySet[Account]:
+    """Sort accounts. A whole name goes by its last word, unless it begins with one in capitals, as «ROY Ada» does."""
+    name = "user__last_name"
+    last_word = Right(name, StrIndex(Reverse(name), models.Value(" ")) - 1)
+    is_whole = models.Q(user__first_name="", user__last_name__regex="^[^ ]*[a-z].* [^ ]")
+    key = models.Case(models.When(is_whole, then=last_word), default=name, output_field=models.CharField())
+    return accounts.order_by(key, "user__first_name", name, "pk")
+
+
 def voters_with_accounts() -> set[str]:
     """Return the ids of the current vote's voters whose account has an identifier."""
     vote = current_vote()
@@ -109,13 +124,13 @@ def voters_with_accounts() -> set[str]:
 
 def accounts_with(number: str) -> QuerySet[Account]:
     """Return the current vote's accounts with this normalised professional, staff or RPPS (health register) number."""
-    return vote_accounts().filter(**{number_field(number): number}).select_related("user")
+    return vote_accounts().filter(**{field_of(number): number}).select_related("user")
 
 
 def signing_in_with(number: str) -> QuerySet[Account]:
     """Return those of `accounts_with` whose voters may sign in with this number."""
     accounts = accounts_with(number) if number else Account.objects.none()
-    return accounts.filter(needs_ordre_number=False) if number_field(number) == "rpps" else accounts
+    return accounts.filter(needs_ordre_number=False) if field_of(number) == "rpps" else accounts
 
 
 def read_number(typed: str) -> str:
@@ -124,6 +139,11 @@ def read_number(typed: str) -> str:
     It is read as a doctor's professional number unless the current vote has a name for it.
     """
     return plain_number(typed) if current_vote().number_name else normal_number(typed)
+
+
+def field_of(number: str) -> str:
+    """Return the account field that stores a result of `read_number`."""
+    return number_field(number, is_plain=bool(current_vote().number_name))
 
 
 def known_kinds() -> list[str]:

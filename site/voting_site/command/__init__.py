@@ -297,13 +297,20 @@ def check(folder: Path, email: str, phone: str, vote: str) -> None:
     help="Read the column with this heading or letter as NAME.",
 )
 @click.option("--sheet", default="", help="The workbook's sheet to read.")
+@click.option("--header-line", type=click.IntRange(0, 100), default=0, help="The line of the headings.")
+@click.option("--no-header", is_flag=True, help="The table has no headings: its first line is a person.")
+@click.option("--skip-line", multiple=True, metavar="LINES", help="Leave out these lines, such as 5,8-12.")
+@click.option(
+    "--keep-line", multiple=True, metavar="LINES", help="Read these lines as people, although in doubt."
+)
+@click.option("--skip-hidden", is_flag=True, help="Leave out the rows that are hidden or struck through.")
 @click.option("--electors-only", is_flag=True, help="Leave out the people in the table who are on no roll.")
 @vote_option
 def load_accounts(folder: Path, table: Path, add: bool, complete: bool, **options: Any) -> None:
     """Load the voters' accounts from CSV, .xlsx, .xls or .ods, such as the export that gave the roll.
 
-    The columns are voter, name, phone or email, and optionally identifier, number, rpps and openid. Voters who are
-    changed or removed are signed out at once.
+    The columns are voter, name, phone or email, and optionally identifier, number, rpps and openid. The file is read
+    as by evote roll import, with the same options. Voters who are changed or removed are signed out at once.
     """
     manage(folder, "load_accounts", table, *["--add"] * add, *["--all"] * complete, **options)
 

@@ -9,7 +9,7 @@ from django.db import transaction
 from django.db.models import QuerySet
 from django.utils import timezone
 
-from voting_site.accounts.models import Account, active_accounts
+from voting_site.accounts.models import Account, active_accounts, by_last_name
 from voting_site.mailings import control, reach, wording
 from voting_site.outbox import queue
 from voting_site.outbox.models import Message, Priority
@@ -28,7 +28,7 @@ def invite_again(account: Account) -> str:
 
 def letter_accounts(*, everybody: bool) -> QuerySet[Account]:
     """Return by name the voters whom only a letter can reach, or all voters."""
-    accounts = active_accounts().order_by("user__last_name", "user__first_name", "pk")
+    accounts = by_last_name(active_accounts())
     return accounts if everybody else accounts.filter(reach.needing_letter())
 
 

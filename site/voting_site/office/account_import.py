@@ -74,6 +74,7 @@ def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool)
             f"The table lacks {len(removed)} of {len(old)} voters who have accounts. "
             "Say --add if they keep them, or --all if they shall not vote."
         )
+    table = {voter: _with_kept_name(fields, known.get(voter)) for voter, fields in table.items()}
     wanted, imported = dict(table), {}
     for voter in table.keys() & known.keys():
         account, row = account_of(known[voter]), table[voter]
@@ -101,6 +102,13 @@ def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool)
             Account.objects.filter(pk=key).update(imported=values)
         _create_accounts({voter: fields for voter, fields in table.items() if voter not in known})
     return len(changed), len(removed)
+
+
+def _with_kept_name(fields: Fields, user: User | None) -> Fields:
+    """Earlier releases split a whole name at its last space. That is no change for which to sign a voter out."""
+    if user and not fields["first_name"] and fields["last_name"] == user.get_full_name():
+        return {**fields, "first_name": user.first_name, "last_name": user.last_name}
+    return fields
 
 
 def _update_account(user: User, fields: Fields, *, is_logged: bool) -> None:

@@ -3,150 +3,203 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from typing import Final
 
 from evote.frontend.tables import (
     EMAIL,
     FIRST_NAME,
+    FIRST_VOTER_NUMBER,
     LAST_NAME,
     PHONE,
+    ROLL_COLUMNS,
     VOTER_ID,
     BadLine,
     Column,
     Faults,
+    Header,
+    PeopleReader,
     TableReader,
-    clean_cell,
     find_postal_columns,
+    format_lines,
+    name_parts,
     postal_address,
     read_id,
+    tidy_postal_cell,
+    whole_name,
 )
 from evote.frontend.text import notice
-from evote.record import MAX_VOTER_ID_LENGTH
-from voting_site.accounts.contact_validation import (
-    describe_phone_repairs,
-    mail_address,
-    phone_number,
-    read_cell,
-)
-from voting_site.accounts.identifier_normalisation import ORDRE_HEADING, normal_identifier, number_field
-from voting_site.accounts.models import read_number
+from voting_site.accounts.contact_validation import mail_address, read_cell
+from voting_site.accounts.countries import country_in
+from voting_site.accounts.identifier_normalisation import ORDRE_HEADING, normal_identifier
+from voting_site.accounts.models import Account, field_of, read_number
+from voting_site.accounts.national_phones import describe_phones, read_phone
 from voting_site.accounts.voter_usernames import voter_id, voter_users
 from voting_site.languages import LANGUAGE_HEADINGS, read_language
-from voting_site.office.account_import import CLEARED_FIELDS, Fields, account_of, stored_fields
+from voting_site.office.account_import import CLEARED_FIELDS, Fields, ImportRefused, account_of, stored_fields
 from voting_site.office.corrections import new_identifier
+from voting_site.office.roll_index import RollIndex
 from voting_site.votes import current_vote
 
-COLUMNS = (
+_ROLL_ONLY: Final = tuple(
+    replace(column, filled=False, tidy=str.strip)
+    for column in ROLL_COLUMNS
+    if column.holds not in ("id", "name", "first_name")
+)
+"""No account has these. They are looked for so that the roll's options apply, and its lines are judged alike."""
+COLUMNS: Final = (
     Column("identifier", ("identifiant",), optional=True),
     Column("number", ("numéro", "numéro ordinal"), optional=True, similar=(ORDRE_HEADING,)),
     Column("rpps", ("numéro RPPS",), optional=True),
     # Not tidied, so that `RollIndex.find` can try the exact text first.
-    replace(VOTER_ID, name="voter", also=("voter_id", "électeur", *VOTER_ID.also), tidy=str.strip),
+    replace(
+        VOTER_ID, name="voter", also=("voter_id", "électeur", *VOTER_ID.also), tidy=str.strip, optional=True
+    ),
     LAST_NAME,
     FIRST_NAME,
     PHONE,
     EMAIL,
     Column("openid", optional=True),
     Column("language", LANGUAGE_HEADINGS[1:], optional=True),
+    *_ROLL_ONLY,
 )
-MAX_BYTES = 256 << 20
-
-
-class RollIndex:
-    """Looks up spreadsheet cells among the voter ids on the rolls of the site's elections."""
-
-    def __init__(self, voters: Iterable[str]) -> None:
-        self.voters = set(voters)
-        self._by_normal_form = {self._normal_form(voter): voter for voter in self.voters}
-
-    def find(self, cell: str) -> str:
-        """Return the voter id in a spreadsheet cell, after checking that it is on an electoral roll.
-
-        Raises:
-            BadLine: The id is on no roll; the message suggests a similar one.
-        """
-        for normalise in (str, clean_cell):
-            if normalise(cell) in self.voters:
-                return str(normalise(cell))
-        voter = read_id(clean_cell(cell), "voter", MAX_VOTER_ID_LENGTH)
-        if similar := self._by_normal_form.get(self._normal_form(voter)):
-            raise BadLine(
-                "voter {voter} is on no roll, but {like} is: leading zeros and letter case count",
-                voter=voter,
-                like=similar,
-            )
-        raise BadLine("voter {voter} is not on any roll", voter=voter)
-
-    def has_similar(self, cell: str) -> bool:
-        """Tell whether a cell is on a roll, apart from leading zeros, letter case and the marks of a text cell."""
-        return self._normal_form(cell.strip().strip("='\"")) in self._by_normal_form
-
-    @staticmethod
-    def _normal_form(voter: str) -> str:
-        return voter.casefold().lstrip("0")
+MAX_BYTES: Final = 256 << 20
+_NAMED: Final = 10
+_Row = dict[str, str]
 
 
 def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = False) -> dict[str, Fields]:
     """Read a spreadsheet of voter accounts and return the fields of each account, by voter id.
 
     Without a column of identifiers, voters keep theirs while their addresses stay the same, and otherwise get a new
-    one. `electors_only` leaves out those who are on no roll.
+    one. A table without ids is numbered as the roll is. `electors_only` leaves out those who are on no roll.
 
     Raises:
         EvoteError: The file cannot be read, or has bad lines, which are named.
+        ImportRefused: The site would ask for a doctor's number, and the voters have none.
     """
     faults = Faults("The table of accounts is refused: {reason}.", "", "accounts")
-    found: dict[str, Fields] = {}
-    phones: list[tuple[str, str]] = []
-    lines: dict[tuple[str, str | None], int] = {}
-    rows, header = reader.open(COLUMNS, faults, MAX_BYTES), reader.header
-    # Without their addresses, everybody would be reached by letter.
-    header.missing += ["email"] * {"email", "phone"}.isdisjoint([*header.positions, *reader.choices])
-    users = () if "identifier" in header.positions else voter_users().select_related("account")
-    vote, addresses = current_vote(), dict[int, str]()
+    people = _open(reader, roll, faults)
+    is_numbered = "voter" not in reader.header.positions
+    users = () if "identifier" in reader.header.positions else voter_users().select_related("account")
+    vote = current_vote()
     stored = {voter_id(user, vote): account_of(user) for user in users}
-    rows = _noting_addresses(rows, find_postal_columns(reader, {}), addresses)
-    if electors_only:
-        place = header.positions.get("voter", 0)
-        rows = (
-            (line, cells) for line, cells in rows if place < len(cells) and roll.has_similar(cells[place])
-        )
-    for line, row in reader.clean_rows(rows, faults):
+    found: dict[str, Fields] = {}
+    phones: list[tuple[str, str, str]] = []
+    lines: dict[tuple[str, str | None], int] = {}
+    others: list[int] = []
+    for line, row in _rows(reader, people, faults, roll if electors_only else None, others):
         try:
-            voter = roll.find(row["voter"])
-            if "identifier" not in row:
-                row["identifier"] = new_identifier()
-            if "rpps" not in row:
-                row.setdefault("number", voter)
-            fields, account = parse_account_row(row), stored.get(voter)
-            for old in (stored_fields(account.user), account.imported) if account else ():
-                if old.get("identifier") and all(old[name] == fields[name] for name in ("email", "phone")):
-                    fields = {**fields, "identifier": old["identifier"]}
+            voter, name = roll.find(row["voter"]), whole_name(row["first_name"], row["name"])
+            if is_numbered:
+                roll.verify_name(voter, name)
+            fields = _with_kept_identifier(parse_account_row(_completed(row, voter)), stored.get(voter))
             unique = {"voter": voter, "identifier": fields["identifier"], "openid": row["openid"]}
             for column, value in unique.items():
                 if value and (first := lines.setdefault((column, value), line)) != line:
                     raise BadLine("it has the same {column} as line {first}", column=column, first=first)
-            found[voter] = {**fields, "postal_address": addresses[line]}
-            if fields["phone"] != row["phone"]:
-                phones.append((f"{row['first_name']} {row['name']}".strip(), row["phone"]))
+            found[voter] = fields
+            if fields["phone"] != row["phone"] or (row["phone"] and country_in(row)):
+                phones.append((name, row["phone"], country_in(row)))
         except BadLine as fault:
             faults.add(line, fault)
+    people.finish(others, strict=is_numbered or not electors_only)
     faults.refuse_if_any()
-    if repairs := describe_phone_repairs(phones):
-        notice("{remark}", remark=repairs)
+    reader.lines.people -= len(others)
+    if is_numbered:
+        notice(
+            "The table has no voter ids, so its rows were numbered from {first}.",
+            first=str(FIRST_VOTER_NUMBER),
+        )
+    if others:
+        notice("{remark}", remark=f"These lines are on no roll, and were left out: {format_lines(others)}.")
+    for sentence in (*describe_phones(phones), *_describe_shared_numbers(found)):
+        notice("{remark}", remark=sentence)
     return found
 
 
-def _noting_addresses(
-    rows: Iterable[tuple[int, list[str]]], columns: Mapping[str, int], addresses: dict[int, str]
-) -> Iterator[tuple[int, list[str]]]:
-    """Yield the rows, and put each one's postal address into `addresses` by line."""
-    for line, cells in rows:
-        addresses[line] = postal_address(
-            {name: cells[place] for name, place in columns.items() if place < len(cells)}
+def _open(reader: TableReader, roll: RollIndex, faults: Faults) -> PeopleReader:
+    """Find the table's columns, with the voters' ids where the roll finds them."""
+    people = PeopleReader(reader, COLUMNS, faults, MAX_BYTES, is_elector=roll.has_similar)
+    positions = reader.header.positions
+    # Where no other column has the ids, «Identifiant» is no secret, and «Numéro» or «RPPS» is the id too.
+    place = Header(0, reader.header.headings, [VOTER_ID]).positions.get(VOTER_ID.name)
+    if "voter" not in positions and place is not None and place in positions.values():
+        reader.choices = {"voter": place, **reader.choices}
+        people = PeopleReader(reader, COLUMNS, faults, MAX_BYTES, is_elector=roll.has_similar)
+        if positions.get("rpps") == place:
+            reader.header.assign("rpps", place)
+    header = reader.header
+    for column in _ROLL_ONLY:
+        header.doubts.pop(column.name, None)
+        header.twice = [name for name in header.twice if name != column.name]
+    header.missing += ["voter"] * ("voter" in header.doubts)
+    # Without their addresses, everybody would be reached by letter.
+    header.missing += ["email"] * {"email", "phone"}.isdisjoint([*header.positions, *reader.choices])
+    return people
+
+
+def _rows(
+    reader: TableReader, people: PeopleReader, faults: Faults, only: RollIndex | None, others: list[int]
+) -> Iterator[tuple[int, _Row]]:
+    """Yield each person's line and cleaned cells. Those who are not on the roll `only` are added to `others`."""
+    place = reader.header.positions.get("voter")
+    postal, more = find_postal_columns(reader, {}, always_country=True), dict[int, _Row]()
+
+    def wanted() -> Iterator[tuple[int, list[str]]]:
+        for number, (line, cells) in enumerate(people.rows(), FIRST_VOTER_NUMBER):
+            voter = str(number) if place is None else cells[place] if place < len(cells) else ""
+            if only and not only.has_similar(voter):
+                others.append(line)  # before its cells are cleaned: what is wrong with them does not matter
+                continue
+            more[line] = {name: tidy_postal_cell(cells[at]) for name, at in postal.items() if at < len(cells)}
+            more[line]["voter"] = voter.strip()
+            yield line, cells
+
+    for line, row in reader.clean_rows(wanted(), faults, 1 if place is None else 2):
+        row.update(more.pop(line))
+        yield line, row
+
+
+def _completed(row: _Row, voter: str) -> _Row:
+    """Give a row the identifier and the number for which the table has no column."""
+    if "identifier" not in row:
+        row["identifier"] = new_identifier()
+    if "number" not in row and ("rpps" not in row or current_vote().number_name):
+        row["number"] = voter
+        try:
+            read_number(voter)
+        except ValueError:
+            raise ImportRefused(
+                f"Voters sign in with a doctor's number on this site, and {voter} is none. For other ids, name them "
+                'in the setting NUMBER_NAME, such as "Numéro d’adhérent | Member number".'
+            ) from None
+    return row
+
+
+def _with_kept_identifier(fields: Fields, account: Account | None) -> Fields:
+    """Return an account's fields with the identifier that it had at these addresses, if any."""
+    for old in (stored_fields(account.user), account.imported) if account else ():
+        if old.get("identifier") and all(old[name] == fields[name] for name in ("email", "phone")):
+            fields = {**fields, "identifier": old["identifier"]}
+    return fields
+
+
+def _describe_shared_numbers(accounts: Mapping[str, Fields]) -> Iterator[str]:
+    """Name the voters who sign in with one number. Doctors of different departments often do."""
+    firsts: dict[str | None, str] = {}
+    pairs = [
+        f"{first} and {voter}"
+        for voter, fields in accounts.items()
+        if (first := firsts.setdefault(fields["professional_number"], voter)) != voter
+    ]
+    if pairs and current_vote().number_name:
+        named = ", ".join(pairs[:_NAMED]) + f" (+{len(pairs) - _NAMED})" * (len(pairs) > _NAMED)
+        yield (
+            "These voters sign in with the same number, since capitals, spaces, hyphens and leading zeros do not "
+            f"count: {named}."
         )
-        yield line, cells
 
 
 def parse_account_row(row: dict[str, str]) -> Fields:
@@ -163,12 +216,10 @@ def parse_account_row(row: dict[str, str]) -> Fields:
         raise BadLine("identifier is empty, longer than 20 characters, or formatted as a number") from None
     columns = ("number",) if current_vote().number_name else ("number", "rpps")
     typed = {read_cell(row, column, read_number) for column in columns} - {""}
-    numbers = {number_field(number): number for number in typed}
+    numbers = {field_of(number): number for number in typed}
     if not numbers or len(numbers) < len(typed):
         raise BadLine("it needs a professional number, an RPPS number, or one of each")
-    first, _, last = (
-        (row["first_name"], "", row["name"]) if row["first_name"] else row["name"].rpartition(" ")
-    )
+    first, last = name_parts(row["first_name"], row["name"])
     return {
         "first_name": first,
         "last_name": last,
@@ -176,7 +227,8 @@ def parse_account_row(row: dict[str, str]) -> Fields:
         **CLEARED_FIELDS,
         **numbers,
         "identifier": identifier,
-        "phone": read_cell(row, "phone", phone_number),
+        "phone": read_cell(row, "phone", lambda cell: read_phone(cell, country_in(row)).number),
+        "postal_address": postal_address(row),
         "language": read_language(row.get("language", "")),
         "openid_subject": row["openid"] and read_id(row["openid"], "openid", 200),
     }

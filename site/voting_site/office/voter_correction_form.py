@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Any
 
 from django import forms
@@ -10,16 +11,22 @@ from django.core.exceptions import ValidationError
 from django.utils.translation import gettext_lazy as _
 
 from evote.frontend.tables import BadLine
-from voting_site.accounts.contact_validation import mail_address, phone_number
+from voting_site.accounts.contact_validation import mail_address
+from voting_site.accounts.countries import country_in_address
 from voting_site.accounts.models import Account, active_accounts, sends_texts
+from voting_site.accounts.national_phones import Origin, ask_country_code, read_phone
 from voting_site.models import HelpDeskAction
 from voting_site.office.corrections import CONTACT_FIELDS, contacts_of, is_landline
 from voting_site.outbox.models import EMAIL, Message, State
+from voting_site.providers.phones import foreign_code
 from voting_site.sign_in.forms import NO_AUTOCOMPLETE
 
 
 class CorrectionForm(forms.Form):
-    """Fields that are left empty keep their value, so the form need not show what is on file."""
+    """Fields that are left empty keep their value, so the form need not show what is on file.
+
+    `country` is where the voter lives, if that is known better than from their postal address.
+    """
 
     email = forms.CharField(
         label=_("New email address"),
@@ -49,8 +56,9 @@ class CorrectionForm(forms.Form):
         max_length=300,
     )
 
-    def __init__(self, data: Any, account: Account) -> None:
+    def __init__(self, data: Any, account: Account, country: str = "") -> None:
         super().__init__(data)
+        self._country = country
         self._account, self._bounced = account, {}
         if invitation := Message.objects.filter(account=account, state=State.BOUNCED).first():
             name = "email" if invitation.channel == EMAIL else "phone"
@@ -75,13 +83,18 @@ class CorrectionForm(forms.Form):
             raise ValidationError(_("Type one email address, such as name@example.org.")) from None
 
     def clean_phone(self) -> str:
-        """Refuse a number that cannot receive text messages."""
-        typed = " ".join(self.cleaned_data["phone"].split())
-        try:
-            if not is_landline(phone := typed and phone_number(typed)):
+        """Refuse a number that cannot receive text messages, or that may be of another country than it seems."""
+        if not (typed := " ".join(self.cleaned_data["phone"].split())):
+            return ""
+        address = self.data.get("postal_address") or self._account.postal_address
+        # A former number only shows that the next may be foreign too: its code is no known country, so the form asks.
+        country = self._country or country_in_address(address) or foreign_code(self._account.phone)
+        with suppress(ValueError, BadLine):
+            phone, origin = read_phone(typed, country)
+            if origin in (Origin.LOCAL, Origin.UNCLEAR):
+                raise ValidationError(ask_country_code(typed, country))
+            if not is_landline(phone):
                 return phone
-        except (ValueError, BadLine):
-            pass
         raise ValidationError(_("This is not a mobile number. Begin a foreign one with + and its country."))
 
     def clean_postal_address(self) -> str:

@@ -18,7 +18,13 @@ from django.views.decorators.http import require_GET, require_http_methods
 
 from evote.frontend.tables import write_table
 from evote.frontend.text import name_key
-from voting_site.accounts.models import accounts_with, active_accounts, getting_texts, read_number
+from voting_site.accounts.models import (
+    accounts_with,
+    active_accounts,
+    by_last_name,
+    getting_texts,
+    read_number,
+)
 from voting_site.accounts.voter_usernames import username_of
 from voting_site.downloads import download
 from voting_site.form_validation import FormError
@@ -103,7 +109,7 @@ def unreached(request: HttpRequest) -> HttpResponse:
 
 
 def _by_name() -> QuerySet[Any]:
-    return reach.with_status().order_by("user__last_name", "user__first_name", "pk")
+    return by_last_name(reach.with_status())
 
 
 def _search(typed: str) -> list[int]:

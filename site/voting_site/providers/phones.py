@@ -45,9 +45,33 @@ def phone_region() -> str:
     return getattr(settings, "PHONE_REGION", "FR")  # the laptop's desk has no such setting
 
 
-def _parse(phone: str) -> tuple[PhoneNumber | None, int]:
+def is_abroad(region: str) -> bool:
+    """Tell whether a country's national numbers are read otherwise than the site's."""
+    return not _has_plan(phone_region(), phonenumbers.country_code_for_region(region))
+
+
+def foreign_code(phone: str) -> str:
+    """Return a number's country code, such as "+34", if it is of another numbering plan than the site's; else ""."""
+    code = phone_country(phone)
+    return "" if not code or _has_plan(phone_region(), int(code)) else code
+
+
+def _has_plan(region: str, country_code: int) -> bool:
+    own = phonenumbers.country_code_for_region(region)
+    return own == country_code or (own in _FRENCH_PLAN and country_code in _FRENCH_PLAN)
+
+
+def valid_e164(phone: str, region: str) -> str:
+    """Return a number as it is understood in this country, in E.164; "" unless that country has such numbers."""
+    number, kind = _parse(phone, region)
+    if not number or kind == PhoneNumberType.UNKNOWN or not _has_plan(region, number.country_code or 0):
+        return ""
+    return phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.E164)
+
+
+def _parse(phone: str, region: str = "") -> tuple[PhoneNumber | None, int]:
     """Return the number and its PhoneNumberType."""
-    region = phone_region()
+    region = region or phone_region()
     if region == "FR" and (common := _MAINLAND_MOBILE.fullmatch(phone.replace(" ", "").replace(".", ""))):
         return PhoneNumber(33, int(common[2])), PhoneNumberType.MOBILE
     if not (number := _possible(phone, region) or _possible(f"+{phone}", region)):  # spreadsheets drop the +

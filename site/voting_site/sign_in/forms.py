@@ -12,6 +12,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from voting_site.accounts.identifier_normalisation import (
+    LONGEST_NUMBER,
     begins_with_department,
     normal_identifier,
     number_field,
@@ -44,7 +45,7 @@ class NumberForm(forms.Form):
     """
 
     number = forms.CharField(
-        max_length=30,
+        max_length=LONGEST_NUMBER,
         error_messages={"required": _("Enter this number.")},
         widget=forms.TextInput({**NO_AUTOCOMPLETE, "inputmode": "numeric"}),
     )
@@ -55,6 +56,7 @@ class NumberForm(forms.Form):
         if current_vote().number_name:
             self.kinds, field.label = [], in_language(current_vote().number_name)
             del field.widget.attrs["inputmode"]
+            field.widget.attrs["autocorrect"] = "off"  # it may be a login
             return
         self.kinds = known_kinds()
         hints = [HELP_TEXTS[kind] for kind in self.kinds]
@@ -69,9 +71,7 @@ class NumberForm(forms.Form):
         except ValueError:
             number = ""
         if current_vote().number_name and not number:
-            raise forms.ValidationError(
-                _("This number has up to ten letters and digits. Check what you typed.")
-            )
+            raise forms.ValidationError(_("Enter this number."))
         if not current_vote().number_name and number_field(number) not in self.kinds:
             raise forms.ValidationError(self._advice(self.cleaned_data["number"]))
         return number

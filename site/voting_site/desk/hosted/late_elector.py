@@ -19,7 +19,7 @@ from voting_site.desk.hosted.late_roll_change import RollChange, locked
 from voting_site.desk.prepare import issuer_files
 from voting_site.desk.prepare.optimistic_locking import StaleFormError, digest_of
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
-from voting_site.desk.roll.voter_spreadsheet_parsing import Row, full_name
+from voting_site.desk.roll.voter_spreadsheet_parsing import Row, full_name, phone_warnings
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, as_sentence, clean_line, parse_text
@@ -96,7 +96,11 @@ def _handle(change: RollChange, request: HttpRequest) -> str:
     )
     # One more elector can change how many women and men a list must have.
     return " ".join(
-        [words % {"name": full_name(row)}, *sorted(_unbalanced_lists(change.desk_election) - before)]
+        [
+            words % {"name": full_name(row)},
+            *phone_warnings([row]),
+            *sorted(_unbalanced_lists(change.desk_election) - before),
+        ]
     )
 
 

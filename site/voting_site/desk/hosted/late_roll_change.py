@@ -131,7 +131,7 @@ class RollChange:
             prepared, errors = check_rows(table, self.desk_election.election)
         if errors and errors[-1].line in additions.rows:
             raise FormError(errors[-1].text, errors[-1].column)
-        if errors:
+        if any(error.column != "phone" for error in errors):  # earlier releases asked for no country code
             raise _imported_elsewhere()
         if prepared.excluded:
             words = _("Under the eligibility rules, this person is not an elector: %(reason)s.")
@@ -177,7 +177,7 @@ class RollChange:
                 _("The trustees have just signed, so your change was not made. Check it, and try again.")
             )
         desk_election.office.import_roll(prepared, keep_salt=True, keys=self._keys(additions))
-        write_json(desk_election.desk_path(voter_import.IMPORTED_FILE), vars(table))
+        write_json(desk_election.desk_path(voter_import.IMPORTED_FILE), table.to_json())
         with translation.override(desk_election.notes.language or desk_election.election.languages[0]):
             count = _("Electors added to the roll: %(count)s.") % {"count": len(additions.rows)}
         HostedElection(desk_election).submit(additions.reason and f"{count} {additions.reason}")

@@ -11,12 +11,14 @@ from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
 from evote.frontend.tables import BadLine, clean_cell
-from voting_site.accounts.contact_validation import mail_address, phone_number
+from voting_site.accounts.contact_validation import mail_address
+from voting_site.accounts.countries import country_in
 from voting_site.accounts.identifier_normalisation import normal_number, plain_number
+from voting_site.accounts.national_phones import verify_phone
 from voting_site.form_validation import FormError
 
 RPPS: Final = re.compile("[0-9]{11}")
-CONTACTS: Final = {"email": mail_address, "phone": phone_number}
+CONTACTS: Final = ("email", "phone")
 
 
 def validate_account(row: Mapping[str, str], *, doctors: bool) -> str:
@@ -26,14 +28,15 @@ def validate_account(row: Mapping[str, str], *, doctors: bool) -> str:
         number = sign_in_number(row["voter_id"], doctors=doctors)
         if row[column := "ordre_number"]:
             normal_number(row[column])
-        for column, read in CONTACTS.items():
-            if row[column]:
-                read(clean_cell(row[column]))
+        if row[column := "email"]:
+            mail_address(clean_cell(row[column]))
+        if row[column := "phone"]:
+            verify_phone(clean_cell(row[column]), country_in(row))
     except BadLine as fault:
         raise fault.at(column) from None
     except (ValueError, ValidationError):
         words = {
-            "voter_id": _("The number is missing, or is not one: up to ten letters and digits."),
+            "voter_id": _("The number is missing."),
             "ordre_number": _("An Ordre registration number has 4 to 6 digits."),
             "email": _("This is not an email address."),
             "phone": _("This is not a phone number."),

@@ -23,8 +23,10 @@ from evote.frontend.files import is_file, remove_file
 from evote.frontend.tables import BadLine, PreparedRoll, RollBuilder, name_parts, postal_address, read_id
 from evote.frontend.text import name_key
 from evote.record import MAX_VOTER_ID_LENGTH
-from voting_site.accounts.contact_validation import mail_address, phone_number
+from voting_site.accounts.contact_validation import mail_address
+from voting_site.accounts.countries import country_in
 from voting_site.accounts.identifier_normalisation import normal_number, number_field
+from voting_site.accounts.national_phones import read_phone
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.roll import issued_numbers, voter_upload
 from voting_site.desk.roll.account_validation import sign_in_number
@@ -64,7 +66,7 @@ def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool
     """
     desk_election.mark_step("electors", done=False)
     table = issued_numbers.renumbered(desk_election, table)
-    write_json(desk_election.desk_path(_PENDING_FILE), vars(table))
+    write_json(desk_election.desk_path(_PENDING_FILE), table.to_json())
     try:
         prepared, errors = check_rows(table, desk_election.election)
     except ParameterError:  # the page of electors says which rule no longer fits the ballots
@@ -78,7 +80,7 @@ def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool
     before = weights_of(Office(desk_election.folder).voters())
     desk_election.office.import_roll(prepared)
     withdraw_consent(desk_election, before, weights_of(prepared.roll.entries))
-    write_json(desk_election.desk_path(IMPORTED_FILE), vars(table))
+    write_json(desk_election.desk_path(IMPORTED_FILE), table.to_json())
     remove_file(desk_election.desk_path(_PENDING_FILE))
     desk_election.mark_step("electors", done=True)
     return True
@@ -140,7 +142,7 @@ def carry_over(first: DeskElection, second: DeskElection) -> None:
             sorted(f"{slot.contest}:{slot.section}:{slot.weight}" for slot in slots[row["voter_id"]])
         )
     table = replace(table, rows=rows, rules="", excluded=[])
-    write_json(second.desk_path(IMPORTED_FILE), vars(table))
+    write_json(second.desk_path(IMPORTED_FILE), table.to_json())
 
 
 def sign_in_warning(desk_election: DeskElection, roll: Sequence[RegisteredVoter] = ()) -> str:
@@ -182,7 +184,11 @@ def accounts_of(desk_election: DeskElection) -> dict[str, dict[str, str]]:
 
 @lru_cache(maxsize=2)  # the overview asks at every change, and 100,000 accounts take seconds
 def _derive_accounts(desk_election: DeskElection, key: bytes, *_digests: bytes) -> dict[str, dict[str, str]]:
-    table = imported_table(desk_election) or VoterTable("")
+    return accounts_in(imported_table(desk_election) or VoterTable(""), key)
+
+
+def accounts_in(table: VoterTable, key: bytes) -> dict[str, dict[str, str]]:
+    """Return the accounts of a valid table, with identifiers that are derived from this key."""
     doctors, found = table.are_doctors, {}
     for cells_by_column in table.rows.values():
         row = defaultdict(str, cells_by_column)
@@ -194,12 +200,12 @@ def _derive_accounts(desk_election: DeskElection, key: bytes, *_digests: bytes) 
             "first_name": first_name,
             "last_name": last_name,
             "email": row["email"] and mail_address(row["email"]),
-            "phone": row["phone"] and phone_number(row["phone"]),
+            "phone": row["phone"] and read_phone(row["phone"], country_in(row)).number,
             "postal_address": postal_address(row),
             "language": read_language(row["voter_language"]),
             "identifier": base64.b32encode(derived).decode()[:10].translate(_LETTERS),
             **dict.fromkeys(("professional_number", "rpps", "openid_subject"), ""),
-            **{number_field(one): one for one in (ordre_number, number) if one},
+            **{number_field(one, is_plain=not doctors): one for one in (ordre_number, number) if one},
         }
     return found
 

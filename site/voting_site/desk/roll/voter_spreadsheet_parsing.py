@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 
@@ -25,6 +25,7 @@ from evote.frontend.tables import (
     PreparedRoll,
     RollBuilder,
     TableReader,
+    Verbatim,
     clean_cell,
     find_postal_columns,
     is_total_row,
@@ -36,10 +37,11 @@ from evote.frontend.tables import (
 from evote.frontend.text import plain_words
 from evote.manifest import Election
 from voting_site.accounts.contact_validation import (
-    describe_phone_repairs,
     without_decimals,
 )
+from voting_site.accounts.countries import country_in
 from voting_site.accounts.identifier_normalisation import ORDRE_HEADING
+from voting_site.accounts.national_phones import describe_phones
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF
 from voting_site.desk.roll.account_validation import CONTACTS, RPPS, validate_account
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS, FaultsWithHeadings, with_headings
@@ -65,6 +67,7 @@ class VoterTable:
         asks_weights: Whether the organiser has yet to confirm that a column holds numbers of votes.
         month_first: Whether its dates have the month first; None while the organiser may have to be asked.
         kept: The lines of which the organiser has said that they are people.
+        has_own_numbers: Whether its numbers are no doctors', however many of them have eleven digits.
     """
 
     file: str
@@ -76,6 +79,7 @@ class VoterTable:
     asks_weights: bool = False
     month_first: bool | None = False
     kept: list[int] = field(default_factory=list)
+    has_own_numbers: bool = False
 
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> VoterTable:
@@ -88,7 +92,14 @@ class VoterTable:
         for row in () if "kept" in stored else stored["rows"].values():
             if row.pop("stray", None):  # such a row awaited the organiser's decision, and still does
                 row["doubt"] = " ; ".join(row.values())
+        for line in stored.pop("verbatim_ids", ()):
+            stored["rows"][line]["voter_id"] = Verbatim(stored["rows"][line]["voter_id"])
         return cls(**stored)
+
+    def to_json(self) -> dict[str, Any]:
+        """Return what `from_json` loads. An id that was marked as text, such as `'1.000`, stays so."""
+        lines = [line for line, row in self.rows.items() if isinstance(row["voter_id"], Verbatim)]
+        return vars(self) | {"verbatim_ids": lines}
 
     @property
     def eligibility_rules(self) -> EligibilityRules | None:
@@ -109,6 +120,8 @@ class VoterTable:
     @property
     def are_doctors(self) -> bool:
         """Whether most voters' numbers have 11 digits, as in the French register of health professionals (RPPS)."""
+        if self.has_own_numbers:
+            return False
         return 2 * sum(bool(RPPS.fullmatch(row["voter_id"])) for row in self.rows.values()) > len(self.rows)
 
 
@@ -148,7 +161,7 @@ def read_table(name: str, reader: TableReader, election: Election, rules: str = 
         raise FormError(_("This table names nobody."), "table")
     header.missing += ["college"] * builder.lacks_colleges(reader)
     header.missing += ["email"] * {"email", "phone"}.isdisjoint([*header.positions, *reader.choices])
-    postal = find_postal_columns(reader, postal_choices)
+    postal = find_postal_columns(reader, postal_choices, always_country=True)
     if not reader.is_unclear:
         _read_rows(table, people, postal)
         faults.refuse_if_any()
@@ -193,6 +206,8 @@ def _read_rows(table: VoterTable, people: PeopleReader, postal: Mapping[str, int
         if header.is_too_long(cells):
             row["doubt"] = " ; ".join(cells)[:300]
         table.rows[str(line)] = {"voter_id": str(number)} | row
+    if (table.number_name or header.program) and "rpps" not in heading and not ordre:
+        table.has_own_numbers = not all(RPPS.fullmatch(row["voter_id"]) for row in table.rows.values())
     if ordre and not table.are_doctors:  # they sign in with a staff number
         for row in table.rows.values():
             row.pop("ordre_number", None)
@@ -267,7 +282,12 @@ def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, lis
             ):
                 raise FormError(_("This person is already on line %(line)s.") % {"line": first}, "name")
             if (first := lines.setdefault(number, line)) != line:
-                raise FormError(_("This number is already on line %(line)s.") % {"line": first}, "voter_id")
+                words = _(
+                    "%(number)s signs in like %(other)s on line %(line)s: capitals, spaces, hyphens and leading "
+                    "zeros do not count. Change one of them."
+                )
+                values = {"number": row["voter_id"], "other": table.rows[first]["voter_id"], "line": first}
+                raise FormError(words % values, "voter_id")
         except BadLine as fault:
             if (key := line if fault.unknown is None else (fault.column, fault.unknown)) not in texts:
                 texts[key] = as_sentence(with_headings(fault, VOTER_HEADINGS).phrase)
@@ -291,11 +311,16 @@ def _verify_cells(row: Row) -> None:
         raise FormError(_("The name is missing, or far too long."), "name")
 
 
+def phone_warnings(rows: Iterable[Row]) -> Iterator[str]:
+    """Name the electors whose phone number is not stored as it is written, or should have a country code."""
+    return describe_phones(
+        (full_name(row), row["phone"], country_in(row)) for row in rows if row.get("phone")
+    )
+
+
 def table_warnings(table: VoterTable) -> Iterator[str]:
     """Yield warnings about missing or shared email addresses, repaired phone numbers and unknown languages."""
-    phones = ((full_name(row), row["phone"]) for row in table.rows.values() if row.get("phone"))
-    if repairs := describe_phone_repairs(phones):
-        yield repairs
+    yield from phone_warnings(table.rows.values())
     languages = {row.get("voter_language", "") for row in table.rows.values()}
     if unknown := sorted(cell for cell in languages if cell and not read_language(cell)):
         words = _("These languages are not available, so the invitation’s language is used instead: %s.")

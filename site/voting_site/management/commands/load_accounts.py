@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from argparse import ArgumentParser
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -13,12 +14,14 @@ from django.utils.translation import override
 from evote import Office
 from evote.errors import EvoteError
 from evote.frontend.files import read_bounded
-from evote.frontend.tables import TableReader
+from evote.frontend.tables import TableReader, flag_hints, parse_lines
 from evote.frontend.text import collect_notices
 from voting_site.accounts.models import voters_with_accounts
+from voting_site.form_validation import as_sentence
 from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.office.account_import import ImportRefused, sync_accounts
-from voting_site.office.account_table import MAX_BYTES, RollIndex, read_table
+from voting_site.office.account_table import MAX_BYTES, read_table
+from voting_site.office.roll_index import RollIndex
 from voting_site.votes import current_vote, using_vote
 
 
@@ -40,6 +43,15 @@ class Command(VoteCommand):
             "--column", action="append", default=[], metavar="NAME=HEADING", help="read that column as NAME"
         )
         parser.add_argument("--sheet", default="", help="the workbook's sheet to read")
+        parser.add_argument("--header-line", type=int, default=0, help="the line of the headings")
+        parser.add_argument("--no-header", action="store_true", help="the first line is a person")
+        parser.add_argument(
+            "--skip-line", action="append", default=[], metavar="LINES", help="leave out these lines"
+        )
+        parser.add_argument(
+            "--keep-line", action="append", default=[], metavar="LINES", help="read them as people"
+        )
+        parser.add_argument("--skip-hidden", action="store_true", help="leave out hidden or struck rows")
         parser.add_argument("--electors-only", action="store_true", help="leave out those who are on no roll")
         whole = parser.add_mutually_exclusive_group()
         whole.add_argument("--add", action="store_true", help="who is not in the file keeps their account")
@@ -54,21 +66,24 @@ class Command(VoteCommand):
 
     def _load(self, file: Path, options: dict[str, Any], *, partial: bool, complete: bool) -> None:
         try:
-            roll = RollIndex(
-                voter.id for folder in current_vote().folders for voter in Office(folder).voters()
-            )
-            choices = {
-                name: heading for name, _, heading in (choice.partition("=") for choice in options["column"])
-            }
-            reader = TableReader(read_bounded(file, MAX_BYTES), choices, options["sheet"])
+            roll = RollIndex(voter for folder in current_vote().folders for voter in Office(folder).voters())
+            reader = _reader_of(file, options)
+        except EvoteError as error:
+            raise CommandError(f"{error} Nothing was loaded.") from error
+        try:
             with collect_notices() as noticed:
                 table = read_table(reader, roll, electors_only=options["electors_only"])
             changed, gone = sync_accounts(table, partial=partial, complete=complete)
         except (ImportRefused, EvoteError) as error:
-            raise CommandError(f"{error} Nothing was loaded.") from error
+            raise CommandError(" ".join([f"{error} Nothing was loaded.", *_hints(reader)])) from error
         accounts = voters_with_accounts()
         self.stdout.write(f"{len(accounts)} accounts.")
-        for sentence in (reader.describe_columns(), *noticed.sentences):
+        for sentence in (
+            reader.describe_columns(),
+            reader.lines.describe_people(),
+            *noticed.sentences,
+            *_hints(reader),
+        ):
             self.stderr.write(f"Note: {sentence}")
         if by_letter := sum(not fields["email"] and not fields["phone"] for fields in table.values()):
             self.stderr.write(
@@ -79,3 +94,27 @@ class Command(VoteCommand):
             self.stderr.write(f"Note: {len(without)} on the roll have no account and cannot sign in: {named}")
         if changed or gone:
             self.stdout.write(f"{changed} changed and {gone} no longer in the file: they are signed out.")
+
+
+def _reader_of(file: Path, options: dict[str, Any]) -> TableReader:
+    """Return a reader with the options that `evote roll import` has too."""
+    choices = (choice.partition("=") for choice in options["column"])
+    return TableReader(
+        read_bounded(file, MAX_BYTES),
+        {name.strip(): heading.strip() for name, _, heading in choices},
+        options["sheet"],
+        header_line=options["header_line"],
+        no_header=options["no_header"],
+        skip_lines=parse_lines(",".join(options["skip_line"])),
+        keep_lines=parse_lines(",".join(options["keep_line"])),
+        skip_hidden=options["skip_hidden"],
+    )
+
+
+def _hints(reader: TableReader) -> Iterator[str]:
+    """Name the options that settle what is unclear in a table."""
+    yield from map(as_sentence, flag_hints(reader))
+    if "email" in reader.header.missing:
+        yield "To reach everybody by letter, add: --column email="
+    if reader.hidden_rows and not reader.skip_hidden:
+        yield "To leave hidden rows out, add: --skip-hidden"

@@ -11,7 +11,7 @@ from django.core.management.base import CommandError
 from evote.errors import StorageError
 from evote.frontend.files import write_durably
 from evote.frontend.tables import write_table
-from voting_site.accounts.models import active_accounts
+from voting_site.accounts.models import active_accounts, by_last_name
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.models import HelpDeskAction
@@ -41,7 +41,7 @@ class Command(VoteCommand):
     def handle(self, *, file: Path, excel: bool, mark: bool, vote: str, **_: object) -> None:
         """Write every voter's id, name and identifier to a CSV file that only its owner can read."""
         with using_vote(chosen_vote(vote)) as chosen:
-            accounts = active_accounts().order_by("user__last_name", "pk")
+            accounts = by_last_name(active_accounts())
         rows = [["voter", "name", "identifier", "password"]]
         for account in accounts:
             identifier, password = account.identifier or "", letter_password(account)

@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the people of a table of accounts on the electoral rolls."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Final
+
+from evote.box.stores import RegisteredVoter
+from evote.frontend.tables import BadLine, clean_cell, read_id
+from evote.frontend.text import name_key
+from evote.record import MAX_VOTER_ID_LENGTH
+
+_OTHER_NAME: Final = (
+    "without ids, {name} would be voter {voter}, who is {other} on the roll; "
+    "load the file that gave the roll with the same options, or add the ids"
+)
+
+
+class RollIndex:
+    """Looks up spreadsheet cells among the voter ids on the rolls of the site's elections."""
+
+    def __init__(self, voters: Iterable[RegisteredVoter]) -> None:
+        self._names = {voter.id: voter.name for voter in voters}
+        self.voters = self._names.keys()
+        self._by_normal_form = {self._normal_form(voter): voter for voter in self.voters}
+
+    def find(self, cell: str) -> str:
+        """Return the voter id in a spreadsheet cell, after checking that it is on an electoral roll.
+
+        Raises:
+            BadLine: The id is on no roll; the message suggests a similar one.
+        """
+        for normalise in (str, clean_cell):
+            if normalise(cell) in self.voters:
+                return str(normalise(cell))
+        voter = read_id(clean_cell(cell), "voter", MAX_VOTER_ID_LENGTH)
+        if similar := self._by_normal_form.get(self._normal_form(voter)):
+            raise BadLine(
+                "voter {voter} is on no roll, but {like} is: leading zeros and letter case count",
+                voter=voter,
+                like=similar,
+            )
+        raise BadLine("voter {voter} is not on any roll", voter=voter)
+
+    def has_similar(self, cell: str) -> bool:
+        """Tell whether a cell is on a roll, apart from leading zeros, letter case and the marks of a text cell."""
+        return bool(cell) and self._normal_form(cell.strip().strip("='\"")) in self._by_normal_form
+
+    def verify_name(self, voter: str, name: str) -> None:
+        """Raise `BadLine` unless the roll gives this name to an id that was only counted, not read."""
+        if name_key(name) != name_key(self._names[voter]):
+            raise BadLine(
+                "{remark}", remark=_OTHER_NAME.format(name=name, voter=voter, other=self._names[voter])
+            )
+
+    @staticmethod
+    def _normal_form(voter: str) -> str:
+        return voter.casefold().lstrip("0")

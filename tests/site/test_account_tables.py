@@ -1,0 +1,188 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A file gives the same people as a roll, as accounts and on the desk, and they can sign in."""
+
+from __future__ import annotations
+
+import random
+from pathlib import Path
+
+import pytest
+from django.core.management import CommandError
+from django.utils.translation import override
+
+from evote.manifest.templates import QUESTION_TEMPLATES
+from evote.office import read_roll
+from evote.tables import TableReader
+from support.people_layouts import assert_exactly_or_named, random_layout
+from support.site_client import Stranger
+
+TABLES = Path(__file__).parents[1] / "tables"
+MOTION = QUESTION_TEMPLATES["referendum"](1_900_000_000)
+LONGEST = "n" * 88 + "@example.org"
+FILES = {
+    "Helios": "password,odile,odile@example.org,Odile Carrel\npassword,yanis,y@example.org,Yanis Benali\ngithub,felix",
+    "Belenios": "odile@example.org,odile.carre,2\ny@example.org,,1\nf@example.org,felix,3",
+    "Zeus": "17,odile@example.org,Odile,Carrel,Paul,+33639980001,2\n18,y@example.org,Yanis,Benali,Ali,,1",
+    "addresses": "Odile Carrel <odile@example.org>\ny@example.org\nf@example.org",
+    "no ids": "Nom;Prénom;Courriel\nCarrel;Odile;odile@example.org\nBenali;Yanis;",
+    "identifiant": f"Identifiant;Nom;Courriel\n{LONGEST};Odile Carrel;odile@example.org\n'1.000;Yanis Benali;",
+    "numéro": "Numéro;Nom;Courriel\n7;Odile Carrel;odile@example.org\n8;Yanis Benali;",
+    "licences": "Licence;Nom;Mail\n44012019004;Roy;r@example.org\n44012019005;Li;l@example.org\n17;Weiß;w@example.org",
+    "long numbers": (TABLES / "roll-long-numbers.csv").read_text(encoding="utf-8"),
+    "abroad": (TABLES / "roll-mobiles-abroad.csv").read_text(encoding="utf-8"),
+}
+
+
+@pytest.fixture
+def members(start_site):
+    site = start_site(NUMBER_NAME="Numéro | Member number")
+    with override("en"):
+        yield site
+
+
+def roll_of(text):
+    return read_roll(text.encode(), MOTION, numbering=True).roll.entries
+
+
+def by_command(text):
+    from voting_site.office.account_table import read_table
+    from voting_site.office.roll_index import RollIndex
+
+    return read_table(TableReader(text.encode()), RollIndex(roll_of(text)))
+
+
+def on_desk(text):
+    """Return the desk's table as it is after storing, and its errors."""
+    import json
+
+    from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable, check_rows, read_table
+
+    stored = json.dumps(read_table("", TableReader(text.encode()), MOTION).to_json())
+    table = VoterTable.from_json(json.loads(stored))
+    return table, [error.text for error in check_rows(table, MOTION)[1]]
+
+
+def desk_accounts(text):
+    from voting_site.desk.roll.voter_import import accounts_in
+
+    table, errors = on_desk(text)
+    assert errors == []
+    return accounts_in(table, b"key")
+
+
+def load(site, text, *options):
+    (file := site.folder / "accounts.csv").write_text(text, encoding="utf-8")
+    try:
+        return site.manage("load_accounts", file, "--add", *options)
+    except CommandError as refusal:
+        return str(refusal)
+
+
+def test_roll_command_and_desk_give_the_same_people(members):
+    for kind, text in FILES.items():
+        loaded, derived = by_command(text), desk_accounts(text)
+        names = {voter: f"{one['first_name']} {one['last_name']}".strip() for voter, one in loaded.items()}
+        assert names == {voter.id: voter.name for voter in roll_of(text)}, kind
+        for voter, fields in loaded.items():
+            assert fields["identifier"] != voter
+            assert fields | {"identifier": ""} == derived[voter] | {"identifier": ""}, kind
+    phones = [one["phone"] for one in by_command(FILES["abroad"]).values()]
+    assert phones == ["+34639980001", "+31639980002", "06 39 98 00 03"]
+
+
+def test_any_id_signs_in_and_recovers_its_voter_id(members):
+    from voting_site.office.account_import import sync_accounts
+
+    text = (
+        FILES["long numbers"].rstrip()
+        + f"\n{LONGEST};Roy;Ada;ada@example.org\neleven.long;Li;Zoé;zoe@example.org"
+    )
+    accounts = {voter: one | {"phone": "0639980001"} for voter, one in desk_accounts(text).items()}
+    sync_accounts(accounts, partial=True, complete=False)
+    assert len(accounts) == 6
+    for voter, fields in accounts.items():
+        visitor = Stranger(members)
+        visitor.post("/recover/", number=voter)
+        assert fields["identifier"] in members.mails_to(fields["email"])[-1].body.replace("-", "")
+        assert visitor.enters(visitor.code_of(fields | {"number": voter})), voter
+
+
+def test_ids_that_sign_in_alike_are_named(members):
+    text = "Matricule;Nom;Mail\njean-luc;Roy;r@example.org\njeanluc;Li;l@example.org"
+    assert on_desk(text)[1][0].startswith("jeanluc signs in like jean-luc on line 2")
+    said = load(members, "voter;number;name;email\n1001;07;Roy;r@example.org\n1002;7;Li;l@example.org")
+    assert "leading zeros do not count: 1001 and 1002." in said
+
+
+def test_unclear_phone_is_asked_for_and_never_stored(members):
+    from voting_site.accounts.models import Account
+    from voting_site.desk.roll.voter_spreadsheet_parsing import table_warnings
+
+    text = "Matricule;Nom;Portable;Pays\n1001;Roy;639980001;Atlantis\n1002;Li;06 12 34 56 78;Belgique"
+    (table, errors), said = on_desk(text), load(members, text)
+    assert errors == [
+        "The country of 639980001 is unclear (the voter’s: Atlantis). Begin the number with + and its country code."
+    ]
+    for words in (said, " ".join(table_warnings(table))):
+        assert "their country code: Roy (639980001, Atlantis)." in words
+        assert "to be sure: Li (06 12 34 56 78, Belgique)." in words
+    assert Account.objects.get(user__username="1001").phone == ""
+
+
+def test_help_desk_reads_a_number_in_the_voters_country(members):
+    from voting_site.accounts.models import Account
+    from voting_site.office.voter_correction_form import CorrectionForm
+
+    for address, former, country, typed, expected in (
+        ("Calle del Olmo 1\nMadrid\nSpain", "", "", "639 980 001", "+34639980001"),
+        ("", "", "NL", "06-39980002", "+31639980002"),
+        ("", "+31639980002", "", "06-39980009", None),
+        ("Rue Haute 1\nBelgique", "", "", "06 12 34 56 78", None),
+        ("3 rue des Lilas\nNantes", "+262692123456", "", "06 12 34 56 78", "06 12 34 56 78"),
+    ):
+        account = Account.objects.get(user__username="1001")
+        account.postal_address, account.phone = address, former
+        form = CorrectionForm({"phone": typed}, account, country)
+        assert ("its country code" in str(form.errors)) == (expected is None)
+        assert form.cleaned_data.get("phone") == expected
+
+
+def test_load_accounts_takes_the_options_of_the_roll_and_names_every_line(site):
+    text = "Matricule;Nom;Courriel;Voix\n1001;Anna Lemaire;a@example.org;1\n9;Roy;r@example.org;1\nTotal;2;;"
+    assert "--skip-line 4" in load(site, text)
+    assert "2 lines were read" not in (said := load(site, text, "--electors-only"))
+    assert ("on no roll, and were left out: 3." in said, "line 4: Total 2" in said) == (True, True)
+    said = load(site, text, "--skip-line", "3-4", "--column", "weight=D", "--column", "voter_id=A")
+    assert ("1 line was read as a person." in said, "line 3: 9 Roy" in said) == (True, True)
+    assert "--column email=" in load(site, "Matricule;Nom\n1001;Anna Lemaire")
+    assert "NUMBER_NAME" in load(site, "Matricule;Nom;Courriel\nmember;Roy;r@example.org")
+    assert "Ada Roy would be voter 1001, who is" in load(site, "Nom;Courriel\nAda Roy;r@example.org")
+
+
+def test_name_that_an_earlier_release_split_is_no_change(site):
+    from django.contrib.auth.models import User
+
+    load(site, text := "Matricule;Nom;Courriel\n1001;Anna Lemaire;a@example.org")
+    User.objects.filter(username="1001").update(first_name="Anna", last_name="Lemaire")
+    assert "changed" not in load(site, text)
+
+
+@pytest.mark.parametrize(
+    "seeds", [range(30), pytest.param(range(30, 1000), marks=pytest.mark.exhaustive)], ids=["few", "many"]
+)
+def test_accounts_have_exactly_the_people_or_name_the_lines(members, seeds):
+    from evote.record.roll import RegisteredVoter
+    from voting_site.office.account_table import read_table
+    from voting_site.office.roll_index import RollIndex
+
+    for seed in seeds:
+        layout = random_layout(random.Random(seed), always=["email"])
+        roll = RollIndex(
+            RegisteredVoter(person.number if "number" in layout.columns else str(number), person.name, ())
+            for number, person in enumerate(layout.people, 1001)
+        )
+
+        def names(reader, roll=roll):
+            return [f"{one['first_name']} {one['last_name']}" for one in read_table(reader, roll).values()]
+
+        assert_exactly_or_named(layout, names, number="voter")
