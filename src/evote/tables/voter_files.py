@@ -100,6 +100,7 @@ def _zeus(columns: Sequence[ColumnSample], width: int) -> Layout | None:
     is_zeus = (
         (ids.shape in {*IDS, Shape.PHONE} or (ids.shape is Shape.ADDRESS and bool(first_names.cells)))
         and ids.is_varied
+        and 2 * len(ids.cells) > len(addresses.cells)
         and (addresses.shape is Shape.ADDRESS or (addresses.shape is Shape.EMPTY and bool(phones.cells)))
         and has_names
         and bool(last_names.cells or not fathers.cells)  # that column would rather hold their own names
