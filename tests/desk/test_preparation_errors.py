@@ -74,8 +74,8 @@ def test_candidate_import_keeps_lists_absent_from_file(at: Laptop) -> None:
 
 
 def test_candidate_import_appends_to_individual_candidates(at: Laptop) -> None:
-    at.begin("board").fill(BOARD).read(b"Nom\nDi Val\nBO DUC\n")
-    assert at.field("b0-0-lines").text.split("\n")[1:] == ["Ada Roy", "Cy Lys", "Di Val", "BO DUC"]
+    at.begin("board").fill(BOARD).read(b"Nom\nDI VAL\nBO DUC\n")
+    assert at.field("b0-0-lines").text.split("\n")[1:] == ["Ada Roy", "Cy Lys", "DI VAL", "BO DUC"]
 
 
 def test_saving_removes_only_candidates_named_in_confirmation(at: Laptop) -> None:

@@ -106,8 +106,8 @@ def fill_from_table(
         question_form.seats = str(contest.seats or question_form.seats)
         question_form.reserved = reserved_text(contest.reserved) or question_form.reserved
         if contest.independents:
-            summary.independents += contest.independents.names
-            summary.are_together &= contest.independents.are_together
+            summary.independents += contest.independents
+            summary.are_together &= contest.are_together
         if contest.lists:
             question_form.nobody = ""
             summary.names += [person.name for person in contest.candidates]

@@ -36,7 +36,7 @@ from evote.office.setup.candidate_columns import (
 )
 from evote.office.setup.candidate_targets import CandidateTarget, TargetFinder
 from evote.office.setup.contest_names import id_from_cell, name_words
-from evote.office.setup.independent_candidates import Independents, separate_independents
+from evote.office.setup.independent_candidates import separate_independents
 from evote.params import MAX_OPTIONS
 from evote.phrases import Phrase
 from evote.tables import BadLine, Faults, Header, TableReader, contains_date, parse_birth_date, read_sex
@@ -87,14 +87,15 @@ class TableList:
 class TableContest:
     """What a table says of one question: its lists by id, its seats or 0, and its reserved seats by category.
 
-    Proposals have no id yet, and are listed by line. `independents` is set if some candidates may as well stand
-    alone as together.
+    Proposals have no id yet, and are listed by line. `independents` names the candidates who may as well stand
+    alone as together, and `are_together` says how they were read.
     """
 
     lists: dict[str, TableList] = field(default_factory=dict)
     seats: int = 0
     reserved: dict[str, int] = field(default_factory=dict)
-    independents: Independents | None = None
+    independents: list[str] = field(default_factory=list)
+    are_together: bool = False
 
     @property
     def candidates(self) -> list[TableCandidate]:
@@ -142,10 +143,11 @@ def read_candidates(
         reader.choices = choices
     found = defaultdict[CandidateTarget, TableContest](TableContest)
     for target, own in _rows_by_target(rows, finder, faults).items():
+        contest = found[target]
         if target not in of_proposals:
             people.find_doubles_among((line, candidate_name(row)) for line, row in own)
-            found[target].independents = separate_independents(own, target, independents)
-        _enter_rows(found[target], target, own, faults, clock, are_proposals=target in of_proposals)
+            contest.independents, contest.are_together = separate_independents(own, target, independents)
+        _enter_rows(contest, target, own, faults, clock, are_proposals=target in of_proposals)
     people.finish()
     if not found and not faults.found:
         raise faults.error(Phrase("it names no candidate"))

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Sequence
-from typing import Final, NamedTuple
+from typing import Final
 
 from evote.encoding.text_decoding import name_key, plain_words
 from evote.errors import ParameterError
@@ -22,18 +22,13 @@ TOGETHER: Final = "together"
 _Cells = dict[str, str]
 
 
-class Independents(NamedTuple):
-    """A question's independent candidates, and whether they were left on one list."""
-
-    names: list[str]
-    are_together: bool
-
-
-def separate_independents(rows: Sequence[Row], target: CandidateTarget, choice: str) -> Independents | None:
+def separate_independents(
+    rows: Sequence[Row], target: CandidateTarget, choice: str
+) -> tuple[list[str], bool]:
     """Change the rows of a question's independents so that each is a list of one, unless they stand together.
 
-    They do if `choice` says so or, without a choice, if the table ranks them 1, 2, 3. Return None if the table can be
-    read in only one way.
+    They do if `choice` says so or, without a choice, if the table ranks them 1, 2, 3. Return their names, unless the
+    table can be read in only one way, and whether they were left together.
     """
     if choice not in ("", ALONE, TOGETHER):
         raise ParameterError("Independents stand 'alone' or 'together'.", check="MAN-16")
@@ -42,7 +37,7 @@ def separate_independents(rows: Sequence[Row], target: CandidateTarget, choice: 
         group for label, group in groups.items() if len(group) > 1 or _meets_earlier(label, group[0], target)
     ]
     if not shared:
-        return None
+        return [], False
     are_together = choice == TOGETHER if choice else all(map(_is_ranked, shared))
     independents = [row for group in groups.values() for row in group]
     if not are_together:
@@ -51,7 +46,7 @@ def separate_independents(rows: Sequence[Row], target: CandidateTarget, choice: 
                 row["affiliation"] = row["affiliation"] or list_label(row, has_lists=True)
                 row["position"] = ""
             row["list"] = row["name"] = candidate_name(row)
-    return Independents(list(map(candidate_name, independents)), are_together)
+    return list(map(candidate_name, independents)), are_together
 
 
 def _independents_by_label(rows: Sequence[Row], *, has_lists: bool) -> dict[tuple[str, ...], list[_Cells]]:

@@ -180,19 +180,19 @@ def _targets(draft: Draft, *, add: bool, second_round: bool) -> list[CandidateTa
 
 def _note_independents(entered: _Entered) -> None:
     for name, contest in entered.items():
-        if (found := contest.independents) and found.are_together:
+        if contest.are_together:
             notice(
                 "In {contest}, these independents were read as one list, since the table ranks them: {names}. If each "
                 "stands alone, add: --independents alone",
                 contest=name,
-                names=", ".join(found.names),
+                names=", ".join(contest.independents),
             )
-        elif found:
+        elif contest.independents:
             notice(
                 "In {contest}, each of these independents was read as standing alone: {names}. If they stand together, "
                 "add: --independents together",
                 contest=name,
-                names=", ".join(found.names),
+                names=", ".join(contest.independents),
             )
 
 
