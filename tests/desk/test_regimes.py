@@ -148,3 +148,12 @@ def test_new_election_whose_origin_ends_in_2_is_a_first_round(site: Site, tmp_pa
     for draft, expected in ((undeclared, 1), (undeclared.replace(event="Board, second round"), 2)):
         site.desk.go("new/").fill(manifest=("manifest.json", draft.to_bytes())).press("Open this file")
         assert round_of(complete_draft(site.desk.office.draft)) == expected
+
+
+def test_desk_declares_the_regime_of_a_draft_that_has_none(at) -> None:
+    at.open("undeclared", QUESTION_TEMPLATES["works-council"](FAR))
+    assert "does not declare its rules" in at.step("review/").text
+    at.press("Apply the rules of French works council elections")
+    assert (at.office.draft.regime, at.office.draft.round) == ("fr-works-council", 1)
+    assert "does not declare its rules" not in at.text
+    assert "Rules The election is held under the rules of French works council" in at.text

@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     )
     from evote.office.setup.small_electorates import rare_weights, small_publication_warnings
     from evote.manifest.regime import (
+        REGIMES,
         advises_stored_shares,
         council_question,
         is_own_copy_advised,
@@ -37,7 +38,7 @@ if TYPE_CHECKING:
     )
     from evote.office.setup.candidates_on_roll import ineligibility_warnings
     from evote.office.setup.ballot_box_size import large_box_warnings
-    from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
+    from evote.office.setup.first_round_winners import FIRST_ROUND_FILE, with_regime
 
 __all__ = [
     "FEW_RANKING_VOTERS",
@@ -48,6 +49,7 @@ __all__ = [
     "MAX_UNION_PARTS",
     "PLACEHOLDER_OPTION_ID",
     "QUESTION_TEMPLATES",
+    "REGIMES",
     "SECOND_ROUND_SUFFIX",
     "CountGroup",
     "CountRow",
@@ -94,6 +96,7 @@ __all__ = [
     "small_ranking_warnings",
     "spelling_variants",
     "weighted_contests",
+    "with_regime",
     "with_reserved_seats",
     "without_candidates",
 ]  # fmt: skip

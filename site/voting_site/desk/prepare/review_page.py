@@ -10,7 +10,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from evote import Office
-from evote.frontend.drafts import WorksCouncil, candidates_in_both, rare_weights, weighted_contests
+from evote.frontend.drafts import (
+    REGIMES,
+    WorksCouncil,
+    candidates_in_both,
+    rare_weights,
+    weighted_contests,
+    with_regime,
+)
 from evote.manifest import Draft
 from evote.office import ReviewFinding
 from evote.web._hosting.screens.question_text import question_texts
@@ -35,6 +42,8 @@ _CORRECT_FIRST: Final = {
 
 def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
     """Fill the review's context; for a submitted form, validate the draft, save the answers and return True."""
+    if "regime" in request.POST:
+        _declare_regime(request, status)
     desk_election, draft = status.desk_election, status.desk_election.office.draft
     left = [step_name for step_name in status.to_do if step_name != "review"]
     small = {frozenset({True}): "publish", frozenset({False}): "withhold"}.get(
@@ -49,6 +58,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     context |= _summary(status, draft, left) | {
         "voter_options": chosen,
         "small": small,
+        "regimes": REGIMES if any(finding.kind == "guessed-regime" for finding in findings) else {},
         "findings": [
             (finding, _is_refused(finding), TITLES[finding.step])
             for finding in sorted(findings, key=_is_refused, reverse=True)
@@ -59,7 +69,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     voter_options.verify_permitted(draft, request.POST)
     if "preview" in request.POST:
         voter_options.save_for_preview(request, desk_election)
-    if not request.POST or "preview" in request.POST:
+    if not request.POST or "preview" in request.POST or "regime" in request.POST:
         return False
     if left:
         raise FormError(_("Some steps are not finished yet."))
@@ -82,6 +92,15 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
 
 
 review_page = setup_step(review)  # on the laptop; a server adds the submission
+
+
+def _declare_regime(request: HttpRequest, status: ElectionStatus) -> None:
+    """Declare the regime of a draft that was made without one, by an earlier release or by command."""
+    office = status.desk_election.office
+    verify_current(request, status.desk_election, "review")
+    for regime in REGIMES:
+        if regime == request.POST["regime"] and not office.draft.regime:
+            office.revise(with_regime(office.folder, office.draft, regime))
 
 
 def _is_refused(finding: ReviewFinding) -> bool:

@@ -335,8 +335,8 @@ def _small_roll(set_up: SetUp) -> Iterator[Phrase]:
 def _guessed_regime(set_up: SetUp) -> Iterator[Phrase]:
     for regime in guessed_regimes(set_up.draft):
         yield Phrase(
-            "The election does not declare its rules, so some of {rules} were applied by guess. Set its regime to "
-            "“{regime}” to apply them all, or to “own-rules” to apply none",
+            "The election does not declare its rules, so some of {rules} were applied by guess. Declare that regime "
+            "(“{regime}”) to apply them all, or its own rules (“own-rules”) to apply none",
             rules=REGIMES[regime].name,
             regime=regime,
         )
