@@ -26,6 +26,7 @@ from evote.office.setup.roll_import import read_roll
 from evote.storage import FolderStorage, read_files
 from support.honest_server import set_up
 from support.simulator import contest, draft
+from support.spreadsheets import TABLES
 
 PASSPHRASE = "walnut harbour fiddle crayon"
 ORIGIN = "vote.example.org/council"
@@ -142,6 +143,40 @@ def test_ids_and_names_are_those_of_the_roll(table: str) -> None:
     assert [row["name"] for row in rows(1).values()] == [voter.name for voter in roll]
     evote(REPLACE + "".join(f" --voter '{voter.id}'" for voter in roll))
     assert [note[0] for note in notes()] == [voter.id for voter in roll]
+
+
+@pytest.mark.parametrize(
+    ("name", "flags"),
+    [
+        ("roll-no-header.csv", ""),
+        ("roll-name-surname.csv", ""),
+        ("roll-second-table.csv", ""),
+        ("roll-with-footer.csv", ""),
+        ("roll-some-without-names.csv", ""),
+        ("roll-one-line-per-purchase.csv", "--skip-line 4"),
+        ("roll-struck-through.xlsx", "--skip-hidden"),
+        ("roll-vote-weight.csv", "--column weight="),
+    ],
+)
+def test_same_file_and_flags_give_the_people_of_the_roll(name: str, flags: str) -> None:
+    evote("new election --template referendum")
+    evote(f"roll import election {TABLES / name} {flags}")
+    assert "read as people" in evote(f"letters make {TABLES / name} --origin {ORIGIN} --out issuer {flags}")
+    letters = {voter: row["name"] for voter, row in rows(1).items()}
+    assert letters == {voter.id: voter.name for voter in Office("election").voters()}
+
+
+def test_mandates_and_lost_letters_are_read_as_people_write_them() -> None:
+    evote(f"letters make {TABLES / 'proxies-roll.csv'} --origin {ORIGIN} --out issuer")
+    shutil.copy(TABLES / "proxies-number-and-name-differ.csv", "table.csv")
+    assert "line 2: 0043 is Odile Carrel, not Yanis Benali" in refused(PROXY)
+    shutil.copy(TABLES / "proxies-attendance-sheet.csv", "table.csv")
+    assert "This line gives no proxy: line 3" in evote(PROXY)
+    write("lost.csv", "Matricule;Nom\n43;Carrel\n")
+    assert "43 has a letter as 0043" in refused(f"{REPLACE} lost.csv")
+    write("lost.csv", "Matricule;Nom\n0043;Mme Carrel\nTotal;1\n")
+    assert "looks like a total: line 3" in evote(f"{REPLACE} lost.csv")
+    assert [(voter, holder) for voter, _, holder, _ in notes()] == [("0041", "0042"), ("0043", "")]
 
 
 def test_table_options_choose_the_address() -> None:

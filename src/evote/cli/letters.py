@@ -33,7 +33,7 @@ from evote.issuer.issuer_api import KEYS, NOTES, verify_folder, verify_origin
 from evote.issuer.printing import PRINT, table_path, typesetter
 from evote.languages import LANGUAGES
 from evote.office.organiser_api import Office
-from evote.office.setup.proxy_import import MAX_PROXIES_BYTES
+from evote.office.setup.proxy_table import MAX_PROXIES_BYTES
 from evote.office.setup.roll_import import MAX_ROLL_BYTES
 from evote.office.setup.table_input import Table
 from evote.phrases import Phrase, printable
@@ -174,7 +174,7 @@ def proxy(
 ) -> None:
     """Sign proxies from a table, until the vote opens.
 
-    Its columns giver and holder name electors by id or by name.
+    Its columns giver and holder name electors by id or by name. Where a line has both, they must agree.
 
     Example: evote letters proxy mandates.csv --record record --out issuer
     """

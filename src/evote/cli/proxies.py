@@ -14,7 +14,7 @@ from evote.cli.terminal.options import FILE_PATH, OrderedGroup, actor_option, fo
 from evote.cli.terminal.table_options import reading_table, table_options
 from evote.documents.proxy_text import describe_proxies
 from evote.office.organiser_api import Office
-from evote.office.setup.proxy_import import MAX_PROXIES_BYTES
+from evote.office.setup.proxy_table import MAX_PROXIES_BYTES
 
 
 @click.group(cls=OrderedGroup)
@@ -50,7 +50,7 @@ def allow(directory: Path, limit: int) -> None:
 def import_(directory: Path, file: Path, actor: str, **options: Any) -> None:
     """Add proxies from a table, until the vote opens.
 
-    Its columns giver and holder name electors by id or by name.
+    Its columns giver and holder name electors by id or by name. Where a line has both, they must agree.
 
     Example: evote proxies import election proxies.csv
     """

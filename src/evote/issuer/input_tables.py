@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -12,23 +12,23 @@ from evote.box.proxies import Proxy, ProxyChecker
 from evote.encoding.text_decoding import name_key
 from evote.issuer.state import Recipient, State
 from evote.notices import notice
-from evote.office.setup.proxy_import import VoterIndex, identify_proxies, read_proxy_rows
+from evote.office.setup.proxy_parties import plain_cell
+from evote.office.setup.proxy_table import MAX_PROXIES_BYTES, read_proxy_table
+from evote.office.setup.roll_columns import ROLL_COLUMNS
 from evote.office.setup.roll_import import FIRST_VOTER_NUMBER, MAX_ROLL_BYTES, person_id, person_name
 from evote.office.setup.table_input import Table, table_reader
+from evote.office.setup.voter_index import number_key
 from evote.phrases import Phrase
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter
-from evote.tables import FIRST_NAME, LAST_NAME, VOTER_ID, BadLine, Column, Faults
-from evote.tables.people.stray_rows import StrayRows
+from evote.tables import FIRST_NAME, LAST_NAME, VOTER_ID, BadLine, Column, Faults, TableReader
+from evote.tables.header import heading_key
+from evote.tables.people.names import without_form_of_address
+from evote.tables.people.reader import PeopleReader
 from evote.tables.postal_columns import POSTAL_COLUMNS, find_postal_columns, postal_address
 
-_VOTERS: Final = (
-    replace(VOTER_ID, optional=True),
-    LAST_NAME,
-    FIRST_NAME,
-    Column("contests", ("contest", "scrutin", "scrutins"), optional=True),
-)
-_LOST: Final = (VOTER_ID, replace(LAST_NAME, optional=True), FIRST_NAME)
+_TELL_WHO_IS_A_PERSON: Final = ("voter_id", "name", "first_name", "contests", "weight")
+_LOST: Final = (VOTER_ID, replace(LAST_NAME, optional=True, substitutes=()), FIRST_NAME)
 _SAVED_SLOT: Final = re.compile("([a-z0-9-]+):[a-z0-9-]+:[0-9]+")
 _MOST_NAMED: Final = 10
 
@@ -38,8 +38,9 @@ def read_voters(
 ) -> dict[str, Recipient]:
     """Return a table's voters under the ids that `read_roll` gives them; a known id must have kept its name."""
     faults, found = Faults("No letter was made: {reason}.", "ELG-3", "voters"), {}
+    reader = table_reader(table, MAX_ROLL_BYTES)
     spellings = {_person_key(voter, recipient): voter for voter, recipient in known.items()}
-    for line, voter, recipient in _people(table, _VOTERS, faults):
+    for line, voter, recipient in _people(reader, _voter_columns(reader), faults):
         if voter not in known and (spelling := spellings.get(_person_key(voter, recipient))):
             faults.add(
                 line,
@@ -69,10 +70,21 @@ def read_voters(
 def read_lost(table: Table, known: Mapping[str, Recipient]) -> dict[str, Recipient]:
     """Return the voters whose letters are to be replaced, with their new address if the table has one."""
     faults, found = Faults("No letter was made: {reason}.", "ELG-9", "voters"), {}
-    for line, voter, recipient in _people(table, _LOST, faults):
-        if (old := known.get(voter)) is None:
+    reader, spellings = table_reader(table, MAX_ROLL_BYTES), {number_key(voter): voter for voter in known}
+
+    def is_known(cells: list[str]) -> bool:
+        return plain_cell(cells, reader.header.place_of("id")) in known
+
+    for line, voter, recipient in _people(reader, _LOST, faults, is_known):
+        old = known.get(voter)
+        if old is None and (spelling := spellings.get(number_key(voter))):
+            faults.add(
+                line,
+                BadLine("{voter} has a letter as {old}; write the id that way", voter=voter, old=spelling),
+            )
+        elif old is None:
             faults.add(line, BadLine("{voter} has had no letter", voter=voter))
-        elif not set(name_key(recipient.name)) <= set(name_key(old.name)):
+        elif not set(name_key(without_form_of_address(recipient.name))) <= set(name_key(old.name)):
             fault = BadLine(
                 "the letter of {voter} was made for {old}, not {new}",
                 voter=voter,
@@ -97,12 +109,13 @@ def read_mandates(table: Table, state: State, limit: int, *, check_contests: boo
         )
         for voter, recipient in state.recipients.items()
     ]
-    index, checker, signed = VoterIndex(voters), ProxyChecker(voters, limit), state.proxies()
+    checker, signed = ProxyChecker(voters, limit), state.proxies()
     checker.add_stored(Proxy.make(giver=giver, holder=holder, names=()) for giver, holder in signed.items())
-    for line, giver, holder in identify_proxies(read_proxy_rows(table, faults), index, faults):
+    for line, giver, holder in read_proxy_table(table_reader(table, MAX_PROXIES_BYTES), voters, faults):
         proxy = Proxy.make(giver=giver, holder=holder, names=())
         if checker.accepted.get(proxy.giver) != proxy and (reason := checker.add(proxy)):
             faults.add(line, BadLine("{fault}", fault=reason))
+    faults.refuse_if_any()
     return {giver: proxy.holder for giver, proxy in checker.accepted.items() if giver not in signed}
 
 
@@ -111,22 +124,40 @@ def name_some(voters: Sequence[str]) -> str:
     return ", ".join(voters[:_MOST_NAMED]) + (f"… ({len(voters)})" if len(voters) > _MOST_NAMED else "")
 
 
-def _people(table: Table, columns: Sequence[Column], faults: Faults) -> Iterator[tuple[int, str, Recipient]]:
+def _voter_columns(reader: TableReader) -> list[Column]:
+    """Return the roll's columns, so that the same file and choices give the same people."""
+    chosen = set(map(heading_key, reader.choices))
+    return [
+        replace(column, filled=False)
+        for column in ROLL_COLUMNS
+        if column.name in _TELL_WHO_IS_A_PERSON or chosen & set(map(heading_key, (column.name, *column.also)))
+    ]
+
+
+def _people(
+    reader: TableReader,
+    columns: Sequence[Column],
+    faults: Faults,
+    is_known: Callable[[list[str]], bool] | None = None,
+) -> Iterator[tuple[int, str, Recipient]]:
     """Yield each row's line, id and person. At the end, refuse the table if there are faults, the caller's included."""
-    reader = table_reader(table, MAX_ROLL_BYTES)
     chosen = [column for column in POSTAL_COLUMNS if column.name in reader.choices]
-    rows, header = dict(reader.open([*columns, *chosen], faults, MAX_ROLL_BYTES)), reader.header
+    people = PeopleReader(
+        reader, [*columns, *chosen], faults, MAX_ROLL_BYTES, doubles=not is_known, is_known=is_known
+    )
+    rows, header = dict(people.rows()), reader.header
     postal = find_postal_columns(
         reader, {column.name: header.positions.get(column.name, "") for column in chosen}
     )
     header.positions |= postal  # so that they are reported as read
+    header.doubts.pop("weight", None)  # no letter depends on it
     is_numbered = "voter_id" not in header.positions
-    header.missing += ["voter_id"] * (is_numbered and "voter_id" in header.doubts)
-    least = 2 if LAST_NAME in columns and not is_numbered else 1
+    if is_numbered and "voter_id" in header.doubts and "voter_id" not in header.missing:
+        header.missing.append("voter_id")
+    least = 1 if is_known or is_numbered else 2
     lines: dict[str, int] = {}
-    strays = StrayRows(header)
     for number, (line, row) in enumerate(
-        reader.clean_rows(strays.watch(iter(rows.items())), faults, least), FIRST_VOTER_NUMBER
+        reader.clean_rows(iter(rows.items()), faults, least), FIRST_VOTER_NUMBER
     ):
         try:
             voter, name = _id_and_name({"voter_id": str(number), **row})
@@ -139,7 +170,7 @@ def _people(table: Table, columns: Sequence[Column], faults: Faults) -> Iterator
             {column: rows[line][at] for column, at in postal.items() if at < len(rows[line])}
         )
         yield line, voter, Recipient(name, address, _contests(row.get("contests", "")))
-    strays.refuse(faults)
+    people.finish()
     faults.refuse_if_any()
     if not lines:
         raise faults.error(Phrase("it names no voter"))
@@ -152,7 +183,7 @@ def _people(table: Table, columns: Sequence[Column], faults: Faults) -> Iterator
 
 def _person_key(voter: str, recipient: Recipient) -> tuple[str, ...]:
     """Return what stays the same when a spreadsheet drops an id's leading zeros or changes its case."""
-    return voter.casefold().lstrip("0"), *name_key(recipient.name)
+    return number_key(voter), *name_key(recipient.name)
 
 
 def _id_and_name(row: Mapping[str, str]) -> tuple[str, str]:

@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from evote.office.setup.list_import import ImportedLists
     from evote.office.setup.pre_sealing_checklist import CheckItem, CheckList
     from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
-    from evote.office.setup.proxy_import import MAX_PROXIES_BYTES
+    from evote.office.setup.proxy_table import MAX_PROXIES_BYTES
     from evote.office.setup.review import ReviewFinding
     from evote.office.setup.roll_columns import ROLL_COLUMNS
     from evote.office.setup.roll_import import (

@@ -167,6 +167,11 @@ class Header:
             self.substituted.remove(name)
         self._index()
 
+    def reassign(self, positions: Mapping[str, int]) -> None:
+        """Read exactly these columns, by name and index."""
+        self.positions = dict(positions)
+        self._index()
+
     def widen(self, width: int) -> None:
         """Give a table without headings at least this many columns."""
         self._width = max(self._width, width)

@@ -41,6 +41,10 @@ class LineReason(StrEnum):
     FOOTER = auto()
     SECOND_TABLE = auto()
     PERSON_ABOVE = auto()
+    NO_PROXY = auto()
+    NO_ELECTOR = auto()
+    SAME_PROXY = auto()
+    OTHER_NAME = auto()
 
     def describe(self, lines: int) -> Phrase:
         """Give the reason in words, to stand before a list of so many lines."""
@@ -91,10 +95,20 @@ class LineReason(StrEnum):
                 "These lines are above the table, but look like people",
                 lines,
             ),
+            LineReason.NO_PROXY: Phrase("This line gives no proxy", "These lines give no proxy", lines),
+            LineReason.NO_ELECTOR: Phrase("This line names no elector", "These lines name no elector", lines),
+            LineReason.SAME_PROXY: Phrase("This line repeats a proxy", "These lines repeat a proxy", lines),
+            LineReason.OTHER_NAME: Phrase(
+                "On this line, a name only resembles the one that the roll has for its number",
+                "On these lines, a name only resembles the one that the roll has for its number",
+                lines,
+            ),
         }[self]
 
 
-READ_IN_DOUBT: Final = frozenset({LineReason.DOUBLE, LineReason.STRUCK, LineReason.UNLIKE})
+READ_IN_DOUBT: Final = frozenset(
+    {LineReason.DOUBLE, LineReason.STRUCK, LineReason.OTHER_NAME, LineReason.UNLIKE}
+)
 """Such a line may well be a person, so it is read until somebody decides otherwise."""
 
 
@@ -130,12 +144,14 @@ class LineReport:
         left_out: The lines that are no people, or that the person chose to skip.
         doubts: The lines on which the person should decide, with `TableReader.skip_lines` or `keep_lines`.
         kept: The lines that would be in doubt, but are among `keep_lines`.
+        is_of_proxies: Whether `people` counts the lines that give a proxy.
     """
 
     people: int = 0
     left_out: list[NotedLine] = field(default_factory=list)
     doubts: list[NotedLine] = field(default_factory=list)
     kept: list[NotedLine] = field(default_factory=list)
+    is_of_proxies: bool = False
     _times: Counter[LineReason] = field(default_factory=Counter, init=False, repr=False)
 
     def noted(self, line: int, reason: LineReason, cells: Iterable[str], first: int = 0) -> NotedLine:
@@ -145,6 +161,8 @@ class LineReport:
 
     def describe_people(self) -> Phrase:
         """Say how many lines were read as people."""
+        if self.is_of_proxies:
+            return Phrase("{number:,} line gives a proxy.", "{number:,} lines give proxies.", self.people)
         return Phrase(
             "{number:,} line was read as a person.", "{number:,} lines were read as people.", self.people
         )

@@ -27,7 +27,18 @@ from evote.tables.row_errors import BadLine, Faults
 _PREVIEW_ROWS: Final = 3
 _MAX_HEADINGS_SHOWN: Final = 60
 _NEVER_SHARED: Final = frozenset(
-    {"voter_id", "voter", "name", "first_name", "candidate", "giver", "weight", "email", "phone"}
+    {
+        "voter_id",
+        "voter",
+        "name",
+        "first_name",
+        "candidate",
+        "giver",
+        "giver_number",
+        "weight",
+        "email",
+        "phone",
+    }
 )
 """The columns in which a cell merged across rows counts once, since a repetition would add a person or votes."""
 
@@ -77,17 +88,28 @@ class TableReader:
     lines: LineReport = field(default_factory=LineReport, init=False, repr=False)
     after_gap: set[int] = field(default_factory=set, init=False, repr=False)
 
-    def open(self, columns: Sequence[Column], faults: Faults, limit: int) -> Iterator[tuple[int, list[str]]]:
+    def open(
+        self,
+        columns: Sequence[Column],
+        faults: Faults,
+        limit: int,
+        *,
+        find: Callable[..., Header] | None = None,
+    ) -> Iterator[tuple[int, list[str]]]:
         """Find the header, even an incomplete one; return the line number and raw cells of each row that is not empty.
 
-        Use it to ask about columns, or to keep faulty rows for correction. The arguments are those of `read_rows`.
+        Use it to ask about columns, or to keep faulty rows for correction. The arguments are those of `read_rows`;
+        `find` replaces the search for the header, for a table whose people are already known.
         """
-        if len(self.data) > limit:
-            raise faults.error(Phrase("the file exceeds the limit of {size} MiB", size=limit >> 20))
+        self.verify_size(faults, limit)
         self.columns, self.hidden_rows, self.lines, self.after_gap = columns, 0, LineReport(), set()
         choices = self._choices_by_name(faults)
         find = partial(
-            find_header, columns=columns, choices=choices, line=self.header_line, no_header=self.no_header
+            find or find_header,
+            columns=columns,
+            choices=choices,
+            line=self.header_line,
+            no_header=self.no_header,
         )
         try:
             sheets = read_workbook(self.data, limit)
@@ -101,6 +123,11 @@ class TableReader:
         first = list(islice(rows, _PREVIEW_ROWS))
         self.preview = [[printable(" ".join(cell[:60].split())) for cell in cells] for _line, cells in first]
         return chain(first, rows)
+
+    def verify_size(self, faults: Faults, limit: int) -> None:
+        """Refuse a file of more than `limit` bytes."""
+        if len(self.data) > limit:
+            raise faults.error(Phrase("the file exceeds the limit of {size} MiB", size=limit >> 20))
 
     def _note_start(self) -> None:
         header, report = self.header, self.lines
@@ -197,11 +224,12 @@ class TableReader:
         return LineReason.STRUCK if self.skip_hidden and self.is_struck(cells) else None
 
     def is_struck(self, cells: Sequence[str]) -> bool:
-        """Tell whether the name in a row is struck through."""
+        """Tell whether a name in a row is struck through."""
         if Struck not in map(type, cells):
             return False
-        place = self.header.place_of("name")
-        return place is not None and place < len(cells) and type(cells[place]) is Struck
+        names = (self.header.positions.get(column.name) for column in self.columns if column.holds == "name")
+        places = {self.header.place_of("name"), *names}
+        return any(type(cell) is Struck for place, cell in enumerate(cells) if place in places)
 
     def _with_parts(self, cells: list[str]) -> list[str]:
         """Join the columns that make one name. A particle comes first, wherever its column is."""

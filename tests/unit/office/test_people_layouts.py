@@ -4,13 +4,21 @@
 from __future__ import annotations
 
 import random
+from contextlib import suppress
+from dataclasses import replace
 
 import pytest
 
+from evote.errors import ParameterError
+from evote.frontend.tables import Faults, TableReader, read_proxy_table
+from evote.issuer.input_tables import read_voters
 from evote.manifest.templates import QUESTION_TEMPLATES
+from evote.notices import collect_notices
 from evote.office import CandidateTarget, read_candidates, read_roll
+from evote.record.roll import RegisteredVoter
 from evote.tables import Faults
 from support.people_layouts import assert_exactly_or_named, random_layout
+from support.proxy_layouts import random_proxy_layout
 
 MOTION = QUESTION_TEMPLATES["referendum"](1_900_000_000)
 seeds = pytest.mark.parametrize(
@@ -42,3 +50,44 @@ def test_candidates_are_exactly_the_people_or_the_lines_are_named(seeds, kind):
     for seed in seeds:
         layout = random_layout(random.Random(seed), extra=extra)
         assert_exactly_or_named(layout, names, name="candidate", number="")
+
+
+@seeds
+def test_letters_go_to_the_people_of_the_roll(seeds):
+    def names(reader):
+        letters = {voter: recipient.name for voter, recipient in read_voters(reader, {}, ()).items()}
+        with collect_notices(alone=True):
+            roll = read_roll(replace(reader), MOTION, numbering=True).roll
+        assert letters == {voter.id: voter.name for voter in roll.entries}
+        return letters.values()
+
+    for seed in seeds:
+        assert_exactly_or_named(random_layout(random.Random(seed)), names)
+
+
+@seeds
+def test_proxies_are_exactly_those_written_or_the_lines_are_named(seeds):
+    for seed in seeds:
+        layout = random_proxy_layout(random.Random(seed))
+        voters = [RegisteredVoter(person.number, person.name, ()) for person in layout.people]
+
+        def read(voters=voters, data=layout.data, **options):
+            reader, faults = TableReader(data, **options), Faults("{reason}", "PRX-2", "proxies")
+            with collect_notices(), suppress(ParameterError):
+                proxies = read_proxy_table(reader, voters, faults)
+                return reader, {giver: holder for _, giver, holder in proxies}, dict(faults.found)
+            return reader, None, dict(faults.found)
+
+        reader, found, refused = read()
+        shown = layout.data.decode(), seed
+        assert reader.is_unclear != layout.has_headings, shown
+        if not layout.has_headings:
+            assert found is None, shown
+            reader, found, refused = read(choices={"giver": layout.giver_place})
+        assert (found, reader.lines.doubts) == (layout.proxies, []), shown
+        assert {*refused} <= {*layout.totals}, shown
+        assert {*refused, *(noted.line for noted in reader.lines.left_out)} == {
+            *layout.others,
+            *layout.totals,
+        }, shown
+        assert reader.lines.people == len(found), shown

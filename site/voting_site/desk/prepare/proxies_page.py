@@ -11,10 +11,11 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_POST
 
-from evote.frontend.tables import MAX_PROXIES_BYTES, TableReader
-from evote.frontend.text import collect_notices, describe_proxies, notice
+from evote.frontend.tables import MAX_PROXIES_BYTES
+from evote.frontend.text import collect_notices, describe_proxies
 from evote.web._hosting.result_publishing import is_published
 from evote.web._hosting.screens.page_locale import language
+from voting_site.desk.prepare import proxy_upload
 from voting_site.desk.prepare.setup_step_decorator import verify_no_session
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
 from voting_site.desk.status import ElectionStatus
@@ -58,6 +59,7 @@ def proxies_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
         rule=list(describe_proxies(status.election)),
         proxies=Paginator(rows, _PAGE_SIZE).get_page(request.GET.get("page")),
         may_revoke=not (status.election.issuer or is_published(desk_election.folder)),
+        **proxy_upload.context(desk_election),
     )
 
 
@@ -71,14 +73,13 @@ def _change(request: HttpRequest, status: ElectionStatus) -> None:
             if not clean_line(form.get(field_id, "")):
                 raise FormError(_("Enter this elector’s number or whole name."), field_id)
         office.add_proxy(clean_line(form.get("giver", "")), clean_line(form.get("holder", "")))
+    elif "discard" in form:
+        proxy_upload.discard(status.desk_election)
+    elif "columns" in form:
+        proxy_upload.read_again(status.desk_election, form)
     elif "limit" not in form:
-        office.import_proxies(
-            reader := TableReader(read_upload(request.FILES.get("table"), MAX_PROXIES_BYTES, "table"))
-        )
-        words = _("Givers were read from “%(giver)s”, and proxy holders from “%(holder)s”.")
-        notice(
-            "{remark}", remark=words % {name: reader.header.heading_of(name) for name in ("giver", "holder")}
-        )
+        data = read_upload(file := request.FILES.get("table"), MAX_PROXIES_BYTES, "table")
+        proxy_upload.read(status.desk_election, getattr(file, "name", ""), data)
     elif status.may_change:
         limit = form.get("limit", "")
         office.allow_proxies(0 if limit.strip() in ("", "0") else parse_number(limit, "limit", 100))

@@ -9,6 +9,16 @@ from typing import Final
 from evote.encoding.text_decoding import plain_words
 
 _NAME_AND_ADDRESS: Final = re.compile(r'"?([^<>@"]*?)"? ?<([^<>]+@[^<>]+)>')
+_FORMS_OF_ADDRESS: Final = re.compile(
+    r"(?i)((m|mr|mme|mlle|melle|mrs|ms|mx|miss|monsieur|madame|mademoiselle|dre?|docteure?|doctor|pr|prof|professeure?"
+    r"|me|ma[iî]tre|herr|frau|dhr|mevr|mw|sra?|sig(\.?ra)?)(\. ?| )(?=\S))+"
+)
+
+
+def without_form_of_address(name: str) -> str:
+    """Return a name without the «Mme», «M.» or «Dr» before it, to compare it with another."""
+    found = _FORMS_OF_ADDRESS.match(name)
+    return name[found.end() :] if found else name
 
 
 def name_parts(first_name: str, name: str) -> tuple[str, str]:

@@ -12,7 +12,7 @@ from typing import Final
 
 from evote.notices import notice
 from evote.tables.cell_shapes import cell_at
-from evote.tables.header import Column
+from evote.tables.header import Column, Header
 from evote.tables.line_report import READ_IN_DOUBT, LineReason, LineReport, NotedLine, format_lines
 from evote.tables.people.doubles import Doubles
 from evote.tables.people.names import split_whole_name, whole_name
@@ -39,6 +39,9 @@ class PeopleReader:
         limit: The maximum size in bytes, also once unpacked.
         doubles: Whether to look for people who are there twice.
         is_elector: Tells whether an id is on the roll already. Its line is then a person, whatever it looks like.
+        find: As for `TableReader.open`.
+        is_known: For a table that can only name people of a known list: tells whether a row's cells name one. No row
+            is then doubted for its shape, and a total or a footer is left out without a question.
 
     Attributes:
         header: How the columns were understood.
@@ -56,9 +59,12 @@ class PeopleReader:
         *,
         doubles: bool = True,
         is_elector: Callable[[str], bool] | None = None,
+        find: Callable[..., Header] | None = None,
+        is_known: Callable[[list[str]], bool] | None = None,
     ) -> None:
         self._reader, self._faults = reader, faults
-        self._rows = reader.open(columns, faults, limit)
+        self._rows = reader.open(columns, faults, limit, find=find)
+        self._is_known = is_known
         self.header = header = reader.header
         self._keep = frozenset(reader.keep_lines)
         self._id, self._name, self._first_name = map(header.place_of, ("id", "name", "first_name"))
@@ -102,9 +108,15 @@ class PeopleReader:
             if self._is_elector and self._is_elector(own[0]):
                 self._electors.add(line)
                 reason = reason if reason is LineReason.STRUCK else None
-            if reason and self._doubt(line, reason, cells) and reason not in READ_IN_DOUBT:
+            if self._is_known and reason in (LineReason.TOTAL, LineReason.FOOTER, LineReason.UNLIKE):
+                if reason is not LineReason.UNLIKE and line not in self._keep and not self._is_known(cells):
+                    report.left_out.append(report.noted(line, reason, cells))
+                    continue
+                reason = LineReason.STRUCK if self._reader.is_struck(cells) else None
+            if reason and self.doubt(line, reason, cells) and reason not in READ_IN_DOUBT:
                 continue
-            self._strays.add(line, cells, own)
+            if not self._is_known:
+                self._strays.add(line, cells, own)
             if not own[1] or header.has_whole_names:
                 cells = self._with_name(line, cells, own, address)  # noqa: PLW2901
                 own = own[0], cell_at(cells, self._name), cell_at(cells, self._first_name)
@@ -123,7 +135,7 @@ class PeopleReader:
         for line, name in names:
             doubles.add(line, "", "", name)
         for entry, first in doubles.find(()):
-            self._doubt(entry.line, LineReason.DOUBLE, [entry.name], first)
+            self.doubt(entry.line, LineReason.DOUBLE, [entry.name], first)
 
     def _reason_against(self, cells: list[str], own: tuple[str, str, str], address: str) -> LineReason | None:
         """Return what a row by itself says against being a person."""
@@ -138,13 +150,14 @@ class PeopleReader:
     def _is_total(self, cells: list[str]) -> bool:
         row = {column: cell_at(cells, place) for column, place in self.header.positions.items()}
         for column in self._reader.columns:
-            if column.holds in ("id", "name") and column.name in row:
+            is_own = self.header.positions.get(column.name, -1) in (self._id, self._name)
+            if column.holds in ("id", "name") and is_own:
                 row["voter_id" if column.holds == "id" else "name"] = cell = row.pop(column.name)
                 if cell.startswith("'"):  # marked as intentional
                     return False
         return is_total_row(row)
 
-    def _doubt(self, line: int, reason: LineReason, cells: Iterable[str], first: int = 0) -> bool:
+    def doubt(self, line: int, reason: LineReason, cells: Iterable[str], first: int = 0) -> bool:
         """Note a line that may be nobody; return whether that is still open, as it is unless the person kept it."""
         report = self._reader.lines
         if line in self._keep:
@@ -181,7 +194,7 @@ class PeopleReader:
         has_doubts = strays or self._doubts or self._nameless or (self._doubles and self._doubles.has_any)
         ignored = frozenset(ignored if has_doubts else ())  # a caller may have to compute them
         for line, is_sure, cells in strays:
-            if line not in ignored and self._doubt(
+            if line not in ignored and self.doubt(
                 line, LineReason.COUNT if is_sure else LineReason.UNLIKE, cells
             ):
                 report.people -= is_sure
@@ -191,7 +204,7 @@ class PeopleReader:
             nobody = ignored | self._doubts.keys()
             for entry, first in self._doubles.find(nobody):
                 reason = LineReason.SAME_ADDRESS if is_sure else LineReason.DOUBLE
-                if self._doubt(entry.line, reason, [entry.name], first):
+                if self.doubt(entry.line, reason, [entry.name], first):
                     report.people -= is_sure
             if self._id is None and (namesakes := self._doubles.namesakes(nobody)):
                 notice(

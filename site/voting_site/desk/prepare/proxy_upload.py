@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An uploaded table of proxies: imported at once if it is clear, and otherwise kept until the organiser answers."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Mapping
+from contextlib import suppress
+from typing import Any, Final
+
+from django.utils.translation import gettext as _
+
+from evote.errors import ParameterError
+from evote.frontend.files import hold_lock, make_folder, read_bounded, remove_file, write_durably
+from evote.frontend.tables import MAX_PROXIES_BYTES, Faults, TableReader, read_proxy_table
+from evote.frontend.text import collect_notices, notice
+from voting_site.desk.column_menus import TablePreview
+from voting_site.desk.election_folders import DeskElection, read_json, write_json
+from voting_site.form_validation import FormError
+
+_FILE: Final = "proxies-upload"
+_PREVIEW: Final = "proxies-preview.json"
+_LOCK: Final = "proxies.lock"
+
+
+def read(desk_election: DeskElection, name: str, data: bytes) -> None:
+    """Import a new file, or keep it if there is something to ask."""
+    make_folder(desk_election.desk_path(""), mode=0o700)  # an election made by commands has none
+    with hold_lock(desk_election.desk_path(_LOCK)):
+        _read(desk_election, name, TableReader(data))
+
+
+def read_again(desk_election: DeskElection, form: Mapping[str, Any]) -> None:
+    """Read the file that was kept, as the submitted menus and boxes say."""
+    make_folder(desk_election.desk_path(""), mode=0o700)
+    with hold_lock(desk_election.desk_path(_LOCK)):
+        stored = read_json(desk_election.desk_path(_PREVIEW))
+        if not stored or stored["upload"] != form.get("upload"):
+            raise FormError(_("This is no longer possible."))
+        preview = TablePreview(**stored["preview"])
+        options, earlier = preview.options_from(form), preview.options["choices"]
+        # A menu that nobody touched must not switch off the comparison of numbers with names.
+        options["choices"] = {
+            name: choice
+            for name, choice in options["choices"].items()
+            if choice != "" or name in preview.positions or name in earlier
+        }
+        data = read_bounded(desk_election.desk_path(_FILE), MAX_PROXIES_BYTES)
+        _read(desk_election, stored["file"], TableReader(data, **options))
+
+
+def _read(desk_election: DeskElection, name: str, reader: TableReader) -> None:
+    office = desk_election.office
+    discard(desk_election)
+    with collect_notices(alone=True), suppress(ParameterError):  # the import below reports the same
+        read_proxy_table(reader, office.voters(), Faults("{reason}", "PRX-2", "proxies"))
+    preview = TablePreview.of(reader)
+    if preview.headings and preview.is_unclear:
+        _keep(desk_election, name, reader.data, preview)
+        return
+    try:
+        with collect_notices(alone=True) as noticed:
+            office.import_proxies(reader)
+    except ParameterError:
+        if preview.headings:
+            _keep(desk_election, name, reader.data, preview)
+        raise
+    for remark in (reader.lines.describe_people(), preview.describe(_labels()), *noticed.sentences.values()):
+        notice("{remark}", remark=remark)
+
+
+def _keep(desk_election: DeskElection, name: str, data: bytes, preview: TablePreview) -> None:
+    write_durably(desk_election.desk_path(_FILE), data, mode=0o600)
+    stored = {"file": name, "upload": secrets.token_hex(8), "preview": vars(preview)}
+    write_json(desk_election.desk_path(_PREVIEW), stored)
+
+
+def discard(desk_election: DeskElection) -> None:
+    """Delete the file that was kept, and its preview."""
+    for name in (_PREVIEW, _FILE):
+        remove_file(desk_election.desk_path(name))
+
+
+def context(desk_election: DeskElection) -> dict[str, Any]:
+    """Return what the page shows of a file that was kept."""
+    if not (stored := read_json(desk_election.desk_path(_PREVIEW))):
+        return {}
+    shown = TablePreview(**stored["preview"]).context(_labels())
+    return shown | {"file": stored["file"], "upload": stored["upload"]}
+
+
+def _labels() -> dict[str, str]:
+    return {
+        "giver": _("Giver"),
+        "giver_first_name": _("Giver’s first name"),
+        "giver_number": _("Giver’s number"),
+        "holder": _("Proxy holder"),
+        "holder_first_name": _("Proxy holder’s first name"),
+        "holder_number": _("Proxy holder’s number"),
+        "received_from": _("Proxies received from"),
+    }
