@@ -72,7 +72,7 @@ from evote.office.setup.prepared_roll import PreparedRoll
 from evote.office.setup.review import ReviewFinding, SetUp, review_set_up
 from evote.office.setup.roll_details import read_applied_rules
 from evote.office.setup.sealing import seal_election
-from evote.office.setup.table_input import Table, table_reader
+from evote.office.setup.table_input import Table, is_program_rows, table_reader
 from evote.office.status_and_next_step import Agenda, read_agenda
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.decisions import with_decisions
@@ -373,6 +373,7 @@ class Office(Generic[LocationT_co]):
             reserved: College or contest id -> category of staff -> the seats reserved for it.
             independents: Whether candidates whose list is given as «Sans étiquette» or the like stand "alone" or
                 "together". By default each is a list of one, unless the table ranks them, and a notice names them.
+                Dictionaries are taken as given, so those with one list stand together.
         """
         data = table_reader(table, MAX_LISTS_BYTES)
         return import_lists(
@@ -385,7 +386,7 @@ class Office(Generic[LocationT_co]):
             reserved=reserved,
             voters=self.voters,
             clock=self.clock,
-            independents=independents,
+            independents=independents or ("together" if is_program_rows(table) else ""),
         )
 
     def declare_no_candidates(

@@ -7,6 +7,7 @@ import pytest
 
 from evote import Office, ParameterError
 from evote.manifest import Contest, toy_draft
+from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.notices import collect_notices
 from evote.office import read_roll
 from evote.office.setup.table_input import table_reader
@@ -106,3 +107,14 @@ def test_errors_name_the_voter_and_no_line(rows, reason):
 def test_files_keep_their_checks(line):
     with pytest.raises(ParameterError, match="line 3"):
         read_roll(f"voter_id,name\nann,Ann\n{line}\n", DRAFT)
+
+
+def test_candidates_given_by_a_program_stay_as_given(caplog):
+    office = Office.create(MemoryStorage(), QUESTION_TEMPLATES["works-council"](1_900_000_000))
+    contest = office.draft.contests[0].id
+    rows = [
+        {"contest": contest, "list": "Sans étiquette", "candidate": name} for name in ("Ada Roy", "Total")
+    ]
+    (options,) = office.import_lists(rows).contests.values()
+    assert [[person.name for person in option.candidates] for option in options] == [["Ada Roy", "Total"]]
+    assert "independents" not in caplog.text

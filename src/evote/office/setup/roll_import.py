@@ -28,12 +28,11 @@ from evote.office.setup.eligibility_rules import EligibilityRule, EligibilityRul
 from evote.office.setup.prepared_roll import Exclusion, PreparedRoll
 from evote.office.setup.program_rows import ProgramRows
 from evote.office.setup.roll_columns import ROLL_COLUMNS
-from evote.office.setup.table_input import Table, list_rows, table_reader
+from evote.office.setup.table_input import Table, is_program_rows, list_rows, table_reader
 from evote.phrases import Phrase
 from evote.record.attendance import MAX_VOTER_ID_LENGTH
 from evote.record.ballot import Slot
 from evote.record.roll import RegisteredVoter, Roll
-from evote.storage.file_location_type import Location
 from evote.tables import BadLine, Column, Faults, TableReader, read_id, read_sex, whole_number
 from evote.tables.cell_text_cleaning import Verbatim
 from evote.tables.people.names import whole_name
@@ -269,7 +268,7 @@ def read_roll(
     Spec: BOX-1
     """
     builder = RollBuilder(election, rules, month_first=month_first)
-    if not (verbatim or isinstance(table, TableReader | Location | str | bytes | bytearray)):
+    if not verbatim and is_program_rows(table):
         table = list_rows(table)
         if not table:
             raise roll_faults().error(Phrase("it names no voter"))

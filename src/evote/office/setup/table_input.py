@@ -6,6 +6,7 @@ from __future__ import annotations
 import csv
 import io
 from collections.abc import Iterable, Mapping
+from typing import TypeGuard
 
 from evote.errors import ParameterError
 from evote.storage.file_location_type import Location
@@ -30,7 +31,14 @@ def table_reader(table: Table, limit: int) -> TableReader:
     writer = csv.DictWriter(text, list(dict.fromkeys(key for row in rows for key in row)))
     writer.writeheader()
     writer.writerows(rows)
-    return TableReader(text.getvalue().encode())
+    data = text.getvalue().encode()
+    # A program's rows are meant as they are: none is a heading, a total or a double.
+    return TableReader(data, header_line=1, keep_lines=range(2, data.count(b"\n") + 1))
+
+
+def is_program_rows(table: Table) -> TypeGuard[Iterable[Mapping[str, object]]]:
+    """Tell whether a table is given as dictionaries, and not as a file."""
+    return not isinstance(table, TableReader | Location | str | bytes | bytearray)
 
 
 def list_rows(table: Iterable[Mapping[str, object]]) -> list[Mapping[str, object]]:
