@@ -16,7 +16,6 @@ from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.notices import collect_notices
 from evote.office import CandidateTarget, read_candidates, read_roll
 from evote.record.roll import RegisteredVoter
-from evote.tables import Faults
 from support.people_layouts import assert_exactly_or_named, random_layout
 from support.proxy_layouts import random_proxy_layout
 

@@ -57,6 +57,7 @@ def read(text, voters=VOTERS, **options):
         "N° mandant;Représenté;Pouvoir reçu de;Mandataire / 0041;Maëlle Aubert;Maëlle Aubert;0042",
         "Représenté;N° mandataire;Prénom;Nom / Maëlle Aubert;0042;Maëlle;Aubert",
         "Mandant;Nom mandataire;Mandataire;Prénom mandataire / 0041;Benali;Yanis Benali;Yanis",
+        "Nom;Prénom;Donné à / Aubert;Maëlle;Yanis Benali / Benali;Yanis;Présent",
         "Matricule;Pouvoir / 0041;0042 / 0042;",
         "Qui;Mandataire désigné / Maëlle Aubert;Yanis Benali",
         "Mandataire;;;Mandant;; / N°;Nom;Prénom;N°;Nom;Prénom / 0042;Benali;Yanis;0041;Aubert;Maëlle",

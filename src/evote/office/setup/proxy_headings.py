@@ -19,6 +19,7 @@ _GIVER: Final = (
 _HOLDER: Final = (
     f"mandataire|(proxy ?)?holder|delegataire|representant|(porteur|detenteur|beneficiaire)( d[eu]( la)? {_MANDATE})?"
     f"|((a )?donne )?{_MANDATE}( donnee?| confiee?| given)? (a|to)|represente( ?e)? par|represented by"
+    "|donnee? a|given to"
 )
 _RECEIVED: Final = (
     f"({_MANDATE}s? )?(recue?s? de|received from)|{_MANDATE}s? for|(mandataire|representant) de|represents"

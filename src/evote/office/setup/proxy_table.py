@@ -23,7 +23,7 @@ from evote.tables.people.reader import PeopleReader
 
 MAX_PROXIES_BYTES: Final = 16 << 20
 """The size limit of a table of proxies."""
-_NOBODY: Final = re.compile("(?i)non?|none|aucune?|n[ée]ant|0")
+_NOBODY: Final = re.compile("(?i)non?|none|aucune?|n[ée]ant|0|(pr[ée]sent|absent|excus[ée]d?)e?")
 
 
 def read_proxy_table(
@@ -128,7 +128,7 @@ class _ProxyTable:
             yield from ((find(name), find(*giver)) for name in people_in(received[0]))
 
     def _cells_of(self, who: str, row: Mapping[str, str]) -> tuple[str, ...]:
-        """Return a person's name, first name and number. A word such as «aucun» is an empty cell."""
+        """Return a person's name, first name and number. A word such as «aucun» or «présent» is an empty cell."""
         cells = (row.get(name, "") for name in (who, f"{who}_first_name", f"{who}_number"))
         return tuple(
             "" if _NOBODY.fullmatch(cell) and not self._index.candidates(cell) else cell for cell in cells

@@ -75,11 +75,15 @@ class VoterIndex:
     def called(self, name: str, first_name: str = "") -> list[str]:
         """Return the electors who have this whole name, with or without a form of address."""
         written = name_key(_joined(first_name, name))
+        if found := self._by_name.get(written):
+            return found
         bare = name_key(_joined(without_form_of_address(first_name), without_form_of_address(name)))
-        return self._by_name.get(written) or self._by_name.get(bare) or self._by_bare_name.get(written, [])
+        return self._by_name.get(bare) or self._by_bare_name.get(written, [])
 
     def candidates(self, cell: str) -> set[str]:
         """Return the electors whom a cell may stand for, even if it is only a part of their name."""
+        if cell not in self._names and (called := self.called(cell[:_LONGEST])):
+            return set(called)
         cell = self.people_in(cell[:_LONGEST])[0]
         if found := self.numbered(cell) or set(self.called(self._split(cell)[1])):
             return found
