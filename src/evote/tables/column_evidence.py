@@ -104,7 +104,10 @@ class _Judge:
         if not self._is_open("name"):
             return
         name = self._columns["name"].name
-        given, last = self._headed(_ANY_NAME), self._headed(_LAST_NAME)
+        # «Nombre» is a first name in Spanish, but a number in French.
+        numbers = self._free(Shape.NUMBER)
+        given = [place for place in self._headed(_ANY_NAME) if place not in numbers]
+        last = self._headed(_LAST_NAME)
         matched = header.doubts.get(name, [header.place_of("name")])
         is_pair = len(given) == len(last) == 1 and set(matched) <= {*given, *last}
         if is_pair and self._is_open("first_name") and header.place_of("first_name") is None:

@@ -72,6 +72,8 @@ def _belenios(columns: Sequence[ColumnSample], width: int) -> Layout | None:
     if weights.cells:
         if weights.shape is not Shape.NUMBER or any(" " in login for login in logins.cells):
             return None
+        if logins.cells and all(map(str.istitle, logins.cells)) and not may_be_weights(weights):
+            return None  # names, and postcodes or members' numbers
     elif may_be_weights(logins) or not (logins.shape in IDS or set(logins.cells) <= set(addresses.cells)):
         return None
 

@@ -247,3 +247,44 @@ def test_any_mixture_of_cells_gives_a_roll_or_a_refusal(rows, no_header):
     except ParameterError:
         return
     assert len(voters) == reader.lines.people
+
+
+@pytest.mark.parametrize(
+    ("last", "reason"),
+    [
+        ("SCI Horizon 2020", "unlike"),
+        ("Liste arrêtée au 31/12/2026", "footer"),
+        ("Fait le 1er décembre 2026", "footer"),
+        ("As of December 31, 2026", "footer"),
+    ],
+)
+def test_year_alone_makes_no_footer(last, reason):
+    content = f"Nom;Mail\nAda Roy;a@x.org\nBo Rey;b@x.org\n\n{last};\n"
+    assert (doubts(content), last in names(content)) == ([(5, reason)], reason == "unlike")
+
+
+def test_people_before_a_second_header_are_not_taken_for_its_title():
+    content = "Id;Nom\n1;Ada Roy\n2;Bo Rey\n\n3;Cy Duc\n\nCadres\nNom;Id\nDi Fox;4\n"
+    assert doubts(content) == [(9, "second_table")]
+    content = "Nom\nAda Roy\nBo Rey\n\nCy Duc\nCadres\nFull name\nDi Fox\n"
+    assert names(content) == ["Ada Roy", "Bo Rey", "Cy Duc"]
+    assert "Cadres" in names(content, keep_lines=[6])
+
+
+def test_second_header_is_known_by_a_column_that_the_roll_does_not_read():
+    content = "Nom;Email\nAda Roy;a@x.org\n\nNom;Courriel\nBo Rey;b@x.org\n"
+    assert names(content, keep_lines=[5]) == ["Ada Roy", "Bo Rey"]
+
+
+def test_numbers_beside_last_names_are_no_first_names():
+    assert names("Id;Last name;Nombre\n1;Roy;3\n2;Rey;4\n") == ["Roy", "Rey"]
+
+
+def test_names_and_postcodes_are_no_logins_and_weights():
+    voters, _ = read("a@x.org,Ada,75001\nb@x.org,Bo,69002\n")
+    assert [voter[1:] for voter in voters] == [("Ada", 1), ("Bo", 1)]
+
+
+def test_huge_cell_of_at_signs_is_refused_without_backtracking():
+    with pytest.raises(ParameterError, match="more than 200 characters"):
+        read("Nom;Mail\nAda Roy;a@x.org\n<" + "@" * 100_000 + "<>;b@x.org\n")

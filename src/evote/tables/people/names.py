@@ -8,7 +8,7 @@ from typing import Final
 
 from evote.encoding.text_decoding import plain_words
 
-_NAME_AND_ADDRESS: Final = re.compile(r'"?([^<>@"]*?)"? ?<([^<>]+@[^<>]+)>')
+_NAME_AND_ADDRESS: Final = re.compile(r'"?([^<>@"]*?)"? ?<([^<>@]+@[^<>]+)>')
 _FORMS_OF_ADDRESS: Final = re.compile(
     r"(?i)((m|mr|mme|mlle|melle|mrs|ms|mx|miss|monsieur|madame|mademoiselle|dre?|docteure?|doctor|pr|prof|professeure?"
     r"|me|ma[iî]tre|herr|frau|dhr|mevr|mw|sra?|sig(\.?ra)?)(\. ?| )(?=\S))+"

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from evote.tables.cell_shapes import NAMES, Shape, cell_at, is_address, shape_of
+from evote.tables.common_columns import EMAIL, PHONE
 from evote.tables.header import Header, heading_key
 from evote.tables.line_report import LineReason
 from evote.tables.reading import TableReader
@@ -15,7 +16,10 @@ from evote.tables.reading import TableReader
 Marked = tuple[int, list[str], LineReason | None]
 """A row's line and cells, and why it may not belong to the table."""
 
-_DATE: Final = re.compile(r"[0-9]{1,2}[-/.][0-9]{1,2}[-/.][0-9]{2}|\b(19|20)[0-9]{2}\b")
+# A year alone is not enough: firms and clubs have one in their names.
+_DATE: Final = re.compile(
+    r"[0-9]{1,2}[-/.][0-9]{1,2}[-/.][0-9]{2}|\b[0-9]{1,2}(er|st|nd|rd|th|\.)?( [^\W\d_]{3,10}\.?,?|,) (19|20)[0-9]{2}\b"
+)
 _MAX_NOTE_LINES: Final = 20
 _MAX_NOTE_LINES_IN_ONE_COLUMN: Final = 3
 _MAX_GAPS: Final = 50  # from which gaps are how the file is written
@@ -44,7 +48,9 @@ class TableEnd:
                 self._gaps += 1
             is_apart = bool(apart) or line in self._reader.after_gap
             if other := self._as_header(line, cells, is_apart=is_apart):
-                yield from ((*row, LineReason.HEADINGS) for row in (*apart, (line, cells)))
+                for row in apart:
+                    yield *row, LineReason.UNLIKE if self._may_be_person(*row) else LineReason.HEADINGS
+                yield line, cells, LineReason.HEADINGS
                 apart, places = [], self._places_in(other)
             elif places is not None:
                 yield line, [cell_at(cells, place) for place in places], LineReason.SECOND_TABLE
@@ -59,6 +65,13 @@ class TableEnd:
                     self._single_cell_rows += _has_one_cell(cells)
                 yield line, cells, LineReason.UNLIKE if is_apart and self._is_prose(cells) else None
         yield from self._judged(apart, is_last=True)
+
+    def _may_be_person(self, line: int, cells: Sequence[str]) -> bool:
+        """Tell whether a single cell above a second header is written like the people, rather than like its title."""
+        header = self._header
+        shape = shape_of(cell_at(cells, header.place_of("name")))
+        is_like_names = shape is header.name_shape and header.place_of("first_name") is None
+        return line in self._reader.keep_lines or (is_like_names and shape is not Shape.TEXT)
 
     def _is_prose(self, cells: Sequence[str]) -> bool:
         """Tell whether a row has a phrase where the others have a name, as in «Fait à Brest | Le secrétaire»."""
@@ -86,7 +99,10 @@ class TableEnd:
         shared = {heading_key(heading) for heading in self._header.headings} & set(
             map(heading_key, other.headings)
         )
-        return other if max(len(set(other.positions.values())), len(shared - {""})) >= self._least else None
+        known = set(other.positions.values())
+        if is_apart:
+            known.update(Header(line, cells, (EMAIL, PHONE)).positions.values())
+        return other if max(len(known), len(shared - {""})) >= self._least else None
 
     def _places_in(self, other: Header) -> list[int | None] | None:
         """Return where each column of the table is in a second one; None if that has the same headings."""
