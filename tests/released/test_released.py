@@ -16,13 +16,16 @@ from pathlib import Path
 import pytest
 import time_machine
 
+from evote.documents.record_reader import read_record
 from evote.manifest import Election
 from evote.manifest.templates import small_list_election
 from evote.software import client_folder
+from evote.verify import Report
 from released import commands, names, routes, visiting
 from released.visiting import evote
 from support import node
 from support.django_in_process import configured, site_environment
+from support.document_text import minutes
 from support.folders import DATA_ONLY
 
 HERE = Path(__file__).parent
@@ -106,6 +109,16 @@ def test_released_program_using_every_public_name_still_runs(release: Path) -> N
 @pytest.mark.parametrize("part", ["records", "trustees", "voting", "backup"])
 def test_what_release_9c32cdc2_stored_still_works(part: str, tmp_path: Path) -> None:
     assert python(FOURTH / "stored.py", part, folder=unpack(FOURTH / "stored.tar.xz", tmp_path)) == ""
+
+
+@every_release
+def test_released_records_give_the_same_minutes(release: Path, tmp_path: Path) -> None:
+    unpack(release / ("elections.tar.xz" if release == FIRST else "stored.tar.xz"), tmp_path)
+    files = sorted((HERE / "minutes").glob(f"{release.name}-*.txt"))
+    assert files
+    for file in files:
+        text = minutes(read_record(tmp_path / file.stem.partition("-")[2], Report("end")))
+        assert text.strip().replace(". ", ".\n").splitlines() == lines(file)
 
 
 @pytest.mark.parametrize("name", ["ranking", "judgment", "works-council"])
