@@ -140,3 +140,9 @@ def test_several_menus_make_the_last_name(at: Laptop) -> None:
     data = "Imię;Ojciec;Matka;Mail\nAda;Roy;Rey;ada@example.org\n".encode()
     on_desk(at, "parts", data, columns(at0="first_name", at1="name", at2="name+"))
     assert [voter.name for voter in at.office.voters()] == ["Ada Roy Rey"]
+
+
+def test_addresses_that_are_also_ids_stay_addresses_after_a_question(at: Laptop) -> None:
+    on_desk(at, "ids", b"Id;Nom\na@example.org;Ada Roy\nb@example.org;Bo Rey\nTotal;2\n", lines())
+    accounts = voter_import.accounts_of(DeskElection(at.office.folder))
+    assert sorted(account["email"] for account in accounts.values()) == ["a@example.org", "b@example.org"]

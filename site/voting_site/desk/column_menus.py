@@ -208,6 +208,12 @@ class TablePreview:
                     raise FormError(_("Two columns have the same meaning. Ignore one of them."), field_id)
             elif name == _PART_OF_NAME and self.name_column:
                 parts.append(menu.place)
+        # Ids that are addresses are also the email, which their one menu cannot say.
+        place = self.positions.get("email")
+        if choices.get("email") == "" and place is not None:
+            shown = self.menus[place].chosen
+            if shown != "email" and choices.get(shown) == place:
+                del choices["email"]
         if parts:
             main = choices[self.name_column]
             places = sorted([*parts, main] if isinstance(main, int) else parts)

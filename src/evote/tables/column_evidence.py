@@ -75,7 +75,9 @@ class _Judge:
         header.program, header.complete = layout.program, layout.complete
         header.widen(max(layout.places.values()) + 1)
         for role, place in layout.places.items():
-            if self._is_open(role) and place not in header.places_read:
+            # A menu may have chosen a field that only exists now, since every line ends before it.
+            is_wanted = role in self._columns and self._choices.get(self._columns[role].name, place) == place
+            if is_wanted and place not in header.places_read:
                 header.assign(self._columns[role].name, place)
         header.address_place = layout.places["email"]
 

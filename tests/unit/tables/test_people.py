@@ -288,3 +288,11 @@ def test_names_and_postcodes_are_no_logins_and_weights():
 def test_huge_cell_of_at_signs_is_refused_without_backtracking():
     with pytest.raises(ParameterError, match="more than 200 characters"):
         read("Nom;Mail\nAda Roy;a@x.org\n<" + "@" * 100_000 + "<>;b@x.org\n")
+
+
+@pytest.mark.parametrize(
+    "content", ["a@x.org,ar,3\nb@x.org,br,1\n", "password,ar,a@x.org\npassword,br,b@x.org\n"]
+)
+def test_voter_file_is_read_alike_when_the_menus_confirm_its_columns(content):
+    voters, reader = read(content)
+    assert read(content, choices=dict(reader.header.positions), no_header=True)[0] == voters
