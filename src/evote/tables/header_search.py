@@ -23,7 +23,7 @@ from evote.tables.column_evidence import judge_columns
 from evote.tables.common_columns import EMAIL, PHONE
 from evote.tables.formats.sheet import MAX_COLUMNS, Rows
 from evote.tables.header import SEVERAL_LETTERS, Choices, Column, Header
-from evote.tables.voter_files import recognise_layout
+from evote.tables.voter_files import is_helios_line, recognise_layout
 
 TITLE_LINES: Final = 100
 _Row = tuple[int, list[str]]
@@ -53,7 +53,7 @@ def find_header(
         return Header(line or 1, [], columns, choices)
     if is_of_people and not (line or is_known):
         start = _start_by_shapes(top, start)
-    if no_header:
+    if no_header or (is_of_people and not (line or is_known) and is_helios_line(start.cells)):
         start = _Start(start.first, 0, [])
     above = [row for row in top[: start.first] if _filled(row[1])]
     sample = _whole_rows(top[start.first :])[start.heading_rows :]

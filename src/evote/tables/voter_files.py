@@ -49,6 +49,11 @@ def may_be_weights(column: ColumnSample) -> bool:
     )
 
 
+def is_helios_line(cells: Sequence[str]) -> bool:
+    """Tell whether a row begins as a Helios voter's does. With a login and no address, nothing else tells."""
+    return 2 <= len(cells) <= 4 and cells[0].strip() in _HELIOS_TYPES
+
+
 def _helios(columns: Sequence[ColumnSample], width: int) -> Layout | None:
     """Recognise `password,id,email,name` and, for a voter who signs in elsewhere, `github,id`."""
     types = columns[0].cells

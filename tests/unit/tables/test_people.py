@@ -46,6 +46,7 @@ def doubts(content, **options):
             "password,ar,a@x.org,Ada Roy\ngithub,brey\ngoogle,c@x.org\n",
             [("ar", "Ada Roy", 1), ("brey", "brey", 1), ("c@x.org", "c@x.org", 1)],
         ),
+        ("ldap,aroy\nldap,brey\n", [("aroy", "aroy", 1), ("brey", "brey", 1)]),
         ("ar,a@x.org,Ada Roy\nbr,b@x.org,Bo Rey\n", [("ar", "Ada Roy", 1), ("br", "Bo Rey", 1)]),
         ("a@x.org,ar,3\nb@x.org\nc@x.org,,2\n", [("ar", "a@x.org", 3), ("b@x.org", "b@x.org", 1), ("c@x.org", "c@x.org", 2)]),
         ("a@x.org,,3\nb@x.org\n", [("1001", "a@x.org", 3), ("1002", "b@x.org", 1)]),
@@ -56,7 +57,7 @@ def doubts(content, **options):
         ),
         ("a@x.org; Bo Rey <b@x.org>", [("1001", "a@x.org", 1), ("1002", "Bo Rey", 1)]),
     ],
-    ids=["Helios", "older Helios", "Belenios", "Belenios without logins", "Belenios JSON", "Zeus", "recipients"],
+    ids=["Helios", "Helios with logins alone", "older Helios", "Belenios", "Belenios without logins", "Belenios JSON", "Zeus", "recipients"],
 )  # fmt: skip
 def test_voter_file_of_another_program_is_read_as_it_is(content, voters):
     found, reader = read(content)
