@@ -372,8 +372,8 @@ class Office(Generic[LocationT_co]):
             seats: College or contest id -> its seats. A contest that is made needs them, here or in the table.
             reserved: College or contest id -> category of staff -> the seats reserved for it.
             independents: Whether candidates whose list is given as «Sans étiquette» or the like stand "alone" or
-                "together". By default each is a list of one, unless the table ranks them, and a notice names them.
-                Dictionaries are taken as given, so those with one list stand together.
+                "together". By default each is a list of one, unless the table ranks them or has the plural.
+                A notice names them. Dictionaries are taken as given, so those with one list stand together.
         """
         data = table_reader(table, MAX_LISTS_BYTES)
         return import_lists(

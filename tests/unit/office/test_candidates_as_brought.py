@@ -147,6 +147,7 @@ def test_independents_stand_alone_unless_told_otherwise(label):
     [
         ("Liste;Nom\nSans étiquette;Roy\n", ["Sans étiquette: Roy"]),
         ("Liste;Nom\nListe libre;Roy\nListe libre;Li\n", ["Liste libre: Roy, Li"]),
+        ("Liste;Nom\nIndépendants;Roy\nIndépendants;Li\n", ["Indépendants: Roy, Li"]),
         ("Liste;Rang;Nom\nLibres;2;Roy\nLibres;1;Li\n", ["Libres: Li, Roy"]),
         ("Liste;Nom de la liste;Nom\nlibre;Avenir;Roy\nlibre;;Li\n", ["Avenir: Roy, Li"]),
         ("Liste;Syndicat;Nom\nAvenir;Sans étiquette;Roy\nAvenir;Sans étiquette;Li\n", ["Avenir: Roy, Li"]),

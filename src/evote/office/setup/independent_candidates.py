@@ -6,6 +6,7 @@ Spec: MAN-16
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Sequence
 from typing import Final
@@ -19,6 +20,7 @@ from evote.tables import BadLine
 
 ALONE: Final = "alone"
 TOGETHER: Final = "together"
+_PLURAL: Final = re.compile("libres|independ[ae]nte?s")
 _Cells = dict[str, str]
 
 
@@ -27,8 +29,8 @@ def separate_independents(
 ) -> tuple[list[str], bool]:
     """Change the rows of a question's independents so that each is a list of one, unless they stand together.
 
-    They do if `choice` says so or, without a choice, if the table ranks them 1, 2, 3. Return their names, unless the
-    table can be read in only one way, and whether they were left together.
+    They do if `choice` says so or, without a choice, if the table ranks them 1, 2, 3 or names them in the plural.
+    Return their names, unless the table can be read in only one way, and whether they were left together.
     """
     if choice not in ("", ALONE, TOGETHER):
         raise ParameterError("Independents stand 'alone' or 'together'.", check="MAN-16")
@@ -38,7 +40,9 @@ def separate_independents(
     ]
     if not shared:
         return [], False
-    are_together = choice == TOGETHER if choice else all(map(_is_ranked, shared))
+    are_together = (
+        choice == TOGETHER if choice else all(_is_ranked(group) or _is_plural(group) for group in shared)
+    )
     independents = [row for group in groups.values() for row in group]
     if not are_together:
         for row in independents:
@@ -68,6 +72,13 @@ def _meets_earlier(label: tuple[str, ...], row: _Cells, target: CandidateTarget)
     staying = {name_key(name): set(map(name_key, people)) for name, people in target.staying.items()}
     own = name_key(candidate_name(row))
     return own in staying or (label in staying and own not in staying[label])
+
+
+def _is_plural(group: Sequence[_Cells]) -> bool:
+    """Tell whether the words are «Indépendants» or the like, which a list may well have as its name."""
+    return len(group) > 1 and bool(
+        _PLURAL.fullmatch(" ".join(plain_words(list_label(group[0], has_lists=True))))
+    )
 
 
 def _is_ranked(group: Sequence[_Cells]) -> bool:

@@ -182,7 +182,7 @@ def _note_independents(entered: _Entered) -> None:
     for name, contest in entered.items():
         if contest.are_together:
             notice(
-                "In {contest}, these independents were read as one list, since the table ranks them: {names}. If each "
+                "In {contest}, these independents were read as one list: {names}. If each "
                 "stands alone, add: --independents alone",
                 contest=name,
                 names=", ".join(contest.independents),
