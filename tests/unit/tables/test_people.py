@@ -297,3 +297,17 @@ def test_huge_cell_of_at_signs_is_refused_without_backtracking():
 def test_voter_file_is_read_alike_when_the_menus_confirm_its_columns(content):
     voters, reader = read(content)
     assert read(content, choices=dict(reader.header.positions), no_header=True)[0] == voters
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        '"Roy, Ada" <a@x.org>; b@x.org; "Cy Duc" <c@x.org>',
+        '"Roy, Ada" <a@x.org>, b@x.org, Cy Duc <c@x.org>\n',
+        "Roy, Ada <a@x.org>; b@x.org; Cy Duc <c@x.org>;",
+        '"Roy, Ada" <a@x.org>\nb@x.org\n"Cy Duc" <c@x.org>\n',
+        'b@x.org\n"Roy, Ada" <a@x.org>\n"Cy Duc" <c@x.org>\n',
+    ],
+)
+def test_recipients_may_have_commas_and_quotation_marks_in_their_names(content):
+    assert sorted(names(content)) == ["Cy Duc", "Roy, Ada", "b@x.org"]

@@ -27,6 +27,9 @@ _MAX_WIDTH: Final = 1 << 14  # the limit of spreadsheets
 _MAX_EMPTY_CELLS: Final = 16_000_000
 _NO_SEPARATOR: Final = "\x1f"
 _NO_PUNCTUATION: Final = re.compile(r";(?=\S)|(?<=\D),(?=\d)|[,;](?= ?[^\s,;@]+@)")
+# Where semicolons separate recipients, a comma may be part of a name, as in «Roy, Ada <ada@example.org>».
+_RECIPIENTS: Final = (re.compile(r'(?:"[^"]*"|[^,;])++'), re.compile(r'(?:"[^"]*"|[^;])++'))
+_QUOTED_RECIPIENT: Final = re.compile(r'(?m)^"[^"\n]{1,200}" <[^\s"<>]{3,254}>$')
 
 
 def read_csv(data: bytes, find_header: Callable[[Rows], Header], faults: Faults) -> tuple[Header, Sheet]:
@@ -78,10 +81,19 @@ def _with_one_voter_to_a_line(text: str) -> str:
     if re.match(r"\s*\[\s*\{", text):
         return belenios_json_as_csv(text)
     if text.find("\n", 0, len(text) - 1) < 0 and text.count("@") > 1:
-        addresses = [item.strip() for item in re.split("[,;]", text) if item.strip()]
-        if all(map(is_address, addresses)):
-            return "\n".join(addresses)
+        for recipient in _RECIPIENTS:
+            addresses = [item.strip() for item in recipient.findall(text) if item.strip()]
+            if all(map(is_address, addresses)):
+                return "\n".join(map(_recipient_as_cell, addresses))
+    if '" <' in text:
+        return _QUOTED_RECIPIENT.sub(lambda line: _recipient_as_cell(line[0]), text)
     return text
+
+
+def _recipient_as_cell(recipient: str) -> str:
+    """Mail programs put quotation marks around the name alone, whereas CSV needs them around the whole cell."""
+    text = recipient.replace('"', "")
+    return f'"{text}"' if "," in text or ";" in text else text
 
 
 def _in_single_column(line: str) -> str:
