@@ -311,3 +311,11 @@ def test_voter_file_is_read_alike_when_the_menus_confirm_its_columns(content):
 )
 def test_recipients_may_have_commas_and_quotation_marks_in_their_names(content):
     assert sorted(names(content)) == ["Cy Duc", "Roy, Ada", "b@x.org"]
+
+
+def test_heading_or_count_among_first_names_is_not_read_in_silence():
+    table = "Club;First name;Surname;Email\nA;Ada;Roy;a@x.org\nA;Bo;Rey;b@x.org\nB;Cy;;c@x.org\n"
+    assert (names(table)[-1], doubts(table)) == ("Cy", [])
+    assert doubts(table + ";Juniors;;\nB;Di;Duc;d@x.org\n") == [(5, "unlike")]
+    with pytest.raises(ParameterError, match="line 5: it looks like a heading or a count"):
+        read(table + "Summe;3;;\n")

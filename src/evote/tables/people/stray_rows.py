@@ -87,6 +87,10 @@ def is_total_row(row: Mapping[str, str]) -> bool:
     return any(map(_TOTAL_LABEL.fullmatch, words.values()))  # a label beside a count
 
 
+def _is_count(first_name: str) -> bool:
+    return bool(_NUMBER.match(first_name) or _LABEL_AND_COUNT.fullmatch(first_name))
+
+
 class RowShapes:
     """Finds the rows of a table of people whose shape is unlike the others', whatever their words."""
 
@@ -104,8 +108,11 @@ class RowShapes:
         """Note the shape of a row, whose `own` cells are the id, the name and the first name."""
         if self._has_contests:  # no heading or total names its ballots
             return
+        voter_id, name, first_name = own
+        if not name and not _is_count(first_name):
+            own = voter_id, first_name, ""  # an elector would be shown under it, so it is judged as the name
         self._shapes[signs := tuple(self._signs(own, cells))] += 1
-        if signs and (own[1] or ("summary", True) in signs):
+        if signs and (name or first_name or ("summary", True) in signs):
             self._lines[signs].append(line)
             if self._shapes[signs] <= MAX_QUOTED:
                 self._texts[line] = own if own[1] else cells
@@ -123,7 +130,7 @@ class RowShapes:
         )
         if is_count or _NUMBER.fullmatch(name):
             yield "number as name", True
-        if _NUMBER.match(first_name) or _LABEL_AND_COUNT.fullmatch(first_name):
+        if _is_count(first_name):
             yield "count as first name", True
         if not (name and first_name) and is_summary(cells):
             yield "summary", True
