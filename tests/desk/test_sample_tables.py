@@ -102,6 +102,12 @@ def test_weights_are_reported_and_the_desk_asks_first(at, office) -> None:
     assert weights(office) == [4]
 
 
+def test_weights_without_a_heading_are_asked_about_by_their_letter(at: Laptop) -> None:
+    colleges(at, "belenios", ("Conseil", "Tous")).read(b"a@example.org,ada,3\nb@example.org,bo,2\n")
+    assert "Is column C each elector’s number of votes?" in at.text
+    assert "“B” as Number, “C” as Weight." in at.text
+
+
 @pytest.mark.e2e
 def test_empty_weight_is_not_taken_for_one(at, office) -> None:
     assert "line 3: weight is empty" in both(at, office, "weight-missing.csv").stderr

@@ -55,6 +55,7 @@ class TablePreview:
     name_parts: list[int] = field(default_factory=list)
     noted: dict[str, list[Any]] = field(default_factory=dict)
     people: int = 0
+    added_places: list[int] = field(default_factory=list)
 
     @classmethod
     def of(cls, reader: TableReader) -> Self:
@@ -81,6 +82,7 @@ class TablePreview:
             [] if name_place is None else header.parts.get(name_place, []),
             {name: getattr(reader.lines, name) for name in ("left_out", "doubts", "kept")},
             reader.lines.people,
+            header.added_places,
         )
 
     @property
@@ -143,7 +145,7 @@ class TablePreview:
                 "meaning": labels[menu.chosen] if menu.chosen else _("Language"),
             }
             for menu in self.menus
-            if menu.chosen or menu.place == self._language_place
+            if (menu.chosen and menu.place not in self.added_places) or menu.place == self._language_place
         )
         return _("Columns read: %s.") % ", ".join(read)
 

@@ -101,6 +101,7 @@ class Header:
         has_whole_names: Whether the column of names also holds the first names, which have a column of their own.
         program: The voting software whose voter file this is, if any.
         complete: Fills in what that software implies for an empty field.
+        added_places: The indices of that software's fields that lie beyond the file's last column.
         substituted: The names of the columns for which a substitute is read.
         missing: The names of the required columns that are not read.
         twice: The names of the columns whose heading, or whose chosen index, appears twice.
@@ -127,6 +128,7 @@ class Header:
         self.name_shape = Shape.TEXT
         self.program = ""
         self.complete: Callable[[list[str]], list[str]] | None = None
+        self.added_places: list[int] = []
         named = [place for place, cell in enumerate(cells) if cell.strip()]
         self._width = max(named, default=width - 1) + 1
         self.headings = [
@@ -174,6 +176,7 @@ class Header:
 
     def widen(self, width: int) -> None:
         """Give a table without headings at least this many columns."""
+        self.added_places += range(self._width, width)
         self._width = max(self._width, width)
         self._cells = self.headings = [""] * self._width
 

@@ -357,6 +357,7 @@ class TableReader:
         read = (
             Phrase("{heading!r} as {column}", heading=self.header.heading_of(name), column=name)
             for name in names
+            if self.header.positions[name] not in self.header.added_places
         )
         line = self.header.line if self.header.has_headings else self.header.first_line
         return Phrase("Columns read, from line {line}: {columns}.", line=line, columns=Joined(", ", read))

@@ -319,3 +319,8 @@ def test_heading_or_count_among_first_names_is_not_read_in_silence():
     assert doubts(table + ";Juniors;;\nB;Di;Duc;d@x.org\n") == [(5, "unlike")]
     with pytest.raises(ParameterError, match="line 5: it looks like a heading or a count"):
         read(table + "Summe;3;;\n")
+
+
+def test_only_columns_that_the_file_has_are_said_to_be_read():
+    described = read("a@x.org,ar,3\nb@x.org,br,2\n")[1].describe_columns()
+    assert str(described).endswith("'B' as voter_id, 'C' as weight.")
