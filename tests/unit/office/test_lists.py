@@ -104,6 +104,14 @@ def by_lot(folder: StoragePath) -> None:
     write_draft(folder, draft.replace(contests=(one, draft.contest("two"))))
 
 
+def test_list_import_says_how_to_go_on_without_the_ages_that_ties_need(folder: StoragePath) -> None:
+    with pytest.raises(ParameterError, match="add a column 'Date of birth', or have ties broken by lot"):
+        imported(folder, "contest,list,candidate\none,a,Ada Aubry\none,b,Cyd Caron\n")
+    imported(
+        folder, "contest,list,candidate,Date of birth\none,a,Ada Aubry,1/1/1970\none,b,Cyd Caron,1/1/1980\n"
+    )
+
+
 def test_list_import_allows_missing_or_equal_ages_when_ties_go_by_lot(folder: StoragePath) -> None:
     by_lot(folder)
     for born in ("", "1964-05-31"):

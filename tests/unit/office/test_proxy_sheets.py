@@ -128,6 +128,7 @@ def test_number_and_name_must_agree(text):
         ("42;", "'42' is not on the roll; did you mean 0042 (Yanis Benali)?"),
         (";M. Benali", "did you mean 0042"),
         ("0099;Yanis Benali", "'0099' is not on the roll"),
+        (";y@x.org", "'y@x.org' is not on the roll; name electors by number or by whole name"),
         ("43;Yanis Benali", "did you mean 0043 (Odile Carrel)?"),
         ("0043;Benali", "0043 is Odile Carrel, not Benali"),
         ("0043;Ali Inconnu", "0043 is Odile Carrel, not Ali Inconnu"),

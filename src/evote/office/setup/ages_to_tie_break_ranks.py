@@ -74,9 +74,12 @@ class AgeColumn:
         matters = "oldest-candidate" in question.tie_rule
         first, seen = min(lines), dict[Age, int]()
         if matters and not any(ages.values()):
-            self._faults.add(
-                first, BadLine("the tie rule of {contest} needs ages, but none are given", contest=name)
+            fault = BadLine(
+                "the tie rule of {contest} needs ages, but none are given; add a column 'Date of birth', or have "
+                "ties broken by lot",
+                contest=name,
             )
+            self._faults.add(first, fault)
         for line, age in ages.items():
             if isinstance(age, int) and age > len(ages) + others:
                 fault = BadLine(

@@ -159,6 +159,11 @@ class VoterIndex:
                 voter=voter,
                 name=self._names[voter],
             )
+        if "@" in written:  # the roll has no addresses, so its owner may well be an elector
+            raise BadLine(
+                "{voter} is not on the roll; name electors by number or by whole name, not by email address",
+                voter=repr(written),
+            )
         raise BadLine("{voter} is not on the roll", voter=repr(written))
 
     def _agrees(self, voter: str, words: Collection[str]) -> bool:
