@@ -26,6 +26,7 @@ from evote.tables.header import heading_key
 from evote.tables.people.names import without_form_of_address
 from evote.tables.people.reader import PeopleReader
 from evote.tables.postal_columns import POSTAL_COLUMNS, find_postal_columns, postal_address
+from evote.tables.row_errors import RepeatedId
 
 _TELL_WHO_IS_A_PERSON: Final = ("voter_id", "name", "first_name", "contests", "weight")
 _LOST: Final = (VOTER_ID, replace(LAST_NAME, optional=True, substitutes=()), FIRST_NAME)
@@ -165,7 +166,8 @@ def _people(
             faults.add(line, fault)
             continue
         if (first := lines.setdefault(voter.casefold(), line)) != line:
-            faults.add(line, BadLine("voter {voter} is already on line {first}", voter=voter, first=first))
+            faults.add(line, RepeatedId(voter, first))
+            reader.lines.repeated_ids.append(line)
         address = postal_address(
             {column: rows[line][at] for column, at in postal.items() if at < len(rows[line])}
         )

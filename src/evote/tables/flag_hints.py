@@ -30,6 +30,8 @@ def flag_hints(reader: TableReader) -> Iterator[Phrase]:
             "to leave out the lines in doubt, add --skip-line {lines}, or to read them as people, --keep-line {lines}",
             lines=lines,
         )
+    if lines := format_lines(reader.lines.repeated_ids):
+        yield Phrase("if a repeated id is the same person again, add --skip-line {lines}", lines=lines)
 
 
 def _column_hint(reader: TableReader, header: Header) -> Phrase:

@@ -144,6 +144,7 @@ class LineReport:
         left_out: The lines that are no people, or that the person chose to skip.
         doubts: The lines on which the person should decide, with `TableReader.skip_lines` or `keep_lines`.
         kept: The lines that would be in doubt, but are among `keep_lines`.
+        repeated_ids: The lines that are refused because their id is on an earlier one.
         is_of_proxies: Whether `people` counts the lines that give a proxy.
     """
 
@@ -152,6 +153,7 @@ class LineReport:
     doubts: list[NotedLine] = field(default_factory=list)
     kept: list[NotedLine] = field(default_factory=list)
     is_of_proxies: bool = False
+    repeated_ids: list[int] = field(default_factory=list)
     _times: Counter[LineReason] = field(default_factory=Counter, init=False, repr=False)
 
     def noted(self, line: int, reason: LineReason, cells: Iterable[str], first: int = 0) -> NotedLine:

@@ -46,6 +46,14 @@ class BadLine(Exception):
         return Phrase(self._template, **self._values)
 
 
+class RepeatedId(BadLine):
+    """An error for a line whose voter id is on an earlier line, so that one of the two may be left out."""
+
+    def __init__(self, voter: str, first: int) -> None:
+        super().__init__("voter {voter} is already on line {first}", voter=voter, first=first)
+        self.column = "voter_id"
+
+
 class UnknownName(BadLine):
     """An error for a table cell that names something unknown, such as a contest; it suggests the closest name.
 

@@ -17,6 +17,7 @@ from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.office import ROLL_COLUMNS, EligibilityRules, read_roll
 from evote.storage import MemoryStorage
 from evote.tables import Faults, TableReader
+from evote.tables.flag_hints import flag_hints
 from evote.tables.formats import xls
 from evote.tables.line_report import format_lines, parse_lines
 from evote.wizard import table_questions
@@ -128,6 +129,13 @@ def test_review_warns_of_a_double_until_it_is_decided():
     assert "no people: 5." in str(finding.text)
     assert office.import_roll(TableReader(data, skip_lines=[5])).voters == 3
     assert "doubtful-lines" not in [finding.kind for finding in office.review()]
+
+
+def test_repeated_id_is_refused_with_the_flag_that_skips_it():
+    reader = TableReader(b"Id;Nom\n1;Ada Roy\n1;Ada Roy\n")
+    with pytest.raises(ParameterError, match="line 3: voter 1 is already on line 2"):
+        read_roll(reader, MOTION)
+    assert [str(hint).endswith("--skip-line 3") for hint in flag_hints(reader)] == [True]
 
 
 def test_excluded_line_is_no_double():

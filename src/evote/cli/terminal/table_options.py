@@ -15,7 +15,7 @@ from evote.cli.terminal.i18n import translated
 from evote.cli.terminal.options import combined
 from evote.errors import ParameterError
 from evote.notices import notice
-from evote.phrases import Joined, Phrase
+from evote.phrases import Joined
 from evote.storage.files import read_bounded
 from evote.tables import TableReader
 from evote.tables.flag_hints import flag_hints
@@ -60,8 +60,6 @@ def reading_table(file: Path, limit: int, **options: Any) -> Iterator[TableReade
         yield reader
     except ParameterError as error:
         hints = list(flag_hints(reader))
-        if not hints and "leave it out" in str(error):
-            hints.append(Phrase("--skip-line NUMBER leaves a line out"))
         if hints and (reason := error.phrase.values.get("reason")):
             phrase = error.phrase.filled(reason=Joined("; ", (reason, *hints)))
             raise ParameterError(phrase, check=error.check, subject=error.subject) from None

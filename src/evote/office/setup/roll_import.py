@@ -38,6 +38,7 @@ from evote.tables.cell_text_cleaning import Verbatim
 from evote.tables.people.names import whole_name
 from evote.tables.people.reader import PeopleReader
 from evote.tables.people.stray_rows import is_total_row
+from evote.tables.row_errors import RepeatedId
 
 MAX_ROLL_BYTES: Final = 256 << 20
 """The size limit of a table of electors, also once unpacked."""
@@ -129,9 +130,7 @@ class RollBuilder:
             return None
         voter_id = person_id(row, name)
         if (first := self._lines.setdefault(voter_id if exact_id else voter_id.casefold(), line)) != line:
-            raise BadLine("voter {voter} is already on line {first}", voter=voter_id, first=first).at(
-                "voter_id"
-            )
+            raise RepeatedId(voter_id, first)
         self._voters.append(voter := RegisteredVoter(voter_id, name, self._slots_of(row, rule)))
         if first_name := row.get("first_name"):
             self._last_names[voter_id] = name.removeprefix(first_name).strip()
@@ -325,6 +324,8 @@ def _read_file(reader: TableReader, builder: RollBuilder, *, numbering: bool, ve
         try:
             builder.add(line, row, exact_id=verbatim, is_person=True)
         except BadLine as fault:
+            if isinstance(fault, RepeatedId):
+                reader.lines.repeated_ids.append(line)
             if fault.unknown is None or (fault.column, fault.unknown) not in unknown:  # name each value once
                 unknown.add((fault.column, fault.unknown))
                 faults.add(line, fault)

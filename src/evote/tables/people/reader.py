@@ -100,11 +100,9 @@ class PeopleReader:
                 continue
             own = cell_at(cells, self._id), cell_at(cells, self._name), cell_at(cells, self._first_name)
             address = cell_at(cells, header.address_place)
-            reason = (
-                mark
-                if mark and mark not in READ_IN_DOUBT
-                else self._reason_against(cells, own, address) or mark
-            )
+            reason = mark
+            if mark is None or mark in READ_IN_DOUBT:
+                reason = self._reason_against(cells, own, address) or mark
             if self._is_elector and self._is_elector(own[0]):
                 self._electors.add(line)
                 reason = reason if reason is LineReason.STRUCK else None
@@ -194,9 +192,8 @@ class PeopleReader:
         has_doubts = strays or self._doubts or self._nameless or (self._doubles and self._doubles.has_any)
         ignored = frozenset(ignored if has_doubts else ())  # a caller may have to compute them
         for line, is_sure, cells in strays:
-            if line not in ignored and self.doubt(
-                line, LineReason.COUNT if is_sure else LineReason.UNLIKE, cells
-            ):
+            reason = LineReason.COUNT if is_sure else LineReason.UNLIKE
+            if line not in ignored and self.doubt(line, reason, cells):
                 report.people -= is_sure
         if self._doubles:
             # Where an address is all that is known of a person, it cannot be two people's.
@@ -227,9 +224,8 @@ class PeopleReader:
         report, faults = self.settle(ignored), self._faults
         reasons = _REFUSED if strict else frozenset()
         refused = [noted for noted in report.doubts if noted.reason in reasons]
-        faults.forget(
-            {noted.line for noted in refused}
-        )  # its empty college is not what is wrong with a heading
+        # Its empty college is not what is wrong with a heading.
+        faults.forget({noted.line for noted in refused})
         for noted in refused:
             faults.add(noted.line, _fault_of(noted))
         others = LineReport(doubts=[noted for noted in report.doubts if noted.reason not in reasons])
