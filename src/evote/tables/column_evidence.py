@@ -206,6 +206,10 @@ class _Judge:
             else:
                 header.assign(column.name, header.address_place)
                 header.substituted.append(column.name)
+                # One such column may be of towns; two are more likely first and last names.
+                words = [place for place in self._free(*NAMES) if self._cells[place].is_varied]
+                if self._is_open("name") and len(words) > 1:
+                    header.doubts[column.name] = words
 
     def _names_people(self, place: int) -> bool:
         """Tell whether a column under an unknown heading has whole or last names, or names that addresses repeat."""

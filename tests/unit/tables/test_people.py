@@ -138,6 +138,11 @@ def test_repeated_id_is_refused_with_the_flag_that_skips_it():
     assert [str(hint).endswith("--skip-line 3") for hint in flag_hints(reader)] == [True]
 
 
+def test_two_columns_of_names_under_unknown_headings_are_in_doubt():
+    voters, reader = read("Imię;Nazwisko;Mail\nAda;Roy;x1@x.org\nBo;Rey;x2@x.org\n")
+    assert (voters[0][1], reader.header.doubts) == ("x1@x.org", {"name": [0, 1]})
+
+
 def test_excluded_line_is_no_double():
     rules = EligibilityRules.read("Contrat;Scrutins\nfini;aucun\n*;tous\n")
     voters, reader = read("Id;Nom;Mail;Contrat\n1;Ada Roy;a@x.org;fini\n2;Ada Roy;a@x.org;CDI\n", rules)
