@@ -34,7 +34,7 @@ def test_back_leaves_one_draft_and_a_table_gets_the_whole_width(browser: Browser
         page.set_viewport_size({"width": 1440, "height": 900})
         page.goto(f"{site.address}/office/desk/elections/deux/electors/")
         with page.expect_navigation():
-            page.locator("#table").set_input_files(upload("a.csv", b"Qui;Quoi;Mail\nRoy;x;a@example.org\n"))
+            page.locator("#table").set_input_files(upload("a.csv", b"Qui;Quoi;Mail\nRoy;x;roy@example.org\n"))
         assert page.locator(".table-preview").bounding_box()["width"] > 1000
 
 

@@ -49,7 +49,7 @@ def test_roll_is_imported_only_after_invalid_rows_are_corrected(at: Laptop, kind
 @pytest.mark.e2e
 def test_roll_import_marks_each_kind_of_invalid_cell(at: Laptop) -> None:
     rows = (
-        "1;;a@example.org;",
+        "1;;;0612345678",
         ";B;b@example.org;",
         "3;C;;",
         "4;D;;12",
@@ -207,7 +207,7 @@ def test_roll_warning_names_ten_voters_and_counts_the_rest(english, number: int,
 
 @pytest.mark.e2e
 def test_roll_page_shows_thirty_invalid_rows_and_total_count(at: Laptop) -> None:
-    rows = ["Matricule;Nom;Mail", "99;A;a@example.org", *(f"{one};N;x" for one in range(1, 32))]
+    rows = ["Matricule;Nom;Mail", "99;A;a@example.org", *(f"{one};N;x{one}" for one in range(1, 32))]
     colleges(at, "many", ("Conseil", "Tous")).read("\n".join(rows).encode())
     assert faults(at) == [f"{line}-email" for line in range(3, 33)]
     assert all(

@@ -352,7 +352,7 @@ def template_csv(election: Election) -> bytes:
     rows = [
         [_("Number"), _("Last name"), _("First name"), _("Email"), _("College")],
         *(
-            [str(1001 + index), _("Example"), "A.", "a@example.org", slot]
+            [str(1001 + index), _("Example"), "A.", f"a{index + 1}@example.org", slot]
             for index, slot in enumerate(colleges)
         ),
     ]
