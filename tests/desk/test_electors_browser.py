@@ -15,8 +15,9 @@ from support.waiting import DEADLINE
 
 pytestmark = pytest.mark.e2e
 EXPORT = "Matricule;Nom;Mail pro;Mail perso;Poids;Cotisation;Ville;Ceinture\n" + "".join(
-    f"{number};M{number};m{number}@example.org;;{40 + number % 50};{'payée' if number % 100 else 'due'};Nantes;bleue\n"
-    for number in range(1, 1999)
+    f"{number};M{person};m{person}@example.org;p{person}@example.org;{40 + number % 50};"
+    f"{'payée' if number % 100 else 'due'};Nantes;bleue\n"
+    for number, person in enumerate([*range(1, 1998), 1], 1)
 )
 
 
@@ -60,6 +61,8 @@ def test_questions_about_an_export_are_accessible_and_reading_shows_progress(
             new MutationObserver(() => reading.hidden || fetch(`${reading.dataset.from}?shown=${bar.value}`)).observe(bar, { attributes: true }); }""")
         page.get_by_label("Mail pro").select_option("email")
         page.get_by_role("button", name="Use these columns").click()
+        examine("seems to give the same person again")
+        page.get_by_role("button", name="Use these lines").click()
         examine("Votes are weighted")
         page.get_by_role("button", name="No, one vote each").click()
         examine("19 people are not electors")
