@@ -127,7 +127,7 @@ def test_person_chooses_among_several_sheets(at, office, tmp_path) -> None:
     head = ["Matricule", "Nom", "Mail"]
     (file := tmp_path / "two.xlsx").write_bytes(as_xlsx([head, [1, "A"]], [head, [2, "B"], ["Total", 1]]))
     assert "Several sheets" in colleges(at, "sheets", ("Conseil", "Tous")).read(file.read_bytes()).text
-    at.fill(sheet="Sheet2").press("Use these columns").press("Save the corrections")
+    at.fill(sheet="Sheet2").press("Use these columns").press("Use these lines")
     command = ("roll", "import", office.folder, file)
     assert "--sheet NAME" in run(*command).stderr
     assert "line 3: it looks like a total" in run(*command, "--sheet", "Sheet2").stderr
