@@ -20,9 +20,11 @@ from django.test import override_settings
 from desk.test_hosted_election import SUBMIT, deal_key, prepare_lists, sealed, site  # noqa: F401 - fixtures
 from evote.cli import main
 from evote.office import RemoteDuty
+from evote.office.remote.stored_state import set_state
 from support.hosted import HostedElection
 from support.hosted_desk import BUREAU, OPENS, Bureau, Site, mails_to
 from support.waiting import DEADLINE
+from voting_site.desk.election_folders import DeskElection
 
 # ruff: noqa: F811 - the fixtures
 ADMIN = "admin@example.org"
@@ -78,12 +80,17 @@ def test_start_after_upgrade_names_both_releases_and_the_page_that_accepts_it(se
 
 @pytest.mark.e2e
 def test_server_held_key_signs_an_upgrade_proposed_by_command(sealed: Site) -> None:
+    from voting_site.desk.hosted.alert_mail import send_due_alerts
+
     folder = sealed.desk.office.folder
     with upgraded():
         said = evote("amend", "software", folder, "--reason", "Upgrade")
         assert ("once the site runs, it signs" in said, "trustees run" in said) == (True, False)
         with override_settings(ALERTS_TO=[ADMIN]):
             start_worker()
+            # Alerts may be sent between the comparison and the signing.
+            set_state(folder, difference="software")
+            send_due_alerts(DeskElection(folder), ())
             sealed.tick()
         assert not mails_to(ADMIN)
         sealed.move_to(OPENS)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from datetime import timedelta
+from pathlib import Path
 from typing import Final
 
 from django.conf import settings
@@ -17,6 +18,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
+from evote import PublicElection
 from evote.box import AlertKind
 from evote.frontend.files import hold_lock, read_bounded
 from evote.manifest import Software
@@ -38,10 +40,9 @@ def compare_software(served: SiteElection) -> None:
     """Alert the bureau and the organiser if the installed software is not the one that the election must run."""
     if served.vote.rehearsal or served.ending:
         return
-    if software() in (
-        _proposed_software(served),
-        served.public.software,
-    ):  # in this order: one becomes the other
+    # Only the desk has a proposal signed. It is read first, since it becomes the accepted software.
+    proposed = proposed_software(served.folder, served.public) if served.vote.desk_id else None
+    if software() in (proposed, served.public.software):
         return
     if served.vote.desk_id:
         Exchange(served.folder).retry()  # for the organiser's and the trustees' pages
@@ -54,12 +55,12 @@ def compare_software(served: SiteElection) -> None:
         file_report(IntegrityReport(findings=findings, **subject))
 
 
-def _proposed_software(served: SiteElection) -> Software | None:
-    """Return the software that a pending amendment would accept, if the desk is there to have it signed."""
-    file = served.folder / "acts" / f"amend-{len(served.public.amendments) + 1}.json"
+def proposed_software(folder: Path, election: PublicElection) -> Software | None:
+    """Return the software that a pending amendment would accept, if there is one."""
+    file = folder / "acts" / f"amend-{len(election.amendments) + 1}.json"
     with suppress(*ELECTION_FAILURES):
         change = Amendment.from_bytes(read_bounded(file, Amendment.max_bytes)).change
-        if served.vote.desk_id and isinstance(change, SoftwareChange):
+        if isinstance(change, SoftwareChange):
             return change.software
     return None
 

@@ -22,7 +22,7 @@ from voting_site import site_settings
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.hosted.restore_summary import describe_backup
 from voting_site.desk.hosted.status import alert_text, tie_notice
-from voting_site.elections.software_check import describe_software_change
+from voting_site.elections.software_check import describe_software_change, proposed_software
 from voting_site.form_validation import FormError
 from voting_site.office.organisers.accounts import organisers
 from voting_site.outbox.letterhead import Letterhead
@@ -81,8 +81,23 @@ def _problems(desk_election: DeskElection, failed_jobs: Iterable[str]) -> tuple[
         text = problems.pop(f"{progress.restriction} BAK-20")
         # A backup may remember the email about an earlier restore.
         problems[f"{_RESTRICTED} {restored.backup_time}"] = f"{text} {describe_backup(desk_election)}"
-    if _SOFTWARE in problems and (approved := desk_election.office.election.software) != software():
-        problems[_SOFTWARE] += f" {describe_software_change(approved, software())}"
+    if _SOFTWARE in problems:
+        if _is_being_accepted(desk_election):
+            del problems[_SOFTWARE]
+        elif (approved := desk_election.office.election.software) != software():
+            problems[_SOFTWARE] += f" {describe_software_change(approved, software())}"
     if progress.stage == "tie":
         problems["tie"] = tie_notice(progress)
     return progress.event, problems
+
+
+def _is_being_accepted(desk_election: DeskElection) -> bool:
+    """Tell whether the server, which holds the key, is about to accept the installed software or has just done so.
+
+    The job that signs runs beside this one, and notes the difference a moment before it removes it.
+    """
+    before = desk_election.office.election
+    if not before.manifest.policy.is_server_held:
+        return False
+    proposed = proposed_software(desk_election.folder, before)
+    return software() in (proposed, desk_election.office.election.software)
