@@ -174,7 +174,9 @@ def test_spreadsheet_errors_use_template_column_names(at: Laptop) -> None:
         in at.begin("works-council").read(b"A;B\n1;2\n").alert
     )
     assert "Last name is empty" in at.read(b"Scrutin;Liste;Nom\nSubstitutes;A;\n").alert
-    assert "recognised as “Last name”" in at.step("electors/").read(b"Qui;Mail\nRoy;roy@example.org\n").alert
+    assert (
+        "Which column is “Last name”?" in at.step("electors/").read(b"Qui;Mail\nRoy;roy@example.org\n").alert
+    )
 
 
 @pytest.mark.e2e
