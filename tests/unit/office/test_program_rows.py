@@ -113,7 +113,8 @@ def test_candidates_given_by_a_program_stay_as_given(caplog):
     office = Office.create(MemoryStorage(), QUESTION_TEMPLATES["works-council"](1_900_000_000))
     contest = office.draft.contests[0].id
     rows = [
-        {"contest": contest, "list": "Sans étiquette", "candidate": name} for name in ("Ada Roy", "Total")
+        {"contest": contest, "list": "Sans étiquette", "candidate": name, "age": age}
+        for age, name in enumerate(("Ada Roy", "Total"), 1)
     ]
     (options,) = office.import_lists(rows).contests.values()
     assert [[person.name for person in option.candidates] for option in options] == [["Ada Roy", "Total"]]
