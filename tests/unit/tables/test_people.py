@@ -241,6 +241,8 @@ def test_released_finder_of_stray_rows_names_the_same_lines():
     rows = reader.open(ROLL_COLUMNS, faults, 1000)
     strays = StrayRows(reader.header)
     assert (len(list(strays.watch(rows))), strays.find()) == (3, [4])
+    strays.refuse(faults)
+    assert [line for line, _ in faults.found] == [4]
 
 
 @given(st.sets(st.integers(1, 60)))
