@@ -207,7 +207,7 @@ def _record_instances(kind: type, item: str) -> None:
     ):  # pydantic makes instances without calling Python code, so note their use
         kind.__getattribute__ = _first_use(kind, item)
     elif not kind.__name__.endswith("Suite"):  # pytest collects no class that has a constructor
-        constructor = "__new__" if issubclass(kind, tuple) else "__init__"
+        constructor = "__new__" if issubclass(kind, tuple | str) else "__init__"
         setattr(kind, constructor, _noting(getattr(kind, constructor), item))
 
 
