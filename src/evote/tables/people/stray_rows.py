@@ -109,6 +109,9 @@ class RowShapes:
         if self._has_contests:  # no heading or total names its ballots
             return
         voter_id, name, first_name = own
+        if voter_id.isdigit() and name.isalpha() and first_name.isalpha():  # most rows, and they have no sign
+            self._shapes[()] += 1
+            return
         if not name and not _is_count(first_name):
             own = voter_id, first_name, ""  # an elector would be shown under it, so it is judged as the name
         self._shapes[signs := tuple(self._signs(own, cells))] += 1

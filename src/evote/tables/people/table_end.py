@@ -84,6 +84,8 @@ class TableEnd:
 
     def _as_header(self, line: int, cells: Sequence[str], *, is_apart: bool) -> Header | None:
         """Return the headings in a row, if it names the people's column and another."""
+        if "@" in cell_at(cells, self._header.address_place):
+            return None
         # Matching patterns is slow, so in the midst of a table only known spellings start it.
         is_after_gap = is_apart and self._gaps <= _MAX_GAPS
         if (
