@@ -7,7 +7,7 @@ import pytest
 
 from desk import works_council
 from evote import Office
-from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID
+from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
 from evote.manifest.templates import QUESTION_TEMPLATES
 from evote.office.setup.second_round import create_second_round
 from support.desk_client import NOW, Laptop, laptop

@@ -22,7 +22,8 @@ from evote.ballot import Choice
 from evote.encoding import canonical_json
 from evote.manifest import Draft, Drawing, Manifest, drawn_by_hand, verify_manifest
 from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID, without_candidates
+from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
+from evote.manifest.candidate_checks import without_candidates
 from evote.manifest.explicit_rule_defaults import complete_draft, format_version
 from evote.manifest.substitute_contest_pairing import find_pairs
 from evote.office.setup.second_round import second_draft

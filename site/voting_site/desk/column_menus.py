@@ -92,7 +92,9 @@ class TablePreview:
             name: [NotedLine(line, LineReason(reason), text, first) for line, reason, text, first in lines]
             for name, lines in self.noted.items()
         }
-        return LineReport(self.people, **lists)
+        return LineReport(
+            self.people, lists.get("left_out", []), lists.get("doubts", []), lists.get("kept", [])
+        )
 
     @property
     def questions_on_lines(self) -> list[line_questions.Question]:

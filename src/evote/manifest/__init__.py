@@ -12,6 +12,7 @@ if TYPE_CHECKING:
     from evote.manifest.answers import Answer
     from evote.manifest.ballot_options import (
         MAX_UNION_PARTS,
+        PLACEHOLDER_OPTION_ID,
         Candidate,
         CandidateList,
         Option,
@@ -19,7 +20,6 @@ if TYPE_CHECKING:
         Profession,
     )
     from evote.manifest.candidate_checks import (
-        PLACEHOLDER_OPTION_ID,
         candidate_errors,
         describe_overlong_list,
         is_invented,

@@ -7,10 +7,12 @@ Spec: MAN-1, QST
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Annotated, Any, ClassVar
+from typing import Annotated, Any, ClassVar, Final
 
 from evote.encoding import Count, Digest, Field, Identifier, Part, Text
 
+PLACEHOLDER_OPTION_ID: Final = "to-be-filled-in"
+"""The id of the option that stands in for candidates who are not known yet."""
 Positive = Annotated[Count, Field(ge=1)]
 MAX_UNION_PARTS = 1_000_000
 """The largest number of parts that one union can have in a joint list."""

@@ -12,7 +12,7 @@ from typing import Final
 
 from evote.encoding.text_decoding import name_key
 from evote.errors import ParameterError
-from evote.manifest.ballot_options import Candidate, Option
+from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID, Candidate, Option
 from evote.manifest.contests import AnyContest, QuestionContest, refuse_contest
 from evote.manifest.model import Election, Mode
 from evote.manifest.none_of_the_above_names import means_blank_vote, means_none_of_the_above
@@ -22,8 +22,6 @@ from evote.manifest.templates import invent_candidates
 from evote.phrases import Phrase
 
 _YEAR_LIKE_RANK: Final = 1000
-PLACEHOLDER_OPTION_ID: Final = "to-be-filled-in"
-"""The id of the option that stands in for candidates who are not known yet."""
 
 
 def placeholder_option(name: str) -> Option:

@@ -14,7 +14,7 @@ from typing import Final
 
 from evote.errors import ParameterError
 from evote.manifest.ballot_encoding_plan import plan_ballot
-from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID
+from evote.manifest.ballot_options import PLACEHOLDER_OPTION_ID
 from evote.manifest.contests import LONGEST_NAME, QuestionContest, refuse_contest
 from evote.manifest.model import Election, Manifest
 from evote.manifest.plan_builder import too_large

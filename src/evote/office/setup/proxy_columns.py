@@ -45,7 +45,7 @@ def judge_proxy_columns(header: Header, choices: Choices, sample: Sample, index:
 
 
 def _chosen_roles(parties: Sequence[Party], chosen: Mapping[str, int]) -> dict[str, Party]:
-    roles = {}
+    roles: dict[str, Party] = {}
     for who in ("giver", "holder", "received_from"):
         place = chosen.get(who, chosen.get(f"{who}_number"))
         for party in parties:

@@ -20,6 +20,7 @@ from evote.documents.missing_font_check import missing_fonts
 from evote.documents.question_text import contest_name, with_contest_names
 from evote.errors import ParameterError
 from evote.manifest import (
+    PLACEHOLDER_OPTION_ID,
     AnswerRule,
     AnyContest,
     Draft,
@@ -32,7 +33,6 @@ from evote.manifest import (
     spelling_variants,
 )
 from evote.manifest.candidate_checks import (
-    PLACEHOLDER_OPTION_ID,
     candidate_errors,
     describe_overlong_list,
     namesake_warnings,

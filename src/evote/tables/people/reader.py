@@ -100,7 +100,7 @@ class PeopleReader:
                 continue
             own = cell_at(cells, self._id), cell_at(cells, self._name), cell_at(cells, self._first_name)
             address = cell_at(cells, header.address_place)
-            reason = mark
+            reason: LineReason | None = mark
             if mark is None or mark in READ_IN_DOUBT:
                 reason = self._reason_against(cells, own, address) or mark
             if self._is_elector and self._is_elector(own[0]):
