@@ -9,11 +9,12 @@ Spec: MAN, QST
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import Final, NamedTuple, get_args
+from typing import Final, NamedTuple
 
 from evote.encoding.text_decoding import plain_words
 from evote.errors import verify_type
 from evote.manifest.ballot_options import Candidate, CandidateList, Option, Partner
+from evote.manifest.civil_service_policy import policy_of_groups
 from evote.manifest.contests import AnyContest, Contest, QuestionContest, Section
 from evote.manifest.model import Draft, Publication, Timetable
 from evote.manifest.preference_rules import JudgmentRule, RankingRule
@@ -26,7 +27,7 @@ from evote.manifest.questions import (
     SeatsRule,
     Threshold,
 )
-from evote.manifest.trustee_threshold_policy import Group, KeyPolicy, Member, ShapeRule
+from evote.manifest.trustee_threshold_policy import Group, KeyPolicy, Member
 from evote.params import DEFAULT_PARAMETERS
 
 _DAY: Final = 86400
@@ -113,11 +114,7 @@ def sample_key_policy() -> KeyPolicy:
         Member.make(index=3, id="roux", name="Samir Roux", role="delegate"),
         Member.make(index=4, id="fontaine", name="Lucie Fontaine", role="delegate"),
     )
-    groups = (
-        Group.make(id="bureau", name="Président et secrétaire", threshold=1, members=_OFFICERS),
-        Group.make(id="delegates", name="Délégués de liste", threshold=2, members=delegates),
-    )
-    return KeyPolicy.make(groups=groups, shape_rules=get_args(ShapeRule), accept_disjoint_quorums=True)
+    return policy_of_groups(_OFFICERS, delegates)
 
 
 def small_policy() -> KeyPolicy:
