@@ -3,8 +3,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -14,24 +12,23 @@ from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
 from evote.errors import ParameterError
-from evote.frontend.drafts import MAX_PROFESSION_BYTES, PLACEHOLDER_OPTION_ID, WorksCouncil, is_invented
-from evote.frontend.text import CouncilDetails, collect_notices, council_contests, missing_fonts, name_key
-from evote.manifest import AnyContest, Candidate, Draft, Option, verify_election
+from evote.frontend.drafts import MAX_PROFESSION_BYTES, WorksCouncil, is_invented
+from evote.frontend.text import CouncilDetails, collect_notices, council_contests, missing_fonts
+from evote.manifest import Draft
 from voting_site.desk import birth_dates
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.election_templates import TEMPLATES, titles_of
+from voting_site.desk.election_templates import TEMPLATES
 from voting_site.desk.preference_limits import describe_limits
 from voting_site.desk.prepare import ballot_form, majority_quorum_fields, preference_form
 from voting_site.desk.prepare.ballot_form_to_draft import with_ballots
 from voting_site.desk.prepare.ballot_option_parsing import SpecialNames, people_of_list
+from voting_site.desk.prepare.ballot_saving import removed_candidates, save_ballots
 from voting_site.desk.prepare.birth_dates_to_age_ranks import typed_dates
 from voting_site.desk.prepare.candidates_table import fill_from_table, sample_names
 from voting_site.desk.prepare.candidates_upload import CandidatesUpload, earlier_menus
 from voting_site.desk.prepare.draft_pdf_attachments import is_stored, save_pdf
 from voting_site.desk.prepare.optimistic_locking import digest_of, verify_current
-from voting_site.desk.prepare.paper_fields import with_small_counts
 from voting_site.desk.prepare.setup_step_decorator import setup_step
-from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, collect_errors, read_upload
 
@@ -87,12 +84,12 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
                 status.notes.copied_from and "ballots" in status.to_do
             )  # its candidates are to change
             removed = (
-                [] if is_new_copy or _has_template_ballots(status) else _removed_candidates(draft, changed)
+                [] if is_new_copy or _has_template_ballots(status) else removed_candidates(draft, changed)
             )
             if removed and form.get("agreed") != digest_of(removed):
                 context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
                 return False
-            _save(desk_election, draft, changed)
+            save_ballots(desk_election, draft, changed)
             birth_dates.keep(desk_election, {**names.born, **typed_dates(ballot_form.questions_of(ballots))})
             if council_contests(changed):
                 council.save(_with_sexes(council, changed, ballots))
@@ -210,59 +207,3 @@ def _verify_imported(draft: Draft, ballots: list[ballot_form.BallotForm], names:
         *(partial(people_of_list, question_form, entry, names) for question_form, entry in lists),
         *(partial(preference_form.verify_limits, question_form, draft.sizes) for question_form in filled),
     )
-
-
-def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, str]]:
-    """Yield each candidate of a contest with the name of their list, or "" if they stand individually.
-
-    An option that names no candidates is yielded itself, as the candidate.
-    """
-    for question in (question for question in contest.questions if question.seats):
-        for option in (option for option in question.options if option.id != PLACEHOLDER_OPTION_ID):
-            party = option.name if ballot_form.question_kind(question) == "lists" else ""
-            yield from ((candidate, party) for candidate in option.candidates or (option,))
-
-
-def _removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
-    """Return the candidates whom an edit would remove from the election draft, as pairs of contest title and names.
-
-    The sample candidates of a template are ignored.
-    """
-    staying = Counter(
-        (contest.id, name_key(candidate.name))
-        for contest in new.contests
-        for candidate, _list in _candidates_of(contest)
-    )
-    found: dict[str, list[str]] = {}
-    titles = titles_of(old)
-    for contest in old.contests:
-        for candidate, party in _candidates_of(contest):
-            staying[key := (contest.id, name_key(candidate.name))] -= 1
-            if staying[key] < 0 and not (isinstance(candidate, Candidate) and is_invented(candidate)):
-                found.setdefault(titles[contest.id], []).append(
-                    f"{candidate.name} ({party})" if party else candidate.name
-                )
-    return list(found.items())
-
-
-def _bearing_on_roll(draft: Draft) -> list[object]:
-    return [
-        (contest.id, contest.title, contest.college, any(question.ranked for question in contest.questions))
-        for contest in draft.contests
-    ]
-
-
-def _save(desk_election: DeskElection, old: Draft, new: Draft) -> None:
-    """Save the edited election draft, and import the voters again if the change bears on who has which votes."""
-    others = _bearing_on_roll(old) != _bearing_on_roll(new)
-    table = others and (
-        voter_import.pending_table(desk_election) or voter_import.imported_table(desk_election)
-    )
-    verify_election(new)
-    if table:
-        desk_election.mark_step("electors", done=False)
-    desk_election.office.revise(with_small_counts(new))
-    if table:
-        voter_import.import_table(desk_election, table)
-        if voter_import.rules_differ(desk_election):
-            desk_election.mark_step("electors", done=False)

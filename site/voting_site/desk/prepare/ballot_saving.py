@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Saves a draft whose ballots have changed, and tells beforehand which candidates that removes."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+
+from evote.frontend.drafts import PLACEHOLDER_OPTION_ID, is_invented
+from evote.frontend.text import name_key
+from evote.manifest import AnyContest, Candidate, Draft, Option, verify_election
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.election_templates import titles_of
+from voting_site.desk.prepare import ballot_form
+from voting_site.desk.prepare.paper_fields import with_small_counts
+from voting_site.desk.roll import voter_import
+
+
+def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, str]]:
+    """Yield each candidate of a contest with the name of their list, or "" if they stand individually.
+
+    An option that names no candidates is yielded itself, as the candidate.
+    """
+    for question in (question for question in contest.questions if question.seats):
+        for option in (option for option in question.options if option.id != PLACEHOLDER_OPTION_ID):
+            party = option.name if ballot_form.question_kind(question) == "lists" else ""
+            yield from ((candidate, party) for candidate in option.candidates or (option,))
+
+
+def removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
+    """Return the candidates whom an edit would remove from the election draft, as pairs of contest title and names.
+
+    The sample candidates of a template are ignored.
+    """
+    staying = Counter(
+        (contest.id, name_key(candidate.name))
+        for contest in new.contests
+        for candidate, _list in _candidates_of(contest)
+    )
+    found: dict[str, list[str]] = {}
+    titles = titles_of(old)
+    for contest in old.contests:
+        for candidate, party in _candidates_of(contest):
+            staying[key := (contest.id, name_key(candidate.name))] -= 1
+            if staying[key] < 0 and not (isinstance(candidate, Candidate) and is_invented(candidate)):
+                found.setdefault(titles[contest.id], []).append(
+                    f"{candidate.name} ({party})" if party else candidate.name
+                )
+    return list(found.items())
+
+
+def _bearing_on_roll(draft: Draft) -> list[object]:
+    return [
+        (contest.id, contest.title, contest.college, any(question.ranked for question in contest.questions))
+        for contest in draft.contests
+    ]
+
+
+def save_ballots(desk_election: DeskElection, old: Draft, new: Draft) -> None:
+    """Save the edited election draft, and import the voters again if the change bears on who has which votes."""
+    others = _bearing_on_roll(old) != _bearing_on_roll(new)
+    table = others and (
+        voter_import.pending_table(desk_election) or voter_import.imported_table(desk_election)
+    )
+    verify_election(new)
+    if table:
+        desk_election.mark_step("electors", done=False)
+    desk_election.office.revise(with_small_counts(new))
+    if table:
+        voter_import.import_table(desk_election, table)
+        if voter_import.rules_differ(desk_election):
+            desk_election.mark_step("electors", done=False)
