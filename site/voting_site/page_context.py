@@ -16,6 +16,7 @@ from django.utils.crypto import salted_hmac
 from django.utils.html import format_html
 from django.utils.timezone import get_current_timezone_name
 
+from evote.frontend.text import contest_name
 from evote.manifest import AnyContest
 from evote.web._hosting.screens import voter_contests as library_contests
 from evote.web._hosting.screens.contexts import election_context, voter_context
@@ -118,10 +119,10 @@ def topics_of(contests: Iterable[AnyContest]) -> list[str]:
     return list(dict.fromkeys(titles))
 
 
-def event_suspensions() -> list[tuple[AnyContest, str]]:
-    """Return each contest that would take ballots now if it were not suspended, with the published reason."""
+def event_suspensions() -> list[tuple[str, str]]:
+    """Return the name of each contest that would take ballots now if it were not suspended, with the published reason."""
     return [
-        (served.contest(contest), reason)
+        (contest_name(served.manifest, contest), reason)
         for served in served_elections()
         if vote_status_of(served).phase in VOTING_PHASES
         for contest, reason in suspension_reasons(served.public).items()

@@ -10,6 +10,7 @@ from django.template.defaulttags import CsrfTokenNode
 from django.urls import reverse
 from django.utils.safestring import mark_safe
 
+from evote.frontend.text import contest_name
 from evote.web._hosting.screens import number_formatting, time_formatting
 from evote.web._hosting.screens.rendering import FILTERS, render_screen
 from evote.web._hosting.screens.voter_contests import VoterContest
@@ -20,6 +21,7 @@ register = template.Library()
 register.simple_tag(time_formatting.steady_offset)
 for function in (
     *FILTERS,
+    contest_name,
     number_formatting.column_of,
     number_formatting.percent_of,
     time_formatting.day,

@@ -29,7 +29,7 @@ def current_hours(*, closing_only: bool = False, paper: _PaperDetail | None = "a
     if len({text for _title, text in hours}) > 1:
         lines = [f"{title} – {text}" for title, text in hours]
     if not overall_status().suspended:
-        titles = dict.fromkeys(contest.title for contest, _reason in event_suspensions())
+        titles = dict.fromkeys(title for title, _reason in event_suspensions())
         lines += [_("Suspended for now: %(ballot)s") % {"ballot": title} for title in titles]
     if overall_status().phase in ("before", "open"):
         lines += counting_notices(

@@ -21,6 +21,7 @@ from django.utils.translation import ngettext
 from django.views.decorators.http import require_http_methods
 
 from evote.box import Phase
+from evote.frontend.text import contest_name
 from evote.record import Closing, MinutesAct, Opening, paths
 from evote.web._hosting.screens.page_locale import language
 from evote.web._hosting.screens.time_formatting import day_and_time, from_timestamp
@@ -192,7 +193,9 @@ def _overdue_steps(served: SiteElection) -> Iterator[AttentionItem]:
         )
     for contest in election.manifest.contests if phase == Phase.OPEN else ():
         if election.is_suspended(contest.id):
-            yield AttentionItem(_("Suspended: %(contest)s.") % {"contest": contest.title})
+            yield AttentionItem(
+                _("Suspended: %(contest)s.") % {"contest": contest_name(election.manifest, contest.id)}
+            )
 
 
 def _service_warnings(*, is_bureau: bool) -> Iterator[AttentionItem]:

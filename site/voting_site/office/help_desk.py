@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_http_methods
 
 from evote.errors import ParameterError
+from evote.frontend.text import contest_name
 from voting_site.elections.registry import served_elections
 from voting_site.office.officer_sign_in import help_desk_or_organiser
 
@@ -34,7 +35,7 @@ def help_desk(request: HttpRequest) -> HttpResponse:
     if request.method == "POST" and form.is_valid():
         try:
             found = [
-                (served.contest(ballot.contest).title, ballot)
+                (contest_name(served.manifest, ballot.contest), ballot)
                 for served in served_elections()
                 for ballot in served.box.find(form.cleaned_data["short_code"])
             ]
