@@ -17,6 +17,7 @@ pytestmark = pytest.mark.usefixtures("django_alone")
 LINE = {
     **dict.fromkeys(("first_name", "rpps", "phone", "openid"), ""),
     "identifier": "anna-7k2m",
+    "voter": "1001",
     "name": "Anna Marie Lemaire",
     "number": "75/12345",
     "email": "anna@example.org",

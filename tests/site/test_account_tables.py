@@ -151,12 +151,19 @@ def test_load_accounts_takes_the_options_of_the_roll_and_names_every_line(site):
     text = "Matricule;Nom;Courriel;Voix\n1001;Anna Lemaire;a@example.org;1\n9;Roy;r@example.org;1\nTotal;2;;"
     assert "--skip-line 4" in load(site, text)
     assert "2 lines were read" not in (said := load(site, text, "--electors-only"))
-    assert ("on no roll, and were left out: 3." in said, "line 4: Total 2" in said) == (True, True)
+    assert ("left out: 1 (line 3: '9')." in said, "line 4: Total 2" in said) == (True, True)
     said = load(site, text, "--skip-line", "3-4", "--column", "weight=D", "--column", "voter_id=A")
     assert ("1 line was read as a person." in said, "line 3: 9 Roy" in said) == (True, True)
     assert "--column email=" in load(site, "Matricule;Nom\n1001;Anna Lemaire")
     assert "NUMBER_NAME" in load(site, "Matricule;Nom;Courriel\nmember;Roy;r@example.org")
     assert "Ada Roy would be voter 1001, who is" in load(site, "Nom;Courriel\nAda Roy;r@example.org")
+
+
+def test_rpps_column_is_read_beside_staff_numbers(site):
+    from voting_site.accounts.models import Account
+
+    load(site, "Matricule;N° RPPS;N° ordinal;Nom;Courriel\n1001;99900001613;13/20870;Roy;r@example.org")
+    assert Account.objects.get(rpps="99900001613", professional_number="20870").user.username == "1001"
 
 
 def test_name_that_an_earlier_release_split_is_no_change(site):

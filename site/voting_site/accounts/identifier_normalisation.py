@@ -10,10 +10,6 @@ LONGEST_NUMBER = 100
 """The length of the longest id on a roll."""
 _DASHES = re.compile("[\u2010-\u2015\u2212]")
 _NUMBER = re.compile("(?=[0-9]{4,6}[A-Za-z]?$)0*([1-9][0-9]*)[A-Za-z]?")
-ORDRE_HEADING = (
-    r"((n|no|num|numero) (d )?)?((inscription )?ordinale?|cnom|inscription( \w+){0,2} ordre)( number)?"
-)
-"""The words of a heading above Ordre numbers. A bare «N° d'ordre» mostly numbers the rows."""
 _DEPARTMENT = r"(?:[0-9]{2}|2[ABab]|9[78][0-9])"
 
 

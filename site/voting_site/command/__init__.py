@@ -180,7 +180,9 @@ def desk(folder: Path | None, no_browser: bool, sticks: Path | None) -> None:
 @click.option("--support-email", default="", help="Where voters write for help, and where their replies go.")
 @click.option("--support-phone", default="", help="The help desk's number.")
 @click.option("--alerts-to", multiple=True, help="An email address of the bureau, for alerts. Repeatable.")
-@click.option("--accounts", type=existing_file, help="The voters' accounts, as CSV or .xlsx.")
+@click.option(
+    "--accounts", type=existing_file, help="The voters' accounts, such as the file that gave the roll."
+)
 @click.option("--postgresql", default="", metavar="SERVICE", help="Keep accounts there, and not in SQLite.")
 @click.option("--without-tls", is_flag=True, help="For a trial with --host localhost:8000.")
 def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
@@ -188,7 +190,7 @@ def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
 
     Writes its settings, its secret, the pages that you fill in, and files for Caddy, nginx and systemd.
     """
-    from django.core.management import call_command
+    from django.core.management import CommandError, call_command
 
     from voting_site.command.site_folder_creation import SetupOptions, new_site
 
@@ -196,7 +198,13 @@ def setup(folder: Path, accounts: Path | None, **options: Any) -> None:
         raise click.UsageError("Name a sealed election with --election, or add --desk.")
     with new_site(folder, SetupOptions(**options)), django_for(folder):
         if accounts:
-            call_command("load_accounts", str(accounts))
+            try:
+                call_command("load_accounts", str(accounts))
+            except CommandError as error:
+                raise CommandError(
+                    f"{error} For options and settings, set the site up without --accounts, and then run "
+                    "evote-site load-accounts."
+                ) from error
     with as_click_errors():  # the site stays, whatever becomes of this report
         from voting_site.command.production_readiness_check import report
 
@@ -304,7 +312,11 @@ def check(folder: Path, email: str, phone: str, vote: str) -> None:
     "--keep-line", multiple=True, metavar="LINES", help="Read these lines as people, although in doubt."
 )
 @click.option("--skip-hidden", is_flag=True, help="Leave out the rows that are hidden or struck through.")
-@click.option("--electors-only", is_flag=True, help="Leave out the people in the table who are on no roll.")
+@click.option(
+    "--electors-only",
+    is_flag=True,
+    help="Leave out those who are on no roll, even if the table lacks voters.",
+)
 @vote_option
 def load_accounts(folder: Path, table: Path, add: bool, complete: bool, **options: Any) -> None:
     """Load the voters' accounts from CSV, .xlsx, .xls or .ods, such as the export that gave the roll.

@@ -5,8 +5,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from itertools import islice
 from typing import Final
 
+from evote.errors import ParameterError
 from evote.frontend.tables import (
     EMAIL,
     FIRST_NAME,
@@ -22,7 +24,6 @@ from evote.frontend.tables import (
     PeopleReader,
     TableReader,
     find_postal_columns,
-    format_lines,
     name_parts,
     postal_address,
     read_id,
@@ -30,10 +31,11 @@ from evote.frontend.tables import (
     whole_name,
 )
 from evote.frontend.text import notice
+from voting_site.accounts.account_numbers import ORDRE_HEADING, RPPS_HEADING, doctor_numbers
 from voting_site.accounts.contact_validation import mail_address, read_cell
 from voting_site.accounts.countries import country_in
-from voting_site.accounts.identifier_normalisation import ORDRE_HEADING, normal_identifier
-from voting_site.accounts.models import Account, field_of, read_number
+from voting_site.accounts.identifier_normalisation import normal_identifier, normal_number, number_field
+from voting_site.accounts.models import Account, read_number
 from voting_site.accounts.national_phones import describe_phones, read_phone
 from voting_site.accounts.voter_usernames import voter_id, voter_users
 from voting_site.languages import LANGUAGE_HEADINGS, read_language
@@ -51,7 +53,7 @@ _ROLL_ONLY: Final = tuple(
 COLUMNS: Final = (
     Column("identifier", ("identifiant",), optional=True),
     Column("number", ("numéro", "numéro ordinal"), optional=True, similar=(ORDRE_HEADING,)),
-    Column("rpps", ("numéro RPPS",), optional=True),
+    Column("rpps", ("numéro RPPS",), optional=True, similar=(RPPS_HEADING,)),
     # Not tidied, so that `RollIndex.find` can try the exact text first.
     replace(
         VOTER_ID, name="voter", also=("voter_id", "électeur", *VOTER_ID.also), tidy=str.strip, optional=True
@@ -66,6 +68,10 @@ COLUMNS: Final = (
 )
 MAX_BYTES: Final = 256 << 20
 _NAMED: Final = 10
+_NOT_THE_EXPORT: Final = (
+    "It is not the file that gave the roll: it lacks voters, or has other names. If its ids are right, "
+    "leave out those who are on no roll with: --electors-only."
+)
 _Row = dict[str, str]
 
 
@@ -73,7 +79,8 @@ def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = Fa
     """Read a spreadsheet of voter accounts and return the fields of each account, by voter id.
 
     Without a column of identifiers, voters keep theirs while their addresses stay the same, and otherwise get a new
-    one. A table without ids is numbered as the roll is. `electors_only` leaves out those who are on no roll.
+    one. A table without ids is numbered as the roll is. Those who are on no roll are left out if the table has the
+    whole roll, or with `electors_only`.
 
     Raises:
         EvoteError: The file cannot be read, or has bad lines, which are named.
@@ -88,8 +95,9 @@ def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = Fa
     found: dict[str, Fields] = {}
     phones: list[tuple[str, str, str]] = []
     lines: dict[tuple[str, str | None], int] = {}
-    others: list[int] = []
-    for line, row in _rows(reader, people, faults, roll if electors_only else None, others):
+    others: dict[int, str] = {}
+    names: dict[str, str] = {}
+    for line, row in _rows(reader, people, faults, roll, others, names):
         try:
             voter, name = roll.find(row["voter"]), whole_name(row["first_name"], row["name"])
             if is_numbered:
@@ -104,6 +112,8 @@ def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = Fa
                 phones.append((name, row["phone"], country_in(row)))
         except BadLine as fault:
             faults.add(line, fault)
+    if others and not electors_only and not roll.is_covered_by(names):
+        _refuse_strangers(others, roll, people, faults)
     people.finish(others, strict=is_numbered or not electors_only)
     faults.refuse_if_any()
     reader.lines.people -= len(others)
@@ -113,10 +123,30 @@ def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = Fa
             first=str(FIRST_VOTER_NUMBER),
         )
     if others:
-        notice("{remark}", remark=f"These lines are on no roll, and were left out: {format_lines(others)}.")
+        first_lines = "; ".join(
+            f"line {line}: {cell[:40]!r}" for line, cell in islice(others.items(), _NAMED)
+        )
+        named = first_lines + "; …" * (len(others) > _NAMED)
+        notice("{remark}", remark=f"People who are on no roll were left out: {len(others)} ({named}).")
     for sentence in (*describe_phones(phones), *_describe_shared_numbers(found)):
         notice("{remark}", remark=sentence)
     return found
+
+
+def _refuse_strangers(
+    others: Mapping[int, str], roll: RollIndex, people: PeopleReader, faults: Faults
+) -> None:
+    """Refuse a table for those of its people who are on no roll, and name its other bad lines too."""
+    try:
+        for line, cell in others.items():
+            try:
+                roll.find(cell)
+            except BadLine as fault:
+                faults.add(line, fault)
+        people.finish()
+        faults.refuse_if_any()
+    except ParameterError as error:
+        raise ParameterError("{remark}", remark=f"{error} {_NOT_THE_EXPORT}") from error
 
 
 def _open(reader: TableReader, roll: RollIndex, faults: Faults) -> PeopleReader:
@@ -126,7 +156,8 @@ def _open(reader: TableReader, roll: RollIndex, faults: Faults) -> PeopleReader:
     # Where no other column has the ids, «Identifiant» is no secret, and «Numéro» or «RPPS» is the id too.
     place = Header(0, reader.header.headings, [VOTER_ID]).positions.get(VOTER_ID.name)
     if "voter" not in positions and place is not None and place in positions.values():
-        reader.choices = {"voter": place, **reader.choices}
+        choices = {name: choice for name, choice in reader.choices.items() if positions.get(name) != place}
+        reader.choices = {"voter": place, **choices}
         people = PeopleReader(reader, COLUMNS, faults, MAX_BYTES, is_elector=roll.has_similar)
         if positions.get("rpps") == place:
             reader.header.assign("rpps", place)
@@ -141,29 +172,40 @@ def _open(reader: TableReader, roll: RollIndex, faults: Faults) -> PeopleReader:
 
 
 def _rows(
-    reader: TableReader, people: PeopleReader, faults: Faults, only: RollIndex | None, others: list[int]
+    reader: TableReader,
+    people: PeopleReader,
+    faults: Faults,
+    roll: RollIndex,
+    others: dict[int, str],
+    names: dict[str, str],
 ) -> Iterator[tuple[int, _Row]]:
-    """Yield each person's line and cleaned cells. Those who are not on the roll `only` are added to `others`."""
+    """Yield each person's line and cleaned cells.
+
+    The ids of those who are on no roll go to `others`, by line. The rest go to `names`, even if their line is bad.
+    """
     place = reader.header.positions.get("voter")
     postal, more = find_postal_columns(reader, {}, always_country=True), dict[int, _Row]()
 
     def wanted() -> Iterator[tuple[int, list[str]]]:
         for number, (line, cells) in enumerate(people.rows(), FIRST_VOTER_NUMBER):
             voter = str(number) if place is None else cells[place] if place < len(cells) else ""
-            if only and not only.has_similar(voter):
-                others.append(line)  # before its cells are cleaned: what is wrong with them does not matter
+            if not roll.has_similar(voter):
+                others[line] = voter  # before its cells are cleaned: what is wrong with them does not matter
                 continue
             more[line] = {name: tidy_postal_cell(cells[at]) for name, at in postal.items() if at < len(cells)}
             more[line]["voter"] = voter.strip()
+            names.setdefault(voter.strip(), "")
             yield line, cells
 
     for line, row in reader.clean_rows(wanted(), faults, 1 if place is None else 2):
         row.update(more.pop(line))
+        names[row["voter"]] = whole_name(row["first_name"], row["name"])
         yield line, row
 
 
 def _completed(row: _Row, voter: str) -> _Row:
-    """Give a row the identifier and the number for which the table has no column."""
+    """Give a row the roll's id, and the identifier and the number for which the table has no column."""
+    row["voter"] = voter
     if "identifier" not in row:
         row["identifier"] = new_identifier()
     if "number" not in row and ("rpps" not in row or current_vote().number_name):
@@ -202,6 +244,18 @@ def _describe_shared_numbers(accounts: Mapping[str, Fields]) -> Iterator[str]:
         )
 
 
+def _numbers(row: _Row) -> dict[str, str]:
+    if current_vote().number_name:
+        if number := read_cell(row, "number", read_number):
+            return {"professional_number": number}
+    else:
+        typed = {read_cell(row, column, normal_number) for column in ("number", "rpps")} - {""}
+        numbers = doctor_numbers(row["voter"], *typed)
+        if any(numbers.values()) and len(set(map(number_field, typed))) == len(typed):
+            return numbers
+    raise BadLine("it needs a professional number, an RPPS number, or one of each")
+
+
 def parse_account_row(row: dict[str, str]) -> Fields:
     """Validate one row of the spreadsheet of voter accounts and return the account's fields.
 
@@ -214,11 +268,7 @@ def parse_account_row(row: dict[str, str]) -> Fields:
         identifier = read_id(normal_identifier(row["identifier"]), "identifier", 20)
     except BadLine:  # it is secret, and not repeated
         raise BadLine("identifier is empty, longer than 20 characters, or formatted as a number") from None
-    columns = ("number",) if current_vote().number_name else ("number", "rpps")
-    typed = {read_cell(row, column, read_number) for column in columns} - {""}
-    numbers = {field_of(number): number for number in typed}
-    if not numbers or len(numbers) < len(typed):
-        raise BadLine("it needs a professional number, an RPPS number, or one of each")
+    numbers = _numbers(row)
     first, last = name_parts(row["first_name"], row["name"])
     return {
         "first_name": first,

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import Final
 
 from evote.box.stores import RegisteredVoter
@@ -45,7 +45,21 @@ class RollIndex:
 
     def has_similar(self, cell: str) -> bool:
         """Tell whether a cell is on a roll, apart from leading zeros, letter case and the marks of a text cell."""
-        return bool(cell) and self._normal_form(cell.strip().strip("='\"")) in self._by_normal_form
+        return self._similar(cell) is not None
+
+    def is_covered_by(self, names: Mapping[str, str]) -> bool:
+        """Tell whether a table, given as its names by the cell of their id, may be the one that gave the rolls.
+
+        It has every voter, so no id was mistyped. Most have the roll's name, so the ids are not other people's.
+        """
+        found = {voter: name for cell, name in names.items() if (voter := self._similar(cell))}
+        if len(found) < len(self._by_normal_form):
+            return False
+        alike = sum(name_key(name) == name_key(self._names[voter]) for voter, name in found.items())
+        return 2 * alike > len(found)
+
+    def _similar(self, cell: str) -> str | None:
+        return self._by_normal_form.get(self._normal_form(cell.strip().strip("='\""))) if cell else None
 
     def verify_name(self, voter: str, name: str) -> None:
         """Raise `BadLine` unless the roll gives this name to an id that was only counted, not read."""

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from typing import Final
 
@@ -11,13 +10,13 @@ from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
 from evote.frontend.tables import BadLine, clean_cell
+from voting_site.accounts.account_numbers import RPPS
 from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.countries import country_in
 from voting_site.accounts.identifier_normalisation import normal_number, plain_number
 from voting_site.accounts.national_phones import verify_phone
 from voting_site.form_validation import FormError
 
-RPPS: Final = re.compile("[0-9]{11}")
 CONTACTS: Final = ("email", "phone")
 
 

@@ -23,9 +23,9 @@ from evote.frontend.files import is_file, remove_file
 from evote.frontend.tables import BadLine, PreparedRoll, RollBuilder, name_parts, postal_address, read_id
 from evote.frontend.text import name_key
 from evote.record import MAX_VOTER_ID_LENGTH
+from voting_site.accounts.account_numbers import doctor_numbers
 from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.countries import country_in
-from voting_site.accounts.identifier_normalisation import normal_number, number_field
 from voting_site.accounts.national_phones import read_phone
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.roll import issued_numbers, voter_upload
@@ -193,7 +193,9 @@ def accounts_in(table: VoterTable, key: bytes) -> dict[str, dict[str, str]]:
     for cells_by_column in table.rows.values():
         row = defaultdict(str, cells_by_column)
         number = sign_in_number(row["voter_id"], doctors=doctors)
-        ordre_number = row["ordre_number"] and normal_number(row["ordre_number"])
+        numbers = {"rpps": "", "professional_number": number}
+        if doctors:
+            numbers = doctor_numbers(number, row["ordre_number"], number)
         first_name, last_name = name_parts(row["first_name"], row["name"])
         derived = hmac.digest(key, f"{number} {row['email']} {row['phone']}".encode(), "sha256")
         found[read_id(row["voter_id"], "voter_id", MAX_VOTER_ID_LENGTH)] = {
@@ -204,8 +206,8 @@ def accounts_in(table: VoterTable, key: bytes) -> dict[str, dict[str, str]]:
             "postal_address": postal_address(row),
             "language": read_language(row["voter_language"]),
             "identifier": base64.b32encode(derived).decode()[:10].translate(_LETTERS),
-            **dict.fromkeys(("professional_number", "rpps", "openid_subject"), ""),
-            **{number_field(one, is_plain=not doctors): one for one in (ordre_number, number) if one},
+            "openid_subject": "",
+            **numbers,
         }
     return found
 

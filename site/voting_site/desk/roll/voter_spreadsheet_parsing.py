@@ -36,14 +36,14 @@ from evote.frontend.tables import (
 )
 from evote.frontend.text import plain_words
 from evote.manifest import Election
+from voting_site.accounts.account_numbers import ORDRE_HEADING, RPPS
 from voting_site.accounts.contact_validation import (
     without_decimals,
 )
 from voting_site.accounts.countries import country_in
-from voting_site.accounts.identifier_normalisation import ORDRE_HEADING
 from voting_site.accounts.national_phones import describe_phones
 from voting_site.desk.election_templates import LICENCES, MEMBERS, STAFF
-from voting_site.desk.roll.account_validation import CONTACTS, RPPS, validate_account
+from voting_site.desk.roll.account_validation import CONTACTS, validate_account
 from voting_site.desk.spreadsheet_headings import VOTER_HEADINGS, FaultsWithHeadings, with_headings
 from voting_site.form_validation import FormError, as_sentence
 from voting_site.languages import language_column, read_language
