@@ -120,7 +120,7 @@ def topics_of(contests: Iterable[AnyContest]) -> list[str]:
 
 
 def event_suspensions() -> list[tuple[str, str]]:
-    """Return the name of each contest that would take ballots now if it were not suspended, with the published reason."""
+    """Name each contest that would take ballots now if it were not suspended, with the published reason."""
     return [
         (contest_name(served.manifest, contest), reason)
         for served in served_elections()
