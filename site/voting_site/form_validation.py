@@ -120,7 +120,7 @@ def exposed_codes(finding: str, field_id: str) -> FormError:
 
 @dataclass(slots=True)
 class FaultsByLine(Faults):
-    """Collects the first error of every line of an imported table; the base class `Faults` reports only ten errors."""
+    """Collects the first error of every line of an imported table, by line number."""
 
     lines: dict[int, BadLine] = field(default_factory=dict)
 

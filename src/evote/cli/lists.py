@@ -29,6 +29,7 @@ from evote.office.setup.candidate_cells import parse_reserved_seats, parse_seats
 from evote.office.setup.candidate_columns import MAX_LISTS_BYTES
 from evote.office.setup.independent_candidates import ALONE, TOGETHER
 from evote.office.setup.list_import import Removing
+from evote.office.setup.profession_files import ProfessionFiles
 from evote.phrases import Phrase
 from evote.tables import BadLine
 
@@ -85,6 +86,12 @@ def lists() -> None:
     type=click.Choice([ALONE, TOGETHER]),
     help="Whether candidates whose list is 'Sans étiquette' or the like each stand alone, or form one list.",
 )
+@click.option(
+    "--professions",
+    type=click.Path(file_okay=False, path_type=Path),
+    metavar="FOLDER",
+    help="Where the files of the column 'Profession de foi' are; by default beside FILE, or in 'professions' there.",
+)
 @_yes_option
 @table_options
 def import_(
@@ -97,13 +104,14 @@ def import_(
     seats: dict[str, str],
     reserve: dict[str, str],
     independents: str | None,
+    professions: Path | None,
     **options: Any,
 ) -> None:
     """Import lists from a CSV, .xlsx, .xls or .ods file with one candidate to a line.
 
-    The columns are contest, list and candidate; others may be college, position, affiliation, unions (as in
-    'A:70;B:30'), sex, category and born, of which only the order of age is kept. Contests are made for new colleges
-    and kinds of seat, once you give their seats. If any line is invalid, nothing is imported.
+    The columns are contest (or body, college and section), list and candidate; others may be position, affiliation,
+    unions (as in 'A:70;B:30'), sex, category, profession de foi and born, of which only the order of age is kept.
+    Contests that the election lacks are made, once you give their seats. If any line is invalid, nothing is imported.
 
     The file replaces the lists of every contest that it names; in a second round, it adds to them: new names go to the
     end of their list, unless the file repeats one of its names and so restates it. Whoever would be taken off a ballot
@@ -133,6 +141,7 @@ def import_(
             seats=numbers,
             reserved=reserved,
             independents=independents or "",
+            professions=professions or ProfessionFiles.beside(file),
         )
     questions = Office(directory).draft.questions
     for contest, entered in found.contests.items():

@@ -90,7 +90,11 @@ def import_(
         progress_bar("Reading the table") as progress,
     ):
         reader.progress = progress
-        rules = EligibilityRules.read(rules_file) if rules_file else default_rules(directory, reader)
+        rules = (
+            EligibilityRules.read(rules_file, draft)
+            if rules_file
+            else default_rules(directory, reader, draft)
+        )
         prepared = read_roll(reader, draft, rules, numbering=True, month_first=month_first)
     _report(prepared, draft, names_excluded=excluded is None)
     if excluded:

@@ -12,6 +12,7 @@ if TYPE_CHECKING:
         RollBuilder, TableCandidate, TableContest, TableList, id_from_cell, is_total_row, option_kind,
         parse_reserved_seats, read_candidates, read_roll, seat_kind,
     )  # fmt: skip
+    from evote.office.setup.profession_files import ProfessionFiles
     from evote.office.setup.proxy_table import read_proxy_table
     from evote.tables import (
         EMAIL, FIRST_NAME, LAST_NAME, PHONE, POSTAL_COLUMNS, POSTAL_NAMES, SEX, VOTER_ID, BadLine, Column, Faults,
@@ -64,6 +65,7 @@ __all__ = [
     "NotedLine",
     "PeopleReader",
     "PreparedRoll",
+    "ProfessionFiles",
     "RollBuilder",
     "StrayRows",
     "TableCandidate",

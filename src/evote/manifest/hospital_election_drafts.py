@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
+from evote.manifest.candidate_checks import placeholder_option, with_options
 from evote.manifest.model import Draft
 from evote.manifest.templates import Outline, invent_lists, list_contest, sample_key_policy, template_draft
 from evote.params import DEFAULT_PARAMETERS
@@ -35,6 +36,30 @@ _CSN_COLLEGES: Final = (("hu", "Hospitalo-universitaires"), ("ph", "Praticiens h
 _CSPM: Final = "Conseil supérieur des personnels médicaux (CSPM)"
 _CSN: Final = "Commission statutaire nationale (CSN)"
 _CD: Final = "Conseil de discipline (CD)"
+HOSPITAL_BODIES: Final = (_CSPM, _CSN, _CD)
+_TEACHING_STAFF: Final = (
+    "1", "HU", "PU-PH", "MCU-PH", "Hospitalo-universitaires", "Personnels hospitalo-universitaires",
+    "Enseignants et hospitaliers", "Enseignants et hospitaliers titulaires", "Personnels enseignants et hospitaliers",
+)  # fmt: skip
+HOSPITAL_TERMS: Final = {
+    _CSPM: (
+        "Conseil supérieur",
+        "Conseil supérieur des personnels médicaux, odontologistes et pharmaceutiques",
+        "Conseil supérieur des personnels médicaux des établissements publics de santé",
+    ),
+    _CSN: ("Commission statutaire",),
+    _CD: ("Discipline",),
+    "Personnels enseignants et hospitaliers": _TEACHING_STAFF,
+    "Hospitalo-universitaires": _TEACHING_STAFF,
+    "Praticiens hospitaliers": ("2", "PH", "PH titulaires", "Praticiens hospitaliers titulaires"),
+    "Praticiens contractuels": ("3", "Contractuels", "Personnels contractuels", "Praticiens sous contrat"),
+    "Médecine": ("Médecine et spécialités médicales",),
+    "Chirurgie et odontologie": ("Chirurgie", "Odontologie", "Chirurgie et spécialités chirurgicales"),
+    "Radiologie": ("Imagerie médicale",),
+    "Biologie": ("Biologie médicale",),
+    "Anesthésie-réanimation": ("Anesthésie",),
+}
+"""Other ways in which tables write a body, a college or a section of this election."""
 
 
 def _outlines_of_2024() -> Iterator[Outline]:
@@ -59,6 +84,16 @@ def cspm_2024(opens: int) -> Draft:
     It runs from `opens` (POSIX seconds) until the eighth day, closing at 17:00 if it opens at 9:00.
     """
     return _draft_of_2024(DEFAULT_PARAMETERS, opens, 7 * 24 + 8, accept_small=False)
+
+
+def hospital_draft(opens: int) -> Draft:
+    """Return the draft of `cspm_2024` without its invented lists: no contest can be sealed until it has candidates."""
+    draft, waiting = cspm_2024(opens), (placeholder_option("À compléter"),)
+    return draft.replace(
+        contests=[
+            contest.with_question(with_options(contest.questions[0], waiting)) for contest in draft.contests
+        ]
+    )
 
 
 def replay_2024(opens: int, parameters: str) -> Draft:

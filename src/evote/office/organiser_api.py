@@ -69,6 +69,7 @@ from evote.office.setup.issuer_notes import AcceptedNotes, accept_notes
 from evote.office.setup.list_import import ImportedLists, declare_no_candidates, import_lists
 from evote.office.setup.pre_sealing_checklist import CheckList, check_set_up
 from evote.office.setup.prepared_roll import PreparedRoll
+from evote.office.setup.profession_files import ProfessionFiles, files_of_table
 from evote.office.setup.review import ReviewFinding, SetUp, review_set_up
 from evote.office.setup.roll_details import read_applied_rules
 from evote.office.setup.sealing import seal_election
@@ -361,8 +362,9 @@ class Office(Generic[LocationT_co]):
         seats: Mapping[str, int] | None = None,
         reserved: Mapping[str, Mapping[str, int]] | None = None,
         independents: str = "",
+        professions: ProfessionFiles | LocationLike | Mapping[str, bytes] | None = None,
     ) -> ImportedLists:
-        """Import candidate lists from a table, making contests for any new colleges and kinds of seat (MAN-16).
+        """Import candidate lists from a table, making the contests that it gives seats and the draft lacks (MAN-16).
 
         Args:
             namesakes: Called for a repeated name; returns whether these are two different people.
@@ -374,6 +376,8 @@ class Office(Generic[LocationT_co]):
             independents: Whether candidates whose list is given as «Sans étiquette» or the like stand "alone" or
                 "together". By default each is a list of one, unless the table ranks them or has the plural.
                 A notice names them. Dictionaries are taken as given, so those with one list stand together.
+            professions: The files that the column «Profession de foi» names: a folder, or their bytes by name. By
+                default they are looked for beside a table that is given as a path, and in `professions` there.
         """
         data = table_reader(table, MAX_LISTS_BYTES)
         return import_lists(
@@ -387,6 +391,7 @@ class Office(Generic[LocationT_co]):
             voters=self.voters,
             clock=self.clock,
             independents=independents or ("together" if is_program_rows(table) else ""),
+            professions=files_of_table(table, professions),
         )
 
     def declare_no_candidates(

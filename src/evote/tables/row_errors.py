@@ -6,18 +6,26 @@ Spec: BOX-1, MAN-16
 
 from __future__ import annotations
 
+from array import array
 from bisect import insort
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Hashable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from difflib import get_close_matches
+from itertools import groupby
 from operator import itemgetter
 from typing import Final, LiteralString, Self
 
 from evote.errors import ParameterError
 from evote.phrases import Joined, Phrase
 
-_NAMED_LINES: Final = 10
-_MOST_LINES: Final = 1000
+WHOLE_TABLE: Final = 0
+"""The line number for an error that belongs to no line."""
+_MOST_CAUSES: Final = 1000
+_MOST_LINES: Final = 200_000
+_MOST_RANGES: Final = 5000
+_MOST_NAMES: Final = 30
+_MAX_NAME: Final = 200
 
 
 class BadLine(Exception):
@@ -45,6 +53,10 @@ class BadLine(Exception):
         """The error message for this line of a table, built on demand because a file may have a million bad lines."""
         return Phrase(self._template, **self._values)
 
+    def cause(self) -> Hashable:
+        """Return a key that is equal for errors with the same message."""
+        return self._template, *map(str, self._values.values())
+
 
 class RepeatedId(BadLine):
     """An error for a line whose voter id is on an earlier line, so that one of the two may be left out."""
@@ -67,7 +79,11 @@ class UnknownName(BadLine):
 
     def __init__(self, kind: Phrase, name: str, known: Sequence[str]) -> None:
         Exception.__init__(self, name)
-        self._kind, self._name, self._known = kind, name, known
+        self._kind, self._name, self._known = kind, name[:_MAX_NAME], known
+
+    def cause(self) -> Hashable:
+        """Return a key that is equal for errors about the same name."""
+        return str(self._kind), self._name
 
     @property
     def phrase(self) -> Phrase:
@@ -81,6 +97,19 @@ class UnknownName(BadLine):
         return Phrase("there is no {kind} {name!r}", kind=kind, name=name)
 
 
+class NoneOf(UnknownName):
+    """An error for an unknown name among a few, such as a body's sections; it lists the valid ones."""
+
+    @property
+    def phrase(self) -> Phrase:
+        """The error message, with the valid names."""
+        known = list(dict.fromkeys(self._known))
+        names = ", ".join([*known[:_MOST_NAMES], *["…"] * (len(known) > _MOST_NAMES)])
+        if get_close_matches(self._name, known, 1, 0.75):
+            return Phrase("{guess} The choices are {names}", guess=super().phrase, names=names)
+        return Phrase("{unknown}; write one of {names}", unknown=super().phrase, names=names)
+
+
 @dataclass(slots=True)
 class Faults:
     """Collects the errors in a table's rows, so that one message can name them by line number.
@@ -89,8 +118,8 @@ class Faults:
         refusal: The message for the whole file, containing `{reason}`.
         check: The rule id for the error.
         subject: What was to be imported.
-        found: The first ten errors, with their line numbers.
-        count: The number of bad lines.
+        found: Each different error, with the first line that has it.
+        count: The number of errors on all lines.
     """
 
     refusal: LiteralString
@@ -98,24 +127,53 @@ class Faults:
     subject: str
     found: list[tuple[int, BadLine]] = field(default_factory=list)
     count: int = 0
+    _lines: dict[Hashable, array[int]] = field(default_factory=dict, init=False, repr=False)
+
+    @property
+    def bad_lines(self) -> set[int]:
+        """The lines that have an error."""
+        return {line for lines in self._lines.values() for line in lines}
 
     def add(self, line: int, fault: BadLine) -> None:
-        """Record an error on one line of an imported table; the thousandth error aborts the import.
+        """Record an error on one line of an imported table; 1,000 different errors, or 200,000 in all, end the import.
 
         Raises:
             ParameterError: As `refuse_if_any`.
         """
         self.count += 1
-        insort(self.found, (line, fault), key=itemgetter(0))
-        del self.found[_NAMED_LINES:]
-        if self.count == _MOST_LINES:
+        if (cause := fault.cause()) not in self._lines:
+            self._lines[cause] = array("q")
+            insort(self.found, (line, fault), key=itemgetter(0))
+        self._lines[cause].append(line)
+        if self._is_full:
             self.refuse_if_any()
+
+    @contextmanager
+    def on_line(self, line: int) -> Iterator[None]:
+        """Record a `BadLine` that ends the block, so that the line's other checks can still run."""
+        try:
+            yield
+        except BadLine as fault:
+            self.add(line, fault)
+
+    @property
+    def _is_full(self) -> bool:
+        return len(self.found) >= _MOST_CAUSES or self.count >= _MOST_LINES
+
+    def _lines_of(self, first: int, fault: BadLine) -> Sequence[int]:
+        return self._lines.get(fault.cause(), [first])
 
     def forget(self, lines: Collection[int]) -> None:
         """Drop the errors that are named for these lines, to give each a better one."""
-        others = [(line, fault) for line, fault in self.found if line not in lines]
-        self.count -= len(self.found) - len(others)
-        self.found = others
+        if not lines:
+            return
+        left = [
+            (array("q", (line for line in self._lines_of(first, fault) if line not in lines)), fault)
+            for first, fault in self.found
+        ]
+        self._lines = {fault.cause(): own for own, fault in left if own}
+        self.found = sorted(((min(own), fault) for own, fault in left if own), key=itemgetter(0))
+        self.count = sum(map(len, self._lines.values()))
 
     def error(self, reason: Phrase) -> ParameterError:
         """Return the error that rejects a whole imported table for this reason."""
@@ -125,13 +183,31 @@ class Faults:
         """Reject an imported table if an error was recorded for any of its lines.
 
         Raises:
-            ParameterError: One sentence that names up to ten bad lines (BOX-1, MAN-16).
+            ParameterError: One sentence that gives each cause, with all its lines (BOX-1, MAN-16).
         """
         if not self.found:
             return
-        named = [Phrase("line {line}: {fault}", line=line, fault=fault.phrase) for line, fault in self.found]
-        if self.count == _MOST_LINES:
-            named.append(Phrase("and so on, in {number} lines or more", number=_MOST_LINES))
-        elif (rest := self.count - len(named)) > 0:
-            named.append(Phrase("and {number} more bad line", "and {number} more bad lines", rest))
+        causes = [(_ranges(self._lines_of(first, fault)), fault) for first, fault in self.found]
+        causes.sort(key=lambda cause: cause[0][0].start)
+        is_too_long = sum(len(ranges) for ranges, _ in causes) > _MOST_RANGES
+        most = _MOST_RANGES // len(causes) if is_too_long else _MOST_RANGES
+        named = [_describe(ranges, fault.phrase, most) for ranges, fault in causes]
+        if self._is_full:
+            named.append(Phrase("and so on, in {number} lines or more", number=len(self.bad_lines)))
         raise self.error(Joined("; ", named))
+
+
+def _ranges(lines: Sequence[int]) -> list[range]:
+    runs = groupby(enumerate(sorted(set(lines))), key=lambda pair: pair[1] - pair[0])
+    return [range(run[0][1], run[-1][1] + 1) for run in (list(pairs) for _, pairs in runs)]
+
+
+def _describe(ranges: Sequence[range], fault: Phrase, most: int) -> Phrase:
+    """Say which lines have an error; beyond `most` ranges, only how many."""
+    if len(ranges) == len(ranges[0]) == 1:
+        line = ranges[0].start
+        return fault if line == WHOLE_TABLE else Phrase("line {line}: {fault}", line=line, fault=fault)
+    lines = ", ".join(f"{run[0]}-{run[-1]}" if len(run) > 1 else str(run[0]) for run in ranges[:most])
+    if rest := sum(map(len, ranges[most:])):
+        return Phrase("lines {lines} and {rest} more: {fault}", lines=lines, rest=rest, fault=fault)
+    return Phrase("lines {lines}: {fault}", lines=lines, fault=fault)

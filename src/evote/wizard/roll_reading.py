@@ -20,7 +20,7 @@ from evote.wizard.table_questions import ask_about_columns, ask_about_lines
 def read_roll_asking(office: Office, file: Path) -> PreparedRoll:
     """Read a roll and show its effect. Ask about whatever is unclear, and before weighting votes."""
     reader, draft = table_reader(file, MAX_ROLL_BYTES), office.draft
-    rules = default_rules(office.folder, reader)
+    rules = default_rules(office.folder, reader, office.draft)
     month_first = None
     while True:
         try:

@@ -67,9 +67,7 @@ def edited(name, part, old, new):
     ],
 )
 def test_headings_and_head_counts_are_refused_by_line(roll, lines):
-    with pytest.raises(
-        ParameterError, match="line {}: it looks like .*line {}: it looks like".format(*lines)
-    ):
+    with pytest.raises(ParameterError, match="lines {}(, |-){}: it looks like".format(*lines)):
         names(roll)
 
 

@@ -111,29 +111,35 @@ def test_roll_import_strips_spaces_around_cells_and_items() -> None:
     assert parse_roll(spaced.encode(), DRAFT) == parse_roll(plain.encode(), DRAFT)
 
 
-def test_roll_import_lists_ten_bad_lines_and_counts_remainder() -> None:
-    text = HEAD + "".join(f"v{i},V,senate\n" for i in range(12))
-    with pytest.raises(ParameterError, match=r"line 11: .* and 2 more bad lines") as caught:
+def test_roll_import_names_all_bad_lines_by_cause() -> None:
+    contests = ["senate"] * 12 + ["board", "senate", "house"]
+    text = HEAD + "".join(f"v{i},V,{contest}\n" for i, contest in enumerate(contests)) + "v12,V,house\n"
+    with pytest.raises(ParameterError) as caught:
         parse_roll(text.encode(), DRAFT)
-    assert "line 12" not in str(caught.value)
-
-
-def test_roll_import_stops_after_1000_bad_lines(monkeypatch: pytest.MonkeyPatch) -> None:
-    guesses, guess = [], row_errors.get_close_matches
-    monkeypatch.setattr(
-        row_errors, "get_close_matches", lambda *given: guesses.append(given) or guess(*given)
+    assert str(caught.value) == (
+        "The roll was not imported: lines 2-13, 15: there is no contest 'senate'; "
+        "lines 16-17: there is no contest 'house'; line 17: voter v12 is already on line 14."
     )
-    text = HEAD + "".join(f"v{i},V,senate{i}\n" for i in range(100_000))
-    with pytest.raises(ParameterError, match=r"line 11: .* and so on, in 1000 lines or more"):
-        parse_roll(text.encode(), DRAFT)
-    assert len(guesses) == 10
+
+
+def test_refusal_of_a_hostile_table_is_bounded() -> None:
+    faults = row_errors.Faults("{reason}", "", "")
+    for line in range(2, 12_002, 2):
+        faults.add(line, row_errors.BadLine("bad"))
+    with pytest.raises(ParameterError, match=r", 10000 and 1000 more: bad$"):
+        faults.refuse_if_any()
+    faults = row_errors.Faults("{reason}", "", "")
+    for line in range(2, 1001):
+        faults.add(line, row_errors.BadLine("bad {number}", number=line))
+    with pytest.raises(ParameterError, match=r"line 1001: last; and so on, in 1000 lines or more$"):
+        faults.add(1001, row_errors.BadLine("last"))
 
 
 def test_roll_import_of_many_bad_lines_uses_bounded_memory() -> None:
     data = HEAD.encode() + b"x\n" * 20_000
     tracemalloc.start()
     try:
-        with pytest.raises(ParameterError, match="and so on, in 1000 lines or more"):
+        with pytest.raises(ParameterError, match="lines 2-20001: "):
             parse_roll(data, DRAFT)
         assert tracemalloc.get_traced_memory()[1] < 50 * len(data)
     finally:

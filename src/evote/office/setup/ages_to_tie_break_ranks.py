@@ -6,6 +6,7 @@ Spec: MAN-16
 
 from __future__ import annotations
 
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from itertools import count
@@ -23,11 +24,20 @@ Age = int | date | None
 class AgeColumn:
     """The candidates' ages in an imported file, as dates of birth or age ranks, by line number.
 
-    All the dates are read in the same format.
+    All the dates are read in the same format. `tie_ranks` has the ranks that stand beside dates, by line number;
+    they order the people who were born on the same day.
     """
 
-    def __init__(self, cells: Mapping[int, str], faults: Faults, clock: Clock = system_clock) -> None:
+    def __init__(
+        self,
+        cells: Mapping[int, str],
+        faults: Faults,
+        clock: Clock = system_clock,
+        tie_ranks: Mapping[int, str] | None = None,
+    ) -> None:
         self._faults = faults
+        self._tie_ranks = {line: whole_number(cell) or 0 for line, cell in (tie_ranks or {}).items()}
+        self._unreadable: set[int] = set()
         french = {line: parse_birth_date(cell, clock=clock) for line, cell in cells.items()}
         american = {
             line: parse_birth_date(cell, month_first=True, clock=clock) for line, cell in cells.items()
@@ -56,6 +66,7 @@ class AgeColumn:
                     "1964-05-31 or 31/05/1964",
                     age=cell,
                 )
+                self._unreadable.add(line)
                 faults.add(line, fault)
 
     def given_ranks(self, lines: Iterable[int]) -> dict[int, int]:
@@ -70,37 +81,63 @@ class AgeColumn:
         Raises:
             ParameterError: Ranks and dates are mixed, a rank is invalid, or the ages cannot break a tie as required.
         """
-        ages = {line: self._ages[line] for line in sorted(lines)}
+        ranks = self.check(name, question, lines, others)
+        self._faults.refuse_if_any()
+        return ranks
+
+    def check(self, name: str, question: Question, lines: Sequence[int], others: int = 0) -> dict[int, int]:
+        """Like `ranks`, but only add to the faults, so that one refusal can name those of every question."""
+        ages = {line: self._ages[line] for line in sorted(lines) if line not in self._unreadable}
         matters = "oldest-candidate" in question.tie_rule
-        first, seen = min(lines), dict[Age, int]()
-        if matters and not any(ages.values()):
+        if matters and len(ages) == len(lines) and not any(ages.values()):
             fault = BadLine(
                 "the tie rule of {contest} needs ages, but none are given; add a column 'Date of birth', or have "
                 "ties broken by lot",
                 contest=name,
             )
-            self._faults.add(first, fault)
+            self._faults.add(min(lines), fault)
+        # The lines at fault are those that differ from most.
+        kinds = Counter(type(age) for age in ages.values() if age)
+        usual = next(
+            (line for line, age in ages.items() if kinds[type(age)] == max(kinds.values(), default=0)), 0
+        )
+        equals = defaultdict[Age, list[int]](list)
         for line, age in ages.items():
-            if isinstance(age, int) and age > len(ages) + others:
+            if isinstance(age, int) and age > len(lines) + others:
                 fault = BadLine(
                     "{age} is not an age rank among {number} candidates; give ranks (1 is the oldest) or "
                     "full dates of birth",
                     age=str(age),
-                    number=len(ages) + others,
+                    number=len(lines) + others,
                 )
-            elif type(age) is not type(ages[first]):
+            elif type(age) is not type(ages[usual]):
                 fault = BadLine(
                     "give all candidates of {contest} an age rank, or all a date of birth, as on line {line}",
                     contest=name,
-                    line=first,
+                    line=usual,
                 )
-            elif age and seen.setdefault(age, line) != line and (matters or isinstance(age, int)):
-                fault = BadLine("the same age as on line {line}; give distinct age ranks", line=seen[age])
             else:
+                equals[age].append(line)
                 continue
             self._faults.add(line, fault)
-        self._faults.refuse_if_any()
-        return _rank_by_age(ages)
+        for age, same in equals.items():
+            if isinstance(age, int) or (age and matters):
+                self._check_equals(same, are_dates=isinstance(age, date))
+        return _rank_by_age({line: self._ages[line] for line in sorted(lines)}, self._tie_ranks)
+
+    def _check_equals(self, lines: Sequence[int], *, are_dates: bool) -> None:
+        """Add a fault for people of the same age, unless each has a date and a different rank beside it."""
+        if are_dates and len({self._tie_ranks.get(line, 0) for line in lines} - {0}) == len(lines):
+            return
+        for line in lines[1:]:
+            fault = BadLine(
+                "the same date of birth as on line {line}; beside each of them, give a rank in a column 'Age rank' "
+                "(1 is the oldest)"
+                if are_dates
+                else "the same age as on line {line}; give distinct age ranks",
+                line=lines[0],
+            )
+            self._faults.add(line, fault)
 
 
 def rank_together(
@@ -158,7 +195,10 @@ def rank_together(
     ]
 
 
-def _rank_by_age(ages: Mapping[int, Age]) -> dict[int, int]:
-    """Map each candidate's line number to their age rank, 1 being the oldest; equal ages keep their file order."""
-    days = {line: age.toordinal() if isinstance(age, date) else age or 0 for line, age in ages.items()}
+def _rank_by_age(ages: Mapping[int, Age], tie_ranks: Mapping[int, int] | None = None) -> dict[int, int]:
+    """Map each candidate's line to their age rank, 1 being the oldest; equal ages go by `tie_ranks`, or file order."""
+    days = {
+        line: (age.toordinal() if isinstance(age, date) else age or 0, (tie_ranks or {}).get(line, 0))
+        for line, age in ages.items()
+    }
     return {line: rank for rank, line in enumerate(sorted(days, key=days.__getitem__), 1)}

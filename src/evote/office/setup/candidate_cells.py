@@ -13,8 +13,8 @@ from typing import Final
 
 from evote.encoding.text_decoding import plain_words
 from evote.manifest import MAX_UNION_PARTS
-from evote.office.setup.contest_names import name_words
-from evote.tables import BadLine, whole_number
+from evote.office.setup.body_names import name_words
+from evote.tables import BadLine, clean_cell, whole_number
 from evote.tables.people.names import whole_name
 
 Row = tuple[int, dict[str, str]]
@@ -22,6 +22,7 @@ Row = tuple[int, dict[str, str]]
 
 MAX_SEATS: Final = 1000
 _MAX_CELL_LENGTH: Final = 5000
+_NO_FILE: Final = frozenset({"aucune", "neant", "non", "none", "no"})
 _BETWEEN_UNIONS: Final = re.compile(r";|(?:(?<=%)|(?<=%\)))(?!\)) ?(?:[,/+&–-]|et |and )?")
 _PERCENTAGE: Final = re.compile(r"(.+?)[ :=(]{1,4}([0-9]{1,3}(?:[.,][0-9]{1,3})?) ?%?\)?")
 
@@ -86,6 +87,12 @@ def _union_and_parts(item: str) -> tuple[str, int]:
     if not (re.fullmatch("[0-9]{1,9}", digits) and 1 <= int(digits) <= MAX_UNION_PARTS):
         raise BadLine("{item!r} is not in the form union:parts", item=item)
     return name, int(digits)
+
+
+def file_name_in(cell: str) -> str:
+    """Clean a cell that names a file; "" if it says that there is none."""
+    name = clean_cell(cell)
+    return "" if " ".join(plain_words(name)) in _NO_FILE else name
 
 
 def candidate_name(row: dict[str, str]) -> str:

@@ -8,13 +8,16 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from itertools import islice
 from typing import Final
 
 from evote.notices import notice
-from evote.office.setup.candidate_targets import PROPOSALS, CandidateTarget
+from evote.office.setup.body_names import having, name_words
+from evote.office.setup.candidate_bodies import contest_name_of
+from evote.office.setup.candidate_cells import file_name_in
+from evote.office.setup.candidate_targets import FULL, PROPOSALS, CandidateTarget
 from evote.tables import FIRST_NAME, LAST_NAME, SEX, Column, Faults, Header, TableReader
 from evote.tables.cell_shapes import ColumnSample, Sample, Shape, cell_at
 from evote.tables.header import heading_key, heading_words
@@ -99,6 +102,21 @@ LIST_COLUMNS: Final = (
     Column("reserved", ("reserved seats", "sièges réservés"), optional=True),
     Column("category", ("catégorie",), optional=True, similar=("categorie professionnelle|csp",)),
     SEX,
+    Column(
+        "body",
+        ("organe", "instance"),
+        optional=True,
+        similar=("((nom|libelle) de l )?instances?( concernee| representative)?",),
+        holds="group",
+    ),
+    Column("section", optional=True, similar=("(section )?discipline( section)?",), holds="group"),
+    Column(
+        "profession_de_foi",
+        ("campaign statement", "profession de foi"),
+        optional=True,
+        tidy=file_name_in,
+        similar=("(fichier )?(de )?(la )?professions? de foi( pdf| fichier)?",),
+    ),
 )
 """The columns of a table of candidates, for `evote.tables.read_rows`."""
 _PROPOSAL_HEADING: Final = (
@@ -115,9 +133,9 @@ def choose_columns(reader: TableReader, targets: Sequence[CandidateTarget], faul
     Whether `contest` and `list` are required depends on the election and on the other columns.
     """
 
-    def columns(*, contest: bool, lists: bool) -> list[Column]:
+    def columns(*, contest: bool, lists: bool, by_body: bool = False) -> list[Column]:
         of_contest, of_list, *others = LIST_COLUMNS
-        return [
+        found = [
             replace(of_contest, optional=not contest, filled=len(targets) > 1),
             # People who stand alone must not be grouped by their union.
             replace(of_list, optional=not lists, filled=only_lists, similar=of_list.similar * lists),
@@ -126,10 +144,12 @@ def choose_columns(reader: TableReader, targets: Sequence[CandidateTarget], faul
                 for column in others
             ),
         ]
+        # A table by body may name a group on its first line only, and not every body has colleges.
+        return [replace(each, filled=False) if by_body and each.holds == "group" else each for each in found]
 
-    def first_rows() -> Sample:
+    def first_rows(most: int = _SAMPLE_ROWS) -> Sample:
         rows = reader.open(columns(contest=False, lists=False), replace(faults, found=[]), MAX_LISTS_BYTES)
-        return [cells for _, cells in islice(rows, _SAMPLE_ROWS)]
+        return [cells for _, cells in islice(rows, most)]
 
     has_options = any(target.options for target in targets)
     more = (_PROPOSAL_HEADING, "options?") * has_options + ("name",)
@@ -139,10 +159,59 @@ def choose_columns(reader: TableReader, targets: Sequence[CandidateTarget], faul
     if has_options and not any(target.kind for target in targets):
         _choose_proposals_or_names(reader, targets)
     present = reader.header.positions.keys()
+    by_body = _choose_bodies(reader, targets, lambda: first_rows(MAX_CANDIDATES))
+    if "profession_de_foi" in reader.header.twice:
+        reader.choices = {**reader.choices, "profession_de_foi": ""}
     return columns(
-        contest=len(targets) > 1 and present.isdisjoint({"college", "seat"}),
+        contest=len(targets) > 1 and not by_body and present.isdisjoint({"college", "seat"}),
         lists=only_lists and "name" not in present,
+        by_body=by_body,
     )
+
+
+def _choose_bodies(
+    reader: TableReader, targets: Sequence[CandidateTarget], rows: Callable[[], Sample]
+) -> bool:
+    """Decide whether the table names its contests by body, college and section, and return that.
+
+    Otherwise «Instance» and «Section» only describe the election or the candidate, and are not read.
+    """
+    positions, names = dict(reader.header.positions), list(map(contest_name_of, targets))
+
+    def values(*columns: str) -> set[tuple[str, ...]]:
+        found = (tuple(cell_at(cells, positions.get(column)) for column in columns) for cells in rows())
+        return set(filter(any, found))
+
+    if "seat" in positions or any(target.kind != FULL for target in targets):
+        by_body = False
+    elif "contest" in positions:
+        # «Scrutin» may hold the bodies, or repeat what the other columns say.
+        column = "body" if "body" in positions else "contest"
+        by_body = (
+            "section" in positions
+            and any(name.section for name in names)
+            and any(having("body", cell, names) for (cell,) in values("contest"))
+            and all(having("body", cell, names) for (cell,) in values(column))
+        )
+    elif "body" not in positions:
+        by_body = False
+    elif len(targets) > 1:
+        by_body = any(name.section for name in names) or any(
+            having("body", cell, names) for (cell,) in values("body")
+        )
+    else:
+        # Without seats, the colleges and sections of one body cannot be its contests.
+        columns = ("body", "college", "section") if "seats" in positions else ("body",)
+        by_body = len({tuple(map(name_words, cells)) for cells in values(*columns)}) > 1
+    if not by_body:
+        reader.choices = {**reader.choices, "body": "", "section": ""}
+    elif "contest" in positions:
+        reader.choices = {
+            **reader.choices,
+            "contest": "",
+            "body": positions.get("body", positions["contest"]),
+        }
+    return by_body
 
 
 def proposal_targets(header: Header, targets: Sequence[CandidateTarget]) -> set[CandidateTarget]:

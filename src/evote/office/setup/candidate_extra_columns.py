@@ -7,7 +7,7 @@ Spec: MAN-16
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from itertools import islice
 from typing import Final
@@ -18,16 +18,18 @@ from evote.manifest import Draft
 from evote.manifest.regime import council_contests
 from evote.notices import collect_notices, notice
 from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
+from evote.office.setup.body_names import name_words
 from evote.office.setup.candidate_columns import LIST_COLUMNS, MAX_CANDIDATES, MAX_LISTS_BYTES
 from evote.office.setup.candidate_table import TableContest, read_candidates
 from evote.office.setup.candidate_targets import CandidateTarget, college_in, seat_kind
-from evote.office.setup.contest_names import find_college, id_from_cell, name_words
+from evote.office.setup.contest_names import find_college, id_from_cell
 from evote.office.setup.contests_from_table import targets_of, with_contests
 from evote.phrases import Phrase
-from evote.tables import BadLine, Faults, TableReader
+from evote.tables import Faults, TableReader
 from evote.tables.header import heading_key
 from evote.tables.people.reader import PeopleReader
 
+_BY_BODY: Final = ("body", "section", "profession_de_foi")  # the import itself decides on these
 _OF_A_COUNCIL: Final = ("college", "seat", "seats", "reserved", "category", "sex")
 
 
@@ -60,7 +62,7 @@ def columns_to_ignore(
             return set()
         lines[target].append(row)
     extra = _extra_columns(probe)
-    ignored = extra & {"born"} if "age" in probe.header.positions else set()
+    ignored = extra & {"born"} if all(row.get("age", "").strip() for row in rows) else set()
     if council_contests(draft):
         extra -= {name for target in lines for name in _telling_apart(target, lines[target], targets)}
     else:
@@ -90,6 +92,8 @@ def _extra_columns(reader: TableReader) -> set[str]:
         name, keys = column.name, set(map(heading_key, (column.name, *column.also)))
         is_similar = name in header.positions and heading_key(header.heading_of(name)) not in keys
         is_of_council = name in _OF_A_COUNCIL and name in (*header.positions, *header.twice)
+        if name in _BY_BODY:
+            continue
         if column.optional and keys.isdisjoint(chosen) and (is_similar or is_of_council):
             extra.add(name)
     return extra
@@ -109,24 +113,11 @@ def _telling_apart(
     return [name for name in differs if differs[name]]
 
 
-def read_with_ages(
-    reader: TableReader,
-    targets: Sequence[CandidateTarget],
-    faults: Faults,
-    ignored: Collection[str],
-    clock: Clock,
-    *,
-    may_add: bool,
-    independents: str,
-) -> tuple[dict[CandidateTarget, TableContest], AgeColumn]:
-    """Read a table's candidates and their ages without these columns, or refuse its bad lines."""
-    table = read_candidates(
-        reader, targets, faults, may_add=may_add, ignored=ignored, clock=clock, independents=independents
-    )
-    cells = {person.line: person.age for contest in table.values() for person in contest.candidates}
-    ages = AgeColumn(cells, faults, clock)
-    faults.refuse_if_any()
-    return table, ages
+def ages_of(contests: Iterable[TableContest], faults: Faults, clock: Clock) -> AgeColumn:
+    """Read the ages of the candidates of these contests."""
+    people = [person for contest in contests for person in contest.candidates]
+    cells = {person.line: person.age for person in people}
+    return AgeColumn(cells, faults, clock, {person.line: person.age_rank for person in people})
 
 
 def _fault(
@@ -142,18 +133,18 @@ def _fault(
     faults = Faults("{reason}", "", "")
     try:
         with collect_notices(alone=True):
-            table, _ = read_with_ages(
+            table = read_candidates(
                 replace(reader),
                 targets_of(draft),
                 faults,
-                ignored,
-                clock,
+                ignored={*ignored, "profession_de_foi"},
+                clock=clock,
                 may_add=may_add,
                 independents=independents,
             )
-            with_contests(draft, table)
-    except BadLine as fault:
-        return fault.phrase
+            ages_of(table.values(), faults, clock)
+            with_contests(draft, table, faults)
+            faults.refuse_if_any()
     except ParameterError as error:
         return Phrase("{fault}", fault=error)
     return None

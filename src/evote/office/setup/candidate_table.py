@@ -18,6 +18,8 @@ from typing import Final
 from evote._internal.clock import Clock, system_clock
 from evote.manifest.none_of_the_above_names import means_blank_vote, means_none_of_the_above
 from evote.notices import notice
+from evote.office.setup.body_names import name_words
+from evote.office.setup.candidate_bodies import BodyFinder, fill_down
 from evote.office.setup.candidate_cells import (
     Row,
     candidate_name,
@@ -35,7 +37,7 @@ from evote.office.setup.candidate_columns import (
     proposal_targets,
 )
 from evote.office.setup.candidate_targets import CandidateTarget, TargetFinder
-from evote.office.setup.contest_names import id_from_cell, name_words
+from evote.office.setup.contest_names import id_from_cell
 from evote.office.setup.independent_candidates import separate_independents
 from evote.params import MAX_OPTIONS
 from evote.phrases import Phrase
@@ -50,13 +52,17 @@ _OF_A_LIST: Final = ("list", "name", "affiliation", "unions")
 
 @dataclass(frozen=True, slots=True)
 class TableCandidate:
-    """A candidate in a table. `age` is the cell with their date of birth or age rank; `sex` is "F", "M" or ""."""
+    """A candidate in a table. `age` is the cell with their date of birth or age rank; `sex` is "F", "M" or "".
+
+    `age_rank` is the rank beside a date of birth, which orders people who were born on the same day.
+    """
 
     line: int
     name: str
     age: str = field(repr=False)
     sex: str
     category: str
+    age_rank: str = ""
 
 
 @dataclass(slots=True)
@@ -69,6 +75,7 @@ class TableList:
         unions: A joint list's unions, each with its parts.
         candidates: By position, in order.
         is_proposal: Whether its only candidate is a text to be ranked or graded, and no person.
+        professions: Its cells that name a profession de foi, by line.
     """
 
     line: int
@@ -76,6 +83,7 @@ class TableList:
     unions: list[tuple[str, int]] = field(default_factory=list)
     candidates: dict[int, TableCandidate] = field(default_factory=dict)
     is_proposal: bool = False
+    professions: dict[int, str] = field(default_factory=dict)
 
     @property
     def people(self) -> dict[int, str]:
@@ -124,7 +132,23 @@ def read_candidates(
     Raises:
         ParameterError: The file is unreadable, lacks a column, or names nobody (MAN-16).
     """
-    choices, finder = reader.choices, TargetFinder(targets, may_add=may_add)
+    return read_all_lines(
+        reader, targets, faults, may_add=may_add, ignored=ignored, clock=clock, independents=independents
+    )[0]
+
+
+def read_all_lines(
+    reader: TableReader,
+    targets: Sequence[CandidateTarget],
+    faults: Faults,
+    *,
+    may_add: bool,
+    ignored: Collection[str],
+    clock: Clock,
+    independents: str,
+) -> tuple[dict[CandidateTarget, TableContest], list[TableContest]]:
+    """Return the result of `read_candidates`, and the lists of unknown contests, which may have other faults too."""
+    choices = reader.choices
     reader.choices = {**dict.fromkeys(ignored, ""), **choices}
     try:
         people = PeopleReader(
@@ -141,23 +165,34 @@ def read_candidates(
         rows = list(reader.clean_rows(iter(cells), faults, least=1 + all(target.kind for target in targets)))
     finally:
         reader.choices = choices
+    finder: BodyFinder | TargetFinder = TargetFinder(targets, may_add=may_add)
+    if "body" in people.header.positions:
+        finder = BodyFinder(targets, may_add=may_add)
+        fill_down(rows, people.header)
     found = defaultdict[CandidateTarget, TableContest](TableContest)
-    for target, own in _rows_by_target(rows, finder, faults).items():
+    known, unknown = _rows_by_target(rows, finder, faults)
+    for target, own in known.items():
         contest = found[target]
         if target not in of_proposals:
             people.find_doubles_among((line, candidate_name(row)) for line, row in own)
             contest.independents, contest.are_together = separate_independents(own, target, independents)
         _enter_rows(contest, target, own, faults, clock, are_proposals=target in of_proposals)
+    unplaced = []
+    for own in unknown if all(target.kind for target in targets) else ():
+        unplaced.append(contest := TableContest())
+        separate_independents(own, targets[0], independents)
+        _enter_rows(contest, targets[0], own, faults, clock, are_proposals=False)
     people.finish()
     if not found and not faults.found:
         raise faults.error(Phrase("it names no candidate"))
     for target, contest in found.items():
-        _sort(contest, has_lists=bool(target.kind))
+        _sort(contest, has_lists=bool(target.kind), is_complete=not faults.found)
     # A college has as many substitutes as full members, unless the table says otherwise.
     seats = {target.college: each.seats for target, each in found.items() if each.seats and target.kind}
     for target in finder.targets[len(targets) :]:
-        found[target].seats = found[target].seats or seats.get(target.college, 0)
-    return {target: found[target] for target in finder.targets if target in found}
+        if not target.body:
+            found[target].seats = found[target].seats or seats.get(target.college, 0)
+    return {target: found[target] for target in finder.targets if target in found}, unplaced
 
 
 def _option_test(
@@ -188,21 +223,27 @@ def _option_test(
 
 
 def _rows_by_target(
-    rows: list[Row], finder: TargetFinder, faults: Faults
-) -> dict[CandidateTarget, list[Row]]:
-    found = defaultdict(list)
-    colleges, find = defaultdict(set), cache(finder.find)
+    rows: list[Row], finder: BodyFinder | TargetFinder, faults: Faults
+) -> tuple[dict[CandidateTarget, list[Row]], list[list[Row]]]:
+    """Return the rows of each target, and those of each name that fits none."""
+    found, unknown, colleges = defaultdict(list), defaultdict(list), defaultdict(set)
     for _, row in rows:
         colleges[id_from_cell(row["contest"])].add(name_words(row["college"]))
+
+    @cache
+    def find(contest: str, body: str, college: str, section: str, seat: str) -> CandidateTarget:
+        if isinstance(finder, BodyFinder):
+            return finder.find(body, college, section)
+        return finder.find(contest, college, seat, is_only_college=len(colleges[id_from_cell(contest)]) == 1)
+
     for line, row in rows:
-        is_only = len(colleges[id_from_cell(row["contest"])]) == 1
+        cells = tuple(row[column] for column in ("contest", "body", "college", "section", "seat"))
         try:
-            found[find(row["contest"], row["college"], row["seat"], is_only_college=is_only)].append(
-                (line, row)
-            )
+            found[find(*cells)].append((line, row))
         except BadLine as fault:
             faults.add(line, fault)
-    return found
+            unknown[cells].append((line, row))
+    return found, list(unknown.values())
 
 
 def _enter_rows(
@@ -215,15 +256,16 @@ def _enter_rows(
     are_proposals: bool,
 ) -> None:
     for line, row in rows:
-        try:
+        with faults.on_line(line):
             _read_seats(contest, row)
-            if are_proposals:
+        if are_proposals:
+            with faults.on_line(line):
                 _add_proposal(contest.lists, line, row)
-            else:
-                _verify_person(row, clock)
-                _add_candidate(contest.lists, line, row, has_lists=bool(target.kind))
-        except BadLine as fault:
-            faults.add(line, fault)
+            continue
+        with faults.on_line(line):
+            _verify_person(row, clock)
+        with faults.on_line(line):
+            _add_candidate(contest.lists, line, row, faults, has_lists=bool(target.kind))
 
 
 def _verify_person(row: dict[str, str], clock: Clock) -> None:
@@ -268,7 +310,9 @@ def _id_of(name: str) -> str:
     return f"{latin or 'option'}-{sha256(words.encode()).hexdigest()[:6]}"
 
 
-def _add_candidate(lists: dict[str, TableList], line: int, row: dict[str, str], *, has_lists: bool) -> None:
+def _add_candidate(
+    lists: dict[str, TableList], line: int, row: dict[str, str], faults: Faults, *, has_lists: bool
+) -> None:
     name, label = candidate_name(row), list_label(row, has_lists=has_lists)
     list_id = _id_of(label)
     if not label:
@@ -286,31 +330,47 @@ def _add_candidate(lists: dict[str, TableList], line: int, row: dict[str, str], 
     entered = lists.setdefault(list_id, TableList(line, {column: row[column] for column in _OF_A_LIST}))
     for column, before in entered.texts.items():
         if before and row[column].casefold() not in ("", before.casefold()):
-            raise BadLine(
+            fault = BadLine(
                 "the {column} of list {list} differs from line {line}",
                 column=column,
                 list=list_id,
                 line=entered.line,
             )
+            faults.add(line, fault)
         entered.texts[column] = before or row[column]
-    entered.unions = entered.unions or parse_unions(row["unions"])
-    position = parse_rank(row["position"]) if row["position"] else len(entered.candidates) + 1
-    if other := entered.candidates.get(position):
-        raise BadLine(
-            "list {list} already has a candidate in position {position}, on line {line}",
-            list=label,
-            position=position,
-            line=other.line,
-        )
+    with faults.on_line(line):
+        entered.unions = entered.unions or parse_unions(row["unions"])
+    if row["profession_de_foi"]:
+        entered.professions[line] = row["profession_de_foi"]
+    position = -line  # a candidate without a valid position is still checked for age and doubles
+    with faults.on_line(line):
+        position = _free_position(entered, row["position"])
     entered.candidates[position] = TableCandidate(
-        line, name, row["born"] or row["age"], read_sex(row["sex"]), row["category"]
+        line,
+        name,
+        row["born"] or row["age"],
+        read_sex(row["sex"]),
+        row["category"],
+        row["age"] if row["born"] else "",
     )
 
 
-def _sort(contest: TableContest, *, has_lists: bool) -> None:
+def _free_position(entered: TableList, cell: str) -> int:
+    position = parse_rank(cell) if cell else len(entered.candidates) + 1
+    if other := entered.candidates.get(position):
+        raise BadLine(
+            "list {list} already has a candidate in position {position}, on line {line}",
+            list=entered.texts["list"],
+            position=position,
+            line=other.line,
+        )
+    return position
+
+
+def _sort(contest: TableContest, *, has_lists: bool, is_complete: bool) -> None:
     for entered in contest.lists.values():
         entered.candidates = dict(sorted(entered.candidates.items()))
-        if has_lists and max(entered.candidates, default=0) > len(entered.candidates):
+        if has_lists and is_complete and max(entered.candidates, default=0) > len(entered.candidates):
             notice(
                 "The positions on list {list} have gaps; check that nobody is missing.",
                 list=entered.texts["list"],

@@ -13,7 +13,9 @@ from typing import Final
 
 from evote.encoding.text_decoding import plain_words
 from evote.manifest import JudgmentRule, Question, RankingRule
-from evote.office.setup.contest_names import find_college, id_from_cell, name_words
+from evote.manifest.questions import id_of
+from evote.office.setup.body_names import name_words, short_body
+from evote.office.setup.contest_names import find_college, id_from_cell
 from evote.phrases import Phrase
 from evote.tables import BadLine, UnknownName
 
@@ -41,6 +43,8 @@ class CandidateTarget:
         kind: Whether lists stand for "full" members' seats or for "substitutes"; "" where people stand without lists.
         options: In a ranking or a majority judgment, whether it has "people" or "proposals"; otherwise "".
         staying: The lists that it keeps unless the table restates them: their candidates, by the list's name.
+        body: Its contest's body. A contest that the table adds has one only if the table names bodies.
+        section: The section of a contest that the table adds, if it has one.
     """
 
     name: str
@@ -49,6 +53,8 @@ class CandidateTarget:
     kind: str
     options: str = ""
     staying: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    body: str = ""
+    section: str = ""
 
     @property
     def is_new(self) -> bool:
@@ -58,7 +64,24 @@ class CandidateTarget:
     @property
     def new_title(self) -> Phrase:
         """The title for a contest that is made for it."""
-        return Phrase("Substitute members") if self.kind == SUBSTITUTES else Phrase("Full members")
+        if not self.body:
+            return Phrase("Substitute members") if self.kind == SUBSTITUTES else Phrase("Full members")
+        detail = self.section or self.college
+        return Phrase("{text}", text=f"{self._short_body}, {detail}" if detail else self.body)
+
+    @property
+    def new_id(self) -> str:
+        """The id for a contest that is made for it, unless that is taken."""
+        if self.body:
+            college = id_of(self.college).removeprefix("college-")
+            parts = (id_of(self._short_body), college, id_of(self.section))
+            return "-".join(part[:18].rstrip("-") for part in parts if part) or "contest"
+        kind = "suppleants" if self.kind == SUBSTITUTES else "titulaires"
+        return id_of(f"{kind} {self.college}")[:50].rstrip("-")
+
+    @property
+    def _short_body(self) -> str:
+        return short_body(self.body.removesuffix(f" – {self.section}"))
 
 
 def option_kind(question: Question) -> str:
@@ -197,7 +220,7 @@ class TargetFinder:
         if college not in colleges:
             if len(colleges) >= _MAX_COLLEGES:
                 raise BadLine("there are too many colleges; check which column is read as the college")
-            if near := next((other for other in colleges if _is_misspelt(college, other)), None):
+            if near := next((other for other in colleges if is_misspelt(college, other)), None):
                 raise BadLine(
                     "the college {name!r} is very like {near!r}; spell them alike, or number them",
                     name=college,
@@ -217,7 +240,7 @@ def _label(target: CandidateTarget) -> str:
     return target.name or " ".join((*target.titles[:1], target.college))
 
 
-def _is_misspelt(one: str, other: str) -> bool:
+def is_misspelt(one: str, other: str) -> bool:
     """Tell whether the words in which two names differ are nearly the same."""
     first, second = name_words(one), name_words(other)
     own, others = (" ".join(sorted(words)) for words in (first - second, second - first))

@@ -4,37 +4,23 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import Final
 
 from evote.encoding.text_decoding import plain_words
 from evote.manifest import AnyContest, Election
+from evote.office.setup.body_names import ContestName, having, name_words, named_by, short_body
 from evote.phrases import Phrase
 from evote.tables import BadLine, UnknownName
+from evote.tables.row_errors import NoneOf
 
 _ID: Final = re.compile("[a-z0-9-]+")
-_ORDINAL: Final = re.compile("0*([0-9]+)(er|ere|re|e|eme|nd|nde|st|rd|th)?")
-_NUMBERS: Final = {
-    "premier": "1",
-    "first": "1",
-    "deuxieme": "2",
-    "second": "2",
-    "troisieme": "3",
-    "third": "3",
-}
-_FILLERS: Final = frozenset({"college", "et", "and", "de", "n", "no"})
 _COMMA: Final = re.compile(",(?![0-9])")  # not that of a decimal weight
 
 
 def id_from_cell(cell: str) -> str:
     """Turn a spreadsheet cell into an identifier: "Comité A" becomes `comite-a`."""
     return cell.strip() if _ID.fullmatch(cell.strip()) else "-".join(plain_words(cell))
-
-
-def name_words(text: str) -> frozenset[str]:
-    """Return the words that tell a college or a contest from the others: in the singular, with ordinals as digits."""
-    words = (found[1] if (found := _ORDINAL.fullmatch(word)) else word for word in plain_words(text))
-    return frozenset(_NUMBERS.get(word, word.removesuffix("s") or word) for word in words) - _FILLERS
 
 
 def find_college(cell: str, colleges: Iterable[str]) -> str | None:
@@ -66,7 +52,23 @@ def find_contests(name: str, election: Election, *, colleges_first: bool = False
         [contest for contest in contests if contest.college == college]
         or by_id
         or titled * (len(titled) == 1)
+        or _only_contest_of_body(name, election)
     )
+
+
+def _contests_of_body(name: str, election: Election) -> list[AnyContest]:
+    """Return the contests of a body, or of one of its colleges, as in «CSN, praticiens hospitaliers»."""
+    names = named_by(name, [ContestName.of(contest) for contest in election.contests])
+    return [contest for contest in election.contests if ContestName.of(contest) in names]
+
+
+def _only_contest_of_body(name: str, election: Election) -> list[AnyContest]:
+    """Return the one contest of a body or of its college, unless a person's section has yet to agree with it."""
+    found = _contests_of_body(name, election)
+    if len(found) != 1:
+        return []
+    sections = ContestName.of(found[0]).spellings("section")
+    return found if not sections or any(words <= name_words(name) for words in sections) else []
 
 
 def split_names(cell: str, election: Election) -> list[str]:
@@ -97,27 +99,70 @@ def find_section(cell: str, contest: AnyContest) -> str:
     ]
     if len(found) != 1:
         kind = Phrase("section of {contest}", contest=contest.id)
-        raise UnknownName(kind, wanted, [section.id for section in sections]).at("section")
+        raise NoneOf(kind, wanted, [section.id for section in sections]).at("section")
     return found[0]
 
 
 def contest_family(name: str, election: Election) -> list[AnyContest]:
-    """Return the contests whose ids continue a name, as `cd-biologie` and `cd-pharmacie` continue `cd`."""
+    """Return the contests among which a person's section picks.
+
+    They are those of a body or of its college, or those whose ids continue the name, as `cd-biologie` does `cd`.
+    """
+    of_body = _contests_of_body(name, election)
+    if of_body and all(ContestName.of(contest).section for contest in of_body):
+        return of_body
     return [contest for contest in election.contests if contest.id.startswith(f"{id_from_cell(name)}-")]
 
 
-def find_in_family(name: str, section: str, election: Election) -> AnyContest:
-    """Return the contest of a family that is for this section, by its id or by the words that only its title has."""
+def find_in_family(name: str, section: str, family: Sequence[AnyContest]) -> AnyContest:
+    """Return the contest of a family that is for this section: by its name, its id, or the words of its title."""
+    names, prefix = list(map(ContestName.of, family)), f"{id_from_cell(name)}-"
+    colleges = list(dict.fromkeys(contest.college for contest in family))
+    shared = frozenset.intersection(*(name_words(contest.title) for contest in family))
+    named = having("section", section, [each for each in names if each.section])
+    found = (
+        [contest for contest in family if contest.id == prefix + id_from_cell(section)]
+        or [contest for contest in family if ContestName.of(contest) in named]
+        or [contest for contest in family if name_words(contest.title) - shared == name_words(section)]
+    )
+    if section and len(found) == 1:
+        return found[0]
+    is_one_body = len({each.body for each in names}) == 1
+    if is_one_body and len(colleges) > 1 and (len(found) > 1 or not any(each.section for each in names)):
+        raise BadLine(
+            "{contest} has several colleges; write one after it, as in {example!r}",
+            contest=name,
+            example=f"{name} {colleges[0]}",
+        ).at("contests", unknown=name)
     if not section:
         raise BadLine("{contest} has several sections; specify one", contest=name).at("section", unknown="")
-    family, prefix = contest_family(name, election), f"{id_from_cell(name)}-"
-    shared = frozenset.intersection(*(name_words(contest.title) for contest in family))
-    found = [contest for contest in family if contest.id == prefix + id_from_cell(section)] or [
-        contest for contest in family if name_words(contest.title) - shared == name_words(section)
+    known = [
+        each.section or contest.id.removeprefix(prefix) for each, contest in zip(names, family, strict=True)
     ]
-    if len(found) != 1:
-        known = [contest.id.removeprefix(prefix) for contest in family]
-        raise UnknownName(Phrase("section of {contest}", contest=name), section, known).at(
-            "section", unknown=section
-        )
-    return found[0]
+    raise NoneOf(Phrase("section of {contest}", contest=name), section, known).at("section", unknown=section)
+
+
+def of_own_section(contests: Sequence[AnyContest], section: str) -> list[AnyContest]:
+    """Return the contests of a college for somebody of this section: one for each body that is elected by section."""
+    families: dict[object, list[AnyContest]] = {}
+    for contest in contests:
+        name = ContestName.of(contest)
+        families.setdefault((name.body, name.college) if name.section else contest.id, []).append(contest)
+    found = []
+    for family in families.values():
+        name = ContestName.of(family[0])
+        is_picked = name.section and (section or len(family) > 1)
+        found.append(find_in_family(short_body(name.body), section, family) if is_picked else family[0])
+    return found
+
+
+def contests_of_person(
+    name: str, section: str, election: Election, *, colleges_first: bool
+) -> list[AnyContest]:
+    """Return the contests that a name gives to somebody of this section; none if the name is unknown."""
+    contests = find_contests(name, election, colleges_first=colleges_first)
+    if not contests:
+        family = contest_family(name, election)
+        return [find_in_family(name, section, family)] if family else []
+    is_college = len(contests) > 1 or find_college(name.strip(), [contests[0].college])
+    return of_own_section(contests, section) if is_college else contests

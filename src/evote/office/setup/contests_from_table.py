@@ -22,14 +22,14 @@ from evote.manifest import (
     with_reserved_seats,
 )
 from evote.manifest.candidate_checks import is_stand_in, placeholder_option
-from evote.manifest.questions import id_of
-from evote.office.setup.candidate_cells import parse_seats
+from evote.office.setup.candidate_cells import MAX_SEATS, parse_seats
 from evote.office.setup.candidate_table import TableContest
 from evote.office.setup.candidate_targets import FULL, SUBSTITUTES, CandidateTarget, option_kind
 from evote.office.setup.contest_names import find_college
 from evote.params import MAX_OPTIONS
 from evote.phrases import Phrase
-from evote.tables import BadLine, UnknownName
+from evote.tables import BadLine, Faults, UnknownName
+from evote.tables.row_errors import WHOLE_TABLE
 
 _Table = Mapping[CandidateTarget, TableContest]
 
@@ -48,6 +48,7 @@ def targets_of(draft: Draft) -> list[CandidateTarget]:
                     contest.college,
                     kind if isinstance(question.result, SeatsRule) else "",
                     option_kind(question),
+                    body=contest.body,
                 )
             )
     return targets
@@ -69,41 +70,36 @@ def _named_in(table: _Table, name: str) -> list[TableContest]:
     found = [
         table[target]
         for target in table
-        if name in (target.name, target.name.partition(".")[0], _new_id(target))
+        if name in (target.name, target.name.partition(".")[0], target.new_id)
     ]
     if not (found := found or [table[target] for target in table if target.college == college]):
         raise UnknownName(Phrase("college"), name, colleges)
     return found
 
 
-def _new_id(target: CandidateTarget) -> str:
-    kind = "suppleants" if target.kind == SUBSTITUTES else "titulaires"
-    return id_of(f"{kind} {target.college}")[:50].rstrip("-")
+def with_contests(draft: Draft, table: _Table, faults: Faults) -> tuple[Draft, dict[str, TableContest]]:
+    """Return the draft with the table's new contests and seats, and the table by question name.
 
-
-def with_contests(draft: Draft, table: _Table) -> tuple[Draft, dict[str, TableContest]]:
-    """Return the draft with the table's new contests and seats, and the table by question name, or raise `BadLine`."""
-    if lacking := [target.college for target in table if target.is_new and not table[target].seats]:
-        raise BadLine(
-            "it calls for new contests in {colleges}; if that is right, give their seats in a column 'seats' or like "
-            '--seats "{college}=4"',
-            colleges=", ".join(dict.fromkeys(lacking)),
-            college=lacking[0],
-        )
+    Errors are added to `faults`; a contest that cannot be made is left out.
+    """
+    _require_seats(table, faults)
     gone = _template_contests(draft, table)
     contests = {contest.id: contest for contest in draft.contests if contest.id not in gone}
     units: list[object] = [unit for unit in draft.counting.units if unit.contest not in gone]
     by_name = {}
     for target, entered in table.items():
         name = target.name
-        if target.is_new:
-            taken = {*contests, *gone, *(unit.id for unit in draft.counting.units)}
-            ids = chain([_new_id(target)], (f"{_new_id(target)}-{number}" for number in count(2)))
-            made = _new_contest(draft, target, next(each for each in ids if each not in taken))
-            contests[made.id], (name,) = made, made.by_name
-            units += Draft.usual({"contests": [made]})["counting"]["units"]
-        contest = contests[name.partition(".")[0]]
-        contests[contest.id], by_name[name] = _with_seats(contest, name, entered), entered
+        with faults.on_line(WHOLE_TABLE):
+            if target.is_new:
+                taken = {*contests, *gone, *(unit.id for unit in draft.counting.units)}
+                ids = chain([target.new_id], (f"{target.new_id}-{number}" for number in count(2)))
+                made = _new_contest(draft, target, next(each for each in ids if each not in taken))
+                contests[made.id], (name,) = made, made.by_name
+                units += Draft.usual({"contests": [made]})["counting"]["units"]
+            contest, by_name[name] = contests[name.partition(".")[0]], entered
+            contests[contest.id] = _with_seats(contest, name, entered)
+    if not contests:
+        faults.refuse_if_any()
     for contest in list(contests.values()):
         if contest.id not in (old.id for old in draft.contests) and is_titled_substitutes(contest):
             full = [
@@ -117,15 +113,34 @@ def with_contests(draft: Draft, table: _Table) -> tuple[Draft, dict[str, TableCo
     ), by_name
 
 
+def _require_seats(table: _Table, faults: Faults) -> None:
+    """Add a fault for the new contests without seats, and give them some, so that their lists can be checked too."""
+    lacking = [target for target in table if target.is_new and not table[target].seats]
+    for target in lacking:
+        table[target].seats = MAX_SEATS
+        if target.body:
+            fault = BadLine(
+                "this line begins a new contest; if that is right, give its seats in a column 'seats'"
+            )
+            faults.add(min((each.line for each in table[target].lists.values()), default=WHOLE_TABLE), fault)
+    if colleges := [target.college for target in lacking if not target.body]:
+        fault = BadLine(
+            "it calls for new contests in {colleges}; if that is right, give their seats in a column 'seats' or like "
+            '--seats "{college}=4"',
+            colleges=", ".join(dict.fromkeys(colleges)),
+            college=colleges[0],
+        )
+        faults.add(WHOLE_TABLE, fault)
+
+
 def _template_contests(draft: Draft, table: _Table) -> set[str]:
     """Return the contests that the table's colleges replace: those of a template's only college, if still untouched."""
     colleges = {contest.college for contest in draft.contests}
     is_untouched = all(contest.has_candidates for contest in draft.contests) and all(
         is_stand_in(option, second_round=False) for option in draft.options
     )
-    is_replaced = (
-        is_untouched and len(colleges) == 1 and colleges.isdisjoint(target.college for target in table)
-    )
+    is_named = any(target.college in colleges and not (target.is_new and target.body) for target in table)
+    is_replaced = is_untouched and len(colleges) == 1 and bool(table) and not is_named
     return {contest.id for contest in draft.contests if is_replaced}
 
 
@@ -139,9 +154,14 @@ def _new_contest(draft: Draft, target: CandidateTarget, contest_id: str) -> AnyC
     )
     option = placeholder_option(waiting)
     question = with_reserved_seats(model.questions[0].replace(title=title, options=[option], drawing=()), {})
-    sections = [Section.make(id="all", name=target.college)]
+    college = target.college or translate(draft.languages[0], Phrase("Single college"))
     return model.with_question(question).replace(
-        id=contest_id, title=title, college=target.college, sections=sections, substitutes_of=None
+        id=contest_id,
+        title=title,
+        body=target.body or model.body,
+        college=college,
+        sections=[Section.make(id="all", name=college)],
+        substitutes_of=None,
     )
 
 

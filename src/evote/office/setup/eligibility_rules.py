@@ -15,6 +15,7 @@ from importlib.resources import files
 from typing import Final, Self
 
 from evote.manifest import Election
+from evote.office.setup.body_names import ContestName
 from evote.office.setup.contest_names import (
     contest_family,
     find_contests,
@@ -149,8 +150,11 @@ class EligibilityRules:
         self._holds = lru_cache(1 << 16)(self._test)  # a roll has few distinct values
 
     @classmethod
-    def read(cls, table: Table) -> Self:
-        """Read a table of rules, or raise a `ParameterError` that names its bad lines (BOX-1)."""
+    def read(cls, table: Table, election: Election | None = None) -> Self:
+        """Read a table of rules, or raise a `ParameterError` that names its bad lines (BOX-1).
+
+        With the `election`, the same refusal also names the lines that `verify_contests` would.
+        """
         faults = _faults()
         reader = table_reader(table, MAX_RULES_BYTES)
         rows, header = reader.open(_OUTCOME, faults, MAX_RULES_BYTES), reader.header
@@ -158,13 +162,13 @@ class EligibilityRules:
             reader.verify_header(faults)
         places, rules = _condition_places(header, faults), []
         for line, cells in rows:
-            try:
-                rules.append(_read_rule(line, cells, header, places))
-            except BadLine as fault:
-                faults.add(line, fault)
+            with faults.on_line(line):
+                rules.append(_read_rule(line, cells, header, places, faults))
             if len(rules) > _MAX_RULES:
                 raise faults.error(Phrase("it has more than {most} rules", most=_MAX_RULES))
         _find_contradictions(rules, faults)
+        if election:
+            _find_unknown_contests(rules, election, faults)
         faults.refuse_if_any()
         if not rules:
             raise faults.error(Phrase("it has no rule"))
@@ -195,26 +199,7 @@ class EligibilityRules:
     def verify_contests(self, election: Election) -> None:
         """Raise `ParameterError` if a rule names a contest or a college that the election lacks (BOX-1)."""
         faults = _faults()
-        sections = {
-            id_from_cell(name)
-            for contest in election.contests
-            for section in contest.sections
-            for name in (section.id, section.name)
-        }
-        for rule in self.rules:
-            picks_contest = any(
-                contest_family(name, election) for name in split_names(rule.ballots, election)
-            )
-            if rule.section and not picks_contest and id_from_cell(rule.section) not in sections:
-                fault = BadLine(
-                    "no ballot has the section {section!r}; {advice}",
-                    section=rule.section,
-                    advice=_NOT_CONDITIONS,
-                )
-                faults.add(rule.line, fault)
-            for name in () if rule.excludes or rule.keeps_ballots else split_names(rule.ballots, election):
-                if not find_contests(name, election) and not contest_family(name, election):
-                    faults.add(rule.line, unknown_contest(name, election))
+        _find_unknown_contests(self.rules, election, faults)
         faults.refuse_if_any()
 
     def with_columns(self, columns: Sequence[Column]) -> list[Column]:
@@ -291,6 +276,16 @@ class EligibilityRules:
         ]
         return type(self)(self.headings, rules) if rules else None
 
+    def other_unknown_values(self, row: Mapping[str, str], but: str) -> Iterator[BadLine]:
+        """Yield a fault for each other column that most rules test, and whose value none of them knows."""
+        row = self.tested_cells(row)
+        for name in self.headings:
+            is_usual = 2 * sum(name in rule for rule in self._conditions) > len(self.rules)
+            if name == but or name not in row or not is_usual:
+                continue
+            if all(self._holds(name, each, row[name]) is None for each in self._by_column[name]):
+                yield self._uncovered(row, [name])
+
     def _test(self, name: str, condition: Condition, cell: str) -> bool | None:
         holds = condition.holds(cell, self._known[name])
         if (
@@ -338,6 +333,27 @@ def _faults() -> Faults:
     return Faults("The eligibility rules are refused: {reason}.", "BOX-1", "rules")
 
 
+def _find_unknown_contests(rules: Sequence[EligibilityRule], election: Election, faults: Faults) -> None:
+    sections = {
+        id_from_cell(name)
+        for contest in election.contests
+        for section in contest.sections
+        for name in (section.id, section.name, ContestName.of(contest).section)
+    }
+    for rule in rules:
+        picks_contest = any(contest_family(name, election) for name in split_names(rule.ballots, election))
+        if rule.section and not picks_contest and id_from_cell(rule.section) not in sections:
+            fault = BadLine(
+                "no ballot has the section {section!r}; {advice}",
+                section=rule.section,
+                advice=_NOT_CONDITIONS,
+            )
+            faults.add(rule.line, fault)
+        for name in () if rule.excludes or rule.keeps_ballots else split_names(rule.ballots, election):
+            if not find_contests(name, election) and not contest_family(name, election):
+                faults.add(rule.line, unknown_contest(name, election))
+
+
 def _find_contradictions(rules: Sequence[EligibilityRule], faults: Faults) -> None:
     earlier: dict[object, EligibilityRule] = {}
     for rule in rules:
@@ -371,14 +387,18 @@ def _condition_places(header: Header, faults: Faults) -> dict[str, int]:
     return places
 
 
-def _read_rule(line: int, cells: Sequence[str], header: Header, places: Mapping[str, int]) -> EligibilityRule:
+def _read_rule(
+    line: int, cells: Sequence[str], header: Header, places: Mapping[str, int], faults: Faults
+) -> EligibilityRule:
+    """Return a line's rule, to be used only if nothing was added to `faults`."""
     outcome = header.read(cells, least=0)
     if not outcome["ballots"].strip(";, "):
-        raise BadLine("it names no ballot; write 'none' for people who are not electors")
+        faults.add(line, BadLine("it names no ballot; write 'none' for people who are not electors"))
     if any(cell.strip() and not heading for cell, heading in zip(cells, header.headings, strict=False)):
-        raise BadLine("it has a value in a column without a heading")
+        faults.add(line, BadLine("it has a value in a column without a heading"))
     written = {name: clean_cell(cells[place]) for name, place in places.items() if place < len(cells)}
     conditions = {name: cell for name, cell in written.items() if cell}
     for cell in conditions.values():
-        Condition.parse(cell)
+        with faults.on_line(line):
+            Condition.parse(cell)
     return EligibilityRule(line, conditions, outcome["ballots"], outcome["section"], outcome["reason"])

@@ -6,59 +6,56 @@ Spec: MAN-16
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from itertools import chain, count
-from typing import Final
+from typing import NamedTuple
 
 from evote._internal.clock import Clock, system_clock
 from evote.board.manifest_draft_file import read_draft, write_draft
+from evote.board.record_folder import ElectionFolder
 from evote.documents.missing_font_check import missing_fonts, printed_texts
 from evote.documents.question_text import seats_in_words
 from evote.encoding.text_decoding import name_key
 from evote.errors import EncodingError, ParameterError
 from evote.manifest import (
-    Candidate,
-    CandidateList,
+    Contest,
     Draft,
     Option,
-    Partner,
     Question,
-    SeatsRule,
     verify_election,
 )
 from evote.manifest.candidate_checks import (
-    describe_overlong_list,
     is_stand_in,
     namesake_warnings,
     none_of_the_above_warnings,
-    overlong_lists,
     removed_candidates,
     short_name,
-    with_options,
     without_candidates,
 )
-from evote.manifest.questions import find_none_of_the_above, id_of
 from evote.manifest.regime import council_contests
-from evote.manifest.reserved_seats import reserved_seat_warnings, with_reserved_seats
+from evote.manifest.reserved_seats import reserved_seat_warnings
 from evote.notices import notice
-from evote.office.setup.ages_to_tie_break_ranks import AgeColumn, rank_together
-from evote.office.setup.candidate_extra_columns import columns_to_ignore, read_with_ages
-from evote.office.setup.candidate_list_editing import in_drawn_order, verify_lists_editable
-from evote.office.setup.candidate_table import TableContest, TableList
+from evote.office.setup.ages_to_tie_break_ranks import AgeColumn
+from evote.office.setup.candidate_columns import MAX_CANDIDATES
+from evote.office.setup.candidate_extra_columns import ages_of, columns_to_ignore
+from evote.office.setup.candidate_list_editing import verify_lists_editable
+from evote.office.setup.candidate_table import TableContest, read_all_lines
 from evote.office.setup.candidate_targets import CandidateTarget
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
 from evote.office.setup.contests_from_table import set_seats, targets_of, with_contests
 from evote.office.setup.first_round_winners import follows_first_round, reelection_warnings
 from evote.office.setup.list_balance import ListBalance
+from evote.office.setup.list_merging import merge_lists
+from evote.office.setup.profession_files import ProfessionFiles
 from evote.office.setup.works_council import WorksCouncil
 from evote.phrases import Joined, Phrase
 from evote.record.roll import RegisteredVoter
 from evote.storage.file_location_type import Location, LocationLike, as_location
+from evote.storage.files import write_durably
 from evote.tables import BadLine, Faults, TableReader
 from evote.tables.line_report import LineReason
+from evote.tables.row_errors import WHOLE_TABLE
 
-_MAX_NAMESAKES_SHOWN: Final = 10
 Removing = Callable[[Phrase], bool]
 _Entered = Mapping[str, TableContest]
 
@@ -94,11 +91,12 @@ def import_lists(
     clock: Clock = system_clock,
     voters: Callable[[], Iterable[RegisteredVoter]] = tuple,
     independents: str = "",
+    professions: ProfessionFiles | None = None,
 ) -> ImportedLists:
     """Import candidate lists from a spreadsheet into the draft manifest, for the contests that the file names.
 
     Lists keep their professions de foi and, if the list ids are unchanged, their drawn order.
-    In a first round, contests are made for the colleges and kinds of seat that the draft lacks.
+    In a first round, contests are made for the bodies, colleges, sections and kinds of seat that the draft lacks.
 
     Args:
         data: A table with the columns of `LIST_COLUMNS`, at most 16 MiB; untrusted.
@@ -109,9 +107,10 @@ def import_lists(
             When adding, lines for an existing list are appended to it, unless they repeat one of its names.
         clock: Dates of birth lie before its time.
         voters: Returns the roll, on which a works council's candidates are looked for.
+        professions: The files that the column «Profession de foi» names; without them it is not read.
 
     Raises:
-        ParameterError: There are bad lines, of which up to ten are named (MAN-16), `removing` said no (MAN-16), or
+        ParameterError: There are bad lines, which are all named (MAN-16), `removing` said no (MAN-16), or
             the resulting draft is invalid (MAN); nothing is imported.
         StateError: The vote was opened (BOX-3).
 
@@ -120,7 +119,6 @@ def import_lists(
     directory = as_location(directory)
     verify_lists_editable(directory)
     draft = read_draft(directory)
-    faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
     second_round = follows_first_round(directory, draft)
     add = second_round if add is None else add
     reader = data if isinstance(data, TableReader) else TableReader(data)
@@ -129,27 +127,47 @@ def import_lists(
         ignored |= columns_to_ignore(
             reader, draft, second_round=second_round, clock=clock, independents=independents
         )
-    targets = _targets(draft, add=add, second_round=second_round)
-    table, ages = read_with_ages(
-        reader, targets, faults, ignored, clock, may_add=not second_round, independents=independents
-    )
-    try:
-        set_seats(table, seats or {}, reserved or {})
-        changed, entered = with_contests(draft, table)
-    except BadLine as fault:
-        raise faults.error(fault.phrase) from None
+    answers: dict[str, bool] = {}
+
+    def are_two_people(twice: Phrase) -> bool:
+        if str(twice) not in answers:
+            answers[str(twice)] = two_people(twice)
+        return answers[str(twice)]
+
+    def read(files: ProfessionFiles | None) -> _Reading:
+        faults = Faults("The lists were not imported: {reason}.", "MAN-16", "lists")
+        table, unplaced = read_all_lines(
+            reader,
+            _targets(draft, add=add, second_round=second_round),
+            faults,
+            may_add=not second_round,
+            ignored=ignored if files else {*ignored, "profession_de_foi"},
+            clock=clock,
+            independents=independents,
+        )
+        ages = ages_of([*table.values(), *unplaced], faults, clock)
+        with faults.on_line(WHOLE_TABLE):
+            set_seats(table, seats or {}, reserved or {})
+        changed, entered = with_contests(draft, table, faults)
+        _check_unplaced(unplaced, draft, ages, files, faults)
+        contests, kept = _merge_questions(changed, entered, ages, files, faults, second_round, add=add)
+        for line, twice in _open_namesakes(contests, entered, reader):
+            if not are_two_people(twice):
+                faults.add(
+                    line, BadLine("{named}; if these are different people, add --namesakes", named=twice)
+                )
+        faults.refuse_if_any()
+        return _Reading(changed, entered, contests, kept)
+
+    changed, entered, contests, kept = _read_with_files(read, reader, professions)
     if not independents:
         _note_independents(entered)
-    contests, kept = _merge_questions(changed, entered, ages, faults, second_round, add=add)
     for name, question in contests.items():
         changed = changed.with_question(name, question)
     verify_election(changed)
-    if twice := [each for each in _open_namesakes(contests, entered, reader) if not two_people(each)]:
-        named = Joined("; ", twice[:_MAX_NAMESAKES_SHOWN])
-        raise faults.error(Phrase("{named}; if these are different people, add --namesakes", named=named))
     doubts = [*reelection_warnings(directory, changed), *missing_fonts(printed_texts(changed))]
     doubts += ineligibility_warnings(changed, voters)
-    removed = _save_draft(directory, draft, changed, contests, removing)
+    removed = _save_draft(directory, draft, changed, contests, removing, professions)
     _save_sexes(directory, changed, entered)
     doubts += [*_contest_changes(draft, changed), *_left_waiting(changed, contests)]
     doubts += none_of_the_above_warnings(contests)
@@ -161,6 +179,54 @@ def import_lists(
     undrawn = (name for name, question in contests.items() if question.needs_drawing and not question.drawing)
     balance = WorksCouncil(directory).balance(changed)
     return ImportedLists(options, tuple(undrawn), removed, kept, tuple(balance))
+
+
+class _Reading(NamedTuple):
+    """A table without faults: the draft with its contests, and by question name what was entered, merged and kept."""
+
+    draft: Draft
+    entered: _Entered
+    questions: dict[str, Question]
+    kept: dict[str, tuple[str, ...]]
+
+
+def _read_with_files(
+    read: Callable[[ProfessionFiles | None], _Reading], reader: TableReader, files: ProfessionFiles | None
+) -> _Reading:
+    """Read a table with its professions de foi, or without them if they are all that is wrong and were not asked for.
+
+    A table that names its contests by id or college may use that column for anything, such as «reçue le 3 mai».
+    """
+    try:
+        return read(files)
+    except ParameterError as error:
+        heading, by_body = reader.header.heading_of("profession_de_foi"), "body" in reader.header.positions
+        if not files or files.is_required or by_body or not heading:
+            raise
+        try:
+            reading = read(None)
+        except ParameterError:
+            raise error from None
+        fault = error.phrase.values["reason"]
+        notice("The column {heading!r} could not be used: {fault}.", heading=heading, fault=fault)
+        return reading
+
+
+def _check_unplaced(
+    unplaced: Iterable[TableContest],
+    draft: Draft,
+    ages: AgeColumn,
+    files: ProfessionFiles | None,
+    faults: Faults,
+) -> None:
+    """Add the faults that the lines of an unknown contest would have in any of the draft's contests."""
+    lenient = min(draft.questions.values(), key=lambda question: "oldest-candidate" in question.tie_rule)
+    for contest in unplaced:
+        if lines := [person.line for person in contest.candidates if person.age]:
+            ages.check("?", lenient, lines, MAX_CANDIDATES)
+        if files:
+            for entered in contest.lists.values():
+                files.of_list(entered, faults)
 
 
 def _targets(draft: Draft, *, add: bool, second_round: bool) -> list[CandidateTarget]:
@@ -198,75 +264,43 @@ def _note_independents(entered: _Entered) -> None:
 
 def _open_namesakes(
     questions: Mapping[str, Question], entered: _Entered, reader: TableReader
-) -> Iterator[Phrase]:
-    """Yield the names that a question has twice, unless the organiser has kept such a line as another person."""
+) -> Iterator[tuple[int, Phrase]]:
+    """Yield the line of each name that a question has twice, unless the organiser has kept it as another person."""
     kept = {noted.line for noted in reader.lines.kept if noted.reason is LineReason.DOUBLE}
     for name, question in questions.items():
         settled = {name_key(person.name) for person in entered[name].candidates if person.line in kept}
+        lines = {name_key(person.name): person.line for person in entered[name].candidates}
         for warning in namesake_warnings({name: question}):
-            if name_key(str(warning.values["name"])) not in settled:
-                yield warning
+            if (key := name_key(str(warning.values["name"]))) not in settled:
+                yield lines.get(key, WHOLE_TABLE), warning
 
 
 def _merge_questions(
-    draft: Draft, entered: _Entered, ages: AgeColumn, faults: Faults, second_round: bool, add: bool
+    draft: Draft,
+    entered: _Entered,
+    ages: AgeColumn,
+    files: ProfessionFiles | None,
+    faults: Faults,
+    second_round: bool,
+    add: bool,
 ) -> tuple[dict[str, Question], dict[str, tuple[str, ...]]]:
     """Return, by name, the questions that the table gives lists, and the lists that stay although it omits them."""
     merged, kept = {}, {}
+    unplaced = len(
+        faults.bad_lines - {person.line for each in entered.values() for person in each.candidates}
+    )
     for name, lists in ((name, contest.lists) for name, contest in entered.items() if contest.lists):
         question = draft.questions[name]
         existing = question.options if add else ()
         staying = [option for option in existing if not is_stand_in(option, second_round=second_round)]
-        merged[name], kept[name] = _merge_lists(name, question, staying, lists, ages, faults)
-        faults.refuse_if_any()
+        try:
+            merged[name], kept[name] = merge_lists(
+                name, question, staying, lists, ages, files, faults, unplaced
+            )
+        except EncodingError as error:
+            line = min(entered.line for entered in lists.values())
+            faults.add(line, BadLine("{fault}", fault=error))
     return merged, {name: untouched for name, untouched in kept.items() if untouched}
-
-
-def _merge_lists(
-    name: str,
-    question: Question,
-    staying: list[Option],
-    lists: dict[str, TableList],
-    ages: AgeColumn,
-    faults: Faults,
-) -> tuple[Question, tuple[str, ...]]:
-    """Merge imported candidate lists with the existing ones in `staying`.
-
-    Return the updated question, and the names of the lists that the import left unchanged.
-    """
-    if any(entered.is_proposal for entered in lists.values()):
-        lists = _proposals_by_id(question, lists)
-    # An earlier one that stays keeps its meaning.
-    named = {option.id: option.name for option in staying if option.id == question.none_of_the_above}
-    named |= {key: entered.texts["name"] for key, entered in lists.items() if len(entered.candidates) == 1}
-    none = find_none_of_the_above(question, named)
-    if none and none in lists:  # it is nobody, and has no age
-        lists = lists | {none: replace(lists[none], is_proposal=True, candidates={})}
-    rows = {option.id: found for option in staying if (found := _id_in_file(option, lists))}
-    growing = {
-        option.id: rows[option.id]
-        for option in staying
-        if option.id in rows and _extends_list(question, option, lists[rows[option.id]])
-    }
-    others = [option for option in staying if option.id in growing or option.id not in rows]
-    people = {line: who for entered in lists.values() for line, who in entered.people.items()}
-    unlisted = sum(len(option.candidates) for option in others)
-    ranks = ages.ranks(name, question, list(people), unlisted) if people else {}
-    untouched = tuple(option.name for option in others if option.id not in growing)
-    if others:
-        ranks, others = rank_together(name, question, others, people, ranks, ages.given_ranks(people))
-    built = {option.id: option for option in _build_lists(question, lists, ranks, faults)}
-    others = [
-        _append_candidates(option, more, lists[more.id])
-        if (more := built.pop(growing.get(option.id, ""), None))
-        else option
-        for option in others
-    ]
-    merged = with_reserved_seats(_replace_lists(question, (*others, *built.values())), question.reserved)
-    for option in overlong_lists(merged):
-        if given := lists.get(growing.get(option.id, option.id)):
-            faults.add(given.line, BadLine("{fault}", fault=describe_overlong_list(name, question, option)))
-    return merged.with_none_of_the_above(none if none in merged.ids else None), untouched
 
 
 def _none_of_the_above_readings(questions: Mapping[str, Question]) -> Iterator[Phrase]:
@@ -311,6 +345,7 @@ def _save_draft(
     changed: Draft,
     questions: Mapping[str, Question],
     removing: Removing | None,
+    files: ProfessionFiles | None = None,
 ) -> dict[str, tuple[str, ...]]:
     """Save the changed draft manifest, and return the candidates that it removes, by question name.
 
@@ -329,47 +364,13 @@ def _save_draft(
     who = Joined("; ", parts)
     if removed and removing and not removing(Phrase("This takes off the ballot: {who}.", who=who)):
         raise ParameterError("Nothing was changed. Still on the ballot: {who}.", who=who, check="MAN-16")
+    if files:
+        for file in {*changed.attachments} & files.found:
+            write_durably(ElectionFolder(directory).professions / file.file, files.contents(file))
     write_draft(directory, changed)
     if removed and not removing:
         notice("Taken off the ballot: {who}.", who=who)
     return removed
-
-
-def _proposals_by_id(question: Question, proposals: Mapping[str, TableList]) -> dict[str, TableList]:
-    """Give each proposal the id that its text has on the ballot, or a free one: «C» must not replace «C++»."""
-    known = {option.name.casefold(): option.id for option in question.options}
-    found: dict[str, TableList] = {}
-    for entered in proposals.values():
-        stem = id_of(entered.texts["list"])[:40].rstrip("-") or "option"
-        ids = chain([stem], (f"{stem}-{number}" for number in count(2)))
-        free = next(option_id for option_id in ids if option_id not in ("blank", *found, *question.ids))
-        found[known.get(entered.texts["name"].casefold(), free)] = entered
-    return found
-
-
-def _id_in_file(option: Option, lists: Mapping[str, TableList]) -> str:
-    """Return the id that an existing candidate list has in the imported file, by id or name; "" if it is absent."""
-    named = (
-        key for key, entered in lists.items() if entered.texts["name"].casefold() == option.name.casefold()
-    )
-    return option.id if option.id in lists else next(named, "")
-
-
-def _extends_list(question: Question, option: Option, entered: TableList) -> bool:
-    """Tell whether imported candidates are to be appended to an existing candidate list, rather than replace it.
-
-    They replace it if they repeat one of its names.
-    """
-    standing = {name_key(candidate.name) for candidate in option.candidates}
-    return isinstance(question.result, SeatsRule) and standing.isdisjoint(
-        map(name_key, entered.people.values())
-    )
-
-
-def _append_candidates(option: Option, more: Option, entered: TableList) -> Option:
-    """Return a candidate list with the imported candidates appended, and any imported affiliation or unions."""
-    given = {field: getattr(more, field) for field in ("affiliation", "unions") if entered.texts[field]}
-    return option.replace(candidates=[*option.candidates, *more.candidates], **given)
 
 
 def _save_sexes(directory: Location, draft: Draft, entered: _Entered) -> None:
@@ -408,7 +409,21 @@ def _contest_changes(before: Draft, after: Draft) -> Iterator[Phrase]:
 
 
 def _left_waiting(draft: Draft, imported: Mapping[str, Question]) -> Iterator[Phrase]:
-    """Yield a sentence for each college of which an import filled only one of the two contests."""
+    """Yield sentences on the contests that an import left with a template's lists, or without any."""
+    paired = {contest for pair in draft.pairs.items() for contest in pair}
+    waiting = [
+        contest.id
+        for contest in draft.contests
+        if isinstance(contest, Contest)
+        and contest.id not in (*paired, *imported)
+        and any(is_stand_in(option, second_round=False) for option in contest.lists)
+    ]
+    if waiting:
+        yield Phrase(
+            "These contests have no real candidates yet: {contests}. Import their lists, or record that nobody "
+            "stands (evote lists none)",
+            contests=", ".join(waiting),
+        )
     for pair in draft.pairs.items():
         both = dict(map(draft.question, pair))
         for name, question in both.items():
@@ -419,41 +434,3 @@ def _left_waiting(draft: Draft, imported: Mapping[str, Question]) -> Iterator[Ph
                     "(evote lists none)",
                     contest=short_name(draft, name),
                 )
-
-
-def _build_lists(
-    question: Question, lists: Mapping[str, TableList], ranks: Mapping[int, int], faults: Faults
-) -> Iterator[Option]:
-    """Yield the imported candidate lists as manifest objects, keeping their campaign statements.
-
-    Errors are added to `faults`.
-    """
-    professions = {option.id: option.professions for option in question.options}
-    for list_id, entered in lists.items():
-        _, name, affiliation, _ = entered.texts.values()
-        try:
-            yield (Option if entered.is_proposal else CandidateList).make(
-                id=list_id,
-                name=name,
-                affiliation=affiliation or name,
-                unions=[Partner.make(name=union, parts=parts) for union, parts in entered.unions],
-                candidates=tuple(
-                    Candidate.make(
-                        name=person.name, age_rank=ranks[person.line], category=person.category or None
-                    )
-                    for person in entered.candidates.values()
-                    if not entered.is_proposal
-                ),
-                professions=professions.get(list_id, ()),
-            )
-        except EncodingError as error:
-            faults.add(entered.line, BadLine("list {list}: {problem}", list=list_id, problem=error))
-
-
-def _replace_lists(question: Question, lists: Sequence[Option]) -> Question:
-    """Return the question with these candidate lists, keeping the order drawn by lot if their ids are unchanged."""
-    changed = with_options(question, tuple(lists))
-    for drawing in question.drawing:
-        if sorted(option.id for option in lists) == list(drawing.subject.items):
-            return in_drawn_order(changed, drawing)
-    return changed

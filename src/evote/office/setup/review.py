@@ -229,6 +229,17 @@ def _long_lists(set_up: SetUp) -> Iterator[Phrase]:
                 yield describe_overlong_list(title, question, option)
 
 
+def _some_professions(set_up: SetUp) -> Iterator[Phrase]:
+    for title, question in set_up.questions.items():
+        without = [option.name for option in question.contenders if not option.professions]
+        if without and any(option.professions for option in question.contenders):
+            yield Phrase(
+                "In “{title}”, some lists have a profession de foi, but not: {lists}. Attach theirs, if they gave one",
+                title=title,
+                lists=", ".join(without),
+            )
+
+
 def _joint_list_shares(set_up: SetUp) -> Iterator[Phrase]:
     for title, question in set_up.questions.items():
         for option in question.options:
@@ -395,6 +406,7 @@ CHECKS: Final = (
     Check("few-candidates", "ballots", _few_candidates),
     Check("long-list", "ballots", _long_lists),
     Check("joint-list-shares", "ballots", _joint_list_shares),
+    Check("some-professions", "ballots", _some_professions),
     Check("motion-answers", "ballots", _unrecognised_answers),
     Check("reserved-seats", "ballots", lambda set_up: reserved_seat_warnings(set_up.questions)),
     Check("none-of-the-above", "ballots", lambda set_up: none_of_the_above_warnings(set_up.questions)),

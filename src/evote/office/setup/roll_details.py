@@ -11,6 +11,7 @@ from evote.board.record_folder import ElectionFolder
 from evote.box.last_names import LAST_NAMES_FILE, save_last_names
 from evote.encoding import Count, Document, Identifier, Part
 from evote.errors import ParameterError
+from evote.manifest import Draft
 from evote.notices import notice
 from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
 from evote.office.setup.prepared_roll import PreparedRoll
@@ -83,14 +84,22 @@ def read_sexes(directory: Location) -> dict[tuple[str, str], int]:
     return {(count.contest, count.sex): count.electors for count in counts}
 
 
-def default_rules(directory: Location, reader: TableReader) -> EligibilityRules | None:
+def _read_rules(path: Location, draft: Draft) -> EligibilityRules:
+    """Read a folder's rules. Their contests matter only if they are applied, or are refused anyway."""
+    try:
+        return EligibilityRules.read(path)
+    except ParameterError:
+        return EligibilityRules.read(path, draft)
+
+
+def default_rules(directory: Location, reader: TableReader, draft: Draft) -> EligibilityRules | None:
     """Return the rules in the folder's `eligibility.csv`, unless the table has none of the columns that they test.
 
     A table that names each voter's contests is a finished roll, and must have all that they require.
     """
     if not is_file(path := directory / RULES_FILE):
         return None
-    rules, probe = EligibilityRules.read(path), replace(reader, progress=None)
+    rules, probe = _read_rules(path, draft), replace(reader, progress=None)
     with suppress(ParameterError):  # the import itself says why
         probe.open(rules.with_columns(ROLL_COLUMNS), roll_faults(), MAX_ROLL_BYTES)
     header = probe.header

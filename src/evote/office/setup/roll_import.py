@@ -14,12 +14,14 @@ from typing import Final
 
 from evote.manifest import AnyContest, Election, is_second_round, regime_of
 from evote.notices import notice
+from evote.office.setup.body_names import ContestName
 from evote.office.setup.contest_names import (
     contest_family,
+    contests_of_person,
     find_contests,
-    find_in_family,
     find_section,
     id_from_cell,
+    of_own_section,
     split_names,
     unknown_contest,
 )
@@ -83,7 +85,8 @@ class RollBuilder:
         self._dates = rules and DateOrder(rules, month_first)
         self._colleges = list(dict.fromkeys(contest.college for contest in election.contests))
         unused = {"college"} if len(election.contests) == 1 and not is_second_round(election) else set()
-        if not rules and all(len(contest.sections) == 1 for contest in election.contests):
+        has_sections = (len(each.sections) > 1 or ContestName.of(each).section for each in election.contests)
+        if not rules and not any(has_sections):
             unused.add("section")
         if not regime_of(election).has_council_forms:
             unused.add("sex")  # only works councils need it
@@ -128,15 +131,41 @@ class RollBuilder:
                 Exclusion(line, row["voter_id"], name, rule.reason or str(values), rule.line)
             )
             return None
-        voter_id = person_id(row, name)
-        if (first := self._lines.setdefault(voter_id if exact_id else voter_id.casefold(), line)) != line:
-            raise RepeatedId(voter_id, first)
+        voter_id = self._new_id(line, row, exact_id=exact_id)
         self._voters.append(voter := RegisteredVoter(voter_id, name, self._slots_of(row, rule)))
         if first_name := row.get("first_name"):
             self._last_names[voter_id] = name.removeprefix(first_name).strip()
         if "sex" in row:
             self._sexes.update((slot.contest, read_sex(row["sex"])) for slot in voter.slots)
         return voter
+
+    def _new_id(self, line: int, row: Mapping[str, str], *, exact_id: bool) -> str:
+        voter_id = person_id(row, person_name(row))
+        if (first := self._lines.setdefault(voter_id if exact_id else voter_id.casefold(), line)) != line:
+            raise RepeatedId(voter_id, first)
+        return voter_id
+
+    def further_faults(
+        self, line: int, row: Mapping[str, str], first: BadLine, *, exact_id: bool
+    ) -> Iterator[BadLine]:
+        """Yield the faults of a refused row that `add` would only raise once the `first` is corrected."""
+        rule = None
+        if self._rules:
+            try:
+                rule = self._rules.rule_for(row)
+            except BadLine:
+                yield from self._rules.other_unknown_values(row, but=first.column)
+                if row["voter_id"]:  # somebody who proves to be no elector needs none
+                    try:
+                        self._new_id(line, row, exact_id=exact_id)
+                    except BadLine as fault:
+                        yield fault
+                return
+        if first.column in ("voter_id", "name"):
+            try:
+                self._slots_of(row, rule)
+            except BadLine as fault:
+                yield fault
 
     def result(self) -> PreparedRoll:
         """Return the roll of the rows that were added."""
@@ -172,11 +201,11 @@ class RollBuilder:
         if granted:
             items = list(self._granted(granted, section, contests))
         elif contests is not None:
-            items = list(self._named(contests, "contests"))
+            items = list(self._named(contests, "contests", section))
         elif college is not None:
-            items = list(self._named(college, "college"))
+            items = list(self._named(college, "college", section))
         elif len(self._colleges) == 1:
-            items = [(contest, "") for contest in self._election.contests]
+            items = [(contest, "") for contest in of_own_section(self._election.contests, section)]
         else:
             raise self._unknown_college("")
         slots: dict[str, Slot] = {}
@@ -189,25 +218,25 @@ class RollBuilder:
     def _granted(self, ballots: str, section: str, own: str | None) -> Iterator[tuple[AnyContest, str]]:
         """Yield a rule's contests. The voter's own cell can only add sections and weights to them."""
         election = self._election
-        items = {contest.id: item for contest, item in self._named(own, "contests")} if own else {}
+        items = {contest.id: item for contest, item in self._named(own, "contests", section)} if own else {}
         for name in split_names(ballots, election):
-            contests = find_contests(name, election, colleges_first=name != id_from_cell(name))
-            if not contests:
-                named = [contest for contest in contest_family(name, election) if contest.id in items]
-                contests = (
-                    named if len(named) == 1 and not section else [find_in_family(name, section, election)]
+            contests = [contest for contest in contest_family(name, election) if contest.id in items]
+            if section or len(contests) != 1 or find_contests(name, election):
+                contests = contests_of_person(
+                    name, section, election, colleges_first=name != id_from_cell(name)
                 )
             yield from ((contest, items.get(contest.id, "")) for contest in contests)
 
-    def _named(self, cell: str, column: str) -> Iterator[tuple[AnyContest, str]]:
+    def _named(self, cell: str, column: str, section: str) -> Iterator[tuple[AnyContest, str]]:
         """Yield each contest that a cell names, with the item `contest[:section[:weight]]` that names it."""
         election, is_college = self._election, column == "college"
+        # A college's name may have a colon.
         if is_college and (whole := find_contests(cell, election, colleges_first=True)):
-            yield from ((contest, "") for contest in whole)  # a college's name may have a colon
+            yield from ((contest, "") for contest in of_own_section(whole, section))
             return
         for item in split_names(cell, election) or [""]:
             name = item.partition(":")[0]
-            if not (contests := find_contests(name, election, colleges_first=is_college)):
+            if not (contests := contests_of_person(name, section, election, colleges_first=is_college)):
                 raise (
                     self._unknown_college(cell) if is_college else unknown_contest(name, election).at(column)
                 )
@@ -262,7 +291,7 @@ def read_roll(
             for whom that matters, unless another date proves it.
 
     Raises:
-        ParameterError: There are bad lines; up to ten are named (BOX-1).
+        ParameterError: There are bad lines; all are named (BOX-1).
 
     Spec: BOX-1
     """
@@ -315,7 +344,6 @@ def _read_file(reader: TableReader, builder: RollBuilder, *, numbering: bool, ve
     is_numbered = "voter_id" not in header.positions
     header.missing += ["voter_id"] * (is_numbered and (not numbering or "voter_id" in header.doubts))
     header.missing += ["contests"] * builder.lacks_colleges(reader)
-    unknown: set[tuple[str, str | None]] = set()
     for number, (line, row) in enumerate(
         reader.clean_rows(cells, faults, 2 - is_numbered), FIRST_VOTER_NUMBER
     ):
@@ -324,11 +352,10 @@ def _read_file(reader: TableReader, builder: RollBuilder, *, numbering: bool, ve
         try:
             builder.add(line, row, exact_id=verbatim, is_person=True)
         except BadLine as fault:
-            if isinstance(fault, RepeatedId):
-                reader.lines.repeated_ids.append(line)
-            if fault.unknown is None or (fault.column, fault.unknown) not in unknown:  # name each value once
-                unknown.add((fault.column, fault.unknown))
-                faults.add(line, fault)
+            for each in (fault, *builder.further_faults(line, row, fault, exact_id=verbatim)):
+                if isinstance(each, RepeatedId):
+                    reader.lines.repeated_ids.append(line)
+                faults.add(line, each)
     prepared = builder.result()
     if people:
         people.finish([person.line for person in prepared.excluded])

@@ -220,5 +220,5 @@ class StrayRows:
 
     def refuse(self, faults: Faults, ignored: Collection[int] = ()) -> None:
         """Add the lines that `find` returns to the faults."""
-        for line in self.find({*ignored, *(line for line, _ in faults.found)}):
+        for line in self.find({*ignored, *faults.bad_lines}):
             faults.add(line, NO_PERSON)
