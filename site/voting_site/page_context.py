@@ -38,6 +38,8 @@ from voting_site.votes import current_vote
 KIOSK_SECONDS = 120
 """Idle time after which a kiosk signs the voter out, since somebody else may be standing there."""
 
+_HOME_PAGE_TOPICS = 8
+
 
 def overall_status() -> VoteStatus:
     """Return the phase and timetable that stand for all served elections together.
@@ -98,15 +100,18 @@ def has_voting_codes() -> bool:
 
 def event_topics() -> list[str]:
     """Return the home page's list of what is voted on."""
-    return topics_of(contest for served in served_elections() for contest in served.manifest.contests)
+    contests = (contest for served in served_elections() for contest in served.manifest.contests)
+    return topics_of(contests, room=_HOME_PAGE_TOPICS)
 
 
-def topics_of(contests: Iterable[AnyContest]) -> list[str]:
+def topics_of(contests: Iterable[AnyContest], room: int | None = None) -> list[str]:
     """Return the body that each contest elects, or else its questions.
 
-    Where one college has several ballots for a body, as for a works council, each is named.
+    Where one college has several ballots for a body, as for a works council, each is named. If that takes more
+    lines than there is `room` for, the sections of a body, such as «CSN – Médecine», share one.
     """
     titles: list[str] = []
+    shorter: list[str] = []
     contests = list(contests)
     ballots = Counter((contest.body, contest.college) for contest in contests)
     for contest in contests:
@@ -115,8 +120,12 @@ def topics_of(contests: Iterable[AnyContest]) -> list[str]:
         name = contest.body
         if ballots[contest.body, contest.college] > 1:
             name = contest.title if name in contest.title else f"{name} – {contest.title}"
-        titles += [name] if elects_body else [question.title for question in contest.questions]
-    return list(dict.fromkeys(titles))
+        questions = [question.title for question in contest.questions]
+        titles += [name] if elects_body else questions
+        shorter += [contest.body.partition(" – ")[0]] if elects_body else questions
+    titles, shorter = list(dict.fromkeys(titles)), list(dict.fromkeys(shorter))
+    # One line for the only body would tell less than the first of its sections.
+    return shorter if room and len(titles) > room and len(shorter) > 1 else titles
 
 
 def event_suspensions() -> list[tuple[str, str]]:

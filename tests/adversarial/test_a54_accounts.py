@@ -61,8 +61,11 @@ def test_sign_in_and_recovery_responses_do_not_reveal_account_existence(site: Lo
     ]
     assert "Sign-in code" in answers[0].text
     assert len({seen(answer) for answer in answers}) == 1
-    recovered = [Stranger(site).post("/recover/", number=number) for number in (ANNA["number"], "99999")]
-    assert "If this number is on the roll" in recovered[0].text
+    recovered = [
+        Stranger(site).post("/recover/", rpps=ANNA["rpps"], number=number)
+        for number in (ANNA["number"], "99999")
+    ]
+    assert "If both numbers are yours" in recovered[0].text
     assert seen(recovered[0]) == seen(recovered[1])
     guesses = []
     for identifier in (ANNA["identifier"], "NOBODY22"):
@@ -154,18 +157,18 @@ def test_sign_in_code_is_long_enough_to_resist_a_week_of_guessing(site: LocalSit
 
 def test_voter_id_recovery_emails_the_id_and_notifies_by_sms(site: LocalSite) -> None:
     stranger = Stranger(site).visit("/sign-in/").follow("I cannot find my voter ID")
-    page = stranger.fill(number=LINA["number"]).press("Send me my voter ID").response.text
+    page = stranger.fill(rpps=LINA["rpps"], number=LINA["number"]).press("Send me my voter ID").response.text
     (sent,), (told,) = site.mails_to(LINA["email"]), site.texts_to(LINA["phone"])
     assert "Your voter ID is being emailed" in told
     assert [LINA["identifier"] in one for one in (sent.body, told, page)] == [True, False, False]
 
 
 def test_voter_id_recovery_is_silently_limited_to_three_emails_per_hour(site: LocalSite) -> None:
-    answers = [Stranger(site).post("/recover/", number=LINA["number"]) for _ in range(4)]
+    answers = [Stranger(site).post("/recover/", rpps=LINA["rpps"], number=LINA["number"]) for _ in range(4)]
     assert len({seen(answer) for answer in answers}) == 1
     assert len(site.mails_to(LINA["email"])) == 3
     site.clock.shift(3600)
-    Stranger(site).post("/recover/", number=LINA["number"])
+    Stranger(site).post("/recover/", rpps=LINA["rpps"], number=LINA["number"])
     assert len(site.mails_to(LINA["email"])) == 4
 
 
@@ -174,12 +177,14 @@ def test_ip_address_is_limited_to_200_recoveries_per_hour_but_can_sign_in(site: 
 
     hospital = Stranger(site, "198.51.100.7")
     within_limit("recoveries from 198.51.100.7", 200, count=199)
-    assert [hospital.post("/recover/", number=one["number"]).status_code for one in (ANNA, HUGO)] == [
+    assert [
+        hospital.post("/recover/", rpps=one["rpps"], number=one["number"]).status_code for one in (ANNA, HUGO)
+    ] == [
         200,
         429,
     ]
     assert site.mails_to(HUGO["email"]) == []
-    assert Stranger(site).post("/recover/", number=HUGO["number"]).status_code == 200
+    assert Stranger(site).post("/recover/", rpps=HUGO["rpps"], number=HUGO["number"]).status_code == 200
     assert hospital.enters(hospital.code_of(HUGO))
 
 
@@ -287,7 +292,7 @@ def test_unresponsive_mail_and_openid_providers_do_not_block_sign_in_codes(tmp_p
         }
         with voting_site(tmp_path / "open", **providers) as site:
             for voter in PEOPLE.values():
-                Stranger(site).post("/recover/", number=voter["number"])
+                Stranger(site).post("/recover/", rpps=voter["rpps"], number=voter["number"])
             start = time.monotonic()
             assert Stranger(site).code_of(ANNA)
             assert time.monotonic() - start < 5

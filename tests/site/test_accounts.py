@@ -413,7 +413,7 @@ def test_mail_merge_is_sorted_by_last_name(site: LocalSite, tmp_path: Path) -> N
 def test_recovered_voter_id_is_texted_only_to_voters_without_email(site: LocalSite) -> None:
     load(site, [ANNA | {"email": ""}, HUGO, LINA, PAUL])
     for one, by_text in ((ANNA, True), (HUGO, False)):
-        Stranger(site).post("/recover/", number=one["number"])
+        Stranger(site).post("/recover/", rpps=one["rpps"], number=one["number"])
         (text,) = site.texts_to(one["phone"])
         assert (one["identifier"] in text) == by_text
     (sent,) = site.mails_to(HUGO["email"])

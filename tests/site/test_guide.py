@@ -155,10 +155,11 @@ def recovered_identifier(person: Person) -> str:
     """Get a lost identifier back, by mail."""
     person.visit("/sign-in/")
     person.click("I cannot find my voter ID")
+    person.write("RPPS number", person.identity["rpps"])
     person.write("Ordre registration number", person.identity["number"])
     before = person.site.now()
     person.click("Send me my voter ID")
-    person.reads("If this number is on the roll")
+    person.reads("If both numbers are yours")
     return person.mail(before, "Your voter ID").partition("\n-- ")[0].split()[-1].rstrip(".")
 
 

@@ -178,6 +178,7 @@ def sign_in_with_a_recovered_id(walk: Walk, person: Person) -> None:
     number = person.identity["number"]
     person.visit()
     person.click("I cannot find my voter ID")
+    person.write("RPPS number", person.identity["rpps"])
     person.write("Ordre registration number", f"75{number}")
     person.click("Send me my voter ID")
     person.reads("Leave out the département number")

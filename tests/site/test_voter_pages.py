@@ -142,7 +142,7 @@ def test_messages_mention_help_desk_only_when_configured(
         anna.visit("/profile/").response.text,
         anna.visit("/proof/").response.text,
         visitor.ask(ANNA["identifier"], ANNA["number"]).text,
-        visitor.post("/recover/", number=ANNA["number"]).text,
+        visitor.post("/recover/", rpps=ANNA["rpps"], number=ANNA["number"]).text,
         site.mails_to(ANNA["email"])[0].body,
         site.texts_to(ANNA["phone"])[-1],
     ]

@@ -47,9 +47,10 @@ def signing_in(person: Person) -> Iterator[str]:
     person.click("I cannot find my voter ID")
     person.heading("Recover your voter ID")
     yield "lost-identifier"
+    person.write("RPPS number", person.identity["rpps"])
     person.write("Ordre registration number", person.identity["number"])
     person.click("Send me my voter ID")
-    person.reads("If this number is on the roll")
+    person.reads("If both numbers are yours")
     yield "identifier-mailed"
     person.show_identity()
     yield "professional-number"

@@ -155,6 +155,14 @@ def known_kinds() -> list[str]:
     return [kind for kind, query in kinds.items() if sql.exists(query, current_vote().key)] or list(kinds)
 
 
+def has_both_kinds() -> bool:
+    """Tell whether the current vote's voters are doctors, with RPPS numbers and Ordre numbers on file."""
+    if current_vote().number_name:
+        return False
+    accounts = vote_accounts()
+    return accounts.filter(rpps__gt="").exists() and accounts.filter(professional_number__gt="").exists()
+
+
 def sign_out_everywhere(user: AbstractBaseUser) -> None:
     """End all sessions of a voter, and delete their sign-in codes and passkeys so that an intruder cannot return."""
     user.set_unusable_password()  # a new one each time; sessions hold a digest of it

@@ -11,13 +11,12 @@ from voting_site.accounts.models import Account, known_kinds
 
 
 def number_label(kinds: Sequence[str]) -> str:
-    """Return the label for some of the fields "rpps" and "professional_number"."""
-    if len(kinds) != 1:
-        return _("RPPS or Ordre number")
-    return _("RPPS number") if "rpps" in kinds else _("Ordre registration number")
+    """Return the label for some of the fields "rpps" and "professional_number". The RPPS number is a last resort."""
+    return _("Ordre registration number") if "professional_number" in kinds else _("RPPS number")
 
 
 def number_label_of(account: Account) -> str:
-    """Return the label of the numbers that this account accepts; for a preview's, those of the vote."""
-    kinds = ["professional_number"] if account.needs_ordre_number else ["rpps", "professional_number"]
-    return number_label([kind for kind in kinds if getattr(account, kind)] or known_kinds())
+    """Return the label of the number with which this account signs in; for a preview's, that of the vote."""
+    return number_label(
+        [kind for kind in ("rpps", "professional_number") if getattr(account, kind)] or known_kinds()
+    )

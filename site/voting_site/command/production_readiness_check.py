@@ -20,7 +20,7 @@ from evote.web._hosting.screens.time_formatting import duration
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site import site_settings
 from voting_site.accounts.contact_validation import mail_address
-from voting_site.accounts.models import voters_with_accounts
+from voting_site.accounts.models import active_accounts, voters_with_accounts
 from voting_site.command.backup_readiness_check import backup_advice, backup_problems
 from voting_site.command.provider_readiness_check import provider_advice, provider_problems
 from voting_site.command.sharing.readiness import server_advice, server_problems
@@ -37,6 +37,7 @@ from voting_site.pages.custom_pages import TITLES, page_text
 from voting_site.providers.outcomes import DeliveryError
 from voting_site.providers.texts import TextConnection
 from voting_site.sign_in.openid_check import openid_advice, openid_problems
+from voting_site.sign_in.openid_matching import unmatched_accounts
 from voting_site.support import support_for
 from voting_site.votes import Vote, all_votes, current_vote, using_vote
 
@@ -70,7 +71,11 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
     if vote and not votes:
         click.echo(f"The vote at {online[0].path} has ended, and was not checked.")
     for sentence in (
-        *(sentence for one in votes for sentence in (*_volume(one), *_bureau_advice(one))),
+        *(
+            sentence
+            for one in votes
+            for sentence in (*_volume(one), *_bureau_advice(one), *_matching_advice(one))
+        ),
         *backup_advice(),
         *probe.advice,
         *(server_advice(settings.SHARED) if settings.SHARED else ()),
@@ -134,6 +139,8 @@ def _account_problems() -> Iterator[str]:
     roll = {voter.id for folder in vote.folders for voter in Office(folder).voters()}
     if without := len(roll - voters_with_accounts()):
         yield f"Voters without an account: {without} of {len(roll)}. See: evote-site load-accounts --help"
+    if (count := unmatched_accounts()) and count == active_accounts().count():
+        yield _describe_unmatched(count)
     totals = reach.totals()
     if count := totals["needs-letter"]:
         yield f"Voters whom no message can reach, and who have no letter yet: {count}. See: evote-site letters --help"
@@ -143,6 +150,23 @@ def _account_problems() -> Iterator[str]:
         yield f"{count} voters get their sign-in code by email, and the mail server takes only {per_day} emails a day."
     if not vote.desk_id and _lacks_bureau_account(vote):
         yield "The bureau has no account. See: evote-site make-officer --help"
+
+
+def _matching_advice(vote: Vote) -> Iterator[str]:
+    """Some voters may well be meant to sign in without the provider. If all must, that is a problem instead."""
+    with using_vote(vote):
+        if (count := unmatched_accounts()) and count < active_accounts().count():
+            yield (f"{vote.path}: " if vote.name else "") + _describe_unmatched(count)
+
+
+def _describe_unmatched(count: int) -> str:
+    needs = "an RPPS number" if settings.PRO_SANTE_CONNECT else "an email address of its own"
+    if not settings.PRO_SANTE_CONNECT and active_accounts().filter(openid_subject__gt="").exists():
+        needs = "a value in the column openid"
+    return (
+        f"Accounts that the identity provider cannot match: {count} of {active_accounts().count()}. Each needs "
+        f"{needs}. See: evote-site load-accounts --help"
+    )
 
 
 def _lacks_bureau_account(vote: Vote) -> bool:

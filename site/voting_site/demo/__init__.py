@@ -261,7 +261,8 @@ def serve(folder: Path, template: str | None = None, *, credentials: bool = Fals
     codes = load_codes(folder)
     for row in csv.DictReader(io.StringIO(VOTERS)):
         code = f", voting code {codes[row['voter']]}" if codes else ""
-        print(f"  {row['name']}: voter ID {row['identifier']}, number {row['number']}{code}")
+        rpps = "" if os.environ["NUMBER_NAME"] else f", RPPS {row['rpps']}"  # it recovers a lost voter ID
+        print(f"  {row['name']}: voter ID {row['identifier']}, number {row['number']}{rpps}{code}")
     if codes:
         print(WARNING)
     print(f"http://localhost:{PORT}/office/ is for the election office.")

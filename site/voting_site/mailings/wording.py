@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, suppress
 from typing import Final, NamedTuple
 
 from django.conf import settings
@@ -13,11 +13,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from evote.box import Proxy
-from evote.manifest import Election
+from evote.manifest import AnyContest, Election
 from evote.web._hosting.screens.counting_notices import counting_notices
 from evote.web._hosting.screens.paper_notices import PaperNotices
 from evote.web._hosting.screens.restore_notices import restore_notice
 from evote.web._hosting.screens.time_formatting import from_timestamp
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.accounts.models import Account
 from voting_site.accounts.number_labels import number_label_of
 from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
@@ -210,12 +211,14 @@ def _invitation(
     number = _("To sign in, you will also need to fill in the field “%(name)s”.") % {
         "name": in_language(current_vote().number_name) or number_label_of(account)
     }
+    if account.rpps and not account.professional_number:  # the field may be named after the Ordre number
+        number = _("To sign in, you will also need your RPPS number.")
     warning = link_warning() if by_link else ""
     update = _("The election has changed: check its hours. This message replaces any earlier one.")
     link, code = _("Your personal link: %(link)s") % {"link": link}, _voting_code_notice(elections)
     paragraphs = [
         update if mailing.is_update else "",
-        _topics(elections),
+        _topics(_own_contests(account, elections)),
         hours.email,
         link,
         warning or identifier,
@@ -264,9 +267,18 @@ def _letters_in_one_language(invitation: Mailing, accounts: Sequence[Account]) -
         )
 
 
-def _topics(elections: Sequence[Election]) -> str:
-    contests = (contest for election in elections for contest in election.contests if contest.has_candidates)
-    topics = topics_of(contests)
+def _own_contests(account: Account, elections: Sequence[Election]) -> list[AnyContest]:
+    """Return the recipient's contests. An example account gets all, and so does a voter while a box cannot be read."""
+    contests = [contest for election in elections for contest in election.contests]
+    if account.pk and len(contests) > 1:
+        with suppress(*ELECTION_FAILURES):
+            voter = voter_id(account.user)
+            return [own for served in served_elections() for own in served.contests_of(voter)] or contests
+    return contests
+
+
+def _topics(contests: Sequence[AnyContest]) -> str:
+    topics = topics_of((contest for contest in contests if contest.has_candidates), room=_MAX_TOPICS)
     if len(topics) > _MAX_TOPICS:
         topics[_MAX_TOPICS - 1 :] = [_("and %(count)s more") % {"count": len(topics) - _MAX_TOPICS + 1}]
     return _lines(_("What is voted on:"), *(f"- {topic}" for topic in topics)) if topics else ""

@@ -15,7 +15,7 @@ from voting_site.backup_state import request_backup
 from voting_site.mailings.control import invite_newcomers
 from voting_site.models import HelpDeskAction
 from voting_site.office.corrections import (
-    CONTACT_FIELDS,
+    CORRECTABLE_FIELDS,
     as_imported,
     describe_changes,
     is_landline,
@@ -81,7 +81,7 @@ def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool)
         if account.imported:
             wanted[voter] = with_corrections(row, account, overrides=partial or voter not in old)
         if account.imported and not partial:
-            imported[account.pk] = {name: row[name] for name in (*CONTACT_FIELDS, "identifier")}
+            imported[account.pk] = {name: row[name] for name in (*CORRECTABLE_FIELDS, "identifier")}
         elif partial and vote.desk_id and voter in old and wanted[voter] != stored_fields(known[voter]):
             imported[account.pk] = as_imported(account)
     changed = {

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Corrects a voter's contact details, in such a way that importing the same table again does not undo it."""
+"""Corrects a voter's contact details or Ordre number, so that importing the same table again does not undo it."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from voting_site.providers.texts import can_receive_texts
 from voting_site.votes import current_vote
 
 CONTACT_FIELDS: Final = ("email", "phone", "postal_address")
+CORRECTABLE_FIELDS: Final = (*CONTACT_FIELDS, "professional_number")
 _IDENTIFIER_LETTERS: Final = "ABCDEFGHJKLMNPQRSTUVWXYZ"  # without those that look like digits
 
 
@@ -29,9 +30,17 @@ def contacts_of(account: Account) -> dict[str, str]:
     return {"email": account.user.email, "phone": account.phone, "postal_address": account.postal_address}
 
 
+def details_of(account: Account) -> dict[str, str]:
+    """Return the values of `CORRECTABLE_FIELDS`."""
+    return contacts_of(account) | {"professional_number": account.professional_number}
+
+
 def as_imported(account: Account) -> dict[str, Any]:
-    """Return the contact details and identifier that the last imported table gave an account."""
-    return account.imported or {**contacts_of(account), "identifier": account.identifier}
+    """Return the details and identifier that the last imported table gave an account.
+
+    Earlier releases did not note the number, which they could not correct.
+    """
+    return {**details_of(account), "identifier": account.identifier, **account.imported}
 
 
 def is_landline(phone: str) -> bool:
@@ -40,10 +49,13 @@ def is_landline(phone: str) -> bool:
 
 
 @transaction.atomic
-def correct(account: Account, contacts: Mapping[str, str]) -> None:
-    """Change a voter's contact details. Their identifier and link change too: somebody else may have them."""
+def correct(account: Account, details: Mapping[str, str]) -> None:
+    """Change a voter's details. Their identifier and link change too: somebody else may have them."""
     account.imported = as_imported(account)
-    values = contacts_of(account) | dict(contacts)
+    values = details_of(account) | dict(details)
+    if values["professional_number"] != account.professional_number:
+        account.professional_number = values["professional_number"]
+        account.needs_ordre_number = bool(account.professional_number)
     account.user.email, account.phone, account.postal_address = (values[name] for name in CONTACT_FIELDS)
     account.identifier, account.letter_made = new_identifier(), None
     account.is_landline = is_landline(account.phone)
@@ -60,10 +72,10 @@ def with_corrections(row: Mapping[str, Any], account: Account, *, overrides: boo
 
     Each corrected detail stays where the table has nothing new, unless the row `overrides` them all.
     """
-    before, present = as_imported(account), contacts_of(account)
+    before, present = as_imported(account), details_of(account)
     merged = {
         name: row[name] if overrides or row[name] != before[name] else present[name]
-        for name in CONTACT_FIELDS
+        for name in CORRECTABLE_FIELDS
     }
     is_derived = current_vote().desk_id and not overrides  # from the addresses, so it may be an earlier one
     if row["identifier"] != before["identifier"] and not is_derived:
@@ -74,6 +86,6 @@ def with_corrections(row: Mapping[str, Any], account: Account, *, overrides: boo
 
 
 def describe_changes(before: Mapping[str, Any], after: Mapping[str, Any]) -> str:
-    """Return the contact details that differ, one to a line, for the bureau's log."""
-    pairs = ((before[name], after[name]) for name in CONTACT_FIELDS if before[name] != after[name])
+    """Return the details that differ, one to a line, for the bureau's log."""
+    pairs = ((before[name], after[name]) for name in CORRECTABLE_FIELDS if before[name] != after[name])
     return "\n".join(f"{old or '–'} → {new or '–'}".replace("\n", ", ") for old, new in pairs)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The help desk's form for a voter's contact details, with the check of identity that a court would ask about."""
+"""The help desk's form for a voter's details, with the check of identity that a court would ask about."""
 
 from __future__ import annotations
 
@@ -13,13 +13,15 @@ from django.utils.translation import gettext_lazy as _
 from evote.frontend.tables import BadLine
 from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.countries import country_in_address
+from voting_site.accounts.identifier_normalisation import normal_number, number_field
 from voting_site.accounts.models import Account, active_accounts, sends_texts
 from voting_site.accounts.national_phones import Origin, ask_country_code, read_phone
 from voting_site.models import HelpDeskAction
-from voting_site.office.corrections import CONTACT_FIELDS, contacts_of, is_landline
+from voting_site.office.corrections import CORRECTABLE_FIELDS, contacts_of, is_landline
 from voting_site.outbox.models import EMAIL, Message, State
 from voting_site.providers.phones import foreign_code
 from voting_site.sign_in.forms import NO_AUTOCOMPLETE
+from voting_site.votes import current_vote
 
 
 class CorrectionForm(forms.Form):
@@ -42,6 +44,12 @@ class CorrectionForm(forms.Form):
     )
     postal_address = forms.CharField(
         label=_("New postal address"), required=False, max_length=400, widget=forms.Textarea({"rows": 2})
+    )
+    professional_number = forms.CharField(
+        label=_("New Ordre registration number"),
+        required=False,
+        max_length=30,
+        widget=forms.TextInput({**NO_AUTOCOMPLETE, "inputmode": "numeric"}),
     )
     remove = forms.ChoiceField(label=_("If there is no new address"), required=False)
     identity_check = forms.ChoiceField(
@@ -74,6 +82,8 @@ class CorrectionForm(forms.Form):
             del self.fields["remove"]
         if not sends_texts():
             del self.fields["phone"]
+        if current_vote().number_name:
+            del self.fields["professional_number"]
 
     def clean_email(self) -> str:
         """Return the address without anything that was copied with it."""
@@ -101,6 +111,15 @@ class CorrectionForm(forms.Form):
         """Return the address with plain line breaks."""
         return "\n".join(self.cleaned_data["postal_address"].splitlines())
 
+    def clean_professional_number(self) -> str:
+        """Return the Ordre number as it is stored."""
+        if not (typed := self.cleaned_data["professional_number"]):
+            return ""
+        with suppress(ValueError):
+            if number_field(number := normal_number(typed)) == "professional_number":
+                return number
+        raise ValidationError(_("An Ordre registration number has 4 to 6 digits."))
+
     def clean(self) -> None:
         """Require a note for an unlisted check or a shared address, and refuse to both replace and remove one."""
         values = self.cleaned_data
@@ -124,7 +143,7 @@ class CorrectionForm(forms.Form):
         return [other.user.get_full_name() for other in others[:5]] if email else []
 
     def contacts(self) -> dict[str, str]:
-        """Return the contact details that a valid form changes."""
-        typed = {name: value for name in CONTACT_FIELDS if (value := self.cleaned_data.get(name))}
+        """Return the contact details and the number that a valid form changes."""
+        typed = {name: value for name in CORRECTABLE_FIELDS if (value := self.cleaned_data.get(name))}
         uncorrected = [name for name, value in self._bounced.items() if typed.get(name, value) == value]
         return typed | dict.fromkeys([*uncorrected, *self.cleaned_data.get("remove", "").split()], "")

@@ -13,10 +13,13 @@ from django.shortcuts import render
 from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 
+from evote.manifest import AnyContest
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.accounts.contact_validation import masked_email, masked_phone
 from voting_site.accounts.models import Account, active_accounts, sign_out_everywhere
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.backup_state import request_backup
+from voting_site.elections.registry import served_elections
 from voting_site.mailings import control, individual, reach, wording
 from voting_site.models import HelpDeskAction
 from voting_site.office import corrections
@@ -72,6 +75,8 @@ def show(request: HttpRequest, key: int, **context: Any) -> HttpResponse:
     context |= {
         "voter": describe(account, in_full=in_full),
         "account": account,
+        "numbers": _numbers(account),
+        "ballots": _ballots(account),
         "is_organiser": in_full,
         "invitation": Message.objects.filter(account=account).first(),
         "form": context.get("form") or CorrectionForm(None, account),
@@ -81,6 +86,28 @@ def show(request: HttpRequest, key: int, **context: Any) -> HttpResponse:
         "problems": list(outbox.problems()),
     }
     return render(request, "office/voter.html", context)
+
+
+def _numbers(account: Account) -> list[tuple[str, str]]:
+    """Return the labels and values of a voter's numbers. Their id on the roll is often one of them."""
+    voter = voter_id(account.user)
+    if current_vote().number_name:
+        return [(_("Number"), voter)]
+    numbers = [
+        (_("RPPS number"), account.rpps),
+        (_("Ordre registration number"), account.professional_number),
+    ]
+    return (
+        numbers if voter in (account.rpps, account.professional_number) else [(_("Number"), voter), *numbers]
+    )
+
+
+def _ballots(account: Account) -> list[AnyContest] | None:
+    """Return the contests that have the voter on their roll; None if a ballot box cannot be read."""
+    try:
+        return [own for served in served_elections() for own in served.contests_of(voter_id(account.user))]
+    except ELECTION_FAILURES:
+        return None
 
 
 def act(request: HttpRequest, account: Account) -> HttpResponse:
@@ -133,7 +160,7 @@ def _correct(request: HttpRequest, account: Account) -> HttpResponse:
 
 def apply_correction(request: HttpRequest, account: Account, form: CorrectionForm) -> str:
     """Make and log a correction. Return the reference of the new invitation, unless none is due yet."""
-    before, invitation = corrections.contacts_of(account), control.invitation()
+    before, invitation = corrections.details_of(account), control.invitation()
     earlier = Message.objects.filter(account=account).first()
     with wording.in_its_language(invitation, account):
         # If an impostor asked for this, the real voter learns of it here.
@@ -152,7 +179,7 @@ def apply_correction(request: HttpRequest, account: Account, form: CorrectionFor
         request,
         _Kind.CORRECTED,
         account=account,
-        detail=corrections.describe_changes(before, corrections.contacts_of(account)) + "".join(shared),
+        detail=corrections.describe_changes(before, corrections.details_of(account)) + "".join(shared),
         identity_check=form.cleaned_data["identity_check"],
         evidence=form.cleaned_data["evidence"],
     )

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from typing import Any
 
 from django import forms
@@ -15,6 +16,7 @@ from voting_site.accounts.identifier_normalisation import (
     LONGEST_NUMBER,
     begins_with_department,
     normal_identifier,
+    normal_number,
     number_field,
 )
 from voting_site.accounts.models import known_kinds, read_number, vote_accounts
@@ -25,8 +27,8 @@ from voting_site.sign_in.requirements import asks_number
 from voting_site.votes import current_vote
 
 HELP_TEXTS = {
-    "rpps": _("RPPS: 11 digits, on your CPS card or under the bar code on your prescriptions."),
-    "professional_number": _("Ordre: 4 to 6 digits, on your Ordre card, without the département number."),
+    "rpps": _("11 digits, on your CPS card or under the bar code on your prescriptions."),
+    "professional_number": _("4 to 6 digits, on your Ordre card, without the département number."),
 }
 NO_AUTOCOMPLETE = {"autocomplete": "off", "spellcheck": "false"}
 _NOT_TWELVE_SYMBOLS = r"(?!\s*([0-9A-Za-z][\s\-]*){12}$).*"
@@ -59,10 +61,14 @@ class NumberForm(forms.Form):
             field.widget.attrs["autocorrect"] = "off"  # it may be a login
             return
         self.kinds = known_kinds()
-        hints = [HELP_TEXTS[kind] for kind in self.kinds]
+        field.label, field.help_text = number_label(self.kinds), HELP_TEXTS[self.kinds[-1]]
         if len(self.kinds) > 1:
-            hints.append(_("If you have an Ordre number, enter that one."))
-        field.label, field.help_text = number_label(self.kinds), "\n".join(map(str, hints))
+            field.help_text = f"{field.help_text} {gettext('If you have none, enter your RPPS number.')}"
+
+    def may_need_ordre_number(self) -> bool:
+        """Tell whether an RPPS number was typed, although some voters sign in with an Ordre number."""
+        typed = self.cleaned_data.get("number", "")
+        return "professional_number" in self.kinds and number_field(typed) == "rpps"
 
     def clean_number(self) -> str:
         """Validate the professional or staff number that the voter typed, and return it normalised."""
@@ -73,14 +79,53 @@ class NumberForm(forms.Form):
         if current_vote().number_name and not number:
             raise forms.ValidationError(_("Enter this number."))
         if not current_vote().number_name and number_field(number) not in self.kinds:
-            raise forms.ValidationError(self._advice(self.cleaned_data["number"]))
+            raise forms.ValidationError(_advice(self.cleaned_data["number"], self.kinds))
         return number
 
-    def _advice(self, typed: str) -> str:
-        """Return the error message for a mistyped professional number of a doctor, saying what to change."""
-        if "professional_number" in self.kinds and begins_with_department(typed):
-            return gettext("Leave out the département number: type only the 4 to 6 digits that follow it.")
-        return gettext("This is not the kind of number described above. Check how many digits it has.")
+
+def _advice(typed: str, kinds: Sequence[str]) -> str:
+    """Return the error message for a mistyped professional number of a doctor, saying what to change."""
+    if "professional_number" in kinds and begins_with_department(typed):
+        return gettext("Leave out the département number: type only the 4 to 6 digits that follow it.")
+    return gettext("This is not the kind of number described above. Check how many digits it has.")
+
+
+class BothNumbersForm(forms.Form):
+    """Asks a doctor for their RPPS and Ordre numbers. Either field takes either, since their shapes differ."""
+
+    kinds = ("rpps", "professional_number")
+    rpps = forms.CharField(
+        label=_("RPPS number"),
+        help_text=HELP_TEXTS["rpps"],
+        required=False,
+        max_length=LONGEST_NUMBER,
+        widget=forms.TextInput({**NO_AUTOCOMPLETE, "inputmode": "numeric"}),
+    )
+    number = forms.CharField(
+        label=_("Ordre registration number"),
+        help_text=HELP_TEXTS["professional_number"],
+        required=False,
+        max_length=LONGEST_NUMBER,
+        widget=forms.TextInput({**NO_AUTOCOMPLETE, "inputmode": "numeric"}),
+    )
+
+    def clean(self) -> dict[str, str]:
+        """Return the normalised RPPS number as "rpps" and the Ordre number as "number"; one may be empty."""
+        numbers: dict[str, str] = {}
+        for name, kind in zip(("rpps", "number"), self.kinds, strict=True):
+            if not (typed := self.cleaned_data.get(name)):
+                continue
+            try:
+                number = normal_number(typed)
+            except ValueError:
+                self.add_error(name, _advice(typed, [kind]))
+                continue
+            if numbers.setdefault(number_field(number), number) != number:
+                misplaced = "number" if number_field(number) == "rpps" else "rpps"
+                self.add_error(misplaced, _advice("", []))
+        if not numbers and not self.errors:
+            self.add_error("rpps", _("Enter this number."))
+        return {"rpps": numbers.get("rpps", ""), "number": numbers.get("professional_number", "")}
 
 
 class AddressForm(forms.Form):
@@ -129,7 +174,9 @@ class CodeForm(forms.Form):
         help_text=_("The digits in the message. They work for 15 minutes."),
         max_length=200,
         error_messages={"required": _("Enter the sign-in code that you were sent.")},
-        widget=forms.TextInput({"autocomplete": "one-time-code", "inputmode": "numeric", "class": "short"}),
+        widget=forms.TextInput(
+            {"autocomplete": "one-time-code", "inputmode": "numeric", "class": "short", "autofocus": True}
+        ),
     )
 
     def __init__(self, *args: Any, long: bool = False, voting_codes: bool = False, **kwargs: Any) -> None:

@@ -4,10 +4,12 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
+from collections.abc import Iterable
 
 from django.conf import settings
 
-from voting_site.accounts.models import vote_accounts
+from voting_site.accounts.models import active_accounts, vote_accounts
 
 
 class NoMatchingAccount(Exception):
@@ -34,6 +36,26 @@ def account_lookup(claim: str, value: str) -> tuple[str, str]:
         if vote_accounts().filter(**{field: stored}).exists():
             return field, stored
     raise NoMatchingAccount(f"no account matches the claim {claim}")
+
+
+def unmatched_accounts() -> int:
+    """Return how many of the current vote's accounts the provider cannot match; 0 if the site has none."""
+    if not settings.OPENID:
+        return 0
+    return count_unmatched(active_accounts().values_list("rpps", "user__email", "openid_subject").iterator())
+
+
+def count_unmatched(accounts: Iterable[tuple[str, str, str]]) -> int:
+    """Count the accounts that `account_lookup` never finds, given the RPPS number, email and subject of each."""
+    if settings.PRO_SANTE_CONNECT:
+        return sum(not rpps and not subject for rpps, _email, subject in accounts)
+    addresses, subjects = Counter[bytes](), 0
+    for _rpps, email, subject in accounts:
+        addresses[email.encode().lower()] += 1
+        subjects += bool(subject)
+    if subjects:
+        return addresses.total() - subjects
+    return sum(count for address, count in addresses.items() if count > 1 or not address)
 
 
 def _matches_by_contact_address() -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from django.urls import path
 
-from voting_site.sign_in import openid, passkeys, views
+from voting_site.sign_in import openid, passkeys, recovery, views
 
 urlpatterns = [
     path("sign-in/", views.sign_in, name="sign-in"),
@@ -14,7 +14,7 @@ urlpatterns = [
     path("sign-in/openid/", openid.begin, name="openid"),
     path("sign-in/openid/back/", openid.callback, name="openid-back"),
     path("sign-in/openid/number/", views.enter_number, name="openid-number"),
-    path("recover/", views.recover, name="recover"),
+    path("recover/", recovery.recover, name="recover"),
     path("sign-out/", views.sign_out, name="sign-out"),
     path("signed-out/", views.signed_out, name="signed-out"),
     path("sign-in/passkey/", passkeys.sign_in, name="passkey"),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Views for signing in (identifier, number and one-time code, or a link), signing out and identifier recovery.
+"""Views for signing in (identifier, number and one-time code, or a link), and signing out.
 
 Responses and their timing do not reveal whether an account exists (A54). Only someone who typed both values correctly
 learns that no code could be sent, or that the help desk blocked the account.
@@ -27,7 +27,6 @@ from voting_site.accounts.contact_validation import masked_phone
 from voting_site.accounts.models import (
     Account,
     SignInCode,
-    accounts_with,
     active_accounts,
     sends_texts,
     sign_out_everywhere,
@@ -36,22 +35,20 @@ from voting_site.accounts.models import (
 from voting_site.accounts.rate_limits import (
     MAX_CODES,
     MAX_NUMBER_ATTEMPTS,
-    MAX_RECOVERIES,
-    MAX_RECOVERIES_PER_ADDRESS,
     refund_attempt,
     within_limit,
 )
 from voting_site.accounts.signed_in_voters import SIGNED_IN_AT_KEY
 from voting_site.backup_state import request_backup
 from voting_site.languages import preferring
-from voting_site.outbox.messaging import send_code, send_identifier, send_notice
+from voting_site.outbox.messaging import send_code, send_notice
 from voting_site.outbox.status import code_wait_minutes
 from voting_site.page_context import has_voting_codes, messages_go_to_desk
 from voting_site.setting_dependent_phrases import support_contact
 from voting_site.sign_in.ballot_status_after_sign_out import voter_leaving, with_ballot_summary
 from voting_site.sign_in.codes import is_code_queued, last_valid_code, new_code, use_code
-from voting_site.sign_in.forms import AddressForm, CodeForm, NumberForm, SignInForm
-from voting_site.sign_in.links import account_with_secret, issue_link
+from voting_site.sign_in.forms import CodeForm, NumberForm, SignInForm
+from voting_site.sign_in.links import account_with_secret
 from voting_site.sign_in.requirements import asks_number, letters_need_number, signs_in_by_link
 from voting_site.votes import current_vote
 
@@ -75,12 +72,13 @@ def sign_in(request: HttpRequest) -> HttpResponse:
         account = accounts.filter(identifier=identifier).first()
         if account and not account.user.is_active:
             return render(request, "accounts/blocked.html")
+        code_page = reverse("code") + "?rpps" * form.may_need_ordre_number()
         if is_code_queued(request, account):
-            return redirect("code")
+            return redirect(code_page)
         limit_key = current_vote().scoped(f"codes {identifier} {number}")
         code, typed = new_code(request, account, long=not within_limit(limit_key, MAX_CODES))
         send_code(code, typed, limit_key)
-        return redirect("code")
+        return redirect(code_page)
     return render(request, "accounts/sign-in.html", {"form": form})
 
 
@@ -167,6 +165,8 @@ def enter_number(request: HttpRequest) -> HttpResponse:
             refund_attempt(limit_key)
             return complete_sign_in(request, account)
         mismatch = _("This number does not match the identity that you signed in with.")
+        if form.may_need_ordre_number():
+            mismatch += " " + _("If you have an Ordre number, enter that one.")
         form.add_error("number", mismatch if allowed else _("Too many attempts. Try again in an hour."))
     return render(request, "accounts/number.html", {"form": form})
 
@@ -204,32 +204,6 @@ def sign_out_previous_user(request: HttpRequest) -> None:
         logout(request)
         if logout_url:
             request.session[LOGOUT_URL_KEY] = logout_url
-
-
-@require_http_methods(["GET", "POST"])
-def recover(request: HttpRequest) -> HttpResponse:
-    """Resend a lost identifier or link to the address on file, given the voter's number or else that address."""
-    by_link = signs_in_by_link()
-    by_address = by_link or not asks_number()
-    form = (AddressForm if by_address else NumberForm)(request.POST or None)
-    if request.method == "POST" and form.is_valid():
-        address = f"recoveries from {request.META.get('REMOTE_ADDR')}"
-        if not within_limit(address, MAX_RECOVERIES_PER_ADDRESS):  # bulk requests are abuse
-            return render(request, "accounts/recover.html", {"form": form, "limit": True}, status=429)
-        wanted = form.cleaned_data["email" if by_address else "number"]
-        found = _accounts_at(wanted) if by_address else accounts_with(wanted)
-        limit_key = current_vote().scoped(f"recoveries {wanted.lower()}")
-        accounts: list[Account | None] = [*found] or [None]
-        for account in accounts if within_limit(limit_key, MAX_RECOVERIES) else ():
-            send_identifier(account, limit_key, issue_link(account) if account and by_link else "")
-        return render(request, "accounts/recovered.html", {"by_address": by_address})
-    return render(request, "accounts/recover.html", {"form": form})
-
-
-def _accounts_at(address: str) -> list[Account]:
-    """PostgreSQL also takes a dotless i for an i, and each such spelling would have a rate limit of its own."""
-    similar = active_accounts().filter(user__email__iexact=address)
-    return [account for account in similar if account.user.email.lower() == address.lower()]
 
 
 @csrf_exempt

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The names of a sealed election's voters, for the pages that greet them."""
+"""The names and contests of a sealed election's voters, for the pages and messages that address them."""
 
 from __future__ import annotations
 
@@ -27,3 +27,8 @@ def voter_names(box: BallotBox) -> Mapping[str, str]:
     if known is None or known[0] != election:
         known = _KNOWN[box] = election, {voter.id: voter.name for voter in context.register.voters()}
     return known[1]
+
+
+def contest_ids_of(box: BallotBox, voter: str) -> frozenset[str]:
+    """Return the contests that have this voter on their roll. Unlike `BallotBox.status`, it settles no cast."""
+    return frozenset(box._context.rights(voter))  # noqa: SLF001 - as above

@@ -73,7 +73,7 @@ class HostedBackend(DeskBackend):
         """Read the corrections from the voters' accounts."""
         from voting_site.accounts.models import active_accounts  # these need the database
         from voting_site.accounts.voter_usernames import voter_id
-        from voting_site.office.corrections import contacts_of
+        from voting_site.office.corrections import as_imported, details_of
 
         if not (vote := vote_of(desk_election.folder)):
             return {}
@@ -81,8 +81,8 @@ class HostedBackend(DeskBackend):
             return {
                 voter_id(account.user): {
                     name: value
-                    for name, value in contacts_of(account).items()
-                    if value != account.imported[name]
+                    for name, value in details_of(account).items()
+                    if value != as_imported(account)[name]
                 }
                 for account in active_accounts().exclude(imported={})
             }

@@ -15,11 +15,13 @@ from voting_site.accounts.voter_usernames import username_of, voter_id
 from voting_site.desk import second_round
 from voting_site.desk.election_folders import DeskElection, desk_file, read_json
 from voting_site.desk.roll import voter_import
+from voting_site.desk.roll.provider_warning import describe_unmatched
 from voting_site.desk.status import ElectionStatus
 from voting_site.mailings import control, reach, scheduling
 from voting_site.models import HelpDeskAction
 from voting_site.office import corrections
 from voting_site.outbox.models import EMAIL, Mailing, Message, Priority, State
+from voting_site.sign_in.openid_matching import unmatched_accounts
 from voting_site.votes import Vote, using_vote, vote_of
 
 
@@ -62,7 +64,7 @@ def _carry_corrections(desk_election: DeskElection) -> None:
     for voter, before in corrected.items():
         if account := active_accounts().filter(user__username=username_of(voter)).first():
             merged = corrections.with_corrections(corrections.as_imported(account), before)
-            corrections.correct(account, {name: merged[name] for name in corrections.CONTACT_FIELDS})
+            corrections.correct(account, {name: merged[name] for name in corrections.CORRECTABLE_FIELDS})
 
 
 def is_inviting(status: ElectionStatus) -> bool:
@@ -90,6 +92,7 @@ def summary(vote: Vote) -> dict[str, Any]:
         return {
             "totals": reach.totals(),
             "counts": reach.channel_counts(),
+            "unmatched": describe_unmatched(unmatched_accounts()),
             "offers_resumption": scheduling.is_resumption_unannounced(),
             "is_inviting": is_on,
             "invitation_date": is_on and invitation.start > timezone.now() and invitation.start,

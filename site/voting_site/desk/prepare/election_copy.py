@@ -82,10 +82,12 @@ def _copy_roll(source: DeskElection, copy: DeskElection) -> None:
     """Import the same electors, with the help desk's corrections: a wrong address must not get a voter ID again."""
     if (table := voter_import.imported_table(source)) is None:
         return
-    corrected = backend().corrected_contacts(source)
+    corrected, are_doctors = backend().corrected_contacts(source), table.are_doctors
     for row in table.rows.values():
         changes = corrected.get(row["voter_id"], {})
         if (address := changes.pop("postal_address", None)) is not None:
             changes |= dict.fromkeys(POSTAL_NAMES, "") | {"postal_street": address}
+        if (number := changes.pop("professional_number", None)) is not None and are_doctors:
+            changes["ordre_number"] = number.zfill(4) if number else ""  # it is stored without leading zeros
         row.update(changes)
     voter_import.import_table(copy, table)

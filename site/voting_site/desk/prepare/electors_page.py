@@ -27,6 +27,7 @@ from voting_site.desk.prepare.optimistic_locking import verify_current
 from voting_site.desk.prepare.setup_step_decorator import setup_step
 from voting_site.desk.rendering import election_view
 from voting_site.desk.roll import voter_import, voter_upload
+from voting_site.desk.roll.provider_warning import provider_warnings
 from voting_site.desk.roll.voter_spreadsheet_parsing import (
     MAX_TABLE_BYTES,
     RowError,
@@ -217,7 +218,7 @@ def _roll_context(desk_election: DeskElection, table: VoterTable | None) -> dict
         "excluded": imported.excluded[:_MAX_VOTERS_SHOWN],
         "first": list(islice(table.rows.values(), _MAX_VOTERS_SHOWN)) if table else [],
         "no_account": voter_import.sign_in_warning(desk_election, imported.roll.entries),
-        "remarks": list(table_warnings(table)) if table else [],
+        "remarks": [*table_warnings(table), *provider_warnings(table)] if table else [],
     }
 
 

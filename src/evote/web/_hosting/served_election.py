@@ -17,6 +17,7 @@ from evote._internal.clock import Clock, system_clock
 from evote.board.file_closure_markers import is_voter_data_purged
 from evote.board.record_folder import RecordFolder
 from evote.box import BallotBox, Phase
+from evote.box.voter_names import contest_ids_of
 from evote.errors import CouldNotCheck, EvoteError
 from evote.manifest import AnyContest, Manifest
 from evote.record import Seal, paths
@@ -196,6 +197,11 @@ class ServedElection(ABC):
     def contest(self, contest_id: str) -> AnyContest:
         """Return the election's contest with this id; raise ParameterError if there is none."""
         return self.manifest.contest(contest_id)
+
+    def contests_of(self, voter: str) -> list[AnyContest]:
+        """Return the contests that have this voter on their roll, whether or not they have voted."""
+        own = contest_ids_of(self.box, voter)
+        return [contest for contest in self.manifest.contests if contest.id in own]
 
 
 _Key = TypeVar("_Key", bound=Hashable)
