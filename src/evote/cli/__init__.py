@@ -25,7 +25,8 @@ _SECTIONS: Final = {
         "status": ("status", Phrase("Show where an election stands and what to type next.")),
     },
     Phrase("Before the vote"): {
-        "new": ("lifecycle", Phrase("Create an election folder.")),
+        "setup": ("setup", Phrase("Set up a civil service election from your files.")),
+        "new": ("lifecycle", Phrase("Create an election folder from a template.")),
         "stores": ("lifecycle", Phrase("Choose the two databases.")),
         "lists": ("lists", Phrase("Import and print the lists of candidates.")),
         "draw": ("lots", Phrase("Draw lots for the order of the lists, or for a tie.")),

@@ -132,6 +132,14 @@ def small_policy() -> KeyPolicy:
     )
 
 
+def invented_trustees(policy: KeyPolicy) -> list[str]:
+    """Return the names in a key policy that come from one of the two sample policies."""
+    samples = {
+        member.name for sample in (sample_key_policy(), small_policy()) for _, member in sample.members
+    }
+    return [member.name for _, member in policy.members if member.name in samples]
+
+
 def daily_publication_times(opens: int, closes: int) -> tuple[int, ...]:
     """Return the times at which ballots are published each day, two hours before the hour at which voting opened.
 

@@ -126,7 +126,7 @@ def test_two_spellings_of_a_candidate_block():
         (PLAIN.replace(origin="vote.example.org/elections/2"), ["guessed-round"]),
         (PLAIN.replace(origin="vote.example.org/elections/2", round=1), []),
         (PLAIN.replace(regime="fr-civil-service"), []),
-        (PLAIN.replace(regime="fr-civil-service", mode="REAL"), ["no-witnesses"]),
+        (PLAIN.replace(regime="fr-civil-service", mode="REAL"), ["invented-trustees", "no-witnesses"]),
         (cspm_2024(OPENS), ["guessed-regime"]),
     ],
 )

@@ -40,6 +40,7 @@ from evote.manifest.candidate_checks import (
     overlong_lists,
 )
 from evote.manifest.regime import REGIMES, guessed_regimes, looks_like_works_council, regime_of
+from evote.manifest.templates import invented_trustees
 from evote.manifest.voting_options import verify_voting_options
 from evote.office.setup.ballot_box_size import large_box_warnings
 from evote.office.setup.candidates_on_roll import ineligibility_warnings
@@ -381,6 +382,15 @@ def _doubtful_lines(set_up: SetUp) -> Iterator[Phrase]:
         )
 
 
+def _invented_trustees(set_up: SetUp) -> Iterator[Phrase]:
+    if set_up.draft.mode == "REAL" and (names := invented_trustees(set_up.draft.policy)):
+        yield Phrase(
+            "The bureau still has the template’s invented names: {names}. They would be sealed, and printed in the "
+            "minutes. Enter the real members",
+            names=", ".join(names),
+        )
+
+
 def _server_key(set_up: SetUp) -> Iterator[Phrase]:
     if set_up.draft.policy.is_server_held and not regime_of(set_up.draft).allows_server_key:
         yield Phrase("The server may not hold the key of a works council election; name trustees.")
@@ -432,5 +442,6 @@ CHECKS: Final = (
     Check("small-ranking", "electors", lambda set_up: small_ranking_warnings(set_up.draft, set_up.voters)),
     Check("large-box", "electors", lambda set_up: large_box_warnings(set_up.draft, set_up.voters)),
     Check("server-key", "bureau", _server_key, blocks=True),
+    Check("invented-trustees", "bureau", _invented_trustees),
     Check("no-witnesses", "bureau", _no_witnesses),
 )

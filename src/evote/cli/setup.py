@@ -1,0 +1,258 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`evote setup`: a draft from the files that a commissioner has, and later changes to it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import click
+
+from evote._internal.translatable_count_phrases import ballots_in_words, voters_in_words
+from evote.board.manifest_draft_file import DRAFT_FILE
+from evote.board.record_folder import ElectionFolder
+from evote.cli.amend import TimeParameter
+from evote.cli.terminal.console import format_time, say, say_each, spinner
+from evote.cli.terminal.i18n import Refusal, usage_error
+from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, folder_argument
+from evote.documents.bureau_members_text import describe_member, describe_quorum
+from evote.errors import REFUSALS, ParameterError
+from evote.manifest import Draft, verify_election
+from evote.manifest.civil_service_policy import civil_service_policy
+from evote.manifest.voter_anonymity_check import ballots_to_cast
+from evote.office.organiser_api import Office
+from evote.office.setup import civil_service_drafts as drafts
+from evote.office.setup.bureau_table import read_bureau
+from evote.office.setup.candidate_columns import MAX_LISTS_BYTES
+from evote.office.setup.election_folder_creation import roll_commitments
+from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
+from evote.office.setup.profession_files import ProfessionFiles
+from evote.office.setup.table_input import table_reader
+from evote.phrases import Phrase
+from evote.storage.files import exists, write_durably
+from evote.wizard.prompts import confirm, tell
+from evote.wizard.roll_reading import read_roll_asking
+from evote.wizard.sealing import show_review
+from evote.wizard.table_questions import ask_about_columns, ask_about_lines
+
+
+@dataclass(frozen=True, slots=True)
+class _Given:
+    """The command's options. None leaves that part of the election as it is."""
+
+    roll: Path | None
+    candidates: Path | None
+    bureau: Path | None
+    professions: Path | None
+    rules: Path | None
+    opens: int | None
+    closes: int | None
+    title: str | None
+    template: str | None
+    test: bool
+    ballot_audit: bool | None
+    accept_small: bool | None
+
+    @property
+    def is_complete(self) -> bool:
+        return all((self.roll, self.candidates, self.bureau, self.opens, self.closes))
+
+
+@click.command()
+@folder_argument
+@click.option("--roll", type=FILE_PATH, help="The personnel export.")
+@click.option("--candidates", type=FILE_PATH, help="The table of candidates.")
+@click.option("--bureau", type=FILE_PATH, help="The bureau's table, with the columns name and role.")
+@click.option("--opens", type=TimeParameter(), help="When the vote opens, as in '2027-06-08 09:00'.")
+@click.option("--closes", type=TimeParameter(), help="When it closes.")
+@click.option("--title", help="The election's name.")
+@click.option(
+    "--professions",
+    type=FOLDER_PATH,
+    help="Folder of the professions de foi; by default beside the candidates' table, or in 'professions' there.",
+)
+@click.option("--rules", type=FILE_PATH, help="Table of eligibility rules, in place of the template's.")
+@click.option(
+    "--template",
+    type=click.Choice([drafts.HOSPITAL, drafts.OTHER_BODY]),
+    help="By default, the hospital doctors' 24 contests. With civil-service, those that the candidates' table names.",
+)
+@click.option("--test", is_flag=True, help="Make a test election, for a rehearsal.")
+@click.option("--ballot-audit/--no-ballot-audit", default=None, help="Offer voters a ballot audit.")
+@click.option(
+    "--accept-small/--no-accept-small", default=None, help="Publish a result however few people vote."
+)
+def setup(directory: Path, **options: Any) -> None:
+    """Set up a French civil service election from your files, or change a draft.
+
+    A new election needs --roll, --candidates, --bureau, --opens and --closes. Every file is read, and the bad lines of
+    all are listed together. Correct them and run the command again: until the vote opens, it replaces what you give.
+
+    Example: evote setup election --roll personnel.csv --candidates candidats.csv --bureau bureau.csv
+    --opens "2027-06-08 09:00" --closes "2027-06-15 17:00"
+    """
+    given = _Given(**options)
+    if given.professions and not given.candidates:
+        raise usage_error("--professions needs --candidates, whose table names the files.")
+    if given.rules and not given.roll:
+        raise usage_error("--rules needs --roll, to which the rules apply.")
+    office = _revise(directory, given) if exists(directory / DRAFT_FILE) else _create(directory, given)
+    timetable = office.draft.timetable
+    say("Opens: {time}", time=format_time(timetable.opens))
+    say("Closes: {time}", time=format_time(timetable.closes))
+    if refused := _read_files(office, given):
+        raise Refusal(
+            "The set-up is not complete. Correct {files}, and run the same command again.",
+            files=", ".join(map(str, refused)),
+        )
+    findings = office.review()
+    show_review(findings)
+    if any(finding.blocks for finding in findings):
+        raise Refusal("The election cannot be sealed until what is marked above is corrected.")
+    if ElectionFolder(directory).is_sealed:
+        say("The election was sealed before: any change needs a new seal.")
+    say("Next: evote ceremony {directory}", directory=directory)
+
+
+def _create(directory: Path, given: _Given) -> Office[Path]:
+    if not (given.is_complete and given.opens and given.closes):
+        raise usage_error("A new election needs --roll, --candidates, --bureau, --opens and --closes.")
+    template = given.template or drafts.HOSPITAL
+    if template == drafts.OTHER_BODY and not given.title:
+        raise usage_error("Give the election's name with --title.")
+    draft = drafts.first_draft(template, given.opens, given.closes, given.title or "", is_test=given.test)
+    verify_election(draft)  # before the questions
+    audit = _ask_about_audit() if given.ballot_audit is None else given.ballot_audit
+    small = _ask_about_small_counts(draft) if given.accept_small is None else given.accept_small
+    office = Office.create(directory, _with_choices(draft, audit=audit, small=small))
+    if template == drafts.HOSPITAL:
+        write_durably(directory / RULES_FILE, EligibilityRules.of_cspm_2024().to_csv())
+    say("Created {directory}: {event}, mode {mode}.", directory=directory, event=draft.event, mode=draft.mode)
+    return office
+
+
+def _revise(directory: Path, given: _Given) -> Office[Path]:
+    office = Office(directory)
+    draft = office.draft
+    if given.test and draft.mode != "TEST":
+        raise usage_error("This folder holds a real election. Make the test in another folder.")
+    if given.is_complete and not given.test and draft.mode == "TEST":
+        raise usage_error(
+            "This folder holds a test election. Add --test, or make the real one in another folder."
+        )
+    if given.template and (given.template == drafts.HOSPITAL) != drafts.is_hospital(draft):
+        raise usage_error("This folder was made from another template. Choose a new folder.")
+    if given.title:
+        draft = drafts.with_title(draft, given.title)
+    draft = drafts.with_hours(draft, given.opens, given.closes)
+    office.revise(_with_choices(draft, audit=given.ballot_audit, small=given.accept_small))
+    say(
+        "Revising {directory}: {event}, mode {mode}.", directory=directory, event=draft.event, mode=draft.mode
+    )
+    return office
+
+
+def _with_choices(draft: Draft, *, audit: bool | None, small: bool | None) -> Draft:
+    if audit is not None:
+        draft = draft.replace(ballot_audit=None if audit else False)
+    return draft if small is None else drafts.with_small_counts(draft, accepted=small)
+
+
+def _ask_about_audit() -> bool:
+    tell(
+        "With the ballot audit, a voter can check on a second device that their ballot holds their choice. You must "
+        "then publish the checker (evote checker) on a site that somebody else runs. Without the audit, a voter cannot "
+        "detect a device or a voting page that changes their choice."
+    )
+    return confirm("Offer the ballot audit?")
+
+
+def _ask_about_small_counts(draft: Draft) -> bool:
+    tell(
+        "If fewer than {minimum} people vote in a contest, its result may show how they voted. Unless you accept that "
+        "now, such a contest is never counted, and has no result.",
+        minimum=draft.counting.minimum,
+    )
+    return confirm("Publish every result, however few people vote?")
+
+
+def _read_files(office: Office[Path], given: _Given) -> list[Path]:
+    """Import each file that is given; return those that were refused, after showing why."""
+    refused: list[Path] = []
+
+    def read(file: Path | None, step: Callable[[Office[Path], Path], None]) -> bool:
+        if file is None:
+            return True
+        say("")
+        say("Reading {file}", file=file)
+        try:
+            step(office, file)
+        except REFUSALS as error:
+            Refusal(error).show()
+            refused.append(file)
+            return False
+        return True
+
+    read(given.bureau, _import_bureau)
+    has_lists = read(given.candidates, lambda office, file: _import_lists(office, file, given.professions))
+    has_contests = has_lists or drafts.is_hospital(office.draft)
+    if has_contests and read(given.rules, _import_rules):
+        read(given.roll, _import_roll)
+    elif given.roll:
+        say("{file} was not read, since it depends on the file above.", file=given.roll)
+    say("")
+    return refused
+
+
+def _import_bureau(office: Office[Path], file: Path) -> None:
+    policy = civil_service_policy(read_bureau(file))
+    office.revise(office.draft.replace(policy=policy))
+    say_each([describe_member(member) for _, member in policy.members])
+    say("Opening the box requires: {quorum}.", quorum=describe_quorum(policy))
+
+
+def _import_lists(office: Office[Path], file: Path, folder: Path | None) -> None:
+    reader = table_reader(file, MAX_LISTS_BYTES)
+    answers: dict[str, bool] = {}
+
+    def two_people(twice: Phrase) -> bool:
+        if str(twice) not in answers:  # the table may be read again
+            answers[str(twice)] = confirm(Phrase("{twice}. Are these two people?", twice=twice))
+        return answers[str(twice)]
+
+    while True:
+        try:
+            found = office.import_lists(
+                reader, namesakes=two_people, professions=folder or ProfessionFiles.beside(file)
+            )
+            break
+        except ParameterError:
+            if not (ask_about_columns(reader) or ask_about_lines(reader)):
+                raise
+    lists = [option for options in found.contests.values() for option in options]
+    say(reader.describe_columns())
+    say(
+        "{contests}, {lists}, {candidates}; lists with a profession de foi: {stated}.",
+        contests=Phrase("{number} contest", "{number} contests", len(found.contests)),
+        lists=Phrase("{number} list", "{number} lists", len(lists)),
+        candidates=Phrase(
+            "{number} candidate", "{number} candidates", sum(len(option.candidates) for option in lists)
+        ),
+        stated=sum(bool(option.professions) for option in lists),
+    )
+
+
+def _import_rules(office: Office[Path], file: Path) -> None:
+    rules = EligibilityRules.read(file)
+    rules.verify_contests(office.draft)
+    write_durably(office.folder / RULES_FILE, rules.to_csv())
+
+
+def _import_roll(office: Office[Path], file: Path) -> None:
+    prepared = read_roll_asking(office, file)
+    with spinner("Saving the roll"):
+        counted = office.import_roll(prepared)
+    ballots = ballots_in_words(ballots_to_cast(office.draft, roll_commitments(office.folder)))
+    say("{voters} imported, {ballots} to cast.", voters=voters_in_words(counted.voters), ballots=ballots)

@@ -1,0 +1,176 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`evote setup`: a draft from a commissioner's files, its refusals, and later changes."""
+
+from __future__ import annotations
+
+import shlex
+from pathlib import Path
+
+import pytest
+import time_machine
+from click.testing import CliRunner, Result
+
+from evote import Office
+from evote.cli import main
+from evote.errors import ParameterError
+from evote.manifest.civil_service_policy import civil_service_policy
+from evote.office.setup.bureau_table import read_bureau
+
+JUNE_8_AT_NINE = 1_812_438_000
+HOURS = "--opens '2027-06-08 09:00' --closes '2027-06-15 17:00'"
+FILES = "--roll roll.csv --candidates lists.csv --bureau bureau.csv"
+WHOLE = f"{FILES} {HOURS} --template civil-service --title 'Élections 2027'"
+ANSWERED = f"{WHOLE} --no-ballot-audit --accept-small"
+BUREAU = (
+    "Nom;Prénom;Fonction\nUn;Ada;Présidente\nDeux;Bo;Secrétaire\n"
+    "Trois;Cy;Délégué de liste\nQuatre;Di;Déléguée\nCinq;Ed;Délégué\nSix;Flo;Déléguée\n"
+)
+LISTS = (
+    "Instance;Sièges;Liste;Nom;Prénom;Date de naissance;Profession de foi\n"
+    "CSA;1;Nord;Faure;Gil;13/01/1970;nord.pdf\nCSA;1;Sud;Hubert;Ines;14/01/1971;nord.pdf\n"
+    "CAP;1;Nord;Joly;Karim;15/01/1972;\n"
+)
+ROLL = 'Matricule;Nom;Scrutins\n11;Ada Un;CSA\n12;Bo Deux;"CSA; CAP"\n'
+
+
+@pytest.fixture(autouse=True)
+def files(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    for name, text in (
+        ("bureau.csv", BUREAU),
+        ("lists.csv", LISTS),
+        ("roll.csv", ROLL),
+        ("nord.pdf", "%PDF-1.4"),
+    ):
+        Path(name).write_text(text)
+    with time_machine.travel(JUNE_8_AT_NINE - 86_400):
+        yield
+
+
+def setup(options: str, typed: str = "", status: int = 0) -> Result:
+    result = CliRunner().invoke(main, ["setup", "e", *shlex.split(options)], typed, catch_exceptions=False)
+    assert result.exit_code == status, result.output
+    return result
+
+
+def test_setup_makes_real_draft_from_files_and_two_answers() -> None:
+    said = setup(WHOLE, "no\nyes\n").stdout
+    office = Office("e")
+    draft = office.draft
+    assert (draft.mode, draft.regime, draft.event) == ("REAL", "fr-civil-service", "Élections 2027")
+    assert (draft.timetable.opens, draft.timetable.grace_ends - draft.timetable.closes) == (
+        JUNE_8_AT_NINE,
+        1200,
+    )
+    assert draft.ballot_audit is False
+    assert [(contest.body, contest.accept_small) for contest in draft.contests] == [
+        ("CSA", True),
+        ("CAP", True),
+    ]
+    assert [(group.threshold, group.size) for group in draft.policy.groups] == [(1, 2), (2, 4)]
+    assert [len(voter.slots) for voter in office.voters()] == [1, 2]
+    assert list(office.attachments().values()) == [b"%PDF-1.4"]
+    assert said.endswith("Next: evote ceremony e\n")
+
+
+def test_setup_keeps_audit_and_withholds_small_counts_when_so_answered() -> None:
+    said = setup(f"{WHOLE} --test", "yes\nno\n").stdout
+    draft = Office("e").draft
+    assert (draft.mode, draft.ballot_audit) == ("TEST", None)
+    assert not any(contest.accept_small for contest in draft.contests)
+    assert "could never have a result" in said
+
+
+def test_setup_names_bad_lines_of_all_files_at_once_and_succeeds_when_run_again() -> None:
+    Path("bureau.csv").write_text(BUREAU.replace("Secrétaire", "Trésorier").replace("Six;Flo", "Cinq;Ed"))
+    Path("roll.csv").write_text(ROLL.replace(";CSA\n", ";CCP\n"))
+    refusal = setup(ANSWERED, status=1).stderr
+    for words in (
+        "line 3: 'Trésorier' is no role",
+        "line 7: Ed Cinq is already on line 6",
+        "line 2: there is no",
+    ):
+        assert words in refusal
+    assert "Correct bureau.csv, roll.csv, and run the same command again." in refusal
+    assert "invented-trustees" in [finding.kind for finding in Office("e").review()]
+    Path("bureau.csv").write_text(BUREAU)
+    Path("roll.csv").write_text(ROLL)
+    setup(ANSWERED)
+    assert [finding.kind for finding in Office("e").review() if finding.step == "bureau"] == ["no-witnesses"]
+    assert len(Office("e").voters()) == 2
+
+
+def test_setup_leaves_roll_unread_while_its_contests_are_unknown() -> None:
+    Path("nord.pdf").unlink()
+    result = setup(ANSWERED, status=1)
+    assert "there is no file 'nord.pdf'" in result.stderr
+    assert "roll.csv was not read" in result.stdout
+
+
+def test_setup_changes_only_what_is_given() -> None:
+    setup(ANSWERED)
+    before = Office("e").draft
+    setup(ANSWERED)
+    assert Office("e").draft == before
+    Path("rules.csv").write_text("Matricule;Scrutins\n12;aucun\n*;tous\n")
+    setup("--closes '2027-06-16 17:00' --title Autre --rules rules.csv --roll roll.csv")
+    later = before.timetable.closes + 86_400
+    timetable = before.timetable.replace(closes=later, grace_ends=later + 1200)
+    assert Office("e").draft == before.replace(timetable=timetable, event="Autre", title="Autre")
+    assert [voter.id for voter in Office("e").voters()] == ["11"]
+
+
+def test_setup_fails_while_a_contest_of_the_template_has_no_candidates() -> None:
+    Path("lists.csv").write_text(
+        "Instance;Collège;Liste;Nom;Date de naissance\nCSPM;3;Nord;Gil Faure;13/01/1970\n"
+    )
+    Path("roll.csv").write_text("N° RPPS;Nom;Catégorie;Position\n99900000001;Ada Un;PADHUE;En activité\n")
+    said = setup(f"{FILES} {HOURS} --no-ballot-audit --accept-small", status=1).stdout
+    assert said.count("has no candidates yet") == 23
+    assert Office("e").draft.event == "Élections des praticiens hospitaliers 2027"
+    assert [slot.contest for slot in Office("e").voters()[0].slots] == ["cspm-3"]
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "words"),
+    [
+        ("", HOURS, "A new election needs"),
+        ("", f"{FILES} {HOURS} --template civil-service", "--title"),
+        ("", f"{HOURS} --professions .", "needs --candidates"),
+        ("", f"{HOURS} --rules roll.csv", "needs --roll"),
+        (ANSWERED, "--test", "holds a real election"),
+        (f"{ANSWERED} --test", ANSWERED, "holds a test election"),
+        (ANSWERED, "--template cspm-2024", "another template"),
+    ],
+)
+def test_setup_refuses_options_that_do_not_fit(first, second, words) -> None:
+    if first:
+        setup(first)
+    assert words in setup(second, status=2).stderr
+    assert Path("e").exists() == bool(first)
+
+
+def test_substitute_shares_index_of_person_above() -> None:
+    table = BUREAU.replace("Quatre;", "Sept;Gil;Délégué suppléant\nQuatre;").encode()
+    delegates = civil_service_policy(read_bureau(table)).groups[1].members
+    assert [(one.id, one.index, one.role) for one in delegates[:3]] == [
+        ("cy-trois", 1, "delegate"),
+        ("gil-sept", 1, "substitute"),
+        ("di-quatre", 2, "delegate"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "words"),
+    [
+        ("Présidente", "Vice-présidente", "is no role"),
+        ("Présidente", "Présidente et secrétaire", "is no role"),
+        ("Secrétaire", "Président", "one president and one secretary"),
+        ("Six;Flo;Déléguée\n", "", "from 4 to 20 of them, not 3"),
+        ("Un;Ada", "Sept;Gil;Suppléant\nUn;Ada", "Put a substitute below"),
+        ("Fonction", "Service", "role"),
+    ],
+)
+def test_bureau_that_the_civil_service_does_not_allow_is_refused(old, new, words) -> None:
+    with pytest.raises(ParameterError, match=words):
+        civil_service_policy(read_bureau(BUREAU.replace(old, new).encode()))
