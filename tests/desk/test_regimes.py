@@ -124,9 +124,13 @@ def test_desk_follows_the_table(row: Row, site: Site) -> None:
         assert (made.regime, made.round) == (second.regime, second.round)
 
 
-def test_only_the_two_legal_templates_declare_a_law() -> None:
+def test_only_the_legal_templates_declare_a_law() -> None:
     declared = {name: one.regime for name, one in TEMPLATES.items() if one.regime != "own-rules"}
-    assert declared == {"works-council": "fr-works-council", "civil-service": "fr-civil-service"}
+    assert declared == {
+        "works-council": "fr-works-council",
+        "civil-service": "fr-civil-service",
+        "hospital": "fr-civil-service",
+    }
 
 
 def test_civil_service_test_that_becomes_real_stops_storing_shares(site: Site) -> None:

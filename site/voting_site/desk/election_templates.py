@@ -13,12 +13,15 @@ from typing import TYPE_CHECKING, Any, Final
 
 from django.utils.translation import gettext_lazy as _
 
+from evote.demo import sample_key_policy
 from evote.frontend.drafts import (
     QUESTION_TEMPLATES,
     advises_stored_shares,
+    hospital_draft,
     is_own_copy_advised,
     small_list_election,
 )
+from evote.frontend.tables import EligibilityRules
 from evote.manifest import DEFAULT_PARAMETERS, Draft, Election, RegimeId
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend
@@ -45,6 +48,8 @@ class ElectionTemplate:
         questions: The indexes of each contest's questions that a new election starts with.
         contests: The titles of its contests, if it has several.
         regime: The rules that its elections declare.
+        keeps_contests: Whether its contests are the election's own, which only await their candidates.
+        rules: Returns the eligibility rules that its elections start with.
     """
 
     title: Words
@@ -55,12 +60,28 @@ class ElectionTemplate:
     questions: tuple[int, ...] = (0,)
     contests: tuple[Words, ...] = ()
     regime: RegimeId = "own-rules"
+    keeps_contests: bool = False
+    rules: Callable[[], EligibilityRules] | None = None
 
     @property
     def limits(self) -> list[str]:
         """What the organiser should know before choosing it."""
         draft = self.template(int(time.time())).replace(parameters=DEFAULT_PARAMETERS)
         return describe_limits(draft.contests[0].questions[0].result, draft.sizes)
+
+
+def _civil_service_draft(opens: int) -> Draft:
+    return _for_civil_service(small_list_election(opens))
+
+
+def _hospital_draft(opens: int) -> Draft:
+    return _for_civil_service(hospital_draft(opens))
+
+
+def _for_civil_service(draft: Draft) -> Draft:
+    """Give a draft the civil service's bureau, and the values that make the review ask its two questions."""
+    contests = [contest.replace(accept_small=True) for contest in draft.contests]
+    return draft.replace(policy=sample_key_policy(), contests=contests, ballot_audit=False)
 
 
 TEMPLATES: Final = {
@@ -79,9 +100,21 @@ TEMPLATES: Final = {
             "Staff choose one list, under the rules of the French civil service. For example: a social committee."
         ),
         "lists",
-        small_list_election,
+        _civil_service_draft,
         STAFF,
         regime="fr-civil-service",
+    ),
+    "hospital": ElectionTemplate(
+        _("The hospital doctors’ election"),
+        _(
+            "The CSPM, the CSN and the disciplinary council, with their colleges, sections and rules on who votes."
+        ),
+        "lists",
+        _hospital_draft,
+        VOTERS,
+        regime="fr-civil-service",
+        keeps_contests=True,
+        rules=EligibilityRules.of_cspm_2024,
     ),
     "lists": ElectionTemplate(
         _("Whole lists"),

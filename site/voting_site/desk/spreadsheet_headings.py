@@ -46,6 +46,9 @@ CANDIDATE_HEADINGS: Final = {
     "seats": _("Seats to fill"),
     "reserved": _("Reserved seats"),
     "category": _("Category"),
+    "body": _("Body"),
+    "section": _("Section"),
+    "profession_de_foi": _("Election statement"),
     "sex": _("Sex"),
 }
 

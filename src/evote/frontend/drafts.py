@@ -9,7 +9,9 @@ if TYPE_CHECKING:
     from evote.documents.paper_form import CountGroup, CountRow, count_as_text, count_sheet, read_count
     from evote.protocol.paper_count import PaperProblem, paper_problems
     from evote.record.roll import weighted_contests
-    from evote.manifest.candidate_checks import none_of_the_above_warnings
+    from evote.manifest.candidate_checks import awaiting_candidates, none_of_the_above_warnings
+    from evote.manifest.civil_service_policy import civil_service_policy
+    from evote.manifest.hospital_election_drafts import hospital_draft
     from evote.manifest.none_of_the_above_names import means_none_of_the_above
     from evote.manifest import (
         MAX_GRADES, MAX_GROUP_SIZE, MAX_UNION_PARTS, PLACEHOLDER_OPTION_ID, QUESTION_TEMPLATES, SECOND_ROUND_SUFFIX,
@@ -57,15 +59,18 @@ __all__ = [
     "WorksCouncil",
     "abstention_options",
     "advises_stored_shares",
+    "awaiting_candidates",
     "candidate_errors",
     "candidates_in_both",
     "check_capacity",
+    "civil_service_policy",
     "council_question",
     "count_as_text",
     "count_sheet",
     "daily_publication_times",
     "describe_overlong_list",
     "follows_first_round",
+    "hospital_draft",
     "in_drawn_order",
     "ineligibility_warnings",
     "is_invented",

@@ -12,6 +12,7 @@ if TYPE_CHECKING:
         RollBuilder, TableCandidate, TableContest, TableList, id_from_cell, is_total_row, option_kind,
         parse_reserved_seats, read_candidates, read_roll, seat_kind,
     )  # fmt: skip
+    from evote.office.setup.body_names import ContestName
     from evote.office.setup.profession_files import ProfessionFiles
     from evote.office.setup.proxy_table import read_proxy_table
     from evote.tables import (
@@ -55,6 +56,7 @@ __all__ = [
     "BadLine",
     "CandidateTarget",
     "Column",
+    "ContestName",
     "EligibilityRule",
     "EligibilityRules",
     "Exclusion",

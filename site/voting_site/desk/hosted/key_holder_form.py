@@ -48,11 +48,12 @@ def may_server_hold_key(status: ElectionStatus) -> bool:
 
 
 def saved_form(status: ElectionStatus) -> KeyHolderForm:
-    """Return the form as it was last saved; for a new election, with nothing chosen and three empty lines."""
+    """Return the form as it was last saved; for a new election, with nothing chosen and empty lines."""
     notes, policy = status.notes, status.election.policy
     if policy.is_server_held or status.desk_election.holds_samples("bureau"):
         bureau = key_policy_form.empty_form(notes.example)
-        del bureau.people[MIN_TRUSTEES:]
+        if bureau.rule == "any":  # a preset rule needs all its lines
+            del bureau.people[MIN_TRUSTEES:]
     else:
         bureau = key_policy_form.from_policy(policy)
     by_name = {member.name: notes.trustee_emails.get(member.id, "") for _group, member in policy.members}

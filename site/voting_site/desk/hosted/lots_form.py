@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property, partial
-from typing import Any
+from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
@@ -22,6 +22,8 @@ from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import titles_of
 from voting_site.form_validation import FormError, collect_errors, parse_text
+
+_MAX_TITLES: Final = 8
 
 
 @dataclass(frozen=True)
@@ -48,6 +50,8 @@ class Draw:
     @property
     def title(self) -> str:
         """The titles of the contests that the draw serves, with that of the question where they have several."""
+        if len(self.subjects) > _MAX_TITLES:
+            return _("One draw serves %(count)s ballots.") % {"count": len(self.subjects)}
         titles, found = titles_of(self.election), []
         for subject in self.subjects:
             contest = self.election.contest(subject.contest.partition(".")[0])

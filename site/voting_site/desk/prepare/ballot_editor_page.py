@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from django.http import HttpRequest
+from django.http import Http404, HttpRequest
 from django.utils.translation import gettext as _
 
 from evote.errors import ParameterError
@@ -19,12 +19,18 @@ from voting_site.desk import birth_dates
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import TEMPLATES
 from voting_site.desk.preference_limits import describe_limits
-from voting_site.desk.prepare import ballot_form, majority_quorum_fields, preference_form
-from voting_site.desk.prepare.ballot_form_to_draft import with_ballots
+from voting_site.desk.prepare import (
+    ballot_form,
+    contest_summary,
+    contests_page,
+    majority_quorum_fields,
+    preference_form,
+)
+from voting_site.desk.prepare.ballot_form_to_draft import with_ballots, with_one_ballot
 from voting_site.desk.prepare.ballot_option_parsing import SpecialNames, people_of_list
-from voting_site.desk.prepare.ballot_saving import removed_candidates, save_ballots
+from voting_site.desk.prepare.ballot_saving import has_template_ballots, removed_candidates, save_ballots
 from voting_site.desk.prepare.birth_dates_to_age_ranks import typed_dates
-from voting_site.desk.prepare.candidates_table import fill_from_table, sample_names
+from voting_site.desk.prepare.candidates_table import NOT_IN_FORM, fill_from_table, sample_names
 from voting_site.desk.prepare.candidates_upload import CandidatesUpload, earlier_menus
 from voting_site.desk.prepare.draft_pdf_attachments import is_stored, save_pdf
 from voting_site.desk.prepare.optimistic_locking import digest_of, verify_current
@@ -33,14 +39,10 @@ from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError, collect_errors, read_upload
 
 
-def _has_template_ballots(status: ElectionStatus) -> bool:
-    return status.desk_election.holds_samples("ballots") and status.notes.example in TEMPLATES
-
-
 def initial_form(status: ElectionStatus) -> list[ballot_form.BallotForm]:
     """Return the ballot-editing form before any edit: from the template for a new election, else from its draft."""
     draft = status.desk_election.office.draft
-    if _has_template_ballots(status):
+    if has_template_ballots(status):
         return ballot_form.from_template(draft, TEMPLATES[status.notes.example])
     return ballot_form.from_draft(draft, WorksCouncil(status.desk_election.folder).details().sexes)
 
@@ -49,12 +51,26 @@ def initial_form(status: ElectionStatus) -> list[ballot_form.BallotForm]:
 def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
     """Handle the page for editing ballots and candidates; return whether the election draft was saved.
 
-    It takes file uploads, the editing buttons and the save button.
+    Where the contests come from a table, the page is their summary, from which one or all of them can be edited.
     """
+    if contests_page.is_asked_for(request, status):
+        return contests_page.handle(request, status, context)
+    context["to_step"] = "ballot" in request.GET
+    return _edit(request, status, context)
+
+
+def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]) -> bool:
+    """Take the editor's file uploads, its editing buttons and its save button."""
     desk_election, draft, form = status.desk_election, status.desk_election.office.draft, request.POST
-    ballots = ballot_form.assign_keys(ballot_form.from_form(form) if form else initial_form(status))
+    ballots = ballot_form.from_form(form) if form else initial_form(status)
+    if only := request.GET.get("ballot"):
+        ballots = [ballot for ballot in ballots if ballot.was == only]
+        if not ballots:
+            raise Http404
+    context |= {"only": only, "takes_table": contest_summary.takes_table(status)}
+    ballot_form.assign_keys(ballots)
     people = [candidate for option in draft.options for candidate in option.candidates]
-    entered = [] if _has_template_ballots(status) else people
+    entered = [] if has_template_ballots(status) else people
     invented = {candidate.name for candidate in entered if is_invented(candidate)}
     names = SpecialNames(
         invented | sample_names() if draft.mode == "REAL" else (),
@@ -76,16 +92,13 @@ def ballots_page(request: HttpRequest, status: ElectionStatus, context: dict[str
         elif form:
             *_files, changed = collect_errors(
                 *(partial(_verify_file, desk_election, part) for part in parts),
-                partial(with_ballots, desk_election.folder, draft, ballots, names),
+                partial(
+                    with_one_ballot if only else with_ballots, desk_election.folder, draft, ballots, names
+                ),
             )
             if changed != draft:
                 verify_current(request, desk_election, "ballots")
-            is_new_copy = (
-                status.notes.copied_from and "ballots" in status.to_do
-            )  # its candidates are to change
-            removed = (
-                [] if is_new_copy or _has_template_ballots(status) else removed_candidates(draft, changed)
-            )
+            removed = removed_candidates(status, draft, changed)
             if removed and form.get("agreed") != digest_of(removed):
                 context |= {"leaving": removed, "agreed": digest_of(removed), "focus": "leaving"}
                 return False
@@ -135,7 +148,7 @@ def _read_table(
         if not ((reader.is_unclear or reader.lines.doubts) and reader.header.headings):
             raise
     finally:
-        context |= upload.context(has_filled="filled" in context)
+        context |= upload.context(has_filled="filled" in context, unused=NOT_IN_FORM)
     return "filled" in context
 
 

@@ -82,6 +82,12 @@ def with_ballots(
     return draft.replace(contests=paired, counting=draft.counting.replace(units=units))
 
 
+def with_one_ballot(folder: Path, draft: Draft, ballots: Sequence[BallotForm], names: SpecialNames) -> Draft:
+    """Like `with_ballots`, for a form that holds only one of the draft's contests: the others stay as they are."""
+    edited = {contest.id: contest for contest in with_ballots(folder, draft, ballots, names).contests}
+    return draft.replace(contests=[edited.get(contest.id, contest) for contest in draft.contests])
+
+
 def _changed_elsewhere() -> FormError:
     return FormError(_("The draft was changed elsewhere. Open this page again."))
 

@@ -10,10 +10,17 @@ from evote.frontend.drafts import PLACEHOLDER_OPTION_ID, is_invented
 from evote.frontend.text import name_key
 from evote.manifest import AnyContest, Candidate, Draft, Option, verify_election
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.election_templates import titles_of
+from voting_site.desk.election_templates import TEMPLATES, titles_of
 from voting_site.desk.prepare import ballot_form
 from voting_site.desk.prepare.paper_fields import with_small_counts
 from voting_site.desk.roll import voter_import
+from voting_site.desk.status import ElectionStatus
+
+
+def has_template_ballots(status: ElectionStatus) -> bool:
+    """Tell whether the draft's contests are still a template's samples, which no page may show."""
+    template = TEMPLATES.get(status.notes.example)
+    return bool(template and not template.keeps_contests and status.desk_election.holds_samples("ballots"))
 
 
 def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, str]]:
@@ -27,11 +34,13 @@ def _candidates_of(contest: AnyContest) -> Iterator[tuple[Candidate | Option, st
             yield from ((candidate, party) for candidate in option.candidates or (option,))
 
 
-def removed_candidates(old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
+def removed_candidates(status: ElectionStatus, old: Draft, new: Draft) -> list[tuple[str, list[str]]]:
     """Return the candidates whom an edit would remove from the election draft, as pairs of contest title and names.
 
-    The sample candidates of a template are ignored.
+    The sample candidates of a template are ignored, and so are those of a new copy, which are meant to change.
     """
+    if has_template_ballots(status) or (status.notes.copied_from and "ballots" in status.to_do):
+        return []
     staying = Counter(
         (contest.id, name_key(candidate.name))
         for contest in new.contests

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field, replace
+from typing import Final
 
 from django.utils.translation import gettext as _
 from django.utils.translation import override
@@ -31,6 +32,9 @@ from voting_site.desk.prepare.ballot_form import (
 from voting_site.desk.prepare.candidate_lines import candidate_line, reserved_text
 from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS, FaultsWithHeadings
 from voting_site.form_validation import FormError, clean_line
+
+NOT_IN_FORM: Final = ("body", "section", "profession_de_foi")
+"""The columns for which the form has no place; `contests_page` reads them."""
 
 
 @dataclass
@@ -82,7 +86,9 @@ def fill_from_table(
         raise FormError(_("No question here has candidates."))
     models = [ballot for ballot in ballots if [part.kind for part in ballot.parts] == ["lists"]]
     faults = FaultsWithHeadings("The lists were not imported: {reason}.", "", "", headings=CANDIDATE_HEADINGS)
-    ignored = () if may_add else ("seats", "reserved")  # in a second round, these follow from the first
+    ignored = set(NOT_IN_FORM)
+    if not may_add:
+        ignored |= {"seats", "reserved"}  # in a second round, these follow from the first
     table = read_candidates(
         reader,
         list(forms),
@@ -249,7 +255,8 @@ def _filled(question_form: QuestionForm, entry: OptionForm, entered: TableList) 
     )
 
 
-def _sample_name(number: int) -> tuple[str, str]:
+def sample_name(number: int) -> tuple[str, str]:
+    """Return the last and the first name of a sample candidate in a spreadsheet template."""
     return _("Example"), f"{chr(ord('A') + number)}."
 
 
@@ -258,7 +265,7 @@ def sample_names() -> set[str]:
     found = set()
     for language in ("en", "fr"):
         with override(language):
-            found |= {f"{first} {last}" for last, first in map(_sample_name, range(3))}
+            found |= {f"{first} {last}" for last, first in map(sample_name, range(3))}
     return found
 
 
@@ -277,7 +284,7 @@ def template_csv(ballots: list[BallotForm]) -> bytes:
         is_shared = sum(other.title == ballot.title for other in ballots) > 1
         title = f"{ballot.title} – {ballot.college}" if is_shared else ballot.title
         rows += [
-            [title, list_name, *_sample_name(index), f"31/05/{1970 + index}", *[""] * len(more)]
+            [title, list_name, *sample_name(index), f"31/05/{1970 + index}", *[""] * len(more)]
             for index, list_name in enumerate(lists)
         ]
     return write_table(rows, separator=";", mark=True)

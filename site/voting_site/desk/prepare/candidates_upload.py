@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
+from collections.abc import Collection
 from dataclasses import dataclass, field
 from typing import Any, Final, Self
 
@@ -57,9 +58,10 @@ class CandidatesUpload:
             standing if standing in ("alone", "together") else "",
         )
 
-    def context(self, *, has_filled: bool) -> dict[str, Any]:
-        """Return what the page shows of how the file was read; nothing if it is no table."""
+    def context(self, *, has_filled: bool, unused: Collection[str] = ()) -> dict[str, Any]:
+        """Return what the page shows of how the file was read; nothing if it is no table. No menu offers `unused`."""
         preview, data = TablePreview.of(self.reader), self.reader.data
+        preview.columns = [column for column in preview.columns if column not in unused]
         state = {
             "data": base64.b64encode(data).decode() if len(data) <= _MAX_CARRIED_BYTES else "",
             "digest": hashlib.sha256(data).hexdigest(),

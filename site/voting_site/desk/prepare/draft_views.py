@@ -27,13 +27,19 @@ from voting_site.desk.election_templates import (
     titles_of,
     with_mode,
 )
-from voting_site.desk.prepare import candidates_table, key_policy_form, paper_fields, timetable_form
+from voting_site.desk.prepare import (
+    candidates_table,
+    contest_summary,
+    key_policy_form,
+    paper_fields,
+    timetable_form,
+)
 from voting_site.desk.prepare.ballot_editor_page import initial_form
 from voting_site.desk.prepare.optimistic_locking import locking_context, verify_current
 from voting_site.desk.prepare.repeated_forms import form_id, replacing_untouched_draft
 from voting_site.desk.prepare.setup_step_decorator import TITLES, setup_step, verify_no_session
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, get_or_post, render_page
-from voting_site.desk.roll import voter_spreadsheet_parsing
+from voting_site.desk.roll import voter_spreadsheet_parsing, voter_upload
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import (
@@ -87,7 +93,10 @@ def _create_from_form(request: HttpRequest) -> DeskElection:
     draft = first_draft(template, title, real="trial" not in form).replace(title=organiser or title)
     notes = {"organiser": organiser, "number_name": template.number_name, "form_id": form_id(form)}
     with replacing_untouched_draft(form, title):
-        return create(with_mode(draft, form), example=kind, to_do=list(STEPS), zone=zone, **notes)
+        created = create(with_mode(draft, form), example=kind, to_do=list(STEPS), zone=zone, **notes)
+        if template.rules:
+            voter_upload.set_rules(created, template.rules().to_csv())
+        return created
 
 
 def _earlier_elections() -> list[ElectionStatus]:
@@ -278,7 +287,9 @@ def statement(request: HttpRequest, status: ElectionStatus, file: str) -> HttpRe
 @require_GET
 @election_view
 def spreadsheet_template(request: HttpRequest, status: ElectionStatus, table: str) -> HttpResponse:
-    """Download the CSV template for voters or for candidates."""
+    """Download the CSV template for voters, for candidates, or for candidates with their contests."""
     if table == "electors":
         return download(voter_spreadsheet_parsing.template_csv(status.election), "electors.csv", "text/csv")
+    if table == "contests":
+        return download(contest_summary.template_csv(status), "candidates.csv", "text/csv")
     return download(candidates_table.template_csv(initial_form(status)), "candidates.csv", "text/csv")

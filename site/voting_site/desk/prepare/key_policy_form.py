@@ -11,10 +11,12 @@ from typing import Any, Final
 
 from django.utils.translation import gettext as _
 
-from evote.frontend.drafts import MAX_GROUP_SIZE
+from evote.demo import sample_key_policy
+from evote.frontend.drafts import MAX_GROUP_SIZE, civil_service_policy
 from evote.frontend.text import describe_quorum, name_key, role_name
 from evote.manifest import Group, KeyPolicy, Member
 from voting_site.desk.election_folders import claim_unique_name
+from voting_site.desk.election_templates import TEMPLATES
 from voting_site.desk_names import slug
 from voting_site.form_validation import (
     FormError,
@@ -76,7 +78,10 @@ def empty_form(example: str) -> BureauForm:
 
     Only elections between candidate lists have the role of delegate.
     """
-    other = "delegate" if example in ("works-council", "civil-service", "lists") else "trustee"
+    if example in TEMPLATES and TEMPLATES[example].regime == "fr-civil-service":
+        sample = from_policy(sample_key_policy())
+        return replace(sample, people=[("", role) for _name, role in sample.people])
+    other = "delegate" if example in ("works-council", "lists") else "trustee"
     return BureauForm([("", role) for role in (*_OFFICERS, other, other, other)])
 
 
@@ -105,12 +110,21 @@ def is_expressible(policy: KeyPolicy) -> bool:
     return not others or (len(others) == 1 and first.threshold == 1 and are_officers)
 
 
+def _is_civil_service_rule(bureau: BureauForm, policy: KeyPolicy) -> bool:
+    """Tell whether the form keeps the civil service's quorum, which the law sets although two groups can meet it."""
+    preset = from_policy(sample_key_policy())
+    is_preset = (bureau.rule, bureau.needed.strip()) == (preset.rule, preset.needed)
+    return is_preset and "delegates-two-thirds" in policy.shape_rules
+
+
 def page_context(bureau: BureauForm, policy: KeyPolicy, hidden_role: str = "") -> dict[str, Any]:
     """Return what the page shows: the form, the roles on offer, and a saved rule that the form cannot express."""
     roles = dict.fromkeys((*ROLES, *(member.role for _group, member in policy.members)))
     return {
         "bureau": bureau,
         "roles": [(role, role_label(role)) for role in roles if role != hidden_role],
+        "needs_delegates": "delegates-two-thirds" in policy.shape_rules,
+        "accepts_rivals": bureau.rivals and not _is_civil_service_rule(bureau, policy),
         "own_rule": not is_expressible(policy) and describe_quorum(policy),
     }
 
@@ -121,11 +135,14 @@ def to_policy(bureau: BureauForm, old: KeyPolicy) -> KeyPolicy:
     Trustees keep their ids. An unchanged form returns `old`.
     """
     bureau.needed = bureau.needed.strip()
+    bureau.rivals |= _is_civil_service_rule(bureau, old)
     rows = [row for row, (name, _role) in enumerate(bureau.people) if name.strip()]
     if replace(bureau, people=[bureau.people[row] for row in rows]) == from_policy(old):
         return old
     collect_errors(*(partial(_verify_name, bureau, row) for row in rows))
     officers, others = _members(bureau, old)
+    if _is_civil_service_rule(bureau, old):
+        return civil_service_policy([(member.name, member.role) for member in (*officers, *others)])
     size = max((trustee.index for trustee in others), default=0)
     if not bureau.needed and size:
         bureau.needed = str(size // 2 + 1)

@@ -81,6 +81,11 @@ def digest_of(value: object) -> str:
     return hashlib.sha256(repr(value).encode()).hexdigest()[:16]
 
 
+def revision_of(desk_election: DeskElection, page: str) -> str:
+    """Return the digest of the saved data that a page shows."""
+    return digest_of(_PAGE_STATE[page](desk_election))
+
+
 def locking_context(
     request: HttpRequest, desk_election: DeskElection, page: str, form_error: FormError | None
 ) -> dict[str, object]:
@@ -91,12 +96,12 @@ def locking_context(
     is_refused, shows_typed = isinstance(form_error, StaleFormError), page not in _SHOW_SAVED_STATE
     kept = shows_typed and not is_refused and request.POST.get("revision")
     return {
-        "revision": kept or digest_of(_PAGE_STATE[page](desk_election)),
+        "revision": kept or revision_of(desk_election, page),
         "stale": shows_typed and is_refused,
     }
 
 
 def verify_current(request: HttpRequest, desk_election: DeskElection, page: str) -> None:
     """Raise StaleFormError if the saved data has changed since the submitted form was opened."""
-    if request.POST.get("revision") not in (None, digest_of(_PAGE_STATE[page](desk_election))):
+    if request.POST.get("revision") not in (None, revision_of(desk_election, page)):
         raise StaleFormError(page)

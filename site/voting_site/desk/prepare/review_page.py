@@ -21,13 +21,14 @@ from evote.frontend.drafts import (
 from evote.manifest import Draft
 from evote.office import ReviewFinding
 from evote.web._hosting.screens.question_text import question_texts
-from voting_site.desk.prepare import issuer_files, voter_options
+from voting_site.desk.prepare import contest_summary, issuer_files, voter_options
 from voting_site.desk.prepare.key_policy_form import quorum_in_words, role_label
 from voting_site.desk.prepare.optimistic_locking import verify_current
 from voting_site.desk.prepare.setup_step_decorator import TITLES, setup_step
 from voting_site.desk.roll import voter_import, voter_upload
 from voting_site.desk.roll.vote_weight_privacy_check import weights_of
 from voting_site.desk.status import ElectionStatus
+from voting_site.desk.tie_rule_text import ties_in_words
 from voting_site.form_validation import FormError, translated
 
 _OF_SMALL_COUNTS: Final = ("rare-weights", "small-roll")
@@ -58,6 +59,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     context |= _summary(status, draft, left) | {
         "voter_options": chosen,
         "small": small,
+        "asks_audit": voter_options.is_audit_undecided(status, request.POST),
         "regimes": REGIMES if any(finding.kind == "guessed-regime" for finding in findings) else {},
         "findings": [
             (finding, _is_refused(finding), TITLES[finding.step])
@@ -82,6 +84,8 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
     verify_current(request, desk_election, "review")
     if must_choose and small not in ("publish", "withhold"):
         raise FormError(_("Choose what happens if very few people vote."), "small")
+    if context["asks_audit"]:
+        raise FormError(_("Choose whether voters are offered the ballot audit."), "ballot_audit")
     for finding in findings:
         if finding.kind in _OF_SMALL_COUNTS:
             raise FormError(translated(finding.text), "small")
@@ -141,7 +145,15 @@ def _summary(status: ElectionStatus, draft: Draft, left: list[str]) -> dict[str,
             "balance": WorksCouncil(desk_election.folder).balance(draft),
             "both": _double_candidates(draft),
         }
+        if contest_summary.is_summarised(status):
+            summary |= {"summary": contest_summary.summary_of(draft), "seat_rules": _seat_rules(draft)}
     return summary
+
+
+def _seat_rules(draft: Draft) -> list[tuple[str, str]]:
+    """Return each way of sharing seats and breaking ties that the contests have, once."""
+    texts = (text for contest in draft.contests for text in question_texts(contest, False))
+    return list(dict.fromkeys((text.rules, ties_in_words(text.question.tie_rule)) for text in texts))
 
 
 def _with_small_count_choice(draft: Draft, answer: str) -> Draft:

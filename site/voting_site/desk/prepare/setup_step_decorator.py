@@ -40,7 +40,8 @@ def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], boo
 
     The decorated function fills the template context and returns whether it saved.
 
-    After a save the view redirects to the next unfinished step; otherwise it renders the page with any error.
+    After a save the view redirects to the next unfinished step, or with `to_step` in the context to its own.
+    Otherwise it renders the page, or the context's `template`, with any error.
     """
     name = view.__name__.removesuffix("_page")
 
@@ -59,6 +60,8 @@ def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], boo
                     if noticed.sentences and name == "electors":
                         notices = map(translated, noticed.sentences.values())
                         backend().announce(request, " ".join(notices))
+                    if context.get("to_step"):
+                        return redirect(desk_election.page(name))
                     unfinished = backend().status(desk_election).to_do
                     return redirect(
                         desk_election.url
@@ -76,6 +79,6 @@ def setup_step(view: Callable[[HttpRequest, ElectionStatus, dict[str, Any]], boo
             **locking_context(request, desk_election, name, context.get("form_error")),
             "notices": noticed.sentences.values(),
         }
-        return render_page(request, name, status=status, **frame, **context)
+        return render_page(request, context.get("template", name), status=status, **frame | context)
 
     return wrapper

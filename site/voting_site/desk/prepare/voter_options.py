@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from evote.manifest import Draft
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.prepare.optimistic_locking import verify_current
+from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError
 
 _AUDIT_CHOICES: Final[dict[str, Literal[False] | None]] = {"on": None, "off": False}
@@ -24,6 +25,13 @@ def chosen(draft: Draft, form: Mapping[str, Any]) -> Draft:
     if (by_link, audit) == (bool(draft.sign_in), draft.ballot_audit):
         return draft
     return draft.replace(sign_in="link" if by_link else None, ballot_audit=audit)
+
+
+def is_audit_undecided(status: ElectionStatus, form: Mapping[str, Any]) -> bool:
+    """Tell whether the organiser has yet to answer. A civil service template has no audit only until they do."""
+    election = status.election
+    is_default = election.regime == "fr-civil-service" and election.ballot_audit is False
+    return is_default and "review" in status.notes.to_do and form.get("ballot_audit") not in _AUDIT_CHOICES
 
 
 def verify_permitted(draft: Draft, form: Mapping[str, Any]) -> None:

@@ -95,7 +95,7 @@ LIST_COLUMNS: Final = (
     ),
     Column(
         "seats",
-        ("nombre de sièges", "sièges", "sièges à pourvoir"),
+        ("seats to fill", "nombre de sièges", "sièges", "sièges à pourvoir"),
         optional=True,
         similar=("nb (de )?sieges",),
     ),
@@ -112,7 +112,7 @@ LIST_COLUMNS: Final = (
     Column("section", optional=True, similar=("(section )?discipline( section)?",), holds="group"),
     Column(
         "profession_de_foi",
-        ("campaign statement", "profession de foi"),
+        ("campaign statement", "election statement", "profession de foi"),
         optional=True,
         tidy=file_name_in,
         similar=("(fichier )?(de )?(la )?professions? de foi( pdf| fichier)?",),

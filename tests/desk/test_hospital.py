@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The hospital doctors' election on the desk, and other civil service elections whose contests come from a table."""
+# ruff: noqa: F811
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from desk.test_hosted_election import site  # noqa: F401
+from evote import BallotBox, Choice, encrypt_ballot
+from evote.manifest.hospital_election_drafts import hospital_draft
+from evote.office.setup.eligibility_rules import EligibilityRules
+from support import hospital_desk
+from support.desk_client import NOW, Laptop
+from support.desk_data import text_of_pdf
+from support.form_client import Tab, text_of
+from support.hospital_desk import FILES, TRUSTEES, name_bureau, read_candidates, read_electors
+from support.hosted_desk import CLOSES, HOUR, HOURS, OPENS, Bureau, Site
+
+MEDICINE = """Instance;Collège;Section;Liste;Nom;Date de naissance;Rang d’âge;Profession de foi
+CSN;Praticiens hospitaliers;Médecine;Chêne;Ada Roy;01/02/1970;2;chene.pdf
+CSN;Praticiens hospitaliers;Médecine;Érable;Bo Duc;01/02/1970;1;erable.pdf
+CSN;Hospitalo-universitaires;Médecine;Chêne;Cy Fay;03/04/1980;;chene.pdf
+"""
+COMMITTEES = """Instance;Collège;Section;Sièges;Liste;Nom;Date de naissance
+CSA;Tous les agents;;2;Alpha;Ada Roy;01/02/1970
+CSA;Tous les agents;;2;Beta;Bo Duc;02/03/1971
+CAP;Catégorie A;Technique;1;Alpha;Cy Fay;03/04/1972
+CAP;Catégorie A;Administrative;1;Beta;Di Gil;04/05/1973
+"""
+STAFF = """Matricule;Nom;Courriel;Scrutins;Section
+1;Eve Han;eve@example.org;CSA, CAP;Technique
+2;Fay Ito;fay@example.org;CSA, CAP;Administrative
+3;Gus Joy;gus@example.org;CSA;
+"""
+
+
+def test_hospital_candidates_are_imported_and_corrected_one_ballot_at_a_time(at: Laptop) -> None:
+    at.begin("hospital")
+    assert "CSN, Médecine Hospitalo-universitaires – 6 seats" in at.text
+    waiting = at.office.draft
+
+    read_candidates(at, MEDICINE.encode(), statements=False)
+    assert all(name in at.alert for name in ("chene.pdf", "erable.pdf"))
+    assert (
+        "notes.txt – This file is not a PDF"
+        in at.fill(statements=("notes.txt", b"x")).press("Read the files").alert
+    )
+    assert at.office.draft == waiting
+    for name in ("chene.pdf", "erable.pdf"):  # the table is not chosen again
+        at.fill(statements=(name, (FILES / "professions" / name).read_bytes()))
+    assert "24 ballots, 3 lists, 3 candidates" in at.press("Read the files").text
+    imported = at.office.draft
+    lists = imported.contest("csn-ph-medecine").lists
+    assert [option.candidates[0].age_rank for option in lists] == [2, 1]
+    assert (
+        at.office.attachments()[lists[0].professions[0].file]
+        == (FILES / "professions/chene.pdf").read_bytes()
+    )
+
+    # Nor are the PDFs chosen again.
+    read_candidates(at, MEDICINE.replace("Cy Fay", "Di Gil").encode(), statements=False)
+    assert "CSN, Médecine (Hospitalo-universitaires) – Cy Fay (Chêne)" in at.alert
+    assert at.office.draft == imported
+    replaced = at.press("Take them off, and save").office.draft
+    assert replaced.contest("csn-hu-medecine").lists[0].candidates[0].name == "Di Gil"
+    assert "Some ballots have no candidates yet" in at.press("Continue").alert
+
+    at.follow("Check or correct – CSN, Médecine (Praticiens hospitaliers)")
+    assert "Di Gil" not in at.text
+    at.fill({"b0-0-seats": 5}).press("Save this ballot")
+    assert "Praticiens hospitaliers – 5 seats" in at.text
+    assert at.office.draft.contests == tuple(
+        contest.replace(seats=5) if contest.id == "csn-ph-medecine" else contest
+        for contest in replaced.contests
+    )
+    assert at.step("ballots/?ballot=nowhere").response.status_code == 404
+    assert at.step("electors/").download("Download the rules") == EligibilityRules.of_cspm_2024().to_csv()
+
+
+def test_civil_service_election_starts_from_its_own_table(site: Site) -> None:
+    desk = site.desk.begin("civil-service", trial=False)
+    model = desk.follow("Several bodies, colleges or sections?").download("Download a model")
+    assert (
+        "Example is a made-up name"
+        in read_candidates(desk, model.replace(b"a.pdf", b""), statements=False).alert
+    )
+
+    one_ballot = "Liste;Nom;Date de naissance\nAlpha;Ada Roy;01/02/1970\n"
+    assert (
+        "does not make several ballots" in read_candidates(desk, one_ballot.encode(), statements=False).alert
+    )
+
+    desk.step("ballots/").read((COMMITTEES + COMMITTEES.splitlines()[1]).encode())  # the editor hands it over
+    assert "may give the same person twice" in desk.alert
+    assert desk.office.draft.contests[0].id == "comite"
+    assert "3 ballots, 4 lists, 4 candidates" in desk.press("Use these lines").text
+    desk.press("Continue").save(HOURS).read(STAFF.encode())
+    titles = {contest.id: contest.title for contest in desk.office.draft.contests}
+    assert [[titles[slot.contest] for slot in voter.slots] for voter in desk.office.voters()] == [
+        ["CAP, Technique", "CSA, Tous les agents"],
+        ["CAP, Administrative", "CSA, Tous les agents"],
+        ["CSA, Tous les agents"],
+    ]
+
+    assert "from 4 to" in name_bureau(desk.step("bureau/"), count=5).alert
+    policy = name_bureau(desk).office.draft.policy
+    assert [(group.threshold, group.size) for group in policy.groups] == [(1, 2), (2, 4)]
+    assert "delegates-two-thirds" in policy.shape_rules
+
+    assert desk.office.draft.ballot_audit is False
+    assert not desk.page.select("[name=ballot_audit][checked]")
+    assert "cannot test that their device encrypts" in desk.text
+    assert (
+        "Choose whether voters are offered" in desk.fill(small="publish").press("Submit the election").alert
+    )
+    assert desk.fill(ballot_audit="on").press("Update the preview").office.draft.ballot_audit is None
+
+
+@pytest.mark.e2e
+def test_hospital_election_goes_from_the_example_files_to_destroyed_shares(
+    site: Site, tmp_path: Path
+) -> None:
+    desk = read_candidates(site.desk.begin("hospital", "Praticiens"))
+    assert "24 ballots, 69 lists, 810 candidates" in desk.text
+    imported = desk.office.draft
+    assert [contest.id for contest in imported.contests] == [one.id for one in hospital_draft(NOW).contests]
+    assert desk.follow("Add or remove a ballot").save().office.draft == imported
+
+    read_electors(desk.save(HOURS))
+    assert all(words in desk.text for words in ("CSN, Médecine (Hospitalo-universitaires)", "Disponibilité"))
+    hospital_desk.submit(name_bureau(desk.press("Continue")))
+    bureau = Bureau(desk.office.folder, tmp_path / "bureau")
+    bureau.join()
+    bureau.sign_all(*TRUSTEES)
+    address = site.look().page.find(id="address").text
+    assert "ordinal" in text_of(Tab(desk.application, language="fr").visit(f"{address}sign-in/").page.main)
+
+    site.move_to(OPENS)
+    with BallotBox.open(desk.office.folder) as box:
+        contest = box.public.manifest.contest("cspm-2")
+        voters = [
+            one.id for one in desk.office.voters() if any(slot.contest == contest.id for slot in one.slots)
+        ]
+        for voter in voters[:3]:
+            ballot = encrypt_ballot(box.public, box.slot(voter, contest.id), Choice.list(contest.lists[0].id))
+            box.cast(voter, ballot.to_bytes())
+    site.move_to(CLOSES + HOUR)
+    bureau.sign_all(*TRUSTEES)
+    site.return_at(CLOSES + 2 * HOUR)
+    assert contest.lists[0].candidates[0].name in text_of_pdf(desk.download("Download the minutes"))
+
+    desk.follow("Close the file").fill(confirm=True).press("Close the file")
+    bureau.play(*TRUSTEES, steps=("destroy",))
+    assert desk.step("close/").text.count("destroyed") == len(TRUSTEES)
