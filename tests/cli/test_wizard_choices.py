@@ -32,7 +32,7 @@ from evote.wizard.lot_drawing_steps import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.results_summary import show_contest_result
 from evote.wizard.runner import GuidedStep, QuitSession
-from evote.wizard.share_operations import ConcurrentChange, SharePrompt
+from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
 from evote.wizard.tally import TallySession
 from evote.wizard.trustee_machine_session import run_trustee_session
 from evote.wizard.ui import GoBack, current_ui

@@ -57,7 +57,7 @@ def stage(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Callable[
 
     def copy(name: str) -> Path:
         own = copy_folder(shared := built(name), tmp_path / name)
-        for note in own.rglob("shares-folders"):  # or the test would hand out the shared stage's files
+        for note in own.rglob("shares-*"):  # or the test would hand out the shared stage's files
             note.write_text(note.read_text().replace(str(shared), str(own)))
         return own
 

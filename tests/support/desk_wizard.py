@@ -85,7 +85,7 @@ class Room:
         if remarks is not None and not self.remarked:
             chosen = remarks
         elif not people and chosen is None:
-            chosen = first("Nobody else will sign or add observations: end the log")
+            chosen = first("Nobody else will sign or add observations: end the log", "Nobody else signs")
         if asked.startswith(self.says("Drawn in place {place}:")):
             chosen = 0
         elif enough is not None and len(people) <= 2:
@@ -101,6 +101,9 @@ class Room:
         self.at.reply(".button", text=OBSERVATION)
 
     def _secret(self, who: str, _: str, form) -> None:
+        if self.counting and who == ABSENT:
+            self.at.reply("[name=back]")
+            return
         wrong = self.counting and who == FORGETFUL and not self.mistyped
         self.mistyped |= wrong
         self.typed.append(who)
@@ -116,5 +119,8 @@ class Room:
         self.at.reply("[data-then]")
 
     def _share(self, who: str, *_: object) -> None:
+        if self.counting and who == ABSENT:
+            self.at.reply("[name=back]")
+            return
         assert who == DOWNLOADER, self.heard[-1]
         self.at.give_share(("mine.share", (self.downloads / "mine.share").read_bytes()))

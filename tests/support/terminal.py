@@ -16,6 +16,7 @@ import pexpect
 from support.waiting import DEADLINE
 
 _CONTROL = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
+CALLED = "the other choices or to quit, just press Enter."
 SURROUNDINGS = {"TZ": "Europe/Paris", "COLUMNS": "80", "LC_ALL": "C.UTF-8"}
 
 
@@ -48,8 +49,10 @@ class BaseTerminal(ABC):
         self.type(secret)
 
     def choose(self, words: str) -> None:
-        """Wait for a menu, and choose the first item that holds some words."""
-        self.see("Your choice (number):")
+        """Wait for a menu, and choose the first item that holds some words; a trustee who is called asks for the menu."""
+        if self.see("Your choice (number):", CALLED) == CALLED:
+            self.answer("(hidden):")
+            self.see("Your choice (number):")
         lines = self.text[self.text.rindex("\n\n") :].splitlines()
         self.type(next(line.split(".")[0].strip() for line in lines if words in line))
 

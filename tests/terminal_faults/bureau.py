@@ -20,6 +20,8 @@ RECEIPTS = "{offer}. Paste them, and finish with an empty line; with none, just 
 HAT = "Is this what came out of the hat?"
 HERE, SIGNS = "{who}, at this machine", "{who} signs, at this machine"
 ADD = "Add or correct observations; anyone who has signed must sign again"
+CALLED = "For another trustee, another file, the other choices or to quit, just press Enter."
+CORRECT = "A draw from a hat was entered wrongly: correct it"
 STICK = "A trustee uses their own machine: carry the files on a spare USB stick"
 LATER = "Later: quit now, keeping everything done so far"
 YES_OR_NO = (
@@ -78,6 +80,11 @@ class Bureau:
     windows: list[Window] = field(default_factory=list)
     questions: int = 0
 
+    @property
+    def wants_menu(self) -> bool:
+        """Whether they have something else to do than to come when called."""
+        return self.ways[0] in (ADD, CORRECT, STICK)
+
     def sit(self, *command: str, holder: str = "") -> Sitting:
         return Sitting(self, command, holder)
 
@@ -103,7 +110,6 @@ class Sitting:
             "Type it again:": lambda: self.secret + "x" * self._once("mistyped"),
             SHARE: self._stick,
             OWN_SHARE: (bureau.folder / "sticks" / holder).as_uri,
-            "Plug in the USB stick of {who}, then press Enter.": self._plug_in,
             "Its folder:": self._folder,
             "Participant's name:": lambda: (
                 "Claire Petit" if "Paul" in self._last("Committed so far: {names}.") else "Paul Garnier"
@@ -262,6 +268,8 @@ class Sitting:
 
     def _code(self) -> str:
         trustee = self._named()
+        if self.shows(CALLED) and (trustee in self.bureau.absent or self.bureau.wants_menu):
+            return ""
         if self._once("Caps Lock"):
             return code_of(trustee).upper()
         aloud = pattern(self.bureau.language, "What is signed, to compare aloud:") + "((?: [0-9a-f]{4}){16})"
@@ -275,14 +283,12 @@ class Sitting:
         return f"'{self.bureau.folder}/sticks/{other if self._once('mixed up') else trustee}'"
 
     def _folder(self) -> str:
+        if self.shows("Plug in the USB stick of {who}."):
+            self.holder = self._named()
+            (self.bureau.folder / "sticks" / self.holder).mkdir(parents=True, exist_ok=True)
         taken = [
             one.parent.name
             for one in self.bureau.folder.glob("sticks/*/*.share")
             if one.parent.name != self.holder
         ]
         return f"sticks/{taken[0] if taken and self._once('mixed up') else self.holder}"
-
-    def _plug_in(self) -> str:
-        self.holder = self._named()
-        (self.bureau.folder / "sticks" / self.holder).mkdir(parents=True, exist_ok=True)
-        return code_of(self.holder)  # too early

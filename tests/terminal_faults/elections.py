@@ -26,12 +26,11 @@ from evote.manifest.templates import small_list_election
 from evote.office.setup.election_folder_creation import create_election_folder
 from evote.record.signed_acts import Closing, MinutesAct, Opening, Seal
 from support.real_mode_drafts import renamed
-from terminal_faults.bureau import ADD, HERE, SIGNS, STICK, Bureau
+from terminal_faults.bureau import ADD, CORRECT, HERE, SIGNS, STICK, Bureau
 from terminal_faults.shell_terminal import flat
 
 ROOT, FOLDER, DAY = Path(__file__).parents[2], "mon élection", 86400
 BY_HAND = "Lots were drawn by hand, from a hat: enter what was drawn"
-CORRECT = "A draw from a hat was entered wrongly: correct it"
 READ_OUT, SIGNED = "This is what the bureau signs:", "Signed by {who}."
 USUAL = [
     "To each trustee's USB stick or folder in turn (recommended)",

@@ -75,7 +75,8 @@ def _deal_and_check(told: Tutorial) -> None:
         "La clé n'a pas encore été générée. Le bureau relance la commande, sans avoir à réimporter la liste\n"
         "électorale. Chacun saisit deux fois son code à l'abri des regards et reçoit son fragment sur sa\n"
         "clé USB. Paul Garnier se trompe de dossier, mais le logiciel l'avertit avant d'écrire quoi que ce\n"
-        "soit."
+        "soit. Le logiciel appelle ensuite chacun par son nom et ne lui demande que son code ; la touche\n"
+        "Entrée seule affiche le menu."
     )
     with told.sit("ceremony", "repetition") as person:
         person.agree("Is all of this correct?")
@@ -85,7 +86,6 @@ def _deal_and_check(told: Tutorial) -> None:
             person.type_hidden("Type it again:", code(trustee))
         for trustee in NAMES:
             (told.folder / "cles" / trustee).mkdir(parents=True)
-            person.answer("Plug in the USB stick of {who}, then press Enter.", "")
             if trustee == "garnier":
                 person.answer("Its folder:", "cles/granier")
                 person.agree(
@@ -93,9 +93,10 @@ def _deal_and_check(told: Tutorial) -> None:
                     yes=False,
                 )
             person.answer("Its folder:", f"cles/{trustee}")
-        for trustee in SHARERS[:2]:
-            person.come(trustee, HERE)
+        for trustee in SHARERS[:3]:
+            person.type_code(trustee)
             person.see("{who} has contributed to the drill.")
+        person.ask_for_menu("petit")
         person.choose("Later: quit now, keeping everything done so far")
         assert person.terminal.end() == 1
     told.explain("Le bureau peut faire le point à tout moment :")
@@ -107,16 +108,16 @@ def _deal_and_check(told: Tutorial) -> None:
     with told.sit("ceremony", "repetition") as person:
         pulled = told.folder / "cles" / "petit"
         pulled.rename(told.folder / "poche")
-        person.choose(HERE, who=NAMES["petit"])
-        person.answer("Share file of {name}:", "cles/petit/petit.share", name=NAMES["petit"])
+        person.type_code("petit")
         person.see("That did not work: {reason}")
         (told.folder / "poche").rename(pulled)
         person.choose("Another trustee first")
-        for trustee in SHARERS[2:]:
-            person.come(trustee, HERE)
-            person.see("{who} has contributed to the drill.")
-        for trustee in SHARERS[:-1]:
-            person.come(trustee, HERE)
+        person.come("roux", HERE)
+        person.type_code("fontaine")
+        person.come("petit", HERE)
+        person.see("{who} has contributed to the drill.")
+        for trustee in (one for one in SHARERS if one != "petit"):
+            person.type_code(trustee)
             person.see("{who} has posted the drill shares.")
         person.see("The key opens with every required quorum.")
         _seal_and_open_in(person)
@@ -124,14 +125,19 @@ def _deal_and_check(told: Tutorial) -> None:
 
 def _seal_and_open_in(person) -> None:
     person.agree("Does the bureau agree to seal this?")
-    for trustee in ("lefevre", "moreau", "roux"):
-        person.come(trustee, SIGNS)
-        person.see("Signed by {who}.")
+    _sign(person, "lefevre", "moreau", "petit")
     person.agree("Open the vote now?")
-    for trustee in ("garnier", "noel", "petit"):
-        person.come(trustee, SIGNS)
-        person.see("Signed by {who}.")
+    _sign(person, "lefevre")
+    person.ask_for_menu("moreau")
+    person.come("noel", SIGNS)
+    _sign(person, "petit")
     assert person.terminal.end() == 0
+
+
+def _sign(person, *trustees: str) -> None:
+    for trustee in trustees:
+        person.type_code(trustee)
+        person.see("Signed by {who}.")
 
 
 def _seal_and_open(told: Tutorial) -> None:
@@ -160,28 +166,29 @@ def _close_and_decrypt(told: Tutorial) -> None:
     told.explain(
         "Le soir, une seconde commande guide le bureau de la clôture à la vérification du résultat. En\n"
         "principe, chaque détenteur utilise sa propre machine et les fichiers circulent sur clé USB. Ici,\n"
-        "le bureau opte pour une machine commune, ce que mentionnera le procès-verbal. Philippe Moreau se\n"
+        "le bureau opte pour une machine commune, ce que mentionnera le procès-verbal. La présidente\n"
+        "et le secrétaire, occupés, laissent passer les délégués. Philippe Moreau se\n"
         "trompe deux fois de code, puis la clé USB de Claire Petit est débranchée. Trois délégués ne\n"
         "suffisent pas à atteindre le quorum : il faut aussi le président ou le secrétaire. Enfin, une\n"
         "coupure de courant survient en plein déchiffrement."
     )
     told.now = CLOSES + 600
     with told.sit("tally", "repetition", until_the_power_fails=True) as person:
-        for trustee in ("garnier", "moreau", "fontaine"):
-            person.come(trustee, SIGNS)
-            person.see("Signed by {who}.")
+        _sign(person, "lefevre", "moreau", "petit")
         person.choose("Trustees work at this machine: a common machine, which the minutes will record")
         person.agree(
             "A common machine could record what is typed into it. Does the bureau want everyone to use this one?"
         )
+        person.ask_for_menu("lefevre")
         person.come("moreau", HERE, "nuage tambour cuivre")
         person.type_code("moreau", "tambour cuivre nuage")
         person.type_code("moreau")
         person.see("{who} has decrypted their part.")
         pulled = told.folder / "cles" / "petit"
         pulled.rename(told.folder / "poche")
+        person.ask_for_menu("garnier")
         person.choose(HERE, who=NAMES["petit"])
-        person.answer("Share file of {name}:", "cles/petit/petit.share", name=NAMES["petit"])
+        person.answer("Share file of {name}:", "", name=NAMES["petit"])
         person.see("That did not work: {reason}")
         (told.folder / "poche").rename(pulled)
         person.choose("Try again")
@@ -197,7 +204,7 @@ def _close_and_decrypt(told: Tutorial) -> None:
 def _finish(told: Tutorial) -> None:
     told.explain(
         "Une fois le courant rétabli, la même commande reprend la séance là où elle s'était arrêtée. Le\n"
-        "bureau inscrit une réclamation au procès-verbal et le signe. Un détenteur détruit son fragment,\n"
+        "bureau inscrit une réclamation au procès-verbal et tous le signent. Un détenteur détruit son fragment,\n"
         "puis le dossier public est vérifié une dernière fois."
     )
     with told.sit("tally", "repetition") as person:
@@ -205,14 +212,12 @@ def _finish(told: Tutorial) -> None:
         person.agree(
             "A common machine could record what is typed into it. Does the bureau want everyone to use this one?"
         )
-        person.come("lefevre", HERE)
+        person.type_code("lefevre")
         person.agree("Are there observations or complaints to enter in the minutes?")
         person.answer("> ", "La déléguée Fontaine signale que la salle a ouvert dix minutes en retard.")
         person.answer("> ", "")
         person.choose("They are complete and correct")
-        for trustee in ("lefevre", "petit", "fontaine"):
-            person.come(trustee, SIGNS)
-            person.see("Signed by {who}.")
+        _sign(person, "lefevre", "moreau", "petit", "garnier", "roux", "fontaine")
         person.choose(HERE, who=NAMES["roux"])
         person.agree("Destroy the share of {name} for good?")
         person.bring("roux")

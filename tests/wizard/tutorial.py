@@ -232,13 +232,17 @@ class Person:
         self.terminal.type(found.split(".")[0].strip())
 
     def come(self, trustee: str, way: str, secret: str = "") -> None:
-        """Come to the machine with one's share and code."""
+        """Come from the menu, with one's share and code."""
         self.choose(way, who=NAMES[trustee])
         self.bring(trustee, secret)
 
+    def ask_for_menu(self, called: str) -> None:
+        """Press Enter instead of the code of the trustee who is called."""
+        self.type_hidden("Activation code for {name} (hidden):", "", name=NAMES[called])
+
     def bring(self, trustee: str, secret: str = "") -> None:
-        """Name one's share file and type one's code."""
-        self.answer("Share file of {name}:", f"cles/{trustee}/{trustee}.share", name=NAMES[trustee])
+        """Accept the share file that is suggested, and type one's code."""
+        self.answer("Share file of {name}:", "", name=NAMES[trustee])
         self.type_code(trustee, secret)
 
     def type_code(self, trustee: str, secret: str = "") -> None:

@@ -16,11 +16,13 @@ from evote.cli.terminal.i18n import Refusal, translated
 from evote.cli.terminal.prompts import show_command, tell
 from evote.cli.terminal.raw_keyboard_input import keyboard, signal_handler
 from evote.errors import EvoteError, StateError
+from evote.manifest.regime import regime_of
 from evote.office.organiser_api import Office
 from evote.phrases import Phrase
 from evote.record.log_entry import LogPhase
 from evote.record.sealed_election_data import verify_not_cancelled
 from evote.wizard.election_setup_session import run_ceremony
+from evote.wizard.result_steps import undestroyed
 from evote.wizard.runner import PROGRESS_SAVED, QuitSession, quit_session
 from evote.wizard.sealing import show_election_id
 from evote.wizard.tally import run_tally
@@ -79,6 +81,12 @@ def run_tally_wizard(directory: Path, actor: str) -> None:
     show_command("evote minutes {directory} --out minutes", directory=office.folder)
     tell("Publish the record folder so that others can verify it:")
     show_command("evote verify {record}", record=office.record)
+    tell("If the vote was held on a voting site, publish the results there:")
+    show_command("evote-site publish-results SITE")
+    election = office.election
+    if undestroyed(office.folder, election.keys) and not regime_of(election.manifest).keeps_shares:
+        tell("To destroy the remaining shares, run the session again, before the bundle is made:")
+        show_command("evote tally {directory}", directory=office.folder)
     tell("Create the bundle to be kept for two years:")
     show_command("evote archive {directory} --out FILE", directory=office.folder)
 

@@ -32,7 +32,7 @@ from evote.wizard.dkg_menus import host_dkg
 from evote.wizard.dkg_steps import CANCEL_DEAL, HELP_WRITING, DkgInterrupted, show_key_fingerprint
 from evote.wizard.prompts import ask_folder, choose, confirm, tell, tell_in_terminal, waiting
 from evote.wizard.runner import LATER, QuitSession, run_with_retry
-from evote.wizard.share_operations import SharePrompt
+from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.ui import GoBack, current_ui
 
 HANDOVER_DESCRIPTION: Final = Phrase(
@@ -66,6 +66,7 @@ def deal_guided(
         if isinstance(left, DkgInterrupted) or current_keys(directory) != before:
             raise
         raise QuitSession(_OLD_KEY if before else _NO_KEY) from None
+    visitors.remember(read_keys(directory), deal.written())
     if not deal.dealt_elsewhere:
         show_key_fingerprint(read_keys(directory))
 
@@ -139,6 +140,10 @@ class _GuidedDeal:
         run_with_retry(write, help_text=HELP_WRITING, later=CANCEL_DEAL)
         return self.visitors.files[member.id]
 
+    def written(self) -> dict[str, Path]:
+        """Return the share files that this deal wrote, by trustee id."""
+        return {trustee: self.visitors.files[trustee] for trustee in self._files}
+
     def close(self) -> None:
         """Stop the spinner; if the new election key was not saved, delete its share files where still reachable."""
         self._spinner.close()
@@ -206,7 +211,8 @@ def hand_over_guided(directory: Path, draft: Draft, visitors: SharePrompt) -> bo
     member, source, file = left[chosen]
     with suppress(GoBack):
         take = partial(current_ui().deliver_share, describe_member(member))
-        visitors.files[member.id] = hand_over(source, file, _ask_folder_of(member), take)
+        path = hand_over(source, file, _ask_folder_of(member), take)
+        visitors.remember(read_keys(directory), {member.id: path})
     if not unclaimed_share_files(directory):
         tell(
             "Every trustee has their share, and those in {folder} are overwritten. Destroy any copy of that folder.",

@@ -46,7 +46,6 @@ from evote.wizard.dealer_key_generation_steps import (
     remind_of_handover,
 )
 from evote.wizard.dkg_steps import HELP_WRITING, show_key_fingerprint
-from evote.wizard.duty_dialogue import DutyDialogue
 from evote.wizard.lot_drawing_steps import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import (
@@ -63,8 +62,9 @@ from evote.wizard.regime_choice import mention_missing_regime, offer_regimes
 from evote.wizard.roll_reading import read_roll_asking
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep, QuitSession, SessionPlan, run_session
 from evote.wizard.sealing import SealingSteps, show_review
-from evote.wizard.share_operations import ConcurrentChange, SharePrompt, take_part_in_drill
-from evote.wizard.signing import AT_THIS_MACHINE, trustee_menu, usb_drive_entry
+from evote.wizard.share_operations import take_part_in_drill
+from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
+from evote.wizard.signing import AT_THIS_MACHINE, trustee_menu, turn_with_retry, usb_drive_entry
 from evote.wizard.ui import WizardUI, current_ui, using_ui
 
 
@@ -86,7 +86,7 @@ def run_ceremony(office: Office, ui: WizardUI) -> None:
     if RecordFolder(office.record).is_cancelled():
         verify_not_cancelled(office.election)
     with using_ui(ui):
-        CeremonySession(office, SharePrompt(office.folder, dialogue=DutyDialogue.at(office))).run()
+        CeremonySession(office, SharePrompt.at(office)).run()
 
 
 @dataclass(slots=True)
@@ -137,7 +137,10 @@ class CeremonySession:
                 if offer_regimes(self.office):
                     return  # the draft is shown again, with its rules
                 tell_in_terminal(
-                    "Correct {path} with a text editor, then continue.", path=self.office.folder / DRAFT_FILE
+                    "To correct the lists, the bureau or the hours, run evote setup {directory} with --candidates, "
+                    "--bureau, --opens or --closes. Anything else can be corrected in {path} with a text editor.",
+                    directory=self.office.folder,
+                    path=self.office.folder / DRAFT_FILE,
                 )
                 raise QuitSession
             self.looked_at = True
@@ -213,10 +216,7 @@ class CeremonySession:
                 return
             change = describe_trustee_change(keys, draft)
             tell("{change} Every trustee needs a share of a new key.", change=change)
-            restored = wording_for_ui(
-                terminal=Phrase("That was a mistake, and manifest.json is restored: check again"),
-                page=Phrase("That was a mistake, and the bureau is as before: check again"),
-            )
+            restored = Phrase("That was a mistake, and the bureau is as before: check again")
             anew = partial(self._deal_anew, draft, keys)
             offer("What now?", [(Phrase("Deal a new key"), anew), (restored, lambda: None), QUIT_ENTRY])
 
@@ -276,14 +276,18 @@ class CeremonySession:
         )
 
     def _offer_drill_turn(self, draft: Draft, missing: Sequence[str]) -> None:
-        """Show the test decryption's menu: a trustee takes their turn, files go by USB drive, or a new key is made."""
+        """Call the next trustee to the test decryption, or offer other trustees, files by USB drive and a new key."""
         keys = read_verified_keys(self.office.folder, draft)
         due = [trustee for trustee in keys.trustees if trustee.id in missing]
         spare = [trustee for trustee in keys.trustees if trustee.role == "substitute" and trustee not in due]
         absent = wording_for_ui(terminal=_ABSENT, page=_ABSENT_ON_A_PAGE)
         open_share = partial(self._open_share, keys)
+
+        def take_part(trustee: TrusteeRecord) -> None:
+            take_part_in_drill(open_share(trustee))
+
         entries: list[MenuEntry] = [
-            *trustee_menu(AT_THIS_MACHINE, due, lambda who: take_part_in_drill(open_share(who)), _HELP_DRILL),
+            *trustee_menu(AT_THIS_MACHINE, due, take_part, _HELP_DRILL),
             *trustee_menu(_TO_CHECK, spare, open_share, _HELP_DRILL),
             usb_drive_entry(self.office.folder, Phrase("evote ceremony FOLDER"), _HELP_DRILL),
             (_NEW_KEY, partial(self._deal_anew, draft, keys)),
@@ -291,7 +295,8 @@ class CeremonySession:
             QUIT_ENTRY,
         ]
         try:
-            offer("Who is next?", entries)
+            if not self.share_prompt.call_next(keys, due, _NEXT, turn_with_retry(take_part, _HELP_DRILL)):
+                offer("Who is next?", entries)
         except ConcurrentChange:
             tell("A key has been dealt in another window; the session continues with that one.")
             self.share_prompt.files.clear()
@@ -329,11 +334,13 @@ class CeremonySession:
             deal_guided(self.office.folder, draft, self.share_prompt, self.office.actor, keys)
 
 
+_NEXT = Phrase("Next for the drill: {who}.")
 _TO_CHECK = Phrase("{who}, at this machine: only to check the share")
 _NEW_KEY = Phrase("A share or a code is lost or faulty: deal a new key")
 _ABSENT = Phrase(
     "Every share must take part in the drill. The substitute can act for an absent trustee, or you can take them the "
-    "files on a USB stick. Otherwise, replace the trustee in manifest.json: this session then offers a new key."
+    "files on a USB stick. Otherwise, replace the trustee, with evote setup --bureau or in manifest.json: this "
+    "session then offers a new key."
 )
 _ABSENT_ON_A_PAGE = Phrase(
     "Every share must take part in the drill. The substitute can act for an absent trustee, or you can take them the "

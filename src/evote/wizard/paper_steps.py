@@ -42,7 +42,7 @@ from evote.wizard.prompts import (
     tell_in_terminal,
 )
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep, run_with_retry
-from evote.wizard.share_operations import SharePrompt
+from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.signing import HELP_SHARES, collect_signatures, with_signatures
 from evote.wizard.typed_time import parse_time
 from evote.wizard.ui import current_ui

@@ -71,7 +71,6 @@ from evote.wizard.remote_remarks import RemoteRemarks
 from evote.wizard.result_steps import DESTRUCTION_DESCRIPTION, undestroyed, verify_finished_record
 from evote.wizard.runner import QUIT_ENTRY, QuitSession
 from evote.wizard.share_operations import (
-    SharePrompt,
     destroy_share,
     read_out_act,
     sign_acts,
@@ -79,6 +78,7 @@ from evote.wizard.share_operations import (
     verify_duty,
     warn_before_destroying,
 )
+from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.signing import AT_THIS_MACHINE, HELP_SHARES, is_still_pending, trustee_menu, usb_drive_entry
 from evote.wizard.ui import current_ui
 

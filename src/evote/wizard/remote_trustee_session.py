@@ -77,7 +77,8 @@ from evote.wizard.remote_stage_text import (
 )
 from evote.wizard.remote_trustee_files import TrusteeFiles
 from evote.wizard.runner import LATER, QuitSession, Result, choose_or_quit, run_with_retry
-from evote.wizard.share_operations import SharePrompt, destroy_share, open_with_code, warn_before_destroying
+from evote.wizard.share_operations import destroy_share, warn_before_destroying
+from evote.wizard.share_prompt import SharePrompt, open_with_code
 from evote.wizard.signing import HELP_SHARES
 from evote.wizard.ui import GoBack, current_ui
 

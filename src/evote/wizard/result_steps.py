@@ -15,6 +15,7 @@ from evote.documents.bureau_members_text import describe_members
 from evote.errors import StateError
 from evote.languages import translate
 from evote.manifest.regime import regime_of
+from evote.office.ceremony.quorum_decryption_drill import position_of
 from evote.office.ceremony.share_check_and_destruction import read_destructions
 from evote.office.count.pipeline import Outcome
 from evote.office.count.provisional_results import read_provisional_results
@@ -31,20 +32,23 @@ from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import MenuEntry, confirm, offer, progress_bar, show_lines, tell
 from evote.wizard.results_summary import show_results
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep
-from evote.wizard.share_operations import RETENTION_ADVICE, SharePrompt, destroy_share
+from evote.wizard.share_operations import RETENTION_ADVICE, destroy_share
+from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.signing import (
     AT_THIS_MACHINE,
     HELP_SHARES,
     collect_signatures,
     trustee_menu,
+    turn_with_retry,
     usb_drive_entry,
 )
-from evote.wizard.ui import current_ui
+from evote.wizard.ui import GoBack, current_ui
 
 DESTRUCTION_DESCRIPTION: Final = Phrase(
     "The result can be verified without the key. Each trustee destroys their share in front of the bureau "
     "and signs a statement for the record. Any share not destroyed is kept under seal by its trustee."
 )
+_DESTROYS_NEXT: Final = Phrase("Next to destroy their share: {who}.")
 _HELP_DESTROY: Final = Phrase("A read-only stick must be destroyed by hand: evote share destroy --help")
 
 
@@ -80,6 +84,8 @@ class ResultSteps:
     Attributes:
         shown: The result shown in this session.
         asked: Whether this session has asked for observations.
+        signed: Whether this session has offered every trustee to sign the minutes.
+        destroys_in_turn: Whether the bureau wants every trustee called to destroy their share.
         destroyed: Whether the bureau has finished destroying shares for now.
         expert_agrees: Whether the bureau says that a works council's shares may be destroyed.
         verified: Whether this session has verified the finished record.
@@ -91,6 +97,8 @@ class ResultSteps:
     share_prompt: SharePrompt
     shown: Outcome | None = None
     asked: bool = False
+    signed: bool = False
+    destroys_in_turn: bool = False
     destroyed: bool = False
     expert_agrees: bool = False
     verified: bool = False
@@ -171,6 +179,9 @@ class ResultSteps:
                 self._enter_remarks()
             self.asked = True
             if Remarks(self.office.folder).are_final():
+                if self._unsigned():
+                    collect_signatures(MINUTES, self.share_prompt, others=self._unsigned)
+                self.signed = True
                 return
             tell("Raise any objection now: once a quorum has signed, the minutes are final.")
             again = Phrase("Add or correct observations; anyone who has signed must sign again")
@@ -180,7 +191,7 @@ class ResultSteps:
                 *correction_menu(self.office.folder, ties, self.office.actor),
                 *self.corrections(),
             ]
-            collect_signatures(MINUTES, self.share_prompt, changes)
+            self.signed = collect_signatures(MINUTES, self.share_prompt, changes, others=self._unsigned)
 
         return GuidedStep(
             title=Phrase("The minutes are signed"),
@@ -189,10 +200,20 @@ class ResultSteps:
                 "trustees. The bureau enters its observations and the complaints that it received, and signs."
             ),
             missing=missing or "",
-            done=ended or (waits and not missing),
+            done=ended or (waits and not missing and (self.signed or not self._unsigned())),
             perform=sign,
             help=HELP_SHARES,
         )
+
+    def _unsigned(self) -> list[TrusteeRecord]:
+        """Return the trustees who can still add their signature to the minutes; one person signs for each share."""
+        folder, keys = ActsFolder(self.office.folder), self.election.keys
+        if folder.is_in_force(MINUTES) or not keys.still_needed(folder.read_any(MINUTES).signers):
+            return []  # the act's bytes are fixed (ACT-8)
+        signers = folder.signatures_received(MINUTES, keys).act.signers
+        signed = {position_of(keys, trustee) for trustee in signers}
+        able = undestroyed(self.office.folder, keys)
+        return [trustee for trustee in able if position_of(keys, trustee.id) not in signed]
 
     def _enter_remarks(self) -> None:
         """Let the bureau write its observations, and propose minutes that include them for signing."""
@@ -242,14 +263,20 @@ class ResultSteps:
 
     def _destroy_shares_step(self, *, ended: bool) -> GuidedStep:
         def destroy() -> None:
-            left = undestroyed(self.office.folder, self.election.keys)
+            keys = self.election.keys
+            left = undestroyed(self.office.folder, keys)
+            turn = turn_with_retry(self._destroy_here, _HELP_DESTROY)
+            if self.destroys_in_turn and self.share_prompt.call_next(keys, left, _DESTROYS_NEXT, turn):
+                return
+            in_turn = (Phrase("Every trustee in turn, at this machine"), self._destroy_in_turn)
             enough = Phrase("Destroy no more shares now; later ones are entered in the archive")
             entries: list[MenuEntry] = [
+                *([in_turn] if self.share_prompt.can_call(keys, left) else []),
                 *trustee_menu(AT_THIS_MACHINE, left, self._destroy_here, _HELP_DESTROY),
                 usb_drive_entry(
                     self.office.folder, Phrase("evote share destroy FOLDER --share FILE"), _HELP_DESTROY
                 ),
-                (enough, partial(self._agree_to_end, left)),
+                (enough, partial(self._agree_to_end, left, ended=ended)),
                 QUIT_ENTRY,
             ]
             offer("Whose share is to be destroyed?", entries)
@@ -257,20 +284,26 @@ class ResultSteps:
         return GuidedStep(
             title=Phrase("The key shares are destroyed"),
             description=DESTRUCTION_DESCRIPTION,
-            done=ended or self.destroyed or not undestroyed(self.office.folder, self.election.keys),
+            # Offered after the end too: a bureau may keep its shares until the results are published.
+            done=self.destroyed or not undestroyed(self.office.folder, self.election.keys),
             perform=destroy,
             help=_HELP_DESTROY,
         )
 
     def _destroy_here(self, trustee: TrusteeRecord) -> None:
-        if confirm(Phrase("Destroy the share of {name} for good?", name=trustee.name)):
-            unlocked = self.share_prompt.open_share(self.election.keys, trustee)
-            destroy_share(unlocked, by_hand=current_ui().is_temporary_copy(unlocked.file))
+        if not confirm(Phrase("Destroy the share of {name} for good?", name=trustee.name)):
+            raise GoBack
+        unlocked = self.share_prompt.open_share(self.election.keys, trustee)
+        destroy_share(unlocked, by_hand=current_ui().is_temporary_copy(unlocked.file))
 
-    def _agree_to_end(self, left: Sequence[TrusteeRecord]) -> None:
+    def _destroy_in_turn(self) -> None:
+        self.destroys_in_turn = True
+        self.share_prompt.call_everybody_again()
+
+    def _agree_to_end(self, left: Sequence[TrusteeRecord], *, ended: bool) -> None:
         if left:
             tell("Shares not yet destroyed: {who}.", who=describe_members(left))
-        self.destroyed = not left or confirm("The public log will now be ended for good. Continue?")
+        self.destroyed = ended or not left or confirm("The public log will now be ended for good. Continue?")
 
     def _end_step(self, *, ended: bool) -> GuidedStep:
         def end() -> None:

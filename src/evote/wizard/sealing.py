@@ -29,10 +29,10 @@ from evote.wizard.prompts import (
     show_fingerprint,
     show_lines,
     tell,
-    wording_for_ui,
+    tell_in_terminal,
 )
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep
-from evote.wizard.share_operations import SharePrompt
+from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.signing import with_signatures
 from evote.wizard.ui import current_ui
 
@@ -87,10 +87,8 @@ class SealingSteps:
             elif confirm("Does the bureau agree to seal this?"):
                 self.listed = True
                 return
-            again = wording_for_ui(
-                terminal=Phrase("Something was corrected in manifest.json: check again"),
-                page=Phrase("Something was corrected: check again"),
-            )
+            tell_in_terminal("The lists, the bureau and the hours are corrected with evote setup.")
+            again = Phrase("Something was corrected: check again")
             offer("What now?", [(again, lambda: None), *self.changes(draft), QUIT_ENTRY])
 
         return GuidedStep(
@@ -164,6 +162,5 @@ def show_election_id(election: PublicElection) -> None:
     show_fingerprint(
         "Election id",
         election.id,
-        "Everybody writes it down. Each voter's receipt and every copy of the record carry it: a different "
-        "id means a different election.",
+        "Everybody writes it down. Every copy of the record carries it: a different id means a different election.",
     )

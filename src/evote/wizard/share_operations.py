@@ -1,39 +1,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Asking trustees for their share files and codes, and their operations on a share; for commands and sessions."""
+"""A trustee's operations on an opened share, with what is said of them; for commands and sessions."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Final
 
 from evote.documents.bureau_members_text import describe_member
-from evote.errors import ParameterError, StateError
 from evote.manifest.regime import regime_of
-from evote.office.ceremony.share_files import read_share_file
-from evote.office.ceremony.share_handover import read_share_files
 from evote.office.trustee.api import Trustee
 from evote.office.trustee.duties import DECRYPT
 from evote.office.trustee.preparation import prepare_duty
 from evote.office.trustee.task import Task
-from evote.phrases import Phrase, printable
-from evote.record.keys import KeyRecord, TrusteeRecord
+from evote.phrases import Phrase
 from evote.record.operations_audit_log import ABANDONED
 from evote.record.sealed_election_data import PublicElection
-from evote.storage.files import is_folder
-from evote.wizard.duty_dialogue import DutyDialogue
 from evote.wizard.prompts import (
-    confirm,
     progress_bar,
-    show_failure,
     show_lines,
     tell,
     tell_in_terminal,
     waiting,
-    working,
 )
-from evote.wizard.ui import GoBack, current_ui
 
 
 def verify_duty(directory: Path, name: str, share_file: Path | None, workers: int | None = None) -> Task:
@@ -106,100 +95,3 @@ def warn_before_destroying(election: PublicElection, abandoned: str = "") -> Non
         tell("This vote is cancelled. Keep the share until no appeal against that is possible.")
     if regime_of(election.manifest).keeps_shares:
         tell(RETENTION_ADVICE)
-
-
-def open_with_code(directory: Path, path: Path, keys: KeyRecord, trustee: TrusteeRecord) -> Trustee:
-    """Ask for a trustee's activation code until it decrypts their key share file, and return the `Trustee`.
-
-    Raises:
-        GoBack: The trustee entered nothing.
-        ParameterError: The file belongs to another key (KEY-8).
-        FaultyTrustee: The share does not match its commitment (KEY-5).
-    """
-    while code := current_ui().ask_hidden(Phrase("Activation code for {name} (hidden):", name=trustee.name)):
-        try:
-            with working("Opening the share: this takes a few seconds."):
-                return Trustee.open(directory, path, code, keys=keys)
-        except StateError as error:
-            show_failure(error)
-            tell_in_terminal("Type the code again. To go back, just press Enter.")
-    raise GoBack
-
-
-class ConcurrentChange(Exception):
-    """Another window changed the election key, or the act to be signed, while this guided session was working on it."""
-
-
-@dataclass(slots=True)
-class SharePrompt:
-    """Asks trustees for their key share files and activation codes, and remembers where the files were.
-
-    Attributes:
-        directory: The election folder.
-        folder: The folder of the share file that was used last.
-        files: Each trustee's share file, by trustee id.
-        dialogue: Asks for what signing and decrypting need besides.
-        warned: Whether the bureau has accepted the risk of opening shares of a dealerless key on one machine.
-    """
-
-    directory: Path
-    folder: Path | None = None
-    files: dict[str, Path] = field(default_factory=dict)
-    warned: bool = False
-    dialogue: DutyDialogue = field(default_factory=DutyDialogue)
-
-    def ask_share_file(self, keys: KeyRecord, trustee: TrusteeRecord) -> Path:
-        """Ask a trustee for their key share file; if they give a folder, find their file for this key in it."""
-
-        def find(folder: Path) -> Path | None:
-            for path, file in read_share_files(folder):
-                if (file.header.trustee, file.header.keys) == (trustee.id, keys.digest()):
-                    return path
-            return None
-
-        known = self.files.get(trustee.id) or (find(self.folder) if self.folder else None)
-        path = current_ui().ask_share_file(Phrase("Share file of {name}:", name=trustee.name), known, find)
-        if not is_folder(path):
-            file = read_share_file(path)
-            void = file.header.trustee == trustee.id and file.header.keys != keys.digest()
-            # A new key's share is saved next to the old one.
-            return (find(path.parent) if void else None) or path
-        # Another trustee's file is returned too, so that the owner of a mixed-up USB drive can be named.
-        others = [share_path for share_path, _ in read_share_files(path)]
-        return find(path) or (others[0] if len(others) == 1 else path / f"{trustee.id}.share")
-
-    def open_share(
-        self, keys: KeyRecord, trustee: TrusteeRecord, verify: Callable[[], None] = lambda: None
-    ) -> Trustee:
-        """Ask a trustee for their key share file and activation code, decrypt the share, and return the `Trustee`.
-
-        The share's owner (KEY-8) and its public commitment (KEY-5) are checked.
-
-        `verify` runs before and after they type, and raises if another window has changed their task. `GoBack` is
-        raised if the trustee gives up.
-        """
-        verify()
-        if keys.is_distributed and not self.warned:
-            self.warned = confirm(
-                "No machine has had this key. One on which a quorum opens their shares could keep it, and read every "
-                "ballot. Open shares here all the same?"
-            )
-            if not self.warned:
-                raise GoBack
-        current_ui().set_current_person(describe_member(trustee))
-        path = self.ask_share_file(keys, trustee)
-        file = read_share_file(path)
-        if file.header.trustee != trustee.id:
-            raise ParameterError(
-                "{path} is the share file of {name}, not of {wanted}.",
-                path=printable(path),
-                name=file.header.name,
-                wanted=trustee.name,
-                check="KEY-8",
-                subject=trustee.id,
-            )
-        unlocked = open_with_code(self.directory, path, keys, trustee)
-        verify()
-        self.folder, self.files[trustee.id] = path.parent, path
-        tell("The share of {who} is valid.", who=describe_member(trustee))
-        return unlocked

@@ -20,7 +20,8 @@ from evote.record.quorum_text import advances_quorum
 from evote.wizard.file_transfer import USB_DRIVE_LABEL, exchange_files
 from evote.wizard.prompts import MenuEntry, choose_entry, tell
 from evote.wizard.runner import QUIT_ENTRY, run_with_retry
-from evote.wizard.share_operations import ConcurrentChange, SharePrompt, read_out_act, sign_acts
+from evote.wizard.share_operations import read_out_act, sign_acts
+from evote.wizard.share_prompt import ConcurrentChange, SharePrompt
 
 HELP_SHARES = Phrase(
     "Is the USB stick plugged in, and is it this trustee's own? Type the code exactly as it was chosen: check Caps "
@@ -28,17 +29,23 @@ HELP_SHARES = Phrase(
 )
 OTHER_TRUSTEE = Phrase("Another trustee first")
 AT_THIS_MACHINE = Phrase("{who}, at this machine")
+_SIGNS_HERE = Phrase("{who} signs, at this machine")
+_SIGNS_NEXT = Phrase("Next to sign: {who}.")
 
 
 def trustee_menu(
     line: Phrase, people: Iterable[TrusteeRecord], visit: Callable[[TrusteeRecord], object], help_text: Phrase
 ) -> list[MenuEntry]:
     """Return one menu entry per trustee, which calls `visit` for them; after a failure, another may go first."""
-    tried = partial(run_with_retry, help_text=help_text, other=OTHER_TRUSTEE)
-    return [
-        (line.filled(who=describe_member(trustee)), partial(tried, partial(visit, trustee)))
-        for trustee in people
-    ]
+    turn = turn_with_retry(visit, help_text)
+    return [(line.filled(who=describe_member(trustee)), partial(turn, trustee)) for trustee in people]
+
+
+def turn_with_retry(
+    visit: Callable[[TrusteeRecord], object], help_text: Phrase
+) -> Callable[[TrusteeRecord], bool]:
+    """Return a function that calls `visit` for a trustee, offers to retry, and tells whether it succeeded."""
+    return lambda trustee: run_with_retry(partial(visit, trustee), help_text=help_text, other=OTHER_TRUSTEE)
 
 
 def usb_drive_entry(directory: Path, command: Phrase, help_text: Phrase = HELP_SHARES) -> MenuEntry:
@@ -67,19 +74,24 @@ def with_signatures(
 
 
 def collect_signatures(
-    name: str, share_prompt: SharePrompt, changes: Sequence[MenuEntry] = (), *, before: Sequence[str] = ()
+    name: str,
+    share_prompt: SharePrompt,
+    changes: Sequence[MenuEntry] = (),
+    *,
+    before: Sequence[str] = (),
+    others: Callable[[], Sequence[TrusteeRecord]] = tuple,
 ) -> bool:
     """Show a proposed act of the bureau, such as the minutes, and collect signatures until a quorum has signed.
 
     Trustees sign that exact act, on this machine or by USB drive. The acts named in `before` are read out first, and
-    signed with the same opening of each share.
+    signed with the same opening of each share. After the quorum, the trustees that `others` returns may sign too.
 
     Return False if it was changed, through the `changes` menu entries or elsewhere, and must be read out again.
     """
     directory = share_prompt.directory
     tasks = [share_prompt.dialogue.settle(read_out_act(directory, act, 1)) for act in (*before, name)]
     try:
-        return _signature_round(ActsFolder(directory), tasks, share_prompt, changes)
+        return _signature_round(ActsFolder(directory), tasks, share_prompt, changes, others)
     except ConcurrentChange:
         tell(
             "This act was changed in another window after it was read out. Nobody signs what they have not heard."
@@ -93,7 +105,11 @@ def is_still_pending(folder: ActsFolder[Path], task: Task) -> bool:
 
 
 def _signature_round(
-    folder: ActsFolder[Path], tasks: Sequence[Task], share_prompt: SharePrompt, changes: Sequence[MenuEntry]
+    folder: ActsFolder[Path],
+    tasks: Sequence[Task],
+    share_prompt: SharePrompt,
+    changes: Sequence[MenuEntry],
+    others: Callable[[], Sequence[TrusteeRecord]],
 ) -> bool:
     """Collect signatures on proposed acts until the last has a quorum; raise `ConcurrentChange` on a change."""
     proposal = cast("Proposal", tasks[-1].proposal)
@@ -119,10 +135,28 @@ def _signature_round(
     def sign(trustee: TrusteeRecord) -> None:
         sign_acts(tasks, share_prompt.open_share(keys, trustee, verify_unchanged))
 
+    turn = turn_with_retry(sign, HELP_SHARES)
     while left := still_to_sign():
-        signs = trustee_menu(Phrase("{who} signs, at this machine"), left, sign, HELP_SHARES)
+        if share_prompt.call_next(keys, left, _SIGNS_NEXT, turn):
+            continue
+        signs = trustee_menu(_SIGNS_HERE, left, sign, HELP_SHARES)
         entry = choose_entry("Who is next?", [*signs, usb_drive, *changes, QUIT_ENTRY])
         entry[1]()
         if entry in changes:
             return False
+    if others():
+        tell(
+            "A quorum has signed. The other trustees may sign too; the minutes name those who have not signed "
+            "electronically."
+        )
+    nobody_else: MenuEntry = (Phrase("Nobody else signs"), lambda: None)
+    while left := list(others()):
+        verify_unchanged()
+        if share_prompt.call_next(keys, left, _SIGNS_NEXT, turn):
+            continue
+        signs = trustee_menu(_SIGNS_HERE, left, sign, HELP_SHARES)
+        entry = choose_entry("Who is next?", [*signs, usb_drive, nobody_else, QUIT_ENTRY])
+        if entry is nobody_else:
+            break
+        entry[1]()
     return True

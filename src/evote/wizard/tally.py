@@ -30,7 +30,7 @@ from evote.record.keys import TrusteeRecord
 from evote.record.quorum_text import advances_quorum, describe_need, describe_replacements
 from evote.record.sealed_election_data import PublicElection, verify_not_cancelled
 from evote.verify import VerifiedClosing
-from evote.wizard.duty_dialogue import CHECK_RECEIPTS, DutyDialogue, check_receipts
+from evote.wizard.duty_dialogue import CHECK_RECEIPTS, check_receipts
 from evote.wizard.paper_steps import PaperSteps
 from evote.wizard.prompts import (
     BACK,
@@ -47,7 +47,7 @@ from evote.wizard.prompts import (
 )
 from evote.wizard.result_steps import ResultSteps
 from evote.wizard.runner import QUIT_ENTRY, GuidedStep, QuitSession, SessionPlan, run_session, run_with_retry
-from evote.wizard.share_operations import SharePrompt
+from evote.wizard.share_prompt import SharePrompt
 from evote.wizard.signing import AT_THIS_MACHINE, HELP_SHARES, OTHER_TRUSTEE, usb_drive_entry, with_signatures
 from evote.wizard.ui import WizardUI, current_ui, using_ui
 
@@ -67,9 +67,7 @@ def run_tally(office: Office, ui: WizardUI) -> None:
     """
     verify_not_cancelled(office.election)
     with using_ui(ui):
-        TallySession(
-            office, office.election, SharePrompt(office.folder, dialogue=DutyDialogue.at(office))
-        ).run()
+        TallySession(office, office.election, SharePrompt.at(office)).run()
 
 
 @dataclass(slots=True)
@@ -246,6 +244,9 @@ class TallySession:
         here = Phrase("Trustees work at this machine: a common machine, which the minutes will record")
         lost = Phrase("A share or a code is lost or faulty: who can act instead?")
         decrypt = partial(self._decrypt_with_retry, given=given)
+        needed = [who for who in due if advances_quorum(keys, who, given) and who.id not in self.lost]
+        if self.share_prompt.call_next(keys, needed, Phrase("Next to decrypt: {who}."), decrypt):
+            return
         entries: list[MenuEntry] = [
             *((AT_THIS_MACHINE.filled(who=describe_member(who)), partial(decrypt, who)) for who in due),
             usb_drive_entry(self.office.folder, Phrase("evote tally FOLDER")),
@@ -273,9 +274,9 @@ class TallySession:
             "A common machine could record what is typed into it. Does the bureau want everyone to use this one?"
         )
 
-    def _decrypt_with_retry(self, trustee: TrusteeRecord, given: Sequence[str]) -> None:
+    def _decrypt_with_retry(self, trustee: TrusteeRecord, given: Sequence[str]) -> bool:
         instead = describe_replacements(self.election.keys, trustee.id, given, self.lost)
-        run_with_retry(
+        return run_with_retry(
             partial(self._decrypt_here, trustee), help_text=HELP_SHARES, other=OTHER_TRUSTEE, instead=instead
         )
 

@@ -48,12 +48,12 @@ from evote.wizard.prompts import (
 from evote.wizard.runner import QuitSession, run_with_retry
 from evote.wizard.share_operations import (
     destroy_share,
-    open_with_code,
     sign_act,
     take_part_in_drill,
     verify_duty,
     warn_before_destroying,
 )
+from evote.wizard.share_prompt import open_with_code
 from evote.wizard.signing import HELP_SHARES
 from evote.wizard.ui import WizardUI, current_ui, using_ui
 

@@ -67,6 +67,7 @@ class WebWizardUI(WizardUI):
 
     def set_current_person(self, who: Phrase) -> None:
         self._wizard.who = who
+        self.remove_transit_files()  # one turn may follow another without a menu
 
     def show_text(self, text: Phrase) -> None:
         self._wizard.say("text", text)

@@ -95,7 +95,7 @@ class TerminalUI(WizardUI):
         return prompts.ask_path(question, known, before_a_code=True)
 
     def wait_for_usb_drive(self, who: Phrase) -> None:
-        prompts.press_enter(Phrase("Plug in the USB stick of {who}, then press Enter.", who=who))
+        self.show_text(Phrase("Plug in the USB stick of {who}.", who=who))
 
     def deliver_share(self, who: Phrase, share: Path) -> None:
         self.show_text(Phrase("Written for {who}: {path}", who=who, path=printable(share)))
