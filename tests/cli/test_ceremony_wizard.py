@@ -250,7 +250,7 @@ def test_interrupted_key_generation_removes_key_shares_from_usb_drives(start, pl
     look_and_read_roll(person)
     person.choose("To each trustee's USB stick")
     choose_codes(person)
-    person.answer("then press Enter.")
+    person.see("Plug in the USB stick of")
     person.answer("Its folder: (0 = back) ", "lefebvre")
     person.answer(
         "If the stick is not plugged in, the folder will be created on this computer. Create it? (yes/no)",
@@ -258,12 +258,12 @@ def test_interrupted_key_generation_removes_key_shares_from_usb_drives(start, pl
     )
     person.answer("Its folder: (0 = back) ", "lefevre")
     person.see("Written for Anne Lefèvre")
-    person.answer("then press Enter.")
+    person.see("Plug in the USB stick of")
     person.answer("Its folder: (0 = back) ", "lefevre")
     person.answer("holds the share of Anne Lefèvre.", "no")
     person.answer("Its folder: (0 = back) ", "garnier")
     person.see("Written for Paul Garnier")
-    person.answer("then press Enter.")
+    person.see("Plug in the USB stick of")
     person.see("Its folder: (0 = back) ")
     assert len(list(place.glob("*/*.share"))) == 2
     person.press_control_c()

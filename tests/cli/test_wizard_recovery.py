@@ -239,7 +239,7 @@ def test_status_lists_key_shares_not_yet_handed_over(sit, at) -> None:
     person = sit(folder, "ceremony")
     for place in ("all", "stick"):
         person.choose("Samir Roux (")
-        person.answer("then press Enter.")
+        person.see("Plug in the USB stick of")
         person.answer("Its folder:", place)
         if place == "all":
             person.answer("(yes/no)", "yes")
