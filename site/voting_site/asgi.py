@@ -43,6 +43,7 @@ from voting_site.overload.waiting_room import WaitingRoom  # noqa: E402
 from voting_site.sending.sender import sending_messages  # noqa: E402
 from voting_site.sign_in.sessions import periodic_cleanup  # noqa: E402
 from voting_site.static_files import static_mounts  # noqa: E402
+from voting_site.vote_removal import finish_removals  # noqa: E402
 from voting_site.votes import REHEARSAL_PREFIX, split_path  # noqa: E402
 
 INDEXED_PATHS = (
@@ -118,6 +119,7 @@ async def lifespan(_: Starlette) -> AsyncIterator[None]:
         await stack.enter_async_context(advancing(ClosingWatch().look, every=WATCH_SECONDS))
         await stack.enter_async_context(advancing_elections())
         await stack.enter_async_context(advancing(remove_old_rehearsals, every=3600))
+        await stack.enter_async_context(advancing(finish_removals, every=3600))
         await stack.enter_async_context(reporting_health())  # last, since it says that this worker is ready
         stack.callback(gc.set_threshold, *gc.get_threshold())
         gc.set_threshold(20_000)  # most of a request's objects are freed before a collection would visit them

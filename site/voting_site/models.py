@@ -61,6 +61,39 @@ class HelpDeskAction(models.Model):
         return f"{self.time:%Y-%m-%d %H:%M %Z} {self.officer}"
 
 
+class UnfinishedWork(models.Model):
+    """Marks a vote whose accounts are being loaded or erased in batches.
+
+    It is written in the batches' transactions, so that backups and the standby have it whenever they have half a roll.
+
+    Attributes:
+        voters: For an import, the SHA-256 of the ids in its table.
+        revision: Random, and new with each batch of an import.
+        done: How many of the `total` accounts have been written or erased.
+    """
+
+    class Kind(models.TextChoices):
+        """The site resumes a DESK_IMPORT, and the REMOVAL of a vote that is no longer served, by itself."""
+
+        IMPORT = "import"
+        DESK_IMPORT = "desk-import"
+        ERASURE = "erasure"
+        REMOVAL = "removal"
+
+    vote = models.CharField(max_length=12, blank=True, primary_key=True)  # its key
+    kind = models.CharField(max_length=11, choices=Kind.choices)
+    voters = models.CharField(max_length=64, blank=True)
+    revision = models.CharField(max_length=16, blank=True)
+    done = models.PositiveIntegerField(default=0)
+    total = models.PositiveIntegerField(default=0)
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"Unfinished {self.kind}"
+
+
 class OfficerVote(models.Model):
     """Limits an officer to the vote with this key. An officer without such a row serves every vote of the site."""
 

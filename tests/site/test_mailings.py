@@ -143,7 +143,7 @@ def test_reminder_to_everybody_is_queued_once_despite_an_interruption(site, monk
 
     site_stages.cast(site.election, LINA["voter"], "cspm-3")
     writing(site, "reminder", to_everybody="1").press(SEND)
-    monkeypatch.setattr(scheduling, "BATCH_SIZE", 3)
+    monkeypatch.setattr("voting_site.batches.BATCH_SIZE", 3)
     with (
         patch("voting_site.outbox.queue.wake_sender", side_effect=KeyboardInterrupt),
         pytest.raises(KeyboardInterrupt),

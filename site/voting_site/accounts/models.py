@@ -61,10 +61,12 @@ class Account(models.Model):
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["vote", "identifier"], name="identifier_once_a_vote")]
-        indexes = [  # every sign-in page asks whether there is such an account
-            models.Index(
+        indexes = [
+            models.Index(  # every sign-in page asks whether there is such an account
                 fields=["vote", "rpps"], condition=models.Q(needs_ordre_number=False), name="rpps_signs_in"
-            )
+            ),
+            # Without it, SQLite visits a vote's accounts in the order of their random identifiers.
+            models.Index(fields=["vote"], name="accounts_of_a_vote"),
         ]
 
     def __str__(self) -> str:

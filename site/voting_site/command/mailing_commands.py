@@ -15,10 +15,12 @@ from evote.frontend.text import decode_text
 from evote.web._hosting.screens.time_formatting import time_with_zone
 from voting_site.mailings import control, individual, reach, scheduling, wording
 from voting_site.mailings.forms import MailingForm
+from voting_site.management.terminal_progress import showing_progress
 from voting_site.management.vote_option import chosen_vote
 from voting_site.models import HelpDeskAction
 from voting_site.outbox import status as outbox
 from voting_site.outbox.models import Mailing
+from voting_site.unfinished_work import unfinished_notice
 from voting_site.votes import Vote, using_vote
 
 _MAX_TEXT_BYTES: Final = 1 << 16
@@ -56,13 +58,15 @@ def order_mailing(
         )
         click.echo(f"Scheduled for {time_with_zone(mailing.start)}{condition}.")
         click.echo(f"The running site sends it, and shows totals at {chosen.url}bureau/messages/")
-        for sentence in outbox.problems():
+        for sentence in filter(None, [unfinished_notice(in_english=True), *outbox.problems()]):
             click.echo(f"Note: {sentence}", err=True)
 
 
 def write_letters(file: Path, *, vote: str, everybody: bool) -> None:
     """Write voters' letters to a PDF that only its owner can read."""
     with using_vote(_online_vote(vote)) as chosen:
+        if notice := unfinished_notice(in_english=True):
+            raise click.ClickException(notice)
         if not (accounts := list(individual.letter_accounts(everybody=everybody))):
             advice = (
                 "No voter has an account."
@@ -70,7 +74,8 @@ def write_letters(file: Path, *, vote: str, everybody: bool) -> None:
                 else "No voter needs a letter. For everybody, add --all."
             )
             raise click.ClickException(advice)
-        write_durably(file, individual.letters_of(accounts), mode=0o600)
+        with showing_progress("Making the letters"):
+            write_durably(file, individual.letters_of(accounts), mode=0o600)
         HelpDeskAction.objects.create(
             vote=chosen.key, deed=HelpDeskAction.Kind.LETTERS, detail=str(len(accounts))
         )

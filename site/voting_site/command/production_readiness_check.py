@@ -39,6 +39,7 @@ from voting_site.providers.texts import TextConnection
 from voting_site.sign_in.openid_check import openid_advice, openid_problems
 from voting_site.sign_in.openid_matching import unmatched_accounts
 from voting_site.support import support_for
+from voting_site.unfinished_work import unfinished_notice, unfinished_work
 from voting_site.votes import Vote, all_votes, current_vote, using_vote
 
 MAX_EMBLEM_BYTES = 15_000  # bytes; with more, a first visit weighs over 80 kB
@@ -55,6 +56,7 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
     votes = [one for one in online if not _has_ended(one)]
     probe = _probe_postgresql(votes)
     missing = [
+        *_unfinished_problems(online),
         *(sentence for one in votes for sentence in _vote_problems(one)),
         *_setting_problems(),
         *backup_problems(),
@@ -111,6 +113,23 @@ def _probe_postgresql(votes: list[Vote]) -> ProbeReport:
     service = settings.SITE_POSTGRESQL
     folders = [folder for vote in votes for folder in vote.folders]
     return probe_own_databases(folders, f"service={service}" if service else "")
+
+
+def _unfinished_problems(votes: list[Vote]) -> Iterator[str]:
+    """The site cannot keep a vote from being opened by commands, so it says so here."""
+    for vote in votes:
+        if not (work := unfinished_work(vote)):
+            continue
+        where, count = f"{vote.path}: " if vote.name else "", f"{work.done} of {work.total}"
+        if work.kind == work.Kind.IMPORT:
+            yield (
+                f"{where}The loading of accounts is unfinished ({count}), so do not open the vote. "
+                "If that command has stopped, run it again: evote-site load-accounts"
+            )
+        elif work.kind == work.Kind.ERASURE and not vote.desk_id:
+            yield f"{where}The erasure of accounts is unfinished ({count}). Run it again: evote-site forget-voters"
+        else:
+            yield f"{where}{unfinished_notice(vote, in_english=True)}"
 
 
 def _vote_problems(vote: Vote) -> list[str]:

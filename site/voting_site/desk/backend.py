@@ -56,6 +56,10 @@ class DeskBackend(ABC):
         """Return the vote under which this machine's site serves an election, if it does."""
         return None
 
+    def may_open(self, desk_election: DeskElection) -> bool:
+        """Tell whether this machine is ready for the voters of an election that is due to open."""
+        return True
+
     def corrected_contacts(self, desk_election: DeskElection) -> dict[str, dict[str, str]]:
         """Return, by voter, the contact details that the help desk has changed since they were imported."""
         return {}

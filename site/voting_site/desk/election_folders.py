@@ -42,6 +42,8 @@ STEPS: Final = ("ballots", "hours", "electors", "bureau", "review")
 """The setup steps of an election, in order."""
 SERVER, TRUSTEES, LAPTOP = "server", "trustees", "laptop"
 """Who may hold the key of an election on a server; see `DeskNotes.key_holder`."""
+CLOSING_FILE: Final = "closing.json"
+"""Names the organiser who closes the file, from before the first voter's data is erased until after the last."""
 STATION_FOLDER: Final = "station"
 """Holds the desk's own files in a copy that was joined by a link, which has no private folder."""
 CARRIED_NOTES: Final = (
@@ -195,6 +197,11 @@ class DeskElection:
         return is_destruction_requested(self.folder)
 
     @property
+    def is_being_erased(self) -> bool:
+        """Whether the closing of its file is erasing the voters' data, or was interrupted at that."""
+        return is_file(self.desk_path(CLOSING_FILE))
+
+    @property
     def is_purged(self) -> bool:
         """Whether the voters' data was erased when the file was closed."""
         return is_voter_data_purged(self.folder)
@@ -232,6 +239,7 @@ class DeskElection:
             zone=zone,
             used_keys=desk_file("used-keys"),
             before_closing=self._connect_signed_in_voters,
+            may_open=lambda: backend().may_open(self),
         )
 
     def _connect_signed_in_voters(self, box: BallotBox) -> None:

@@ -11,6 +11,7 @@ from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from voting_site.batches import rows_in_batches
 from voting_site.outbox.models import Mailing, Message, State
 from voting_site.votes import current_vote
 
@@ -56,7 +57,6 @@ def save_wording(mailing: Mailing) -> None:
     )
 
 
-@transaction.atomic
 def schedule(mailing: Mailing, *, since: datetime | None = None) -> None:
     """Store a mailing, to start at its date. Raise MailingRefused if another, not before `since`, is too near."""
     if mailing.kind == Mailing.Kind.INVITATION:
@@ -64,7 +64,12 @@ def schedule(mailing: Mailing, *, since: datetime | None = None) -> None:
         if mailing.start > timezone.now():
             recall(mailing)
         change_invitation(stage=Mailing.Stage.SCHEDULED, start=mailing.start)
-        return
+    else:
+        _add(mailing, since)
+
+
+@transaction.atomic
+def _add(mailing: Mailing, since: datetime | None) -> None:
     lock_mailings()
     if mailing.kind == Mailing.Kind.RESULTS:  # it replaces the one that waits
         _not_started(mailing.kind).delete()
@@ -80,11 +85,22 @@ def schedule(mailing: Mailing, *, since: datetime | None = None) -> None:
     mailing.save()
 
 
-@transaction.atomic
 def recall(mailing: Mailing, stage: str = Mailing.Stage.STOPPED) -> None:
     """Take a mailing's unsent messages out of the outbox, and leave it stopped, or scheduled for later."""
     Mailing.objects.filter(pk=mailing.pk).exclude(stage=Mailing.Stage.STOPPED).update(stage=stage)
-    mailing.messages.filter(state=State.QUEUED).delete()
+    delete_messages(mailing, mailing.messages.filter(state=State.QUEUED))
+
+
+def delete_messages(mailing: Mailing, messages: QuerySet[Message]) -> None:
+    """Delete some of a mailing's messages, in batches."""
+    for batch in rows_in_batches(messages):
+        with transaction.atomic():
+            # If the sender has queued the invitation meanwhile, it took these voters for invited.
+            started = Mailing.objects.filter(
+                pk=mailing.pk, kind=Mailing.Kind.INVITATION, stage=Mailing.Stage.STARTED
+            )
+            started.update(stage=Mailing.Stage.SCHEDULED)
+            batch.delete()
 
 
 def announce_no_result() -> None:
@@ -107,12 +123,11 @@ def invite_newcomers() -> None:
     invitations.update(stage=Mailing.Stage.SCHEDULED)
 
 
-@transaction.atomic
 def repeat_invitations(*, bounced: bool = False) -> None:
     """Invite again the voters whose invitation was not sent, or may not have been; or else those whose bounced."""
     change_invitation(stage=Mailing.Stage.SCHEDULED)
     states = (State.BOUNCED,) if bounced else (State.FAILED, State.UNKNOWN)
-    Message.objects.filter(account__vote=current_vote().key, state__in=states).delete()
+    delete_messages(invitation(), Message.objects.filter(account__vote=current_vote().key, state__in=states))
 
 
 def lock_mailings() -> None:

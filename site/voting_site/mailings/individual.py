@@ -10,6 +10,7 @@ from django.db.models import QuerySet
 from django.utils import timezone
 
 from voting_site.accounts.models import Account, active_accounts, by_last_name
+from voting_site.batches import in_batches
 from voting_site.mailings import control, reach, wording
 from voting_site.outbox import queue
 from voting_site.outbox.models import Message, Priority
@@ -39,8 +40,8 @@ def letters_of(accounts: Sequence[Account]) -> bytes:
 
 def mark_letters_made(accounts: Sequence[Account]) -> None:
     """Note that these voters' letters exist, unless their identifier has changed meanwhile."""
-    for start in range(0, len(accounts), 500):
-        identifiers = [account.identifier for account in accounts[start : start + 500]]
+    for batch in in_batches(accounts):
+        identifiers = [account.identifier for account in batch]
         active_accounts().filter(identifier__in=identifiers, letter_made=None).update(
             letter_made=timezone.now()
         )

@@ -16,6 +16,7 @@ from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.accounts.models import active_accounts
 from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
+from voting_site.batches import paced
 from voting_site.elections.registry import SiteElection, log_failure, unfinished_elections
 from voting_site.mailings import control, scheduling, wording
 from voting_site.outbox import queue
@@ -40,7 +41,7 @@ def _announce(served: SiteElection, in_force: Mapping[str, str]) -> None:
     rows = AnnouncedProxy.objects.filter(account__vote=served.vote.key, origin=origin)
     announced = set(rows.values_list("account__user__username", "giver", "holder"))
     due = {(username_of(voter), *pair) for pair in in_force.items() for voter in pair}
-    for username, giver, holder in sorted(announced - due):
+    for username, giver, holder in paced(sorted(announced - due)):
         with transaction.atomic():
             for proxy in rows.filter(account__user__username=username, giver=giver, holder=holder):
                 _notify(served, proxy, is_revoked=True, is_replaced=giver in in_force)
@@ -48,7 +49,7 @@ def _announce(served: SiteElection, in_force: Mapping[str, str]) -> None:
     # While an election is being changed, the ids on its roll may not be those of the accounts.
     if due <= announced or scheduling.when_allowed(Mailing.Kind.INVITATION) != "now":
         return
-    for username, giver, holder in sorted(due - announced):
+    for username, giver, holder in paced(sorted(due - announced)):
         if account := active_accounts().filter(user__username=username).first():
             with transaction.atomic():
                 _notify(served, rows.create(account=account, origin=origin, giver=giver, holder=holder))

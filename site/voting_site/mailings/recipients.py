@@ -7,6 +7,7 @@ from django.utils import timezone
 
 from voting_site.accounts.models import active_accounts
 from voting_site.accounts.voter_usernames import voter_id
+from voting_site.batches import rows_in_batches
 from voting_site.elections.registry import served_elections
 from voting_site.mailings import control, scheduling, wording
 from voting_site.outbox.content import Route
@@ -58,7 +59,8 @@ def _verify_still_wanted(mailing: Mailing) -> None:
     allowed = scheduling.when_allowed(mailing.kind)
     if allowed == "never":  # the office must be able to tell afterwards who was never invited
         unsent = mailing.messages.filter(state=State.QUEUED, account__isnull=False)
-        unsent.update(state=State.FAILED, content="", due=timezone.now())
+        for batch in rows_in_batches(unsent):
+            batch.update(state=State.FAILED, content="", due=timezone.now())
     if allowed == "never" or mailing.stage == Mailing.Stage.STOPPED:
         control.recall(mailing)
         raise Skipped

@@ -6,7 +6,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
-from typing import Final, Literal
+from typing import Literal
 
 from django.conf import settings
 from django.db import transaction
@@ -21,6 +21,7 @@ from evote.web._hosting.screens.time_formatting import from_timestamp
 from evote.web._hosting.screens.vote_status import vote_status_of
 from evote.web._hosting.served_election import ELECTION_FAILURES
 from voting_site.accounts.models import Account, active_accounts, getting_texts
+from voting_site.batches import in_batches
 from voting_site.elections.registry import log_failure, served_elections
 from voting_site.mailings import control
 from voting_site.mailings.reach import channel_of, provider_of
@@ -31,10 +32,8 @@ from voting_site.outbox.due_work import is_mailing_due
 from voting_site.outbox.models import Mailing, Message, Priority, State
 from voting_site.page_context import overall_status
 from voting_site.sign_in.requirements import signs_in_by_link
+from voting_site.unfinished_work import unfinished_work
 from voting_site.votes import current_vote, using_vote, vote_with_key
-
-BATCH_SIZE: Final = 500
-"""Messages for each transaction, during which voters wait for SQLite."""
 
 
 def when_allowed(kind: str) -> Literal["now", "later", "never"]:
@@ -59,7 +58,7 @@ def when_allowed(kind: str) -> Literal["now", "later", "never"]:
     if kind == Mailing.Kind.RESUMPTION:
         return "now" if last_resumption() else "never"
     is_settled = not vote.desk_id or import_string(settings.DESK_IS_READY)(vote.folders[0])
-    return "now" if is_settled and not status.missed else "later"
+    return "now" if is_settled and not (status.missed or unfinished_work()) else "later"
 
 
 def last_resumption() -> datetime | None:
@@ -108,7 +107,7 @@ def start_due_mailings() -> None:
                 latest = due.filter(vote=mailing.vote, kind=mailing.kind).order_by("start", "pk").last()
                 if (allowed := when_allowed(mailing.kind)) == "never" or (latest and latest != mailing):
                     control.recall(mailing)
-                elif allowed == "now":
+                elif allowed == "now" and not unfinished_work():
                     is_invitation = mailing.kind == Mailing.Kind.INVITATION
                     (_queue_invitations if is_invitation else _queue_for_all)(mailing)
         except ELECTION_FAILURES as error:
@@ -124,10 +123,11 @@ def _queue_invitations(mailing: Mailing) -> None:
     if sealed.paper:  # too long for the column
         hours = hashlib.sha256(f"{hours} {sealed.paper.model_dump_json()}".encode()).hexdigest()[:32]
     if hours != mailing.hours:
-        with transaction.atomic():
-            control.lock_mailings()
-            outdated = Message.objects.filter(account__vote=mailing.vote).exclude(state=State.BOUNCED)
-            control.change_invitation(hours=hours, is_update=bool(mailing.hours and outdated.delete()[0]))
+        outdated = Message.objects.filter(account__vote=mailing.vote).exclude(state=State.BOUNCED)
+        if mailing.hours and outdated.exists():
+            control.change_invitation(is_update=True)
+        control.delete_messages(mailing, outdated)
+        control.change_invitation(hours=hours)  # last, so that an interruption leaves no outdated one
     uninvited = active_accounts().filter(
         Q(user__email__gt="") | getting_texts(), invitation=None, user__is_active=True
     )
@@ -159,8 +159,7 @@ def _queue_for_all(mailing: Mailing) -> None:
 
 
 def _in_batches(keys: Sequence[int]) -> Iterator[list[Account]]:
-    for start in range(0, len(keys), BATCH_SIZE):
-        batch = keys[start : start + BATCH_SIZE]
+    for batch in in_batches(keys):
         if found := Account.objects.select_related("user").in_bulk(batch):
             yield [found[key] for key in batch if key in found]
 
@@ -178,9 +177,10 @@ def _message(mailing: Mailing, account: Account, **fields: object) -> Message:
 
 @transaction.atomic
 def _store(mailing: Mailing, messages: list[Message], **changes: object) -> bool:
-    """Add messages and change their mailing, unless it was stopped or postponed meanwhile."""
+    """Add messages and change their mailing, unless it was stopped or postponed, or an import has begun."""
+    control.lock_mailings()
     unchanged = Mailing.objects.filter(pk=mailing.pk, stage=Mailing.Stage.SCHEDULED, start=mailing.start)
-    if not unchanged.update(start=mailing.start, **changes):
+    if unfinished_work() or not unchanged.update(start=mailing.start, **changes):
         return False
     Message.objects.bulk_create(messages, ignore_conflicts=True)  # the help desk may just have invited one
     transaction.on_commit(queue.wake_sender)

@@ -3,7 +3,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import hashlib
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from typing import Any
 
 from django.contrib.auth.models import User
@@ -12,8 +14,9 @@ from django.db import transaction
 from voting_site.accounts.models import Account, revoke_link, sign_out_everywhere
 from voting_site.accounts.voter_usernames import username_of, voter_id, voter_users
 from voting_site.backup_state import request_backup
-from voting_site.mailings.control import invite_newcomers
-from voting_site.models import HelpDeskAction
+from voting_site.batches import Progress, in_batches, paced
+from voting_site.mailings.control import invite_newcomers, lock_mailings
+from voting_site.models import HelpDeskAction, UnfinishedWork
 from voting_site.office.corrections import (
     CORRECTABLE_FIELDS,
     as_imported,
@@ -21,7 +24,9 @@ from voting_site.office.corrections import (
     is_landline,
     with_corrections,
 )
+from voting_site.office.import_batches import plan_batches, record_batch
 from voting_site.outbox.models import Message
+from voting_site.unfinished_work import unfinished_work
 from voting_site.votes import current_vote
 
 USER_FIELDS = ("first_name", "last_name", "email")
@@ -36,6 +41,8 @@ ACCOUNT_FIELDS = (
 )
 CLEARED_FIELDS = {"identifier": None, **dict.fromkeys(ACCOUNT_FIELDS[1:], "")}
 """The field values of an account that can no longer sign in."""
+_NAMING_FIELDS = ("identifier", "openid_subject", "rpps")
+"""A value of these leads to one account at sign-in."""
 Fields = Mapping[str, str | None]
 
 
@@ -43,70 +50,155 @@ class ImportRefused(Exception):
     """An imported spreadsheet of voter accounts was refused as a whole; the message says why."""
 
 
-def sync_accounts(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> tuple[int, int]:
-    """Create, update and clear the current vote's accounts to match an imported spreadsheet, atomically.
+def sync_accounts(
+    table: Mapping[str, Fields],
+    *,
+    partial: bool,
+    complete: bool,
+    by_desk: bool = False,
+    progress: Progress | None = None,
+) -> tuple[int, int]:
+    """Create, update and clear the current vote's accounts to match an imported spreadsheet, in batches.
 
-    Return how many accounts were changed and how many were removed.
+    Between two batches each account is wholly as it was or as it is to be, and the vote has `unfinished_work`. After
+    an interruption, the same call writes the rest. Return how many accounts were changed and how many were removed.
 
     Args:
         table: The result of `read_table`.
         partial: Keep the accounts of voters who are not in the table. Its rows then count as corrections, which a
             later sealing on the desk keeps. Otherwise earlier corrections stay, unless the table has changed there.
         complete: Accept the table even if it removes more than half of the existing accounts.
+        by_desk: Whether the desk will repeat the call after an interruption.
+        progress: Is called after each batch.
 
     Raises:
-        ImportRefused: The table names an officer, would remove most accounts, or reuses another account's identifier
-            or OpenID subject.
+        ImportRefused: The table names an officer, would remove most accounts, reuses another account's identifier
+            or OpenID subject, or is partial while another is half loaded. Nothing was written.
+        ImportOvertaken: Another import or an erasure is at work.
     """
+    mark = (
+        unfinished_work()
+    )  # before the accounts are read, so that any later batch of another import is noticed
+    voters = hashlib.sha256("\n".join(sorted(table)).encode()).hexdigest()
+    if partial and mark and mark.voters != voters:
+        raise ImportRefused(
+            "An earlier loading or erasure of these accounts is unfinished. Run it again, or load the whole table."
+        )
+    planned = _plan(table, partial=partial, complete=complete)
+    kind = UnfinishedWork.Kind.DESK_IMPORT if by_desk else UnfinishedWork.Kind.IMPORT
+    done = mark.done if mark and mark.voters == voters else 0
+    total, changed, removed = done + sum(map(len, planned)), 0, 0
+    for batch in paced(planned):
+        done += len(batch)
+        with transaction.atomic():
+            lock_mailings()  # as the help desk's corrections do
+            mark = record_batch(
+                mark,
+                UnfinishedWork(vote=current_vote().key, kind=kind, voters=voters, done=done, total=total),
+            )
+            # Read again, since the help desk may have corrected one of them meanwhile.
+            known = _users_of(batch)
+            changes = _Changes.of(
+                {voter: table[voter] for voter in batch if voter in table}, known, partial=partial
+            )
+            changes.write(known, is_logged=partial)
+            invite_newcomers()
+        changed, removed = changed + len(changes.changed), removed + len(changes.removed)
+        if progress:
+            progress(done, total)
+    return changed, removed
+
+
+def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list[list[str]]:
+    """Check the whole table against the accounts, and return in batches the voters whose account must be written."""
     vote = current_vote()
     known = {voter_id(user, vote): user for user in voter_users().select_related("account")}
     staff = set(User.objects.filter(is_staff=True).values_list("username", flat=True))
     if officers := [voter for voter in table if username_of(voter, vote) in staff]:
         raise ImportRefused(f"{officers[0]} is an officer, and needs another name there.")
-    old = {voter: user for voter, user in known.items() if stored_fields(user)["identifier"]}
+    old = {voter: user for voter, user in known.items() if account_of(user).identifier}
     if partial:
         _refuse_taken(
             table, {voter: stored_fields(user) for voter, user in old.items() if voter not in table}
         )
-    removed = [] if partial else [old[voter] for voter in old.keys() - table.keys()]
-    if len(removed) > len(old) / 2 and not complete:
+    changes = _Changes.of(table, known, partial=partial)
+    if len(changes.removed) > len(old) / 2 and not complete:
         raise ImportRefused(
-            f"The table lacks {len(removed)} of {len(old)} voters who have accounts. "
+            f"The table lacks {len(changes.removed)} of {len(old)} voters who have accounts. "
             "Say --add if they keep them, or --all if they shall not vote."
         )
-    table = {voter: _with_kept_name(fields, known.get(voter)) for voter, fields in table.items()}
-    wanted, imported = dict(table), {}
-    for voter in table.keys() & known.keys():
-        account, row = account_of(known[voter]), table[voter]
-        if account.imported:
-            wanted[voter] = with_corrections(row, account, overrides=partial or voter not in old)
-        if account.imported and not partial:
-            imported[account.pk] = {name: row[name] for name in (*CORRECTABLE_FIELDS, "identifier")}
-        elif partial and vote.desk_id and voter in old and wanted[voter] != stored_fields(known[voter]):
-            imported[account.pk] = as_imported(account)
-    changed = {
-        known[voter]: wanted[voter]
-        for voter in table
-        if voter in known and wanted[voter] != stored_fields(known[voter])
-    }
-    with transaction.atomic():
-        invite_newcomers()
-        if changed or removed:
+    claims: dict[str, set[tuple[str, str]]] = {}
+    for voter in (*changes.removed, *changes.changed, *changes.imported, *changes.new):
+        before = stored_fields(known[voter]) if voter in known else {}
+        after = changes.changed.get(voter) or changes.new.get(voter, {})
+        claims[voter] = {
+            (name, value)
+            for fields in (before, after)
+            for name in _NAMING_FIELDS
+            if (value := fields.get(name))
+        }
+    return plan_batches(claims, known)
+
+
+def _users_of(voters: Sequence[str]) -> dict[str, User]:
+    vote, found = current_vote(), {}
+    for part in in_batches([username_of(voter, vote) for voter in voters]):
+        users = User.objects.filter(username__in=part, is_staff=False).select_related("account")
+        found |= {voter_id(user, vote): user for user in users}
+    return found
+
+
+@dataclass
+class _Changes:
+    """What makes accounts match a table, by voter. `imported` has new values for the field of that name."""
+
+    new: dict[str, Fields] = field(default_factory=dict)
+    changed: dict[str, Fields] = field(default_factory=dict)
+    imported: dict[str, Fields] = field(default_factory=dict)
+    removed: list[str] = field(default_factory=list)
+
+    @classmethod
+    def of(cls, table: Mapping[str, Fields], known: Mapping[str, User], *, partial: bool) -> _Changes:
+        changes, is_on_desk = cls(), bool(current_vote().desk_id)
+        if not partial:
+            changes.removed = [
+                voter for voter, user in known.items() if voter not in table and account_of(user).identifier
+            ]
+        for voter, fields in table.items():
+            if not (user := known.get(voter)):
+                changes.new[voter] = fields
+                continue
+            account = account_of(user)
+            wanted = row = _with_kept_name(fields, user)
+            if account.imported:
+                wanted = with_corrections(row, account, overrides=partial or not account.identifier)
+            if wanted != stored_fields(user):
+                changes.changed[voter] = wanted
+            if account.imported and not partial:
+                values = {name: row[name] for name in (*CORRECTABLE_FIELDS, "identifier")}
+                if values != account.imported:
+                    changes.imported[voter] = values
+            elif partial and is_on_desk and account.identifier and voter in changes.changed:
+                changes.imported[voter] = as_imported(account)
+        return changes
+
+    def write(self, known: Mapping[str, User], *, is_logged: bool) -> None:
+        if self.changed or self.removed:
             request_backup()
-        for user in (*changed, *removed):
-            sign_out_everywhere(user)
-            Account.objects.filter(user=user).update(**CLEARED_FIELDS)  # two may exchange their identifiers
-        for user, fields in changed.items():
-            _update_account(user, fields, is_logged=partial)
-        for key, values in imported.items():
-            Account.objects.filter(pk=key).update(imported=values)
-        _create_accounts({voter: fields for voter, fields in table.items() if voter not in known})
-    return len(changed), len(removed)
+        for voter in (*self.changed, *self.removed):
+            sign_out_everywhere(known[voter])
+            # First cleared, since two may exchange their identifiers.
+            Account.objects.filter(user=known[voter]).update(**CLEARED_FIELDS)
+        for voter, fields in self.changed.items():
+            _update_account(known[voter], fields, is_logged=is_logged)
+        for voter, values in self.imported.items():
+            Account.objects.filter(user=known[voter]).update(imported=values)
+        _create_accounts(self.new)
 
 
-def _with_kept_name(fields: Fields, user: User | None) -> Fields:
+def _with_kept_name(fields: Fields, user: User) -> Fields:
     """Earlier releases split a whole name at its last space. That is no change for which to sign a voter out."""
-    if user and not fields["first_name"] and fields["last_name"] == user.get_full_name():
+    if not fields["first_name"] and fields["last_name"] == user.get_full_name():
         return {**fields, "first_name": user.first_name, "last_name": user.last_name}
     return fields
 
@@ -161,7 +253,7 @@ def stored_fields(user: User) -> Fields:
 
 
 def _create_accounts(table: dict[str, Fields]) -> None:
-    """Create new users and accounts in bulk; tens of thousands take a few seconds."""
+    """Create new users and accounts in bulk."""
     vote = current_vote()
     users = [
         User(username=username_of(voter, vote), **{name: fields[name] for name in USER_FIELDS})

@@ -27,6 +27,7 @@ from voting_site.outbox.letterhead import as_test
 from voting_site.outbox.messaging import send_and_wait
 from voting_site.outbox.models import NOT_WRITTEN, PENDING, TEXT, Mailing, State
 from voting_site.providers.texts import can_receive_texts, text_parts
+from voting_site.unfinished_work import unfinished_notice
 from voting_site.votes import current_vote
 
 TITLES: Final = {
@@ -54,6 +55,7 @@ def mailings(request: HttpRequest) -> HttpResponse:
         return redirect("mailings")
     context = {
         "problems": list(outbox.problems()),
+        "unfinished": unfinished_notice(),
         "invitation": _describe(control.invitation()),
         "totals": reach.totals(),
         "reminders": [*map(_describe, control.vote_mailings(Mailing.Kind.REMINDER))],

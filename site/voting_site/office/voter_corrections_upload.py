@@ -31,6 +31,7 @@ from voting_site.accounts.countries import country_in_address
 from voting_site.accounts.models import Account, accounts_with, read_number, sends_texts, voters_with_accounts
 from voting_site.accounts.national_phones import read_phone
 from voting_site.accounts.voter_usernames import voter_id
+from voting_site.batches import paced
 from voting_site.form_validation import FormError, as_form_error, as_sentence, verify_no_codes
 from voting_site.mailings import control, reach
 from voting_site.models import HelpDeskAction
@@ -69,7 +70,7 @@ def correct_from_upload(request: HttpRequest) -> list[str]:
     except EvoteError as error:
         raise FormError(capfirst(str(as_form_error(error)))) from None
     done, left = 0, list[str]()
-    for account, contacts, country in changes:
+    for account, contacts, country in paced(changes):
         if done == BATCH_SIZE:
             left.insert(0, _("Read the same file again for the rest."))
             break

@@ -21,6 +21,7 @@ from voting_site.models import HelpDeskAction
 from voting_site.office.officer_sign_in import help_desk_or_organiser, officer_required
 from voting_site.office.voter_page import account_at, log_action
 from voting_site.officer_permissions import ORGANISER
+from voting_site.unfinished_work import unfinished_work
 
 BATCH_SIZE: Final = 500
 """Letters in one download, which a proxy must be willing to wait for."""
@@ -53,6 +54,8 @@ def batches(shown: datetime) -> dict[str, tuple[str, QuerySet[Account]]]:
 @officer_required(ORGANISER)
 def letters(request: HttpRequest) -> HttpResponse:
     """Download a batch of letters, or the one of the account whose primary key is given as `batch`."""
+    if unfinished_work():  # that page says why there are no letters
+        return redirect("callers")
     key = request.POST.get("batch", "")
     if account := account_at(key):
         accounts = [account]

@@ -36,6 +36,7 @@ from voting_site.outbox import status as outbox
 from voting_site.outbox.bounces import reads_bounces
 from voting_site.outbox.models import CodeReports
 from voting_site.providers.texts import phone_country
+from voting_site.unfinished_work import unfinished_notice
 from voting_site.votes import current_vote
 
 PAGE_SIZE: Final = 50
@@ -57,11 +58,12 @@ def voters(request: HttpRequest) -> HttpResponse:
             upload_report = correct_from_upload(request)
         except FormError as error:
             upload_error = str(error)
-    totals = reach.totals()
     wanted, status = request.POST.get("number", "").replace("\0", "").strip()[:100], values.get("status", "")
+    found = _search(wanted) if wanted else []
+    if len(found) == 1:
+        return voter_page.show(request, found[0])
+    totals, unfinished = reach.totals(), unfinished_notice()
     if wanted:
-        if len(found := _search(wanted)) == 1:
-            return voter_page.show(request, found[0])
         accounts, heading = _by_name().filter(pk__in=found[: PAGE_SIZE + 1]), _("Search results")
     elif status in reach.LABELS:
         accounts, heading = _by_name().filter(status=status), str(reach.LABELS[status])
@@ -86,7 +88,8 @@ def voters(request: HttpRequest) -> HttpResponse:
         "problems": list(outbox.problems()),
         "is_organiser": is_organiser,
         "shown": str(timezone.now().timestamp()),
-        "batches": voter_letters.batches(timezone.now()) if is_organiser else {},
+        "batches": voter_letters.batches(timezone.now()) if is_organiser and not unfinished else {},
+        "unfinished": unfinished,
     }
     return render(request, "office/voters.html", context)
 

@@ -30,6 +30,7 @@ from voting_site.outbox import status as outbox
 from voting_site.outbox.models import Mailing, Message, Priority, State
 from voting_site.page_context import overall_phase
 from voting_site.sign_in.requirements import signs_in_by_link
+from voting_site.unfinished_work import unfinished_notice, unfinished_work
 from voting_site.votes import current_vote
 
 _Kind = HelpDeskAction.Kind
@@ -71,7 +72,6 @@ def log_action(request: HttpRequest, deed: str, **fields: object) -> HelpDeskAct
 def show(request: HttpRequest, key: int, **context: Any) -> HttpResponse:
     """Show the page of the account with this primary key."""
     account, in_full = reach.with_status().get(pk=key), is_organiser(request)
-    others = reach.with_status().filter(status=State.BOUNCED).exclude(pk=key).order_by("pk")
     context |= {
         "voter": describe(account, in_full=in_full),
         "account": account,
@@ -82,8 +82,9 @@ def show(request: HttpRequest, key: int, **context: Any) -> HttpResponse:
         "form": context.get("form") or CorrectionForm(None, account),
         "version": _version(account),
         "helped": HelpDeskAction.objects.filter(account=account).select_related("officer")[:20],
-        "next": others.filter(pk__gt=key).first() or others.first(),
+        "next": _next_bounced(key),
         "problems": list(outbox.problems()),
+        "unfinished": unfinished_notice(),
     }
     return render(request, "office/voter.html", context)
 
@@ -110,6 +111,14 @@ def _ballots(account: Account) -> list[AnyContest] | None:
         return None
 
 
+def _next_bounced(key: int) -> Account | None:
+    """Return another voter whose invitation bounced. It starts from the messages, which are indexed by state."""
+    bounced = Message.objects.filter(vote=current_vote().key, state=State.BOUNCED, account__isnull=False)
+    others = sorted(set(bounced.values_list("account", flat=True)) - {key}, key=lambda one: (one < key, one))
+    still_bounced = reach.with_status().filter(status=State.BOUNCED)
+    return next((found for other in others if (found := still_bounced.filter(pk=other).first())), None)
+
+
 def act(request: HttpRequest, account: Account) -> HttpResponse:
     """Handle a button of a voter's page."""
     deed, outcome = request.POST.get("deed") or _Kind.SENT, ""
@@ -124,6 +133,9 @@ def act(request: HttpRequest, account: Account) -> HttpResponse:
             log_action(request, deed, account=account)
             control.invite_newcomers()
     elif deed == _Kind.SENT and account.user.is_active and not account.is_reached_by_letter:
+        # Once the vote is open, a voter who calls cannot wait for the end of an import.
+        if unfinished_work() and overall_phase() == "before":
+            return show(request, account.pk)
         outcome = _resend(request, account)
     return show(request, account.pk, deed=deed, outcome=outcome)
 

@@ -69,6 +69,13 @@ class HostedBackend(DeskBackend):
         request.session["site_notice"] = f"{request.session.get('site_notice', '')} {notice}".strip()
         return True
 
+    def may_open(self, desk_election: DeskElection) -> bool:
+        """Wait until every voter has their account."""
+        from voting_site.desk.hosted.election import HostedElection  # needs the database
+
+        hosted = HostedElection(desk_election)
+        return hosted.has_accounts or not hosted.is_managed
+
     def corrected_contacts(self, desk_election: DeskElection) -> dict[str, dict[str, str]]:
         """Read the corrections from the voters' accounts."""
         from voting_site.accounts.models import active_accounts  # these need the database

@@ -4,8 +4,6 @@
 from __future__ import annotations
 
 import time
-from functools import partial
-from typing import Final
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse
@@ -13,23 +11,18 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
 from evote import BallotBox
-from evote.frontend.files import ElectionFolder, FileClosure, has_own_databases, remove_file
+from evote.frontend.files import ElectionFolder, FileClosure, has_own_databases
 from evote.web._hosting.result_publishing import is_published
 from evote.web._hosting.screens.time_formatting import from_timestamp
 from voting_site.backup_state import record_erasure
-from voting_site.desk.election_folders import desk_file
-from voting_site.desk.hosted import trustee_mail
-from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
-from voting_site.desk.hosted.rehearsal import remove_server_rehearsal
+from voting_site.desk.hosted import file_closing, trustee_mail
+from voting_site.desk.hosted.election import HostedElection
 from voting_site.desk.hosted.scheduler import jobs_paused
-from voting_site.desk.rehearsal import discard_rehearsal
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, parse_text
-from voting_site.vote_removal import forget_voters
-
-_KEPT: Final = tuple(f"desk/{name}" for name in ("notes.json", "trustee-mail.json", ACCOUNTS_FILE))
+from voting_site.unfinished_work import unfinished_notice
 
 
 def closure_of(status: ElectionStatus) -> FileClosure | None:
@@ -67,6 +60,7 @@ def close_file_page(request: HttpRequest, status: ElectionStatus) -> HttpRespons
         "close-file",
         status=status,
         closure=closure,
+        unfinished=status.vote and unfinished_notice(status.vote),
         form_error=error,
         typed=request.POST,
         not_before=now < closure.closable_at and from_timestamp(closure.closable_at),
@@ -103,15 +97,12 @@ def _act(request: HttpRequest, status: ElectionStatus, closure: FileClosure) -> 
             if "confirm" not in form:
                 raise FormError(_("Tick the box to confirm."), "confirm")
             with jobs_paused(status.desk_election):
-                closure.close(
-                    by=request.user.get_username(), keep=_KEPT, purge_elsewhere=partial(_purge_site, status)
-                )
-            record_erasure()
-            trustee_mail.notify(status, closure.awaited, "destroy", "destroy")
+                file_closing.close(status, closure, by=request.user.get_username())
         case "hold" if not closure.purged_at:
             closure.set_hold(
                 parse_text(form.get("reason", ""), "reason", missing=_("Say who challenges the vote."))
             )
+            file_closing.abandon(status.desk_election)
             trustee_mail.notify(status, closure.awaited if closure.is_requested else (), "keep", "keep")
         case "release":
             closure.set_hold("")
@@ -122,14 +113,3 @@ def _act(request: HttpRequest, status: ElectionStatus, closure: FileClosure) -> 
             record_erasure()
         case _:
             raise FormError(_("This is no longer possible."))
-
-
-def _purge_site(status: ElectionStatus) -> None:
-    """Delete what the site holds about the voters outside the election's folder."""
-    desk_election = status.desk_election
-    discard_rehearsal(desk_election)
-    remove_server_rehearsal(desk_election)
-    sealed = desk_election.office.election.id.hex()[:12]
-    remove_file(desk_file(f"invited-{sealed}.json"))  # an earlier release wrote it
-    if status.vote:
-        forget_voters(status.vote, keep_officers=True)

@@ -35,7 +35,9 @@ from voting_site.desk.second_round import discard_spent_birth_dates
 from voting_site.desk.status import ElectionStatus
 from voting_site.form_validation import FormError
 from voting_site.mailings.control import announce_early_closing, announce_no_result
+from voting_site.models import UnfinishedWork
 from voting_site.office.account_import import ImportRefused, sync_accounts
+from voting_site.unfinished_work import unfinished_work
 from voting_site.votes import put_online, using_vote, vote_of
 
 ACCOUNTS_FILE: Final = "accounts-loaded.json"
@@ -130,7 +132,8 @@ class HostedElection:
                 if progress.stage == "preparation" and progress.frozen and not progress.server_held:
                     self.open_key_meeting()  # the submission was interrupted
                 if progress.stage in _SEALED_STAGES:
-                    self._go_online(status)
+                    if self._go_online(status):
+                        self.desk_election.exchange.advance(wait=False)  # the opening may have waited for it
                     self._announce_early_closing(status)
                 if progress.stage == "ended":
                     self._publish(status)
@@ -175,12 +178,14 @@ class HostedElection:
             trustee_mail.announce_end(status)
             remove_file(mail_due)
 
-    def _go_online(self, status: ElectionStatus) -> None:
-        """Serve the sealed election, and load its voters' accounts once for each seal."""
+    def _go_online(self, status: ElectionStatus) -> bool:
+        """Serve the sealed election, and load its voters' accounts once for each seal. Return False if it was done."""
         desk_election, notes = self.desk_election, status.notes
         sealed = desk_election.office.election.id.hex()
         if read_json(desk_election.desk_path(ACCOUNTS_FILE)) == sealed and status.vote:
-            return
+            work = unfinished_work(status.vote)  # a backup copies the database later than that file
+            if not (work and work.kind == UnfinishedWork.Kind.DESK_IMPORT):
+                return False
         remove_file(desk_election.desk_path(ACCOUNTS_FILE))  # a vote that is made anew has no accounts yet
         vote = put_online(
             desk_election.name,
@@ -198,12 +203,13 @@ class HostedElection:
         with using_vote(vote):
             try:
                 if accounts:
-                    sync_accounts(accounts, partial=False, complete=True)
+                    sync_accounts(accounts, partial=False, complete=True, by_desk=True)
             except ImportRefused:
                 words = _("An officer of this site has a voter’s number as their name. Rename the officer.")
                 raise FormError(words) from None
             voter_invitations.prepare(desk_election)
         write_json(desk_election.desk_path(ACCOUNTS_FILE), sealed)
+        return True
 
     def send_mail(self) -> None:
         """Queue the links and notices that are due to trustees, or to organisers in their place."""
@@ -222,9 +228,13 @@ class HostedElection:
 
     @property
     def has_accounts(self) -> bool:
-        """Whether the accounts of the election as it is now sealed have been loaded."""
-        loaded: object = read_json(self.desk_election.desk_path(ACCOUNTS_FILE))
-        return self.desk_election.is_sealed and loaded == self.desk_election.office.election.id.hex()
+        """Whether the accounts of the election as it is now sealed have all been loaded."""
+        desk_election = self.desk_election
+        loaded: object = read_json(desk_election.desk_path(ACCOUNTS_FILE))
+        if not (desk_election.is_sealed and loaded == desk_election.office.election.id.hex()):
+            return False
+        vote = vote_of(desk_election.folder)
+        return bool(vote and not unfinished_work(vote))
 
     def _notify_trustees(self, status: ElectionStatus) -> None:
         """Tell the trustees of what arises while they are apart: a seal, an amendment, the share check, the count."""

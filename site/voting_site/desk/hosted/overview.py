@@ -53,6 +53,7 @@ from voting_site.office.voter_page import log_action
 from voting_site.outbox import status as outbox
 from voting_site.sign_in.codes import letter_password
 from voting_site.support import support_for
+from voting_site.unfinished_work import unfinished_notice
 from voting_site.votes import using_vote
 
 _TURNOUT_SECONDS: Final = 20
@@ -115,6 +116,7 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         "server_held": status.election.policy.is_server_held,
         "alerts": list(alerts_of(status, offered)),
         "problems": list(outbox.problems()),
+        "unfinished": status.vote and unfinished_notice(status.vote),
         "amendment": describe_pending_amendment(status),
         "awaited": [person.name for person in progress.participants if person.id in awaited_trustees(status)],
     }
@@ -142,7 +144,9 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
             "station": notes.key_holder != TRUSTEES and Exchange.STATION,
             "station_has_link": station and station.link,
         }
-    if "invite" in offered and status.vote:
+    if (
+        "invite" in offered and status.vote and not context["unfinished"]
+    ):  # totals of half a roll would mislead
         context |= voter_invitations.summary(status.vote)
     if "languages" in offered:
         context |= language_form.page_context(status, request.POST)
@@ -232,6 +236,8 @@ def show_link(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
 @election_view
 def letters(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
     """Download what the voters' letters need, as CSV: their secret IDs, and a password for those reached by letter."""
+    if status.vote and (notice := unfinished_notice(status.vote)):
+        raise FormError(notice)
     if status.vote and HostedElection(status.desk_election).has_accounts:  # which may have been corrected
         with using_vote(status.vote):
             rows = [

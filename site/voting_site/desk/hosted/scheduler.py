@@ -30,7 +30,8 @@ from evote.frontend.files import (
 )
 from evote.web._hosting.job_runner import POLL_SECONDS, RETRY_SECONDS, JobRunner
 from evote.web._hosting.screens.page_locale import language
-from voting_site.desk.election_folders import DeskElection, read_json, write_json
+from voting_site.desk.election_folders import CLOSING_FILE, DeskElection, read_json, write_json
+from voting_site.desk.hosted import file_closing
 from voting_site.desk.hosted.alert_mail import next_expiry, send_due_alerts
 from voting_site.desk.hosted.election import ACCOUNTS_FILE, HostedElection
 from voting_site.desk.hosted.late_roll_change import finish_interrupted
@@ -77,7 +78,7 @@ def jobs_paused(desk_election: DeskElection) -> Iterator[None]:
 
 def last_change(desk_election: DeskElection) -> str:
     """Return a value that changes with the election's status and with what the site has done for it."""
-    names = ("notes.json", "trustee-mail.json", ACCOUNTS_FILE)
+    names = ("notes.json", "trustee-mail.json", ACCOUNTS_FILE, CLOSING_FILE)
     progress, stamps = desk_election.exchange.status(), []
     proposal = desk_election.folder / "acts" / f"{progress.act}.json"  # a new one may have the former's name
     for file in (*map(desk_election.desk_path, names), proposal):
@@ -111,7 +112,12 @@ class Scheduler(JobRunner):
         is_one = DeskElection(settings.DESK).exists
         folders = [settings.DESK] if is_one else list(paths_in(settings.DESK, "[!.]*"))
         self._finished &= set(folders)  # a later election may take the name of one that was removed
-        return self.start_due(folder for folder in folders if folder not in self._finished)
+        # A closing of the file may have been interrupted in another worker.
+        return self.start_due(
+            folder
+            for folder in folders
+            if folder not in self._finished or DeskElection(folder).is_being_erased
+        )
 
     def _run_job(self, folder: Path, job: str, *, is_unchanged: bool) -> float:
         try:
@@ -139,13 +145,15 @@ class Scheduler(JobRunner):
 
         All workers wait out the same delay after a failure.
         """
+        run = {"advance": self._advance, "mail": self._mail, "alerts": self._alert}[job]
         if is_destruction_requested(desk_election.folder):  # no account is loaded again, and nobody reminded
-            return True
+            if not (job == "advance" and desk_election.is_being_erased):
+                return True
+            run = self._resume_closing
         file = _failure_file(desk_election, job)
         failure = read_json(file)
         if failure and abs(time.time() - failure["time"]) < RETRY_SECONDS:
             return False
-        run = {"advance": self._advance, "mail": self._mail, "alerts": self._alert}[job]
         try:
             run(HostedElection(desk_election))
         except _BusyError:
@@ -166,6 +174,9 @@ class Scheduler(JobRunner):
         finish_interrupted(hosted.desk_election)
         if is_finished is None:
             raise _BusyError
+
+    def _resume_closing(self, hosted: HostedElection) -> None:
+        file_closing.resume(hosted.desk_election)
 
     def _alert(self, hosted: HostedElection) -> None:
         failed = [job for job in ("advance", "mail") if is_file(_failure_file(hosted.desk_election, job))]

@@ -248,6 +248,8 @@ def _waiting_for_trustees(status: ElectionStatus) -> str:
                 "The box is closed. A trustee saves the list of tracking codes and gives it to all voters, without "
                 "going through this site. Voters have %(period)s to check it; then the trustees decrypt."
             ) % {"period": period_in_words(status.election.checking_minutes or 0)}
+        case "minutes" if status.desk_election.is_file_closed and status.desk_election.is_being_erased:
+            return _("The file is not closed yet: the site is still erasing the voters’ data.")
         case "minutes" if status.desk_election.is_file_closed:
             return _("The file was closed without signed minutes, so the result stays provisional.")
         case "minutes" if shows_provisional_result(status.desk_election.folder):

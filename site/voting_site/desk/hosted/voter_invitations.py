@@ -12,6 +12,7 @@ from django.utils import timezone
 
 from voting_site.accounts.models import active_accounts
 from voting_site.accounts.voter_usernames import username_of, voter_id
+from voting_site.batches import in_batches, paced
 from voting_site.desk import second_round
 from voting_site.desk.election_folders import DeskElection, desk_file, read_json
 from voting_site.desk.roll import voter_import
@@ -22,24 +23,26 @@ from voting_site.models import HelpDeskAction
 from voting_site.office import corrections
 from voting_site.outbox.models import EMAIL, Mailing, Message, Priority, State
 from voting_site.sign_in.openid_matching import unmatched_accounts
+from voting_site.unfinished_work import unfinished_notice
 from voting_site.votes import Vote, using_vote, vote_of
 
 
 def prepare(desk_election: DeskElection) -> None:
     """Set up the current vote's invitation once a sealing's accounts are loaded. Safe to repeat."""
     table, notes = voter_import.imported_table(desk_election), desk_election.notes
+    control.change_invitation(gives_number=bool(table and table.numbered))
+    if control.invitation().language:  # it is set the first time
+        return
+    _note_earlier_invitations(desk_election)
+    _carry_corrections(desk_election)
     with transaction.atomic():
-        control.change_invitation(gives_number=bool(table and table.numbered))
-        if not control.invitation().language:  # the first time
-            control.change_invitation(
-                language=notes.invitation_language or notes.language or settings.LANGUAGE_CODE,
-                subject=notes.invitation_subject,
-                text=notes.invitation_text,
-            )
-            _note_earlier_invitations(desk_election)
-            _carry_corrections(desk_election)
-            if notes.invites_voters:
-                control.change_invitation(stage=Mailing.Stage.SCHEDULED)
+        control.change_invitation(
+            language=notes.invitation_language or notes.language or settings.LANGUAGE_CODE,
+            subject=notes.invitation_subject,
+            text=notes.invitation_text,
+        )
+        if notes.invites_voters:
+            control.change_invitation(stage=Mailing.Stage.SCHEDULED)
 
 
 def _note_earlier_invitations(desk_election: DeskElection) -> None:
@@ -47,11 +50,13 @@ def _note_earlier_invitations(desk_election: DeskElection) -> None:
     earlier = read_json(desk_file(f"invited-{desk_election.office.election.id.hex()[:12]}.json")) or {}
     sent = set(map(username_of, earlier.get("sent", ())))
     fields = {"channel": EMAIL, "priority": Priority.BULK, "state": State.SENT, "is_tracked": True}
-    Message.objects.bulk_create(
+    messages = [
         Message(vote=account.vote, account=account, provider=reach.provider_of(account), **fields)
         for account in (active_accounts().filter(invitation=None) if sent else ())
         if account.user.username in sent
-    )
+    ]
+    for batch in in_batches(messages):
+        Message.objects.bulk_create(batch)
 
 
 def _carry_corrections(desk_election: DeskElection) -> None:
@@ -61,7 +66,7 @@ def _carry_corrections(desk_election: DeskElection) -> None:
         return
     with using_vote(vote):
         corrected = {voter_id(account.user): account for account in active_accounts().exclude(imported={})}
-    for voter, before in corrected.items():
+    for voter, before in paced(corrected.items()):
         if account := active_accounts().filter(user__username=username_of(voter)).first():
             merged = corrections.with_corrections(corrections.as_imported(account), before)
             corrections.correct(account, {name: merged[name] for name in corrections.CORRECTABLE_FIELDS})
@@ -112,4 +117,5 @@ def last_change(vote: Vote) -> object:
         list(invitations.values_list("state").annotate(Count("pk")).order_by("state")),
         list(Mailing.objects.filter(vote=vote.key).order_by("pk").values_list("stage", "start")),
         HelpDeskAction.objects.filter(vote=vote.key).count(),
+        unfinished_notice(vote),
     )

@@ -18,10 +18,13 @@ from evote.frontend.tables import TableReader, flag_hints, parse_lines
 from evote.frontend.text import collect_notices
 from voting_site.accounts.models import voters_with_accounts
 from voting_site.form_validation import as_sentence
+from voting_site.management.terminal_progress import showing_progress
 from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.office.account_import import ImportRefused, sync_accounts
 from voting_site.office.account_table import MAX_BYTES, read_table
+from voting_site.office.import_batches import ImportOvertaken
 from voting_site.office.roll_index import RollIndex
+from voting_site.unfinished_work import unfinished_work
 from voting_site.votes import current_vote, using_vote
 
 
@@ -60,7 +63,7 @@ class Command(VoteCommand):
         )
 
     def handle(self, *, file: Path, add: bool, all: bool, vote: str, **options: Any) -> None:
-        """Import a vote's accounts atomically, and report voters on the roll who have none."""
+        """Import a vote's accounts, and report voters on the roll who have none."""
         with using_vote(chosen_vote(vote)), override("en"):
             self._load(file, options, partial=add, complete=all)
 
@@ -71,11 +74,21 @@ class Command(VoteCommand):
         except EvoteError as error:
             raise CommandError(f"{error} Nothing was loaded.") from error
         try:
-            with collect_notices() as noticed:
-                table = read_table(reader, roll, electors_only=options["electors_only"])
-            changed, gone = sync_accounts(table, partial=partial, complete=complete)
+            with showing_progress("Loading the accounts") as progress:
+                with collect_notices() as noticed:
+                    table = read_table(reader, roll, electors_only=options["electors_only"])
+                interrupted = unfinished_work()
+                changed, gone = sync_accounts(table, partial=partial, complete=complete, progress=progress)
+        except ImportOvertaken:
+            raise CommandError(
+                "These accounts are also being loaded or erased elsewhere. Wait for that, then run this again."
+            ) from None
         except (ImportRefused, EvoteError) as error:
             raise CommandError(" ".join([f"{error} Nothing was loaded.", *_hints(reader)])) from error
+        if interrupted and interrupted.voters:
+            self.stdout.write(
+                f"An earlier loading had stopped after {interrupted.done} of {interrupted.total}. It is now complete."
+            )
         accounts = voters_with_accounts()
         self.stdout.write(f"{len(accounts)} accounts.")
         for sentence in (

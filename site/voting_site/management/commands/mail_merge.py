@@ -16,6 +16,7 @@ from voting_site.accounts.voter_usernames import voter_id
 from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.models import HelpDeskAction
 from voting_site.sign_in.codes import letter_password
+from voting_site.unfinished_work import unfinished_notice
 from voting_site.votes import using_vote
 
 
@@ -41,6 +42,8 @@ class Command(VoteCommand):
     def handle(self, *, file: Path, excel: bool, mark: bool, vote: str, **_: object) -> None:
         """Write every voter's id, name and identifier to a CSV file that only its owner can read."""
         with using_vote(chosen_vote(vote)) as chosen:
+            if notice := unfinished_notice(in_english=True):
+                raise CommandError(notice)
             accounts = by_last_name(active_accounts())
         rows = [["voter", "name", "identifier", "password"]]
         for account in accounts:

@@ -38,9 +38,14 @@ class Advance:
     """One call of `Exchange.advance`, which holds its lock."""
 
     def __init__(
-        self, office: Office[Location], used_keys: UsedKeys, before_closing: BeforeClosing | None = None
+        self,
+        office: Office[Location],
+        used_keys: UsedKeys,
+        before_closing: BeforeClosing | None = None,
+        may_open: Callable[[], bool] | None = None,
     ) -> None:
         self._office, self._used_keys, self._before_closing = office, used_keys, before_closing
+        self._may_open = may_open
         self._unfinished = exchange_folder(office.folder) / "unfinished-step"
         self._stored = read_state(office.folder).failures
         self._failures = {failure.step: failure for failure in self._stored}
@@ -96,7 +101,9 @@ class Advance:
     def _find_due_steps(self) -> None:
         self._due = {}
         snapshot = Snapshot(self._office.folder, self._office.clock())
-        self._due = dict(Steps(self._office, snapshot, self._used_keys, self._before_closing).due())
+        self._due = dict(
+            Steps(self._office, snapshot, self._used_keys, self._before_closing, self._may_open).due()
+        )
 
     def _despite_other_writers(self, step: Callable[[], object]) -> None:
         """Take a step, and again at once if the log has grown while the step was reading the record.

@@ -62,6 +62,8 @@ class Exchange:
             election on a disk, the default is in the user's state folder; in other storages there is none.
         before_closing: Called with the ballot box before the closing is proposed in the grace period, to
             `BallotBox.connect` the voters who were signed in at the closing time. The closing then waits for them.
+        may_open: Asked when the vote is due to open. While it says no, for instance because the voters' accounts are
+            not all loaded, the vote stays sealed and `idle_until` returns the present.
     """
 
     STATION: ClassVar[str] = STATION
@@ -77,6 +79,7 @@ class Exchange:
         zone: str = "",
         used_keys: LocationLike | None = None,
         before_closing: Callable[[BallotBox], object] | None = None,
+        may_open: Callable[[], bool] | None = None,
     ) -> None:
         directory = as_location(folder)
         if used_keys is None:
@@ -85,7 +88,7 @@ class Exchange:
             ) / "used-keys"
         self._office: Office[Location] = Office(directory, actor, signed=True, workers=workers, clock=clock)
         self._used_keys = UsedKeys(as_location(used_keys))
-        self._before_closing = before_closing
+        self._before_closing, self._may_open = before_closing, may_open
         self._zone = (zone_by_name(zone) if zone else display_zone()).key
 
     @property
@@ -115,7 +118,7 @@ class Exchange:
             return self._take_due_steps() if acquire(wait=wait) else []
 
     def _take_due_steps(self) -> list[str]:
-        return Advance(self._office, self._used_keys, self._before_closing).run()
+        return Advance(self._office, self._used_keys, self._before_closing, self._may_open).run()
 
     def idle_until(self) -> float:
         """Return the POSIX time before which no step, duty or alert arises, unless a file of the folder changes.

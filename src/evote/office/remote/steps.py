@@ -64,6 +64,7 @@ class Steps:
     snapshot: Snapshot
     used_keys: UsedKeys
     before_closing: BeforeClosing | None = None
+    may_open: Callable[[], bool] | None = None
 
     def due(self) -> Iterator[Step]:
         """Yield the name and function of each step that is due, most urgent first."""
@@ -238,7 +239,8 @@ class Steps:
             yield "propose-opening", self._propose_opening
         elif snapshot.has_quorum(OPEN) and not snapshot.state.hold:
             signed_for = snapshot.acts.read(OPEN, Opening).time
-            if snapshot.now >= max(snapshot.election.timetable.opens, signed_for):
+            is_due = snapshot.now >= max(snapshot.election.timetable.opens, signed_for)
+            if is_due and (self.may_open is None or self.may_open()):
                 yield "open", self._open
 
     def _propose_opening(self) -> None:
