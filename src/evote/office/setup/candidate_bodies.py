@@ -73,8 +73,8 @@ class BodyFinder:
             return self._add(ContestName(body, college, section), NoneOf(Phrase("body"), body, known), body)
         body = names[0].body
         colleges = list(dict.fromkeys(name.college for name in names))
+        kind = Phrase("college of {contest}", contest=short_body(body))
         if college or len(colleges) > 1:
-            kind = Phrase("college of {contest}", contest=short_body(body))
             if not college:
                 raise BadLine(
                     "the {kind} is missing; write one of {names}", kind=kind, names=", ".join(colleges)
@@ -85,11 +85,17 @@ class BodyFinder:
                 return self._add(
                     ContestName(body, college, section), NoneOf(kind, college, colleges), college
                 )
+        elif colleges != [""] and names[0] not in self._given:
+            raise _on_some_lines(kind)
         return self._of_section(section, names)
 
     def _of_college(self, cell: str, names: list[ContestName]) -> list[ContestName]:
         has_several = len({name.college for name in names}) > 1
-        if not has_several and name_words(cell) == {"unique"}:
+        if (
+            not has_several
+            and name_words(cell) == {"unique"}
+            and (names[0].is_hospital or not names[0].college)
+        ):
             return names
         found = having("college", cell, names)
         is_number = "".join(name_words(cell)).isdigit()

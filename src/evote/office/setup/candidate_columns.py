@@ -202,7 +202,11 @@ def _choose_bodies(
     else:
         # Without seats, the colleges and sections of one body cannot be its contests.
         columns = ("body", "college", "section") if "seats" in positions else ("body",)
-        by_body = len({tuple(map(name_words, cells)) for cells in values(*columns)}) > 1
+        contests = {tuple(map(name_words, cells)) for cells in values(*columns)}
+        has_gaps = {"seats", "college"} <= positions.keys() and not all(
+            map(all, values("college", "candidate"))
+        )
+        by_body = len(contests) > 1 or has_gaps
     if not by_body:
         reader.choices = {**reader.choices, "body": "", "section": ""}
     elif "contest" in positions:

@@ -75,7 +75,8 @@ def split_names(cell: str, election: Election) -> list[str]:
     """Split a cell at semicolons, and at commas that are not part of a college's or a contest's name."""
     items = (
         [item]
-        if "," not in item or (":" not in item and find_contests(item, election))
+        if "," not in item
+        or (":" not in item and (find_contests(item, election) or _contests_of_body(item, election)))
         else _COMMA.split(item)
         for item in cell.split(";")
     )
@@ -120,20 +121,23 @@ def find_in_family(name: str, section: str, family: Sequence[AnyContest]) -> Any
     colleges = list(dict.fromkeys(contest.college for contest in family))
     shared = frozenset.intersection(*(name_words(contest.title) for contest in family))
     named = having("section", section, [each for each in names if each.section])
+    by_id = [contest for contest in family if contest.id == prefix + id_from_cell(section)]
     found = (
-        [contest for contest in family if contest.id == prefix + id_from_cell(section)]
+        by_id
         or [contest for contest in family if ContestName.of(contest) in named]
         or [contest for contest in family if name_words(contest.title) - shared == name_words(section)]
     )
-    if section and len(found) == 1:
-        return found[0]
-    is_one_body = len({each.body for each in names}) == 1
-    if is_one_body and len(colleges) > 1 and (len(found) > 1 or not any(each.section for each in names)):
+    is_found = bool(section) and len(found) == 1
+    # That only one college has somebody's section does not put them in that college.
+    lacks_college = not is_found or (not by_id and any(each.section for each in names))
+    if len(colleges) > 1 and len({each.body for each in names}) == 1 and lacks_college:
         raise BadLine(
             "{contest} has several colleges; write one after it, as in {example!r}",
             contest=name,
             example=f"{name} {colleges[0]}",
         ).at("contests", unknown=name)
+    if is_found:
+        return found[0]
     if not section:
         raise BadLine("{contest} has several sections; specify one", contest=name).at("section", unknown="")
     known = [
