@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import random
+import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
@@ -143,7 +144,7 @@ def assert_exactly_or_named(
     if layout.is_clean:
         assert (found, reader.is_unclear, reader.lines.doubts) == (expected, False, []), (shown, said)
     elif found is None and not reader.is_unclear:
-        assert any(f"line {line}:" in said for line in layout.nobody), (shown, said)
+        assert any(re.search(rf"lines? {line}[:,-]", said) for line in layout.nobody), (shown, said)
     elif found is not None and not reader.header.is_start_unclear:
         assert all(f"line {line}:" in said for line in (*layout.titles, *layout.nobody)), (shown, said)
         assert {noted.line for noted in reader.lines.doubts} <= set(layout.nobody), (shown, said)

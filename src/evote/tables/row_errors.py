@@ -12,7 +12,6 @@ from collections.abc import Collection, Hashable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from difflib import get_close_matches
-from itertools import groupby
 from operator import itemgetter
 from typing import Final, LiteralString, Self
 
@@ -118,7 +117,7 @@ class Faults:
         refusal: The message for the whole file, containing `{reason}`.
         check: The rule id for the error.
         subject: What was to be imported.
-        found: Each different error, with the first line that has it.
+        found: The first 1,000 errors, with their line numbers.
         count: The number of errors on all lines.
     """
 
@@ -127,12 +126,19 @@ class Faults:
     subject: str
     found: list[tuple[int, BadLine]] = field(default_factory=list)
     count: int = 0
-    _lines: dict[Hashable, array[int]] = field(default_factory=dict, init=False, repr=False)
+    _causes: dict[Hashable, tuple[BadLine, array[int]]] = field(default_factory=dict, init=False, repr=False)
+
+    def __post_init__(self) -> None:
+        for line, fault in self.found:
+            self._group(line, fault)
+
+    def _group(self, line: int, fault: BadLine) -> None:
+        self._causes.setdefault(fault.cause(), (fault, array("q")))[1].append(line)
 
     @property
     def bad_lines(self) -> set[int]:
         """The lines that have an error."""
-        return {line for lines in self._lines.values() for line in lines}
+        return {line for _, lines in self._causes.values() for line in lines}
 
     def add(self, line: int, fault: BadLine) -> None:
         """Record an error on one line of an imported table; 1,000 different errors, or 200,000 in all, end the import.
@@ -141,10 +147,9 @@ class Faults:
             ParameterError: As `refuse_if_any`.
         """
         self.count += 1
-        if (cause := fault.cause()) not in self._lines:
-            self._lines[cause] = array("q")
-            insort(self.found, (line, fault), key=itemgetter(0))
-        self._lines[cause].append(line)
+        self._group(line, fault)
+        insort(self.found, (line, fault), key=itemgetter(0))
+        del self.found[_MOST_CAUSES:]
         if self._is_full:
             self.refuse_if_any()
 
@@ -158,22 +163,17 @@ class Faults:
 
     @property
     def _is_full(self) -> bool:
-        return len(self.found) >= _MOST_CAUSES or self.count >= _MOST_LINES
-
-    def _lines_of(self, first: int, fault: BadLine) -> Sequence[int]:
-        return self._lines.get(fault.cause(), [first])
+        return len(self._causes) >= _MOST_CAUSES or self.count >= _MOST_LINES
 
     def forget(self, lines: Collection[int]) -> None:
         """Drop the errors that are named for these lines, to give each a better one."""
         if not lines:
             return
-        left = [
-            (array("q", (line for line in self._lines_of(first, fault) if line not in lines)), fault)
-            for first, fault in self.found
-        ]
-        self._lines = {fault.cause(): own for own, fault in left if own}
-        self.found = sorted(((min(own), fault) for own, fault in left if own), key=itemgetter(0))
-        self.count = sum(map(len, self._lines.values()))
+        causes, self._causes, self.found, self.count = self._causes, {}, [], 0
+        for fault, own in causes.values():
+            for line in own:
+                if line not in lines:
+                    Faults.add(self, line, fault)
 
     def error(self, reason: Phrase) -> ParameterError:
         """Return the error that rejects a whole imported table for this reason."""
@@ -187,7 +187,7 @@ class Faults:
         """
         if not self.found:
             return
-        causes = [(_ranges(self._lines_of(first, fault)), fault) for first, fault in self.found]
+        causes = [(_ranges(lines), fault) for fault, lines in self._causes.values()]
         causes.sort(key=lambda cause: cause[0][0].start)
         is_too_long = sum(len(ranges) for ranges, _ in causes) > _MOST_RANGES
         most = _MOST_RANGES // len(causes) if is_too_long else _MOST_RANGES
@@ -198,8 +198,11 @@ class Faults:
 
 
 def _ranges(lines: Sequence[int]) -> list[range]:
-    runs = groupby(enumerate(sorted(set(lines))), key=lambda pair: pair[1] - pair[0])
-    return [range(run[0][1], run[-1][1] + 1) for run in (list(pairs) for _, pairs in runs)]
+    ranges: list[range] = []
+    for line in sorted(lines):
+        start = ranges.pop().start if ranges and line <= ranges[-1].stop else line
+        ranges.append(range(start, line + 1))
+    return ranges
 
 
 def _describe(ranges: Sequence[range], fault: Phrase, most: int) -> Phrase:

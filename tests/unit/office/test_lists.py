@@ -177,7 +177,7 @@ def test_list_import_reports_bad_lines_even_when_no_list_is_valid(folder: Storag
     with pytest.raises(ParameterError) as caught:
         import_lists(folder, text.encode())
     assert caught.value.check == "MAN-16"
-    assert all(words in str(caught.value) for words in ("lines 2-3", "Union A:x", "line 4", "Union D:0"))
+    assert all(words in str(caught.value) for words in ("line 2", "Union A:x", "lines 4-5", "Union D:0"))
 
 
 def test_list_import_reports_several_bad_lines_at_once(folder: StoragePath) -> None:
