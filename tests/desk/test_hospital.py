@@ -18,6 +18,8 @@ from support.desk_data import text_of_pdf
 from support.form_client import Tab, text_of
 from support.hospital_desk import FILES, TRUSTEES, name_bureau, read_candidates, read_electors
 from support.hosted_desk import CLOSES, HOUR, HOURS, OPENS, Bureau, Site
+from voting_site.desk.election_folders import DeskElection
+from voting_site.desk.roll.voter_import import accounts_of
 
 MEDICINE = """Instance;Collège;Section;Liste;Nom;Date de naissance;Rang d’âge;Profession de foi
 CSN;Praticiens hospitaliers;Médecine;Chêne;Ada Roy;01/02/1970;2;chene.pdf
@@ -78,6 +80,16 @@ def test_hospital_candidates_are_imported_and_corrected_one_ballot_at_a_time(at:
     )
     assert at.step("ballots/?ballot=nowhere").response.status_code == 404
     assert at.step("electors/").download("Download the rules") == EligibilityRules.of_cspm_2024().to_csv()
+
+    model = at.download("Download a model").decode("utf-8-sig").strip()
+    doctor = "99900001613;13/20870;Roy;Ada;ada@example.org;;PU-PH;En activité;;;Médecine"
+    assert (
+        "“N° ordinal” as Ordre registration number" in read_electors(at, f"{model}\n{doctor}".encode()).text
+    )
+    assert [slot.contest for slot in at.office.voters()[0].slots] == ["csn-hu-medecine", "cspm-1"]
+    read_electors(at, f"{model}\n{doctor}".replace("N° ordinal", "Tableau").encode())
+    at.fill({"column-1": "ordre_number"}).press("Use these columns")
+    assert accounts_of(DeskElection(at.office.folder))["99900001613"]["professional_number"] == "20870"
 
 
 def test_civil_service_election_starts_from_its_own_table(site: Site) -> None:

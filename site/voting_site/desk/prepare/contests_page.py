@@ -150,7 +150,7 @@ def _imported_copy(desk_election: DeskElection, reader: TableReader) -> Office[L
         )
     except ParameterError as error:
         if not (_has_questions(reader) and reader.header.headings):
-            raise FormError(translated(with_names(error, draft)), "table") from None
+            raise FormError(translated(with_names(error, draft))) from None
     return None if _has_questions(reader) else trial
 
 

@@ -289,7 +289,10 @@ def statement(request: HttpRequest, status: ElectionStatus, file: str) -> HttpRe
 def spreadsheet_template(request: HttpRequest, status: ElectionStatus, table: str) -> HttpResponse:
     """Download the CSV template for voters, for candidates, or for candidates with their contests."""
     if table == "electors":
-        return download(voter_spreadsheet_parsing.template_csv(status.election), "electors.csv", "text/csv")
+        template, rules = TEMPLATES.get(status.notes.example), voter_upload.rules(status.desk_election)
+        numbers = template.number_headings if template else ()
+        data = voter_spreadsheet_parsing.template_csv(status.election, rules, numbers)
+        return download(data, "electors.csv", "text/csv")
     if table == "contests":
         return download(contest_summary.template_csv(status), "candidates.csv", "text/csv")
     return download(candidates_table.template_csv(initial_form(status)), "candidates.csv", "text/csv")

@@ -16,7 +16,7 @@ from evote import Office
 from evote.box.stores import Roll
 from evote.errors import ParameterError
 from evote.frontend.files import hold_lock, is_file, make_folder
-from evote.frontend.tables import MAX_RULES_BYTES, Exclusion, PreparedRoll, write_table
+from evote.frontend.tables import MAX_RULES_BYTES, EligibilityRules, Exclusion, PreparedRoll, write_table
 from evote.frontend.text import is_visible
 from evote.manifest import Election
 from evote.web._hosting.screens.page_locale import language
@@ -149,6 +149,7 @@ def _context(desk_election: DeskElection) -> dict[str, Any]:
         "colleges": _colleges(desk_election.election),
         "table": table,
         "has_rules": bool(rules),
+        "rule_columns": list(EligibilityRules.read(rules).headings.values()) if rules else [],
         "rules_differ": table and table.rules != rules,
         "may_keep": pending and is_file(desk_election.desk_path(voter_import.IMPORTED_FILE)),
     }

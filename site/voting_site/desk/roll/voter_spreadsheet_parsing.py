@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final
 
@@ -20,7 +20,10 @@ from evote.frontend.tables import (
     POSTAL_NAMES,
     ROLL_COLUMNS,
     BadLine,
+    Column,
+    ContestName,
     EligibilityRules,
+    Header,
     PeopleReader,
     PreparedRoll,
     RollBuilder,
@@ -51,6 +54,7 @@ from voting_site.languages import language_column, read_language
 MAX_TABLE_BYTES: Final = 64 << 20
 _NUMBER_NAMES: Final = {"licence": LICENCES, "matricule": STAFF, "staff": STAFF, "adherent": MEMBERS}
 _FOR_MESSAGES: Final = frozenset({*POSTAL_NAMES, "voter_language"})
+_ORDRE: Final = Column("ordre_number", optional=True)
 Row = dict[str, str]
 
 
@@ -154,6 +158,7 @@ def read_table(name: str, reader: TableReader, election: Election, rules: str = 
     columns = {column.name: column for column in builder.columns}
     columns |= {column.name: column for column in more if column.name not in columns}
     postal_choices = {column: choice for column, choice in reader.choices.items() if column in POSTAL_NAMES}
+    ordre_choice = reader.choices.get(_ORDRE.name)
     reader.choices = {column: choice for column, choice in reader.choices.items() if column in columns}
     people, header = PeopleReader(reader, list(columns.values()), faults, MAX_ROLL_BYTES), reader.header
     if not (reader.preview or reader.skip_lines or header.people_above):
@@ -162,8 +167,9 @@ def read_table(name: str, reader: TableReader, election: Election, rules: str = 
     header.missing += ["college"] * builder.lacks_colleges(reader)
     header.missing += ["email"] * {"email", "phone"}.isdisjoint([*header.positions, *reader.choices])
     postal = find_postal_columns(reader, postal_choices, always_country=True)
+    ordre = _ordre_places(header, ordre_choice)
     if not reader.is_unclear:
-        _read_rows(table, people, postal)
+        _read_rows(table, people, postal, ordre)
         faults.refuse_if_any()
         if people.settle(_excluded_lines(table, election)).doubts:
             table.rows.clear()
@@ -173,7 +179,22 @@ def read_table(name: str, reader: TableReader, election: Election, rules: str = 
     header.positions |= {
         name: place for name, place in postal.items() if place not in header.positions.values()
     }
+    if table.are_doctors or (ordre and not table.rows):
+        reader.columns = [*reader.columns, _ORDRE]
+        if ordre:
+            header.positions[_ORDRE.name] = ordre[0]
     return table
+
+
+def _ordre_places(header: Header, choice: str | int | None) -> list[int]:
+    """Return the columns of doctors' Ordre numbers: the one that a menu names, or else those with such a heading."""
+    if choice is not None:
+        return [choice] if isinstance(choice, int) else []
+    return [
+        place
+        for place, words in enumerate(map(plain_words, header.headings))
+        if re.fullmatch(ORDRE_HEADING, " ".join(words)) and place not in header.positions.values()
+    ]
 
 
 def _excluded_lines(table: VoterTable, election: Election) -> Iterator[int]:
@@ -182,16 +203,11 @@ def _excluded_lines(table: VoterTable, election: Election) -> Iterator[int]:
         yield from (person.line for person in check_rows(table, election)[0].excluded)
 
 
-def _read_rows(table: VoterTable, people: PeopleReader, postal: Mapping[str, int]) -> None:
+def _read_rows(table: VoterTable, people: PeopleReader, postal: Mapping[str, int], ordre: list[int]) -> None:
     header = people.header
     table.numbered = "voter_id" not in header.positions
     heading = plain_words(header.heading_of("voter_id"))
     table.number_name = next((_NUMBER_NAMES[word] for word in _NUMBER_NAMES if word in heading), "")
-    ordre = [
-        place
-        for place, words in enumerate(map(plain_words, header.headings))
-        if re.fullmatch(ORDRE_HEADING, " ".join(words)) and place not in header.positions.values()
-    ]
     language = language_column(header.headings)
     for number, (line, cells) in enumerate(people.rows(), FIRST_VOTER_NUMBER):
         row = {
@@ -346,8 +362,13 @@ def abbreviated(names: list[str]) -> str:
     return ", ".join(names[:10]) + f" (+{len(names) - 10})" * (len(names) > 10)
 
 
-def template_csv(election: Election) -> bytes:
-    """Return a CSV template of voters for the organiser to fill in."""
+def template_csv(election: Election, rules: str = "", numbers: Sequence[str] = ()) -> bytes:
+    """Return a CSV template of voters to fill in; with `rules`, only headings, of which `numbers` are the first."""
+    if rules:
+        headings = [*(numbers or [_("Number")]), _("Last name"), _("First name"), _("Email"), _("Phone")]
+        headings += EligibilityRules.read(rules).headings.values()
+        headings += [_("Section")] * any(ContestName.of(contest).section for contest in election.contests)
+        return write_table([list(dict.fromkeys(headings))], separator=";", mark=True)
     colleges = list(dict.fromkeys(contest.college for contest in election.contests))
     rows = [
         [_("Number"), _("Last name"), _("First name"), _("Email"), _("College")],
