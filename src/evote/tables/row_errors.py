@@ -132,8 +132,11 @@ class Faults:
         for line, fault in self.found:
             self._group(line, fault)
 
-    def _group(self, line: int, fault: BadLine) -> None:
-        self._causes.setdefault(fault.cause(), (fault, array("q")))[1].append(line)
+    def _group(self, line: int, fault: BadLine) -> BadLine:
+        """Note the line under its cause, and return the one error that is kept for all those lines."""
+        kept, lines = self._causes.setdefault(fault.cause(), (fault, array("q")))
+        lines.append(line)
+        return kept
 
     @property
     def bad_lines(self) -> set[int]:
@@ -147,8 +150,7 @@ class Faults:
             ParameterError: As `refuse_if_any`.
         """
         self.count += 1
-        self._group(line, fault)
-        insort(self.found, (line, fault), key=itemgetter(0))
+        insort(self.found, (line, self._group(line, fault)), key=itemgetter(0))
         del self.found[_MOST_CAUSES:]
         if self._is_full:
             self.refuse_if_any()
