@@ -213,15 +213,18 @@ def test_key_share_can_be_saved_to_newly_plugged_usb_drive_or_typed_folder(dealt
 
 def test_trustee_can_supply_key_share_by_upload_path_or_usb_drive(stage) -> None:
     with laptop(stage("open")) as at:
-        at.go(general_meeting.PAGE).press("Close and count").press("Yes").press("Anne Lefèvre")
+        at.go(general_meeting.PAGE).press("Close and count").press("Yes")
+        assert "Next to sign: Anne Lefèvre" in at.text
         assert at.field("secret")
         at.press("Back").press("Claire Petit")
         at.give_share(("other.share", next(at.sticks.glob("ANNE/*.share")).read_bytes()))
         assert "KEY-8" in at.alert
         at.press("Try again").fill(path="Downloads/mine.share").press_enter()
         assert "Signed by Claire Petit" in at.reply(".button", secret=HOLDERS["Claire Petit"]).text
+        assert "Next to sign: Paul Garnier" in at.text
+        assert not list(at.machine.rglob("given.share"))
         (at.sticks / "SAMIR").rename(at.machine / "SAMIR")
-        assert "Plug in the USB stick" in at.press("Samir Roux").text
+        assert "Plug in the USB stick" in at.press("Back").press("Samir Roux").text
         (at.machine / "SAMIR").rename(at.sticks / "SAMIR")
         at.press("I have just plugged one in").reply(".button", secret=HOLDERS["Samir Roux"])
         assert "Signed by Samir Roux" in at.text
