@@ -16,14 +16,14 @@ from click.testing import CliRunner, Result
 from evote.cli import demo, main
 from evote.demo.synthetic_voters import VotingPlan
 from evote.manifest import QUESTION_TEMPLATES, Draft, Drawing, Question
-from evote.manifest.hospital_election_drafts import demonstration_draft
+from evote.manifest.hospital_election_drafts import invented_demonstration_draft
 from evote.verify import audit
 
 from .conftest import write_codes
 from .test_questions import hold_ceremony
 
 SMALL = ("--parameters", "toy-512", "--workers", "1", "--seed", "1")
-LISTS = [option.id for option in demonstration_draft(0, "toy-512", 10).contests[0].lists]
+LISTS = [option.id for option in invented_demonstration_draft(0, "toy-512", 10).contests[0].lists]
 
 
 @pytest.fixture(autouse=True)
@@ -86,15 +86,15 @@ def test_demo_ends_with_winners_verdict_minutes_and_working_verify_command(monke
     assert screen == [
         "Who won",
         "CSPM, collège 1",
-        "  CMH – INPH – SNAM-HP: 3 seats, APH – Amuf – Syncass-CFDT: 2 seats",
+        "  Cèdre – Saule: 3 seats, Tilleul – Érable: 2 seats",
         "CSPM, collège 2",
-        "  Jeunes Médecins: 5 seats",
+        "  Olivier: 5 seats",
         "CSPM, collège 3",
         "  Nobody is elected. 5 seats remain vacant.",
         "CSN, Médecine",
-        "  APH – Amuf – Syncass-CFDT: 6 seats",
+        "  Tilleul – Érable: 6 seats",
         "CD, Médecine",
-        "  CMH – INPH – SNAM-HP: 6 seats",
+        "  Cèdre – Saule: 6 seats",
         "",
         "VERIFIED",
     ]
@@ -184,7 +184,7 @@ def test_demo_prints_full_executable_path_under_uvx(monkeypatch) -> None:
 @pytest.mark.e2e
 @pytest.mark.usefixtures("without_typst", "shared_key")
 def test_demo_with_one_voter_uses_singular_forms(monkeypatch) -> None:
-    contests = demonstration_draft(0, "toy-512", 3).contests
+    contests = invented_demonstration_draft(0, "toy-512", 3).contests
     plan_votes(monkeypatch, {one.id: [one.lists[0].id] for one in contests})
     said = run_demo("--lists", "3").stdout
     assert "A roll of 1 elector\n" in said

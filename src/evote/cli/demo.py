@@ -38,7 +38,7 @@ from evote.documents.works_council_results_text import describe_double_mandates,
 from evote.errors import StateError, TallyMismatch
 from evote.manifest import AnyContest, Draft, Manifest, Question
 from evote.manifest.ballot_encoding_plan import QuestionCount
-from evote.manifest.hospital_election_drafts import demonstration_draft, replay_2024
+from evote.manifest.hospital_election_drafts import invented_demonstration_draft, replay_2024
 from evote.manifest.sample_election_figures import COLLEGES, College
 from evote.manifest.templates import QUESTION_TEMPLATES, sample_key_policy, works_council
 from evote.office.count.pipeline import Outcome
@@ -142,7 +142,7 @@ def demo(
         draft = draft.replace(parameters=parameters, policy=sample_key_policy())
         plan = plan_answers(draft, voters or 60, source)
     else:
-        draft = demonstration_draft(opens, parameters, lists or 10)
+        draft = invented_demonstration_draft(opens, parameters, lists or 10)
         plan = plan_voters(draft, voters or 60, source)
         say("Synthetic hospital doctors elect three French national bodies: CSPM, CSN and CD.")
     folder = directory or Path(tempfile.mkdtemp(prefix="evote-demo-"))

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Final
 
 from evote.manifest.candidate_checks import placeholder_option, with_options
@@ -17,6 +17,18 @@ _LISTS_OF_2024: Final = (
     ("jeunes-medecins", "Jeunes Médecins"),
     ("snmh-fo", "SNMH-FO"),
     ("ufmict-cgt", "UFMICT-CGT"),
+)
+_INVENTED_LISTS: Final = (
+    ("tilleul-erable", "Tilleul – Érable"),
+    ("cedre-saule", "Cèdre – Saule"),
+    ("olivier", "Olivier"),
+    ("platane", "Platane"),
+    ("acacia", "Acacia"),
+    ("bouleau", "Bouleau"),
+    ("charme", "Charme"),
+    ("orme", "Orme"),
+    ("noyer", "Noyer"),
+    ("peuplier", "Peuplier"),
 )
 _DISCIPLINES: Final = (
     ("medecine", "Médecine"),
@@ -114,7 +126,7 @@ def _draft_of_2024(parameters: str, opens: int, hours: int, *, accept_small: boo
 
 
 def demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:
-    """Return a draft of a one-hour election with five list contests, for `evote demo`.
+    """Return a draft of a one-hour election with five list contests; its first lists are named as in 2024.
 
     They are three CSPM colleges, one CSN contest and one CD contest.
 
@@ -123,6 +135,15 @@ def demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:
         lists: Lists in the CSPM contests, 3 to 10; the others have 3 and 5.
     """
     names = [*_LISTS_OF_2024, *((f"liste-{place}", f"Liste {place}") for place in range(6, lists + 1))]
+    return _demonstration(opens, parameters, lists, names)
+
+
+def invented_demonstration_draft(opens: int, parameters: str, lists: int) -> Draft:
+    """Return `demonstration_draft` with invented lists, so that `evote demo` gives no real union made-up votes."""
+    return _demonstration(opens, parameters, lists, _INVENTED_LISTS)
+
+
+def _demonstration(opens: int, parameters: str, lists: int, names: Sequence[tuple[str, str]]) -> Draft:
     plan = [(outline, lists) for outline in _outlines_of_2024() if outline.id.startswith("cspm")]
     plan.append((Outline("csn", "CSN, Médecine", _CSN, "Collège unique", 6), 3))
     plan.append((Outline("cd", "CD, Médecine", _CD, _CSN_COLLEGES[1][1], 6), 5))
