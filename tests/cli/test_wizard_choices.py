@@ -16,6 +16,7 @@ from evote.board.trustee_inbox import inbox_folder
 from evote.board.unsealed_key_record_reader import read_keys
 from evote.errors import ParameterError, StateError
 from evote.keys.dkg.session_parameters import Invitation
+from evote.manifest.hospital_election_drafts import invented_demonstration_draft
 from evote.manifest.regime import REGIMES
 from evote.office.ceremony.share_handover import record_common_folder, unclaimed_share_files
 from evote.office.lots.commit_reveal import DrawingTable
@@ -26,7 +27,8 @@ from evote.phrases import Phrase
 from evote.record.key_share import ShareDestruction
 from evote.wizard import dkg_menus, dkg_steps
 from evote.wizard.dealer_key_generation_steps import deal_guided, hand_over_guided
-from evote.wizard.election_setup_session import CeremonySession, show_draft
+from evote.wizard.draft_display import show_draft
+from evote.wizard.election_setup_session import CeremonySession
 from evote.wizard.file_transfer import exchange_files, export_to_usb_drive
 from evote.wizard.lot_drawing_steps import run_drawings
 from evote.wizard.manual_lots import correction_menu
@@ -435,3 +437,17 @@ def test_wizard_resealing_asks_for_reason_and_logs_it(at, tmp_path) -> None:
     assert before != Office(folder).election.id
     assert Office(folder).election.id.hex() in "".join(seen.text.split())
     assert "Eve was forgotten." in succeed("events", folder)
+
+
+def test_long_review_ends_with_a_summary_after_every_candidate() -> None:
+    draft = invented_demonstration_draft(0, "toy-512", 10)
+    with answering() as dialogue:
+        show_draft(draft)
+    candidates, _, summary = dialogue.text.partition("In short: 5 contests, 38 lists, 198 candidates.")
+    everybody = [
+        one.name for contest in draft.contests for party in contest.lists for one in party.candidates
+    ]
+    assert all(name in candidates for name in everybody)
+    assert "CSN, Médecine, Collège unique: 6 seats, 3 lists, 18 candidates" in summary
+    assert "Closes:" in summary
+    assert len(summary.splitlines()) < 24

@@ -14,16 +14,12 @@ from evote._internal.translatable_count_phrases import ballots_in_words, voters_
 from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import RecordFolder
 from evote.board.unsealed_key_record_reader import read_keys
-from evote.documents.bureau_members_text import describe_member, describe_quorum
-from evote.documents.question_text import seats_in_words
-from evote.documents.signed_act_text import describe_questions, group_by_lists
+from evote.documents.bureau_members_text import describe_quorum
 from evote.errors import FaultyTrustee, ProtocolError, StateError
-from evote.languages import hour_in_words
-from evote.manifest import Draft, QuestionContest, complete_draft
+from evote.manifest import Draft, complete_draft
 from evote.manifest.candidate_checks import verify_candidates
 from evote.manifest.validation import undrawn
 from evote.manifest.voter_anonymity_check import ballots_to_cast
-from evote.manifest.voting_options import describe_regime, describe_round
 from evote.office.ceremony.dealer_key_generation import describe_trustee_change, read_verified_keys
 from evote.office.ceremony.quorum_decryption_drill import position_of, remove_drill_shares
 from evote.office.ceremony.share_handover import common_folders, unclaimed_share_files
@@ -36,7 +32,6 @@ from evote.office.trustee.api import Trustee
 from evote.phrases import Phrase
 from evote.record.keys import KeyRecord, TrusteeRecord
 from evote.record.quorum_text import names_at
-from evote.record.roll import RegisteredVoter, weighted_contests
 from evote.record.sealed_election_data import verify_not_cancelled
 from evote.wizard.dealer_key_generation_steps import (
     HANDOVER_DESCRIPTION,
@@ -46,6 +41,7 @@ from evote.wizard.dealer_key_generation_steps import (
     remind_of_handover,
 )
 from evote.wizard.dkg_steps import HELP_WRITING, show_key_fingerprint
+from evote.wizard.draft_display import show_draft
 from evote.wizard.lot_drawing_steps import run_drawings
 from evote.wizard.manual_lots import correction_menu
 from evote.wizard.prompts import (
@@ -53,7 +49,6 @@ from evote.wizard.prompts import (
     confirm,
     offer,
     tell,
-    tell_each,
     tell_in_terminal,
     waiting,
     wording_for_ui,
@@ -203,7 +198,6 @@ class CeremonySession:
                 "On every ballot the lists appear in an order drawn by lot in front of everyone. Each participant "
                 "types secret words; the order follows from all of them together, and anybody can check it later."
             ),
-            missing=", ".join(question.title for question in waiting.values()),
             done=done,
             perform=draw,
             help=Phrase("An interrupted drawing resumes where it stopped. It can also be made from a hat."),
@@ -363,39 +357,3 @@ def _sample_contests_cell(draft: Draft) -> str:
         f"{contest.id}:{contest.sections[0].id}" if len(contest.sections) > 1 else contest.id
         for contest in draft.contests[:2]
     )
-
-
-def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
-    """Show the title, voting times, contests, trustees and quorum of an election that is not sealed yet."""
-    if draft.event == draft.title:
-        tell(Phrase("{text}", text=draft.event))
-    else:
-        tell("{event}: {title}", event=draft.event, title=draft.title)
-    for line in (*describe_regime(draft), *describe_round(draft)):
-        tell(line)
-    tell("Opens: {time}", time=hour_in_words(draft.timetable.opens))
-    tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
-    _show_contests(draft, voters)
-    tell("Trustees:")
-    tell_each(describe_member(member) for _, member in draft.policy.members)
-    tell("Opening the box requires: {quorum}.", quorum=describe_quorum(draft.policy))
-
-
-def _show_contests(draft: Draft, voters: Sequence[RegisteredVoter]) -> None:
-    """Show an election's contests with their candidate lists or questions; lists that contests share appear once."""
-    for contests, lists in group_by_lists(draft.contests):
-        tell("Contests:")
-        tell_each(
-            Phrase("{title}, {college}: {seats}", title=contest.title, college=contest.college,
-                   seats=seats_in_words(contest.seats))
-            for contest in contests
-        )  # fmt: skip
-        tell("Their lists, in the order of the ballot:")
-        tell_each(lists)
-    weighted = weighted_contests(voters)
-    for contest in draft.contests:
-        if isinstance(contest, QuestionContest):
-            tell("{title}, {college}", title=contest.title, college=contest.college)
-            # Without a roll, speak of votes: that is true whether or not they are weighted.
-            may_weigh = not any(question.strike for question in contest.questions)
-            tell_each(describe_questions(contest, weighted=contest.id in weighted if voters else may_weigh))

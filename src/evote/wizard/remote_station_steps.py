@@ -49,6 +49,7 @@ from evote.wizard.dealer_key_generation_steps import (
     hand_over_guided,
 )
 from evote.wizard.dkg_steps import HELP_WRITING, show_dkg_participants, show_key_fingerprint
+from evote.wizard.draft_display import show_draft
 from evote.wizard.duty_dialogue import (
     CHECK_RECEIPTS,
     DutyDialogue,
@@ -56,7 +57,6 @@ from evote.wizard.duty_dialogue import (
     agrees_to_cancel,
     check_receipts,
 )
-from evote.wizard.election_setup_session import show_draft
 from evote.wizard.paper_vote import (
     PAPER_DESCRIPTION,
     PAPER_VOTE,

@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Showing a draft election to the bureau, for everybody to read before the ceremony."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from evote.documents.bureau_members_text import describe_member, describe_quorum
+from evote.documents.question_text import seats_in_words
+from evote.documents.signed_act_text import describe_questions, group_by_lists
+from evote.languages import hour_in_words
+from evote.manifest import Contest, Draft, QuestionContest
+from evote.manifest.voting_options import describe_regime, describe_round
+from evote.phrases import Phrase
+from evote.record.roll import RegisteredVoter, weighted_contests
+from evote.wizard.prompts import tell, tell_each
+
+_LISTS_ON_A_SCREEN: Final = 12
+
+
+def show_draft(draft: Draft, voters: Sequence[RegisteredVoter] = ()) -> None:
+    """Show the title, voting times, contests, trustees and quorum of an election that is not sealed yet.
+
+    Candidates that fill several screens come first, so that a summary of everything stands next to the question.
+    """
+    is_long = sum(len(lists) for _, lists in group_by_lists(draft.contests)) > _LISTS_ON_A_SCREEN
+    if is_long:
+        _show_lists(draft)
+        _show_summary([contest for contest in draft.contests if isinstance(contest, Contest)])
+    if draft.event == draft.title:
+        tell(Phrase("{text}", text=draft.event))
+    else:
+        tell("{event}: {title}", event=draft.event, title=draft.title)
+    for line in (*describe_regime(draft), *describe_round(draft)):
+        tell(line)
+    tell("Opens: {time}", time=hour_in_words(draft.timetable.opens))
+    tell("Closes: {time}", time=hour_in_words(draft.timetable.closes))
+    if not is_long:
+        _show_lists(draft)
+    _show_questions(draft, voters)
+    tell("Trustees:")
+    tell_each(describe_member(member) for _, member in draft.policy.members)
+    tell("Opening the box requires: {quorum}.", quorum=describe_quorum(draft.policy))
+
+
+def _describe_contest(contest: Contest) -> Phrase:
+    seats = seats_in_words(contest.seats)
+    return Phrase("{title}, {college}: {seats}", title=contest.title, college=contest.college, seats=seats)
+
+
+def _show_lists(draft: Draft) -> None:
+    """Show the list contests with their candidates; lists that contests share appear once."""
+    for contests, lists in group_by_lists(draft.contests):
+        if len(contests) == 1:
+            tell(_describe_contest(contests[0]))
+        else:
+            tell("Contests:")
+            tell_each(map(_describe_contest, contests))
+            tell("Their lists, in the order of the ballot:")
+        tell_each(lists)
+
+
+def _show_summary(contests: Sequence[Contest]) -> None:
+    """Show how many lists and candidates there are, in all and in each contest."""
+    number = Phrase("{number} contest", "{number} contests", len(contests))
+    tell("In short: {contests}, {lists}.", contests=number, lists=_count_lists(contests))
+    tell_each(
+        Phrase("{contest}, {lists}", contest=_describe_contest(contest), lists=_count_lists([contest]))
+        for contest in contests
+    )
+
+
+def _count_lists(contests: Sequence[Contest]) -> Phrase:
+    sizes = [len(party.candidates) for contest in contests for party in contest.lists]
+    return Phrase(
+        "{lists}, {candidates}",
+        lists=Phrase("{number} list", "{number} lists", len(sizes)),
+        candidates=Phrase("{number} candidate", "{number} candidates", sum(sizes)),
+    )
+
+
+def _show_questions(draft: Draft, voters: Sequence[RegisteredVoter]) -> None:
+    weighted = weighted_contests(voters)
+    for contest in draft.contests:
+        if isinstance(contest, QuestionContest):
+            tell("{title}, {college}", title=contest.title, college=contest.college)
+            # Without a roll, speak of votes: that is true whether or not they are weighted.
+            may_weigh = not any(question.strike for question in contest.questions)
+            tell_each(describe_questions(contest, weighted=contest.id in weighted if voters else may_weigh))
