@@ -241,6 +241,8 @@ class Sitting:
             return "1"
         for way in [*([ADD, "Type or paste more"] if bureau.to_say else []), *bureau.ways]:
             for number, item in enumerate(items, 1):
+                if self.shows("Every trustee in turn, at this machine", item):  # some are absent
+                    continue
                 if self.shows(way, item) and not any(bureau.names[one] in item for one in bureau.absent):
                     return str(number)
         raise AssertionError(f"A dead end:\n{self.window.text[-2500:]}")

@@ -37,6 +37,7 @@ USUAL = [
     "{who} takes their share",
     SIGNS,
     HERE,
+    "Nobody else signs",
     "Trustees work at this machine: a common machine, which the minutes will record",
     "Everyone has committed: read the commitments aloud",
     "Somebody commits to secret words",

@@ -122,6 +122,7 @@ def test_bureau_in_one_room_prints_enters_signs_and_corrects(paper_at) -> None:
             "Correct the paper count",
             *QUORUM,
             *QUORUM,
+            "Nobody else signs",
             "keeps their share",
         ),
     )
@@ -209,7 +210,7 @@ def test_trustees_with_a_usb_drive_keep_their_shares_for_a_correction(paper_at) 
     Office(hosted.folder).enter_paper([COUNT], reason=REASON)
     assert CHANGED in (said := go_round())
     assert "Destroy" not in said
-    go_round("keeps their share")
+    go_round("Nobody else signs", "keeps their share")
     assert_corrected_and_ended(hosted)
 
 
