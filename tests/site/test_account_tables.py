@@ -4,19 +4,23 @@
 from __future__ import annotations
 
 import random
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from django.core.management import CommandError
 from django.utils.translation import override
 
+from evote.errors import ParameterError
+from evote.manifest.hospital_election_drafts import cspm_2024
 from evote.manifest.templates import QUESTION_TEMPLATES
-from evote.office import read_roll
+from evote.office import EligibilityRules, read_roll
 from evote.tables import TableReader
 from support.people_layouts import assert_exactly_or_named, random_layout
 from support.site_client import Stranger
 
 TABLES = Path(__file__).parents[1] / "tables"
+PERSONNEL = Path(__file__).parents[2] / "examples/hospital/personnel.csv"
 MOTION = QUESTION_TEMPLATES["referendum"](1_900_000_000)
 LONGEST = "n" * 88 + "@example.org"
 FILES = {
@@ -157,6 +161,34 @@ def test_load_accounts_takes_the_options_of_the_roll_and_names_every_line(site):
     assert "--column email=" in load(site, "Matricule;Nom\n1001;Anna Lemaire")
     assert "NUMBER_NAME" in load(site, "Matricule;Nom;Courriel\nmember;Roy;r@example.org")
     assert "Ada Roy would be voter 1001, who is" in load(site, "Nom;Courriel\nAda Roy;r@example.org")
+
+
+def test_hospital_export_gives_both_numbers_by_command_and_on_the_desk(site):
+    from voting_site.desk.roll import voter_import
+    from voting_site.desk.roll import voter_spreadsheet_parsing as desk
+    from voting_site.office.account_table import read_table
+    from voting_site.office.roll_index import RollIndex
+
+    def numbers(accounts):
+        return {voter: (one["rpps"], one["professional_number"]) for voter, one in accounts.items()}
+
+    export, election = PERSONNEL.read_bytes(), cspm_2024(1_900_000_000)
+    table = desk.read_table(
+        "", TableReader(export), election, EligibilityRules.of_cspm_2024().to_csv().decode("utf-8-sig")
+    )
+    prepared, errors = desk.check_rows(table, election)
+    assert (errors, bool(prepared.excluded)) == ([], True)
+    roll = RollIndex(prepared.roll.entries)
+    loaded = numbers(read_table(TableReader(export), roll))
+    assert loaded == numbers(voter_import.accounts_in(voter_import.without_excluded(table, prepared), b"key"))
+    assert all(voter == rpps for voter, (rpps, _) in loaded.items())
+    ordinals = [ordinal for _, ordinal in loaded.values()]
+    assert (ordinals.count("20001"), ordinals.count(""), "121401" in ordinals) == (2, 2, True)
+    assert numbers(read_table(TableReader(export, {"rpps": "N° RPPS"}), roll)) == loaded
+    other_people = RollIndex(replace(voter, name="Ada Roy") for voter in prepared.roll.entries)
+    for wrong, index in ((export.replace(b"99900001613", b"99900001614"), roll), (export, other_people)):
+        with pytest.raises(ParameterError, match=r"not on any roll.*not the file that gave the roll"):
+            read_table(TableReader(wrong), index)
 
 
 def test_rpps_column_is_read_beside_staff_numbers(site):

@@ -20,10 +20,10 @@ from django.utils import timezone
 
 from evote import Office
 from evote.box import BallotBox
-from evote.demo.scripted_bureau import hold_tally
+from evote.demo.scripted_bureau import hold_ceremony, hold_tally
 from evote.manifest import Section
-from evote.manifest.hospital_election_drafts import demonstration_draft
-from evote.office import seal_election
+from evote.manifest.hospital_election_drafts import demonstration_draft, hospital_draft
+from evote.office import EligibilityRules, read_roll, seal_election
 from evote.office.setup.candidate_list_editing import attach_text
 from evote.record.ballot_reference import Receipt, Reference
 from evote.web._hosting.result_publishing import publish
@@ -36,6 +36,7 @@ from voting_site.demo import HEADER, NO_SYNTHETIC_VOTERS, VOTERS, make_election,
 
 OPENS = int(datetime(2026, 3, 17, 9, tzinfo=UTC).timestamp())
 NOW, CLOSES, DAY_BEFORE = OPENS + 60, OPENS + 3600, OPENS - 86_400
+HOSPITAL_FILES = Path(__file__).parents[2] / "examples" / "hospital"
 CROWD = [f"v{number}" for number in range(20)]
 WITHOUT_ACCOUNT = ["0012", "1005", "1006", "member", *CROWD]
 """On the roll of the contest `cd`, beside the demonstration's four voters."""
@@ -155,6 +156,18 @@ def _with_sections(folder: Path) -> None:
     _make_accounts(folder)
 
 
+def _with_hospital_files(folder: Path) -> None:
+    """Open the hospital doctors' election from the example files. Its accounts are left to the test."""
+    election, candidates = folder / "election", HOSPITAL_FILES / "candidats.csv"
+    office = Office.create(election, hospital_draft(OPENS).replace(parameters="toy-512"))
+    office.import_lists(candidates.read_bytes(), professions=HOSPITAL_FILES / "professions")
+    personnel = (HOSPITAL_FILES / "personnel.csv").read_bytes()
+    office.import_roll(read_roll(personnel, office.draft, EligibilityRules.of_cspm_2024()))
+    hold_ceremony(election)
+    seal_election(election, reason="")
+    open_vote(folder)
+
+
 def _with_many_voters(folder: Path) -> None:
     draft = demonstration_draft(OPENS, "toy-512", 5)
     draft = draft.replace(timetable=draft.timetable.replace(grace_ends=CLOSES + SHORT_GRACE))
@@ -233,6 +246,7 @@ _STEPS: dict[str, tuple[str, Callable[[Path], object]]] = {  # the stage before,
     "published": ("counted", lambda folder: publish(folder / "election")),
     "public-log": ("", _with_public_log),
     "sections": ("", _with_sections),
+    "hospital": ("", _with_hospital_files),
     "many-voters": ("", _with_many_voters),
     "letters": ("", _with_letters),
     "questions": ("", _with_questions),
