@@ -293,3 +293,15 @@ def test_lists_import_accepts_french_spreadsheet_and_sorts_rows_by_position(at) 
     (made,) = import_lists(folder, as_xlsx([head, *rows])).contests["one"]
     assert (made.id, made.name, made.candidates[0].name) == ("coeur-d-ete", "Cœur d'été", "Zoé LE GALL")
     assert import_lists(folder, as_xlsx([head, *rows[::-1]])).contests["one"] == (made,)
+
+
+def test_lists_import_finds_professions_beside_the_table_or_in_a_folder(tmp_path) -> None:
+    folder, table = tmp_path / "election", tmp_path / "lists.csv"
+    succeed("new", folder, "--template", "small")
+    table.write_text("Liste;Nom;Né le;Profession de foi\nA;Roy;01/02/1970;a.pdf\n", encoding="utf-8")
+    for place, options in (("professions", ()), ("other", ("--professions", tmp_path / "other"))):
+        (tmp_path / place).mkdir()
+        (tmp_path / place / "a.pdf").write_text(place, encoding="utf-8")
+        succeed("lists", "import", folder, table, *options)
+        (attached,) = read_draft(folder).attachments
+        assert (folder / "professions" / attached.file).read_text(encoding="utf-8") == place

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from array import array
 from bisect import insort
-from collections.abc import Collection, Hashable, Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterator, MutableSequence, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from difflib import get_close_matches
@@ -126,7 +126,9 @@ class Faults:
     subject: str
     found: list[tuple[int, BadLine]] = field(default_factory=list)
     count: int = 0
-    _causes: dict[Hashable, tuple[BadLine, array[int]]] = field(default_factory=dict, init=False, repr=False)
+    _causes: dict[Hashable, tuple[BadLine, MutableSequence[int]]] = field(
+        default_factory=dict, init=False, repr=False
+    )
 
     def __post_init__(self) -> None:
         for line, fault in self.found:

@@ -13,19 +13,17 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from functools import cache
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING, Final, Self
+from typing import Final, Self
 
 from evote.errors import ParameterError
 from evote.manifest import Profession
 from evote.manifest.questions import id_of
 from evote.office.setup.candidate_list_editing import MAX_PROFESSION_BYTES
+from evote.office.setup.candidate_table import TableList
 from evote.phrases import Phrase, printable
 from evote.storage.file_location_type import Location, LocationLike, as_location, is_within
 from evote.storage.files import entries_of, file_info, is_file, is_folder, read_bounded
 from evote.tables import BadLine, Faults, UnknownName
-
-if TYPE_CHECKING:
-    from evote.office.setup.candidate_table import TableList
 
 # The file is published, so a cell must not be able to name the personnel export that lies beside the table.
 _SUFFIXES: Final = (".pdf", ".png", ".jpg", ".jpeg")
