@@ -107,6 +107,7 @@ def test_tally_wizard_reaches_verified_result_despite_mistakes_and_kill(start, a
     ):
         come(person, folder, trustee, f"{name}")
         person.see("Signed by")
+    person.choose("Nobody else signs")
     person.choose("Samir Roux (")
     person.answer("for good? (yes/no)", "yes")
     person.answer("Share file of Samir Roux:", str(folder / "shares" / "roux.share"))
