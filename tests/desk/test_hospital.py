@@ -162,6 +162,7 @@ def test_hospital_election_goes_from_the_example_files_to_destroyed_shares(
     site.move_to(CLOSES + HOUR)
     bureau.sign_all(*TRUSTEES)
     site.return_at(CLOSES + 2 * HOUR)
+    assert "Results of the 24 ballots" in desk.text
     assert contest.lists[0].candidates[0].name in text_of_pdf(desk.download("Download the minutes"))
 
     desk.follow("Close the file").fill(confirm=True).press("Close the file")

@@ -28,7 +28,6 @@ from voting_site.desk.prepare.setup_step_decorator import TITLES, setup_step
 from voting_site.desk.roll import voter_import, voter_upload
 from voting_site.desk.roll.vote_weight_privacy_check import weights_of
 from voting_site.desk.status import ElectionStatus
-from voting_site.desk.tie_rule_text import ties_in_words
 from voting_site.form_validation import FormError, translated
 
 _OF_SMALL_COUNTS: Final = ("rare-weights", "small-roll")
@@ -146,14 +145,11 @@ def _summary(status: ElectionStatus, draft: Draft, left: list[str]) -> dict[str,
             "both": _double_candidates(draft),
         }
         if contest_summary.is_summarised(status):
-            summary |= {"summary": contest_summary.summary_of(draft), "seat_rules": _seat_rules(draft)}
+            summary["summary"] = contest_summary.summary_of(draft)
+            summary["tie_rules"] = list(
+                dict.fromkeys(question.tie_rule for question in draft.questions.values())
+            )
     return summary
-
-
-def _seat_rules(draft: Draft) -> list[tuple[str, str]]:
-    """Return each way of sharing seats and breaking ties that the contests have, once."""
-    texts = (text for contest in draft.contests for text in question_texts(contest, False))
-    return list(dict.fromkeys((text.rules, ties_in_words(text.question.tie_rule)) for text in texts))
 
 
 def _with_small_count_choice(draft: Draft, answer: str) -> Draft:
