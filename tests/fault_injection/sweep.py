@@ -38,6 +38,7 @@ import pytest
 
 from evote import audit_record
 from evote.cli import main as commands
+from evote.encoding import recent_documents
 from evote.verify.parallel.engine import read_election
 from fault_injection.faults import DOCUMENT_ERRORS, ERRORS, Faults, Point
 from fault_injection.scenario import STEPS, Step, StepResult, run_scenario, working_in
@@ -162,6 +163,7 @@ class Trials:
 
     def _run(self) -> StepResult:
         read_election.cache_clear()
+        recent_documents._remembered.cache_clear()
         return self._step.run()
 
     def replay(self, number: int, error: str) -> str:

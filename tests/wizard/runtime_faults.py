@@ -30,6 +30,7 @@ from click.testing import CliRunner  # noqa: E402
 
 from evote.box.stores import throttled_problem_logging  # noqa: E402
 from evote.cli import _MODULES, main  # noqa: E402
+from evote.encoding import recent_documents  # noqa: E402
 from evote.office.trustee import memory  # noqa: E402
 from evote.protocol import ballot_verification, drill_verification  # noqa: E402
 from evote.verify.parallel import engine  # noqa: E402
@@ -101,6 +102,7 @@ def _forget_earlier_commands() -> None:
     ballot_verification._verified.clear()
     throttled_problem_logging._logged_at.clear()
     engine.read_election.cache_clear()
+    recent_documents._remembered.cache_clear()
 
 
 def verify_all_closed(folder: Path) -> None:

@@ -6,15 +6,18 @@ Spec: BOX-12
 
 from __future__ import annotations
 
+import hashlib
 import json
 from datetime import datetime
 from typing import Any, Final
 
+from evote.encoding.recent_documents import parsed_once
 from evote.encoding.text_decoding import decode_text, decode_text_file
 from evote.errors import EncodingError, StateError, WrongFile
 from evote.languages import display_zone, utc_offset_warning
 from evote.manifest import Draft, Manifest, verify_election
 from evote.phrases import Phrase, printable
+from evote.record.verified_digests import VerifiedDigests
 from evote.storage.file_location_type import Location, LocationLike, as_location
 from evote.storage.files import exists, is_file, read_bounded, remove_file, write_durably
 
@@ -23,6 +26,7 @@ DRAFT_FILE: Final = "manifest.json"
 _FROZEN_MARKER: Final = "private/frozen"
 _ROLL_COMMITMENT_BYTES: Final = 256  # added per counting unit at sealing
 _TIMETABLE_FIELDS: Final = ("opens", "closes", "grace_ends")
+_valid_drafts: Final = VerifiedDigests()
 
 
 def _times_as_written(directory: Location) -> list[datetime]:
@@ -32,7 +36,7 @@ def _times_as_written(directory: Location) -> list[datetime]:
     """
     try:
         data = decode_text(read_bounded(directory / DRAFT_FILE, Draft.max_bytes)).encode()
-        Draft.from_edited_text(data)  # arbitrary JSON could take fifty times its size (ENC-6)
+        parsed_once(Draft.from_edited_text, data)  # arbitrary JSON could take fifty times its size (ENC-6)
         fields = json.loads(data)
         texts = [*(fields["timetable"][name] for name in _TIMETABLE_FIELDS), *fields["publication"]["times"]]
         moments = (datetime.fromisoformat(text) for text in texts if isinstance(text, str))
@@ -124,13 +128,15 @@ def read_draft(directory: LocationLike) -> Draft:
         )
     data = decode_text_file(read_bounded(path, Draft.max_bytes), printable(path), "ENC-5").encode()
     try:
-        draft = Draft.from_edited_text(data)
+        draft = parsed_once(Draft.from_edited_text, data)
     except EncodingError as error:
         raise EncodingError(
             "{path}: {error}", path=printable(path), error=error, check=error.check, subject=DRAFT_FILE
         ) from None
-    _verify_size(draft)
-    verify_election(draft)
+    if (digest := hashlib.sha256(data).digest()) not in _valid_drafts:
+        _verify_size(draft)
+        verify_election(draft)
+        _valid_drafts.add(digest)
     return draft
 
 

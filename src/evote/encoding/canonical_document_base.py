@@ -12,10 +12,12 @@ import hashlib
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, ClassVar, Final, Self, TypeVar
 
 from pydantic import VERSION, BaseModel, ConfigDict, Discriminator, Tag, ValidationError
 
+from evote.encoding.recent_documents import parsed_once
 from evote.encoding.streaming import (
     Place,
     WrongPiece,
@@ -259,6 +261,8 @@ class Document(Part):
     max_bytes: ClassVar[int] = _MEGABYTE
     later: ClassVar[bool] = False
     """Whether version 2 of this object adds fields to version 1."""
+    _is_read_often: ClassVar[bool] = False
+    """Whether a process keeps the last few that it has parsed; see `parsed_once`."""
 
     if TYPE_CHECKING:
         version: int
@@ -287,6 +291,10 @@ class Document(Part):
 
     def digest(self) -> bytes:
         """Return the SHA-256 of the document's canonical JSON bytes."""
+        return self._digest
+
+    @cached_property
+    def _digest(self) -> bytes:
         return hashlib.sha256(self.to_bytes()).digest()
 
     @classmethod
@@ -311,6 +319,12 @@ class Document(Part):
                 limit=cls.max_bytes,
                 check="ENC-6",
             )
+        return (
+            parsed_once(cls._from_canonical, bytes(data)) if cls._is_read_often else cls._from_canonical(data)
+        )
+
+    @classmethod
+    def _from_canonical(cls, data: bytes) -> Self:
         try:
             document = cls._from_json(data, cls.__name__)
             _verify_version(document)

@@ -438,6 +438,7 @@ class Manifest(Election):
     """An election's sealed definition: its draft, plus commitments to the voter roll and the software's digest."""
 
     max_bytes: ClassVar[int] = 4 << 20
+    _is_read_often: ClassVar[bool] = True
     later: ClassVar[bool] = True
 
     type: Literal["evote/manifest"] = "evote/manifest"

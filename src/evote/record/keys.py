@@ -68,6 +68,8 @@ class CertificateRecord(Part):
 class KeyRecord(Document):
     """`keys.json`: everything public about the election key."""
 
+    _is_read_often: ClassVar[bool] = True
+
     type: Literal["evote/keys"] = "evote/keys"
     version: Literal[1] = 1
     mode: Mode
@@ -298,6 +300,7 @@ class Drill(Document):
     """`drill.json`: the transcript of the test decryption, which shows that every required quorum can decrypt."""
 
     max_bytes: ClassVar[int] = 64 << 20
+    _is_read_often: ClassVar[bool] = True
 
     type: Literal["evote/drill"] = "evote/drill"
     version: Literal[1] = 1
