@@ -385,8 +385,8 @@ def forged(folder: Path) -> Path:
 
 
 def test_trustee_cannot_sign_seal_proposal_that_omits_voter_weights(at, monkeypatch) -> None:
-    def of_version_1(context):
-        made = build_manifest(context)
+    def of_version_1(roll):
+        made = build_manifest(roll)
         return made.replace(version=1, roll=tuple(one.replace(weights=None) for one in made.roll))
 
     folder = at("ready")

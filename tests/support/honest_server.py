@@ -93,7 +93,7 @@ def seal_past_the_rules(context: BoxContext, mode: str = "REAL", signers: tuple[
     """Seal in mode REAL with toy keys, which the rules of manifests forbid; signed by trustees."""
     draft = read_draft(context.directory)
     deal, shares, drill = dealt(draft.parameters, draft.policy, draft.mode)
-    manifest = validation.build_manifest(context).replace(mode=mode)
+    manifest = validation.build_manifest(validation.StoredRoll(context, draft)).replace(mode=mode)
     prepared = sealing._VerifiedSetup(manifest, deal.record, drill, {}, None)
     keys = create_service_keys(context.private, manifest.origin)
     sealing._write_setup(context.record, prepared)

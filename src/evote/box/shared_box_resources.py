@@ -7,11 +7,11 @@ Spec: BOX-6, BOX-8
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Executor
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, replace
-from functools import cached_property, partial
+from functools import cache, cached_property, partial
 from pathlib import Path
 from typing import Self, cast
 
@@ -51,6 +51,7 @@ from evote.errors import (
 from evote.manifest import Election, Manifest
 from evote.record import paths
 from evote.record.attendance import units_by_section
+from evote.record.ballot import Slot
 from evote.record.ballot_reference import current_reference_key
 from evote.record.log_entry import LogPhase
 from evote.record.log_tiles import CHECKPOINT
@@ -241,8 +242,7 @@ class BoxContext:
 
     def roll(self, election: Election) -> Roll:
         """Return the electoral roll with counting units filled in; refuse an unknown contest or section (BOX-1)."""
-        units = units_by_section(election)
-        return Roll(tuple(_with_units(voter, units) for voter in self.register.voters()))
+        return roll_with_units(self.register.voters(), election)
 
     @cached_property
     def final_roll_salt(self) -> bytes:
@@ -369,17 +369,16 @@ class BoxContext:
         return found
 
 
-def _with_units(voter: RegisteredVoter, units: Mapping[tuple[str, str], str]) -> RegisteredVoter:
-    """Return a voter with the counting unit filled in for each of their contests.
+def roll_with_units(voters: Iterable[RegisteredVoter], election: Election) -> Roll:
+    """Return a roll with the counting unit filled in for each voter's contests; refuse an unknown section (BOX-1).
 
     After sealing, the register already has the units.
     """
-    found = [units.get((slot.contest, slot.section)) for slot in voter.slots]
-    if found == [slot.unit for slot in voter.slots]:
-        return voter
-    slots = []
-    for slot, unit in zip(voter.slots, found, strict=True):
-        if unit is None:
+    units = units_by_section(election)
+
+    @cache  # most voters have the same few
+    def with_unit(slot: Slot) -> Slot:
+        if (unit := units.get((slot.contest, slot.section))) is None:
             raise ParameterError(
                 "The roll names section {section!r} of {contest!r}, which the election does not have; import the "
                 "roll again.",
@@ -388,5 +387,11 @@ def _with_units(voter: RegisteredVoter, units: Mapping[tuple[str, str], str]) ->
                 check="BOX-1",
                 subject=slot.contest,
             )
-        slots.append(replace(slot, unit=unit))
-    return replace(voter, slots=tuple(slots))
+        return replace(slot, unit=unit)
+
+    def with_units(voter: RegisteredVoter) -> RegisteredVoter:
+        if all(slot.unit == units.get((slot.contest, slot.section)) for slot in voter.slots):
+            return voter
+        return RegisteredVoter(voter.id, voter.name, tuple(map(with_unit, voter.slots)))
+
+    return Roll(tuple(map(with_units, voters)))

@@ -46,7 +46,7 @@ def frame(domain: str, items: Iterable[bytes]) -> bytes:
     name, parts = domain.encode(), list(items)
     framed = [u32(len(name)), name, u32(len(parts))]
     for part in parts:
-        framed += (u32(len(part)), part)
+        framed += (len(part).to_bytes(4, "big"), part)  # `u32`, without a call for each item of a large roll
     return b"".join(framed)
 
 

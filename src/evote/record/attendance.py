@@ -243,15 +243,20 @@ def unit_trees(election: Election, lines: Iterable[AttendanceLine]) -> dict[str,
     for line in lines:
         unit = unit_of.get((line.contest, line.section))
         if unit is None:
-            raise VerificationError(
-                "A line names section {section!r} of {contest!r}, which the election does not have.",
-                section=line.section,
-                contest=line.contest,
-                check="ATT-8",
-                subject=line.contest,
-            )
+            raise unknown_section_error(line.contest, line.section)
         members[unit].append(line)
     return {unit: UnitTrees(unit, found) for unit, found in members.items()}
+
+
+def unknown_section_error(contest: str, section: str) -> VerificationError:
+    """Return the error for a line of the roll that no counting unit counts (ATT-8)."""
+    return VerificationError(
+        "A line names section {section!r} of {contest!r}, which the election does not have.",
+        section=section,
+        contest=contest,
+        check="ATT-8",
+        subject=contest,
+    )
 
 
 def units_by_section(election: Election) -> Mapping[tuple[str, str], str]:

@@ -7,16 +7,24 @@ Spec: BOX-1, ATT-1, ATT-2
 from __future__ import annotations
 
 import hmac
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from types import MappingProxyType
 from typing import Self
 
 from evote.crypto.fiat_shamir_transcript import framed_digest
+from evote.crypto.merkle import leaf_hash, root_of
 from evote.encoding import decode_base64url, encode_base64url
 from evote.errors import ParameterError
 from evote.manifest import Election, RollCommitment
-from evote.record.attendance import MAX_VOTER_ID_LENGTH, AttendanceLine, unit_trees
+from evote.record.attendance import (
+    MAX_VOTER_ID_LENGTH,
+    AttendanceLine,
+    roll_entry,
+    units_by_section,
+    unknown_section_error,
+)
 from evote.record.ballot import Slot
 from evote.record.issuer_note import stored_note
 
@@ -137,9 +145,22 @@ class Roll:
 
         Spec: ATT-2, MAN-12
         """
+        # These are the roots of `unit_trees`, whose lines would double the time and take far more memory.
+        unit_of = units_by_section(election)
+        entries: dict[str, list[bytes]] = {unit.id: [] for unit in election.counting.units}
+        weights = {unit: Counter[int]() for unit in entries}
+        for voter in self.entries:
+            for slot in voter.slots:
+                if (unit := unit_of.get((slot.contest, slot.section))) is None:
+                    raise unknown_section_error(slot.contest, slot.section)
+                own_salt = voter_salt(salt, slot.contest, voter.id)
+                key = decode_base64url(slot.key) if slot.key else b""
+                entries[unit].append(roll_entry(unit, voter.id, slot.section, slot.weight, own_salt, key))
+                weights[unit][slot.weight] += 1
+        roots = {unit: root_of([*map(leaf_hash, sorted(found))]) for unit, found in entries.items()}
+        sealed = election.seals_weights
         return tuple(
-            RollCommitment.of(unit, trees.weights, trees.roll_root, sealed=election.seals_weights)
-            for unit, trees in unit_trees(election, self.lines(salt)).items()
+            RollCommitment.of(unit, weights[unit], root, sealed=sealed) for unit, root in roots.items()
         )
 
 

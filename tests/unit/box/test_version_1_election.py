@@ -8,18 +8,17 @@ from pathlib import Path
 
 import pytest
 
-from evote.box.shared_box_resources import BoxContext
 from evote.manifest import Manifest
 from evote.office.setup import sealing
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.sealing import seal_election
-from evote.office.setup.validation import build_manifest
+from evote.office.setup.validation import StoredRoll, build_manifest
 from evote.verify import audit_record
 from support.small_election import World, encrypt
 
 
-def _without_weights(context: BoxContext) -> Manifest:
-    made = build_manifest(context)
+def _without_weights(roll: StoredRoll) -> Manifest:
+    made = build_manifest(roll)
     return made.replace(version=1, roll=tuple(one.replace(weights=None) for one in made.roll))
 
 

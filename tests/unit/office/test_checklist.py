@@ -7,12 +7,14 @@ import json
 import shutil
 from collections.abc import Callable
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
 from evote import Office
 from evote.board.manifest_draft_file import read_draft, write_draft
 from evote.board.unsealed_key_record_reader import read_keys
+from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import StateError, VerificationError
 from evote.manifest import Contest, small_list_election
 from evote.office.setup import election_folder_creation as setup
@@ -20,9 +22,11 @@ from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.office.setup.pre_sealing_checklist import check_set_up
 from evote.office.setup.sealing import seal_election
 from evote.record.key_verification import verify_key_record
+from evote.record.roll import Roll
 from evote.storage import MemoryStorage, StoragePath, read_files
 from evote.storage.files import exists, write_durably
 from support.honest_server import copy_into_memory, set_up
+from support.shortcuts import bypassed
 from support.small_election import OPENS, World, make_draft
 
 
@@ -147,3 +151,29 @@ def test_create_from_rehearsal_rejects_real_election_as_source(tmp_path: Path, d
         create_from_rehearsal(tmp_path / "other", real)
     assert refused.value.check == "BOX-19"
     assert not (tmp_path / "other").exists()
+
+
+def test_checklist_reads_and_hashes_the_roll_once(drafted: Path, world_of: Callable[[Path], World]) -> None:
+    directory = world_of(drafted).directory
+    with (
+        patch.object(SqlRegister, "voters", autospec=True, side_effect=SqlRegister.voters) as read,
+        patch.object(Roll, "commitments", autospec=True, side_effect=Roll.commitments) as hashed,
+    ):
+        assert check_set_up(directory)
+    assert (read.call_count, hashed.call_count) == (1, 1)
+
+
+def test_set_up_files_are_parsed_again_only_when_they_change(
+    drafted: Path, world_of: Callable[[Path], World]
+) -> None:
+    office = Office(world_of(drafted).directory)
+    with bypassed():
+        assert office.draft is office.draft
+        office.revise(office.draft.replace(title="Another title"))
+        assert office.draft.title == "Another title"
+        office.seal()
+        assert office.election.manifest is office.election.manifest
+        manifest = office.folder / "record" / "manifest.json"
+        write_durably(manifest, office.election.manifest.replace(title="A third").to_bytes())
+        with pytest.raises(VerificationError, match="another manifest"):
+            _ = office.election

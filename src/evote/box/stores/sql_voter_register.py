@@ -13,7 +13,9 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cache
 from itertools import groupby
+from operator import itemgetter
 from typing import Any, Final
 
 import sqlalchemy as sa
@@ -79,6 +81,12 @@ _RIGHTS_OF: Final = (
 _VOTED: Final = _RIGHTS.c.state == Attendance.VOTED.value
 _ANY_TOUCHED: Final = sa.select(_RIGHTS.c.voter).where(_RIGHTS.c.state != Attendance.NONE.value).limit(1)
 _NAMED_RIGHTS: Final = _VOTERS.join(_RIGHTS, _VOTERS.c.voter == _RIGHTS.c.voter)
+_WHOLE_ROLL: Final = (
+    sa.select(_RIGHTS.c.voter, _VOTERS.c.name)
+    .add_columns(*_RIGHTS.c["contest", "section", "unit", "weight", "voter_key", "letter"])
+    .select_from(_NAMED_RIGHTS)
+    .order_by(_RIGHTS.c.voter, _RIGHTS.c.contest)
+)
 _COUNT: Final = sa.select(sa.func.count()).select_from(_RIGHTS).where(_VOTED)
 _CONFIRMED: Final = sa.select(_COUNT.scalar_subquery() - _COUNT.where(_IS_IN_FLIGHT).scalar_subquery())
 # Built once, since building costs more than running. `_change` names the columns to set.
@@ -144,11 +152,14 @@ class SqlRegister(Database):
         return bytes(row.salt) if row else b""
 
     def voters(self) -> Iterator[RegisteredVoter]:
-        joined = sa.select(_VOTERS.c.name, _RIGHTS).select_from(_NAMED_RIGHTS)
-        ordered = joined.order_by(_RIGHTS.c.voter, _RIGHTS.c.contest)
-        for voter, rows in groupby(self.rows(ordered), lambda row: str(row.voter)):
-            found = list(rows)
-            yield RegisteredVoter(voter, found[0].name, tuple(map(_slot, found)))
+        @cache  # most voters have the same few, and sharing them saves both time and memory
+        def slot(
+            contest: str, section: str, unit: str, weight: int, key: str | None, letter: str | None
+        ) -> Slot:
+            return Slot(contest, section, unit, weight, key=key or "", letter=letter or "")
+
+        for (voter, name), rows in groupby(self.rows(_WHOLE_ROLL), itemgetter(0, 1)):
+            yield RegisteredVoter(voter, name, tuple([slot(*row[2:]) for row in rows]))
 
     def assign_units(self, units: Sequence[Unit]) -> None:
         with self.transaction() as connection:

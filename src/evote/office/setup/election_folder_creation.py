@@ -33,7 +33,7 @@ from evote.office.setup.roll_import import read_roll, roll_faults
 from evote.office.setup.sealing import verify_not_opened
 from evote.office.setup.table_input import Table
 from evote.office.setup.validation import (
-    plan_with_roll,
+    StoredRoll,
     shared_database_warnings,
     verify_separate_database_users,
 )
@@ -207,7 +207,7 @@ def roll_commitments(directory: Location) -> tuple[RollCommitment, ...]:
     """
     with BoxContext.open(directory) as context:
         if phase_of(directory) in (Phase.DRAFT, Phase.SEALED):  # it can still be sealed again
-            return plan_with_roll(context)[1]
+            return StoredRoll(context, read_draft(directory)).plan[1]
         manifest = context.manifest
         return context.roll(manifest).commitments(manifest, context.register.roll_salt())
 

@@ -34,9 +34,9 @@ from evote.office.ceremony.dealer_key_generation import read_circle, verify_same
 from evote.office.setup.first_round_winners import verify_none_barred
 from evote.office.setup.review import SetUp, Step, review_set_up
 from evote.office.setup.validation import (
+    StoredRoll,
     are_in_one_database,
     build_manifest,
-    plan_with_roll,
     read_attachments,
     read_ceremony,
     shared_database_warnings,
@@ -112,7 +112,8 @@ def check_set_up(directory: Location, *, clock: Clock = system_clock) -> CheckLi
 
 def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
     """Run each check of an election's set-up, and yield its summary and warnings, or the error that it raised."""
-    set_up = SetUp(context.directory, draft, context.register.voters, context.clock())
+    stored = StoredRoll(context, draft)
+    set_up = SetUp(context.directory, draft, lambda: stored.voters, context.clock())
 
     def warnings_of(step: Step) -> Iterator[Phrase]:
         # What blocks is the failure of a check, in the sealing's own words and with its rule.
@@ -121,11 +122,11 @@ def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
     checks: list[tuple[Phrase, Callable[[BoxContext, Draft], Phrase], Iterable[Phrase]]] = [
         (Phrase("Lists and candidates"), _check_lists, warnings_of("ballots")),
         (Phrase("Order of the lists"), _check_order, ()),
-        (Phrase("Electoral roll"), _check_roll, warnings_of("electors")),
+        (Phrase("Electoral roll"), lambda *_: _check_roll(stored), warnings_of("electors")),
         (Phrase("Timetable"), _check_timetable, warnings_of("hours")),
         (_KEY, _check_key, warnings_of("bureau")),
         (_DRILL, _check_drill, ()),
-        (Phrase("Counting plan"), _describe_counting_plan, ()),
+        (Phrase("Counting plan"), lambda *_: _describe_counting_plan(stored), ()),
         (Phrase("Software"), lambda *_: Phrase("digest {digest}", digest=software().digest.hex()[:16]), ()),
         (Phrase("Box and attendance list"), _check_empty, ()),
         (Phrase("Register and box separate"), _check_separate_databases, shared_database_warnings(context)),
@@ -228,15 +229,15 @@ def _check_order(_context: BoxContext, draft: Draft) -> Phrase:
     )
 
 
-def _check_roll(context: BoxContext, _draft: Draft) -> Phrase:
+def _check_roll(stored: StoredRoll) -> Phrase:
     """Summarise the electoral roll: the largest possible number of ballots, and the roll's digest."""
     try:
-        manifest = build_manifest(context, check_candidates=False)
+        manifest = build_manifest(stored, check_candidates=False)
         most, roll = ballots_to_cast(manifest, manifest.roll), manifest.roll
     except ParameterError as error:
         if error.check != "RNK-1":  # awaited candidates are no fault of the roll
             raise
-        planned, roll = plan_with_roll(context)
+        planned, roll = stored.plan
         most = ballots_to_cast(planned, roll)
     return Phrase(
         "{number} ballot to cast at most; digest {digest}",
@@ -261,8 +262,9 @@ def _check_timetable(context: BoxContext, draft: Draft) -> Phrase:
     )
 
 
-def _describe_counting_plan(context: BoxContext, draft: Draft) -> Phrase:
+def _describe_counting_plan(stored: StoredRoll) -> Phrase:
     """Describe the minimum number of ballots needed to decrypt a result, and the contests exempt from it."""
+    draft = stored.draft
     units = Phrase("{number} unit", "{number} units", len(draft.counting.units))
     least = ballots_in_words(draft.counting.minimum)
     small = [
@@ -270,10 +272,10 @@ def _describe_counting_plan(context: BoxContext, draft: Draft) -> Phrase:
         for contest in draft.contests
         if contest.accept_small and contest.has_candidates and draft.counting.minimum > 1
     ]
-    few = _describe_small_units(context, draft)
+    few = _describe_small_units(stored)
     if not small:
         return Phrase("{units}, results of at least {least}{few}", units=units, least=least, few=few)
-    voters = Counter(slot.contest for voter in context.register.voters() for slot in voter.slots)
+    voters = Counter(slot.contest for voter in stored.voters for slot in voter.slots)
     sizes = (
         Phrase("{contest}, {number} on the roll", contest=contest.title, number=voters[contest.id])
         for contest in small
@@ -287,18 +289,18 @@ def _describe_counting_plan(context: BoxContext, draft: Draft) -> Phrase:
     )
 
 
-def _describe_small_units(context: BoxContext, draft: Draft) -> Phrase:
+def _describe_small_units(stored: StoredRoll) -> Phrase:
     """Describe which groups of voters are too small to be counted alone, and the remaining risks to ballot secrecy.
 
     Sealing merges these counting units with others.
 
     Spec: WGT
     """
-    if not context.register.roll_salt():
+    if not stored.salt:
         return Phrase("")
-    planned, roll = plan_with_roll(context)
+    planned, roll = stored.plan
     minimum = planned.counting.minimum
-    joined = {unit.id for unit in draft.counting.units} - {unit.id for unit in planned.counting.units}
+    joined = {unit.id for unit in stored.draft.counting.units} - {unit.id for unit in planned.counting.units}
     unsure = describe_turnout_risks(planned, roll, 4 * minimum)
     opened = [
         (unit, people)

@@ -16,6 +16,7 @@ from evote._internal.clock import Clock, system_clock
 from evote.board import Entry, Kind, LogWriter, write_durably
 from evote.board.acts_awaiting_signatures import SEAL, ActsFolder
 from evote.board.log_writer_state import LOG_KEY, STATE_FILE
+from evote.board.manifest_draft_file import read_draft
 from evote.board.operations_journal import SERVICE, Journal, election_detail, publish_events
 from evote.board.record_folder import ElectionFolder, RecordFolder
 from evote.box import locks
@@ -30,6 +31,7 @@ from evote.manifest import Manifest
 from evote.office.amendments import NEW_KEY_FILE
 from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
 from evote.office.setup.validation import (
+    StoredRoll,
     build_manifest,
     read_attachments,
     read_ceremony,
@@ -215,7 +217,8 @@ def verify_not_opened(context: BoxContext) -> None:
 
 def _verify_setup(context: BoxContext) -> _VerifiedSetup:
     """Build the manifest to seal, and verify the key, its test decryption, attachments, databases and closing time."""
-    directory, manifest = context.directory, build_manifest(context)
+    directory = context.directory
+    manifest = build_manifest(StoredRoll(context, read_draft(directory)))
     keys = read_ceremony(directory, "keys.json", KeyRecord)
     drill = read_ceremony(directory, "drill.json", Drill)
     verify_same_trustees(directory, keys, manifest)

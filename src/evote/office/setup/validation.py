@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
 
 from evote.board import ElectionFolder, read_bounded
-from evote.board.manifest_draft_file import read_draft
 from evote.board.unsealed_key_record_reader import ceremony_folder
 from evote.box.proxies import verify_proxies
-from evote.box.shared_box_resources import BoxContext
+from evote.box.shared_box_resources import BoxContext, roll_with_units
 from evote.encoding import encode_base64url
 from evote.errors import StateError
 from evote.manifest import Draft, Election, Manifest, RollCommitment, complete_draft
@@ -24,14 +25,50 @@ from evote.office.setup.voter_keys import verify_keys_sealable
 from evote.phrases import Phrase
 from evote.protocol.manifest_and_seal_building import commit_to_roll, make_manifest
 from evote.record import paths
+from evote.record.roll import RegisteredVoter, Roll
 from evote.software import software
 from evote.storage.file_location_type import Location
 from evote.storage.files import AnyDocument, is_file, read_document
 
 
-def build_manifest(context: BoxContext, *, check_candidates: bool = True) -> Manifest:
+@dataclass
+class StoredRoll:
+    """The register's roll for one operation, which reads and hashes it at most once, however many checks need it."""
+
+    context: BoxContext
+    draft: Draft
+
+    @cached_property
+    def voters(self) -> list[RegisteredVoter]:
+        """The voters as they are stored; none if no roll was imported."""
+        return list(self.context.register.voters())
+
+    @cached_property
+    def roll(self) -> Roll:
+        """The roll with the draft's counting units. Raises `StateError` if none was imported (BOX-1)."""
+        if not self.salt:
+            raise StateError("There is no roll yet; import it first.", check="BOX-1", subject="roll")
+        return roll_with_units(self.voters, self.draft)
+
+    @cached_property
+    def salt(self) -> bytes:
+        """The roll's secret salt; empty if no roll was imported."""
+        return self.context.register.roll_salt()
+
+    @cached_property
+    def plan(self) -> tuple[Draft, tuple[RollCommitment, ...]]:
+        """The draft with its final grouping of voters for counting, and the commitments to the roll.
+
+        Spec: ATT-2, WGT-7
+        """
+        return commit_to_roll(self.draft, self.roll, self.salt)
+
+
+def build_manifest(stored: StoredRoll, *, check_candidates: bool = True) -> Manifest:
     """Build and verify the manifest to seal: the completed draft, the roll's commitments and the software digest."""
-    planned, roll = plan_with_roll(context, check_keys=True)
+    context = stored.context
+    verify_keys_sealable(stored.draft, stored.roll)
+    planned, roll = stored.plan
     verify_round(context.directory, planned)
     draft = completed_draft(context.directory, planned)
     if check_candidates:
@@ -46,24 +83,6 @@ def completed_draft(directory: Location, draft: Draft) -> Draft:
     earlier = ElectionFolder(directory).record.path / paths.MANIFEST
     may_differ = any(question.reserved for question in draft.questions.values()) and is_file(earlier)
     return complete_draft(draft, sealed=read_document(earlier, Manifest) if may_differ else None)
-
-
-def plan_with_roll(
-    context: BoxContext, *, check_keys: bool = False
-) -> tuple[Draft, tuple[RollCommitment, ...]]:
-    """Return the draft manifest with its final grouping of voters for counting, and the commitments to the roll.
-
-    Raises `StateError` if no roll was imported (BOX-1).
-
-    Spec: ATT-2, WGT-7
-    """
-    draft, salt = read_draft(context.directory), context.register.roll_salt()
-    if not salt:
-        raise StateError("There is no roll yet; import it first.", check="BOX-1", subject="roll")
-    roll = context.roll(draft)
-    if check_keys:
-        verify_keys_sealable(draft, roll)
-    return commit_to_roll(draft, roll, salt)
 
 
 def read_ceremony(directory: Location, name: str, kind: type[AnyDocument]) -> AnyDocument:
