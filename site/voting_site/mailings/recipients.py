@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from django.utils import timezone
 
+from evote.web._hosting.page_memo import one_page
 from voting_site.accounts.models import active_accounts
 from voting_site.accounts.voter_usernames import voter_id
 from voting_site.batches import rows_in_batches
@@ -36,7 +37,7 @@ def route_when_due(message: Message, account_key: int) -> Route:
     mailing, vote = message.mailing, vote_with_key(message.vote)
     if not (mailing and vote):
         raise LookupError
-    with using_vote(vote):
+    with using_vote(vote), one_page():  # the state of the vote is read once for each message
         # A retry is already in the totals that were shown, and must change neither them nor the mailing's stage.
         is_retry = mailing.is_confidential and message.attempts > 0 and message.status != NOT_WRITTEN
         if is_retry and scheduling.when_allowed(mailing.kind) != "now":
