@@ -404,6 +404,24 @@ def test_trustees_who_made_the_key_earlier_are_asked_to_sign_seal_and_opening(
     assert (desk.office.election.id != first, len(invitations())) == (True, 7)
 
 
+def test_open_overview_follows_a_long_queue_by_the_clock_and_sees_its_end(sealed: Site) -> None:
+    from voting_site.outbox.models import Message
+
+    def revision() -> str:
+        return desk.http.get(desk.page.find(id="not-live")["data-revision-from"]).text
+
+    desk = sealed.desk.press("Send the invitations")
+    with patch("support.outbox.drain"), patch("voting_site.desk.hosted.voter_invitations._LONG_QUEUE", 3):
+        sealed.tick()
+        queued, before = Message.objects.filter(state="queued").order_by("pk"), revision()
+        queued.filter(pk=queued[0].pk).update(state="sent")
+        assert revision() == before
+        sealed.clock.shift(20)
+        assert (later := revision()) != before
+        assert queued.update(state="sent") == 6
+        assert revision() != later
+
+
 def test_invitations_pause_when_mail_is_down_and_resume_without_repeats(
     sealed: Site, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -753,6 +771,13 @@ def test_open_test_election_is_deleted_with_its_accounts_but_a_real_one_is_not(s
     assert (desk.elections, Account.objects.count()) == ([], 0)
     assert "Club" not in public_page(desk, "/e/")
     assert desk.http.get("/e/club/").status_code == 404
+
+
+@pytest.mark.e2e
+def test_overview_of_a_submitted_election_still_says_who_cannot_sign_in(site: Site) -> None:
+    desk = prepare_meeting(site.desk)
+    desk.office.import_roll({"voter_id": str(number), "name": f"M{number}"} for number in range(1, 9))
+    assert "1 elector cannot sign in" in desk.step("review/").press(SUBMIT).text
 
 
 @pytest.mark.e2e

@@ -212,3 +212,14 @@ def test_college_and_sex_are_asked_and_no_reason_before_the_first_seal(tmp_path:
         desk.fill(college=last.college, sex="F").press(ADD)
         electors = WorksCouncil(desk.office.folder).electors()
         assert (electors[first.id], electors[last.id]) == ((0, 1), (1, 1))
+
+
+@pytest.mark.e2e
+def test_addition_checks_the_table_once_and_the_overview_reads_no_roll(site: Site) -> None:
+    from voting_site.desk.hosted import late_roll_change
+
+    with patch.object(late_roll_change, "check_rows", wraps=late_roll_change.check_rows) as checked:
+        add(site.desk, ZOE)
+    assert (checked.call_count, roll(site.desk)) == (1, "12345678")
+    with patch("evote.Office.voters", side_effect=AssertionError):
+        assert "cannot sign in" not in site.desk.step().text

@@ -90,6 +90,7 @@ class DeskNotes:
         voter_languages: Those offered besides French and English.
         invitation_language: That of the mailings to voters, empty until both are chosen on the review.
         seal_notice: Identifies a submission whose seal the trustees are asked by email to sign.
+        without_account: At the last submission, how many electors had no row in the desk's table, and out of how many.
         announced_ending: "cancelled" or "abandoned", once the messages that say so are queued.
         may_keep_key: Whether the open key meeting may be called off, because the present key is held as chosen.
     """
@@ -119,6 +120,7 @@ class DeskNotes:
     voter_languages: list[str] = field(default_factory=list)
     invitation_language: str = ""
     announced_ending: str = ""
+    without_account: list[int] = field(default_factory=list)
 
     @property
     def chosen_languages(self) -> list[str] | None:

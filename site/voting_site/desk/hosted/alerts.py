@@ -79,8 +79,15 @@ def alerts_of(status: ElectionStatus, offered: set[str]) -> Iterator[DeskAlert]:
         text = _("Voters have no way to contact you. Give them an email address.")
         yield DeskAlert(text, Remedy("", _("Enter an address"), link="#support_email"), is_grave=False)
     is_preparing = not (status.to_do or desk_election.was_opened or status.notes.away or status.ending)
-    if is_preparing and (text := voter_import.sign_in_warning(desk_election)):
+    if is_preparing and (text := _sign_in_warning(status)):
         yield DeskAlert(text, _edit(status, "", "electors"), is_grave=False)
+
+
+def _sign_in_warning(status: ElectionStatus) -> str:
+    """Say who cannot sign in. A submitted roll cannot change, so it is not read again for each view of the page."""
+    if status.progress.frozen and status.notes.without_account:
+        return voter_import.describe_without_account(*status.notes.without_account)
+    return voter_import.sign_in_warning(status.desk_election)
 
 
 def _remedy_for(alert: Alert, status: ElectionStatus, offered: set[str]) -> Remedy:

@@ -79,14 +79,22 @@ class HostedElection:
         ):
             yield status
 
-    def submit(self, reason: str = "") -> None:
-        """Freeze the draft for sealing, open the key meeting if a key is needed, and write to the trustees."""
+    def submit(self, reason: str = "", without_account: list[int] | None = None) -> None:
+        """Freeze the draft for sealing, open the key meeting if a key is needed, and write to the trustees.
+
+        `without_account` is as in `DeskNotes`, from a caller who has the roll at hand.
+        """
         exchange = self.desk_election.exchange
         before = exchange.status()
         are_together = before.meeting or not before.has_key  # they then sign the seal at the key meeting
-        self.desk_election.update_notes(seal_notice="" if are_together else secrets.token_hex(8))
+        self.desk_election.update_notes(
+            seal_notice="" if are_together else secrets.token_hex(8), without_account=[]
+        )
         with collect_notices(alone=True):  # the review has shown its warnings
             exchange.submit(reason)
+        self.desk_election.update_notes(
+            without_account=without_account or voter_import.read_without_account(self.desk_election)
+        )
         self.open_key_meeting()
 
     def open_key_meeting(self, *, again: bool = False) -> None:

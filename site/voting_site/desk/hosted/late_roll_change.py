@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import cached_property
 
 from django.utils import translation
 from django.utils.translation import gettext as _
@@ -16,7 +17,7 @@ from django.utils.translation import gettext as _
 from evote.box.stores import RegisteredVoter
 from evote.credentials import VoterKeys, voter_with_unusable_key
 from evote.frontend.drafts import rare_weights
-from evote.frontend.files import hold_lock, remove_file
+from evote.frontend.files import hold_lock, is_file, remove_file
 from evote.frontend.tables import EligibilityRules, PreparedRoll
 from evote.frontend.text import collect_notices
 from evote.manifest import Election
@@ -41,8 +42,8 @@ class RollChange:
             raise FormError(_("The vote has opened, so the roll can no longer change."))
         if not progress.frozen and (pending is None or pending.is_applied):
             raise FormError(_("The election is in preparation. Change its roll on the page of electors."))
-        table = voter_import.imported_table(desk_election)
-        if not (table and desk_election.notes.key_holder and HostedElection(desk_election).is_managed):
+        has_table = is_file(desk_election.desk_path(voter_import.IMPORTED_FILE))
+        if not (has_table and desk_election.notes.key_holder and HostedElection(desk_election).is_managed):
             raise _imported_elsewhere()
         # Its published reason would be replaced, and the trustees would be told of the addition alone.
         has_other_change = (
@@ -52,10 +53,20 @@ class RollChange:
         )
         if desk_election.is_sealed and has_other_change:
             raise FormError(_("Another change is waiting to be sealed. Add the elector afterwards."))
-        self.desk_election, self.table = desk_election, table
-        self.additions = pending or self._no_additions()
+        self.desk_election, self._pending = desk_election, pending
 
-    def _no_additions(self) -> LateAdditions:
+    @cached_property
+    def table(self) -> VoterTable:
+        """The electors' table, which is read only if it is needed."""
+        if (table := voter_import.imported_table(self.desk_election)) is None:
+            raise _imported_elsewhere()
+        return table
+
+    @cached_property
+    def additions(self) -> LateAdditions:
+        """The additions that no seal covers yet."""
+        if self._pending:
+            return self._pending
         desk_election, rules = self.desk_election, self.desk_election.office.eligibility_rules()
         basis, published = basis_of(desk_election, self.table.rows), rules.to_csv().decode() if rules else ""
         return LateAdditions(seal_of(desk_election), basis, self._next_line(), published, {}, {})
@@ -75,7 +86,7 @@ class RollChange:
         if keys:
             key = _key_of(additions.rows[line]["voter_id"], keys, election)
             additions = replace(additions, keys=additions.keys | {line: key.hex()})
-        prepared = self._prepare(additions)[1]
+        table, prepared = self._prepare(additions)
         *others, added = prepared.roll.entries
         self._verify_roll_is(others)
         _verify_weight(election, others, added, is_accepted=accepts_rare_weight)
@@ -83,6 +94,7 @@ class RollChange:
             self._remember(additions.rows[line])
         self._commit(
             replace(additions, descriptions=additions.descriptions | {line: _describe(added, election)}),
+            table,
             prepared,
         )
         return True
@@ -118,10 +130,11 @@ class RollChange:
         self._verify_roll_is(list(self._prepare(self.additions)[1].roll.entries))
         descriptions = {line: self.additions.descriptions[line] for line in rows}
         additions = replace(self.additions, rows=rows, descriptions=descriptions)
-        prepared, proxies = self._prepare(additions)[1], self.desk_election.office.proxies()
+        table, prepared = self._prepare(additions)
+        proxies = self.desk_election.office.proxies()
         if {*proxies, *proxies.values()} - {voter.id for voter in prepared.roll.entries}:
             raise FormError(_("This elector gives or holds a proxy. Revoke it first."))
-        self._commit(additions, prepared)
+        self._commit(additions, table, prepared)
 
     def _prepare(self, additions: LateAdditions) -> tuple[VoterTable, PreparedRoll]:
         """Return the table and the roll with these additions, or raise the `FormError` of an invalid one."""
@@ -155,7 +168,7 @@ class RollChange:
         if _rights(voters) != _rights(self.desk_election.office.voters()):
             raise _imported_elsewhere()
 
-    def _commit(self, additions: LateAdditions, prepared: PreparedRoll) -> None:
+    def _commit(self, additions: LateAdditions, table: VoterTable, prepared: PreparedRoll) -> None:
         """Make the checks of the submission while nothing has changed yet; then store and apply the additions."""
         keys = self._keys(additions)
         if keys and voter_with_unusable_key(keys.keys.items()):
@@ -163,12 +176,15 @@ class RollChange:
         self.desk_election.exchange.verify_submission(prepared.roll)
         self.additions = replace(additions, is_applied=False)
         self.additions.save(self.desk_election)
-        self.apply()
+        self._apply(table, prepared)
 
-    def apply(self) -> None:
-        """Put the stored additions on the roll, and submit the election. Safe to repeat after an interruption."""
+    def finish(self) -> None:
+        """Apply the stored additions after an interruption."""
+        self._apply(*self._prepare(self.additions))
+
+    def _apply(self, table: VoterTable, prepared: PreparedRoll) -> None:
+        """Put the stored additions on the roll, and submit the election. Safe to repeat."""
         desk_election, additions = self.desk_election, self.additions
-        table, prepared = self._prepare(additions)
         desk_election.exchange.unfreeze()
         if seal_of(desk_election) != additions.seal:  # a trustee's request takes none of the desk's locks
             desk_election.exchange.submit()
@@ -180,7 +196,10 @@ class RollChange:
         write_json(desk_election.desk_path(voter_import.IMPORTED_FILE), table.to_json())
         with translation.override(desk_election.notes.language or desk_election.election.languages[0]):
             count = _("Electors added to the roll: %(count)s.") % {"count": len(additions.rows)}
-        HostedElection(desk_election).submit(additions.reason and f"{count} {additions.reason}")
+        HostedElection(desk_election).submit(
+            additions.reason and f"{count} {additions.reason}",
+            voter_import.count_without_account(table, prepared.roll.entries),
+        )
         replace(additions, is_applied=True).save(desk_election)
 
 
@@ -195,7 +214,7 @@ def locked(desk_election: DeskElection) -> Iterator[None]:
         if pending is None:
             remove_file(desk_election.desk_path(FILE))
         elif not pending.is_applied:
-            RollChange(desk_election).apply()
+            RollChange(desk_election).finish()
         yield
 
 

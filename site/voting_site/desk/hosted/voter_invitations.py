@@ -3,7 +3,8 @@
 
 from __future__ import annotations
 
-from typing import Any
+import time
+from typing import Any, Final
 
 from django.conf import settings
 from django.db import transaction
@@ -25,6 +26,9 @@ from voting_site.outbox.models import EMAIL, Mailing, Message, Priority, State
 from voting_site.sign_in.openid_matching import unmatched_accounts
 from voting_site.unfinished_work import unfinished_notice
 from voting_site.votes import Vote, using_vote, vote_of
+
+_LONG_QUEUE: Final = 1000
+_LONG_QUEUE_SECONDS: Final = 20
 
 
 def prepare(desk_election: DeskElection) -> None:
@@ -111,10 +115,15 @@ def are_results_announced(vote: Vote) -> bool:
 
 
 def last_change(vote: Vote) -> object:
-    """Return a value that changes with the `summary`, and is cheap enough to ask for every few seconds."""
+    """Return a value that changes with the `summary`, and is cheap enough to ask for every few seconds.
+
+    A long queue changes for hours without a pause, so it is followed by the clock and not message by message.
+    """
     invitations = Message.objects.filter(vote=vote.key, account__isnull=False)
+    is_long = invitations.filter(state=State.QUEUED)[_LONG_QUEUE:].exists()
+    by_state = invitations.values_list("state").annotate(Count("pk")).order_by("state")
     return (
-        list(invitations.values_list("state").annotate(Count("pk")).order_by("state")),
+        time.time() // _LONG_QUEUE_SECONDS if is_long else list(by_state),
         list(Mailing.objects.filter(vote=vote.key).order_by("pk").values_list("stage", "start")),
         HelpDeskAction.objects.filter(vote=vote.key).count(),
         unfinished_notice(vote),

@@ -150,15 +150,29 @@ def sign_in_warning(desk_election: DeskElection, roll: Sequence[RegisteredVoter]
 
     This happens after the roll was imported on the command line. `roll` spares reading it again.
     """
+    return describe_without_account(*read_without_account(desk_election, roll))
+
+
+def read_without_account(desk_election: DeskElection, roll: Sequence[RegisteredVoter] = ()) -> list[int]:
+    """Return `count_without_account` for an election's table and roll."""
     table = imported_table(desk_election) or VoterTable("")
-    voters = {voter.id for voter in roll or Office(desk_election.folder).voters()}
-    without = len(voters - {row["voter_id"] for row in table.rows.values()})
+    return count_without_account(table, roll or Office(desk_election.folder).voters())
+
+
+def count_without_account(table: VoterTable, roll: Sequence[RegisteredVoter]) -> list[int]:
+    """Return how many voters of a roll have no row in a table, and how many voters it has."""
+    known = {row["voter_id"] for row in table.rows.values()}
+    return [sum(voter.id not in known for voter in roll), len(roll)]
+
+
+def describe_without_account(without: int, voters: int) -> str:
+    """Return the warning that so many of the voters cannot sign in; "" if all can."""
     if not without:
         return ""
     advice = _(
         "Read the electors’ spreadsheet on the page of electors, unless the site’s administrator loads the accounts."
     )
-    if without == len(voters):
+    if without == voters:
         words = _("Nobody can sign in to this election: the desk has no address for its electors.")
         return f"{words} {advice}"
     words = ngettext(
