@@ -16,11 +16,11 @@ from django.utils.translation import gettext as _
 from evote import Office
 from evote.errors import ParameterError
 from evote.frontend.drafts import MAX_PROFESSION_BYTES, awaiting_candidates
-from evote.frontend.files import ElectionFolder, read_bounded, write_durably
+from evote.frontend.files import ElectionFolder, is_file, read_bounded, write_durably
 from evote.frontend.tables import MAX_LISTS_BYTES, CandidateTarget, Faults, TableReader, read_candidates
 from evote.frontend.text import collect_notices
 from evote.manifest import Draft
-from evote.storage import Location, MemoryStorage, StoragePath, is_file
+from evote.storage import Location, MemoryStorage, StoragePath
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.ids_to_titles_in_messages import with_names
 from voting_site.desk.prepare import contest_summary
