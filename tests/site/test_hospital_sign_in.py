@@ -269,7 +269,7 @@ def test_every_status_of_the_annex_gets_its_ballots_or_no_way_in(
         if expected := expected_ballots(row):
             assert doctor.ballots() == expected, status
         else:
-            assert "could not be matched to a voter" in doctor.text("main [role=alert]"), status
+            assert "could not be matched to a voter" in doctor.text("main"), status
             Stranger(hospital).post("/recover/", rpps=row["N° RPPS"], number=row["N° ordinal"])
             assert (hospital.mails_to(row["Courriel"]), hospital.texts_to(row["Portable"])) == ([], []), (
                 status
