@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, Final, TypeVar
 
 from django.db import connection
-from django.db.models import QuerySet
+from django.db.models import Exists, OuterRef, QuerySet
 
 BATCH_SIZE: Final = 500
 """Rows that one transaction inserts or deletes."""
@@ -44,7 +44,8 @@ def in_batches(items: Sequence[_Item]) -> Iterator[Sequence[_Item]]:
 def rows_in_batches(rows: QuerySet[Any]) -> Iterator[QuerySet[Any]]:
     """Yield paced batches of the rows that a query finds now. A row that no longer matches is left out of its batch."""
     for keys in in_batches(sorted(rows.order_by().values_list("pk", flat=True))):
-        yield rows.filter(pk__in=keys)
+        # As one condition, SQLite would go through all the query's rows for every batch.
+        yield rows.model.objects.filter(Exists(rows.filter(pk=OuterRef("pk"))), pk__in=keys)
 
 
 def delete_in_batches(rows: QuerySet[Any]) -> None:

@@ -44,17 +44,17 @@ class Account(models.Model):
     user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE)
     vote = models.CharField(max_length=12, blank=True, default="")  # its key
     identifier = models.CharField(max_length=20, null=True, blank=True)  # noqa: DJ001 - unique unless null
-    professional_number = models.CharField(max_length=LONGEST_NUMBER, blank=True, db_index=True)
-    rpps = models.CharField(max_length=11, blank=True, db_index=True)
+    professional_number = models.CharField(max_length=LONGEST_NUMBER, blank=True)
+    rpps = models.CharField(max_length=11, blank=True)
     needs_ordre_number = models.BooleanField(default=False)
     phone = models.CharField(max_length=20, blank=True)
-    openid_subject = models.CharField(max_length=200, blank=True, db_index=True)
+    openid_subject = models.CharField(max_length=200, blank=True)
     is_landline = models.BooleanField(default=False)
     postal_address = models.TextField(blank=True, default="")
     language = models.CharField(max_length=2, blank=True, default="")  # from the roll
     letter_made = models.DateTimeField(null=True, blank=True)
     imported = models.JSONField(default=dict, blank=True)
-    link_digest = models.CharField(max_length=64, blank=True, default="", db_index=True)
+    link_digest = models.CharField(max_length=64, blank=True, default="")
     link_version = models.PositiveIntegerField(default=0)
     user_id: int
     passkeys: models.Manager[Passkey]
@@ -65,6 +65,11 @@ class Account(models.Model):
             models.Index(  # every sign-in page asks whether there is such an account
                 fields=["vote", "rpps"], condition=models.Q(needs_ordre_number=False), name="rpps_signs_in"
             ),
+            # Each begins with the vote, or SQLite would prefer the last one and go through the whole roll.
+            models.Index(fields=["vote", "professional_number"], name="account_by_number"),
+            models.Index(fields=["vote", "rpps"], name="account_by_rpps"),
+            models.Index(fields=["vote", "openid_subject"], name="account_by_subject"),
+            models.Index(fields=["vote", "link_digest"], name="account_by_link"),
             # Without it, SQLite visits a vote's accounts in the order of their random identifiers.
             models.Index(fields=["vote"], name="accounts_of_a_vote"),
         ]

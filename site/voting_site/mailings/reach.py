@@ -100,19 +100,23 @@ def totals() -> Totals:
     return Totals(dict(with_status().values_list("status").annotate(Count("pk"))))
 
 
-def by_provider() -> list[tuple[str, Totals]]:
-    """Count the invitations for the providers with most failures, then the largest; the others are summed under ""."""
-    found: dict[str, Totals] = defaultdict(Totals)
-    invited = with_status().exclude(invitation=None)
-    for provider, status, count in invited.values_list("invitation__provider", "status").annotate(
-        Count("pk")
+def totals_and_providers() -> tuple[Totals, list[tuple[str, Totals]]]:
+    """Return `totals`, and those of the invitations by provider, in one pass over the roll.
+
+    The providers with most failures come first, then the largest; the others are summed under "".
+    """
+    whole, found = Totals(), defaultdict[str, Totals](Totals)
+    for provider, status, count in (
+        with_status().values_list("invitation__provider", "status").annotate(Count("pk"))
     ):
-        found[provider][status] += count
+        whole[status] += count
+        if provider is not None:
+            found[provider][status] += count
     ranked = sorted(found.items(), key=lambda pair: (-pair[1].to_fix, -pair[1].total(), pair[0]))
     others = Totals()
     for _provider, counts in ranked[PROVIDERS_SHOWN:]:
         others.update(counts)
-    return ranked[:PROVIDERS_SHOWN] + [("", others)] * bool(others)
+    return whole, ranked[:PROVIDERS_SHOWN] + [("", others)] * bool(others)
 
 
 @dataclass(frozen=True)

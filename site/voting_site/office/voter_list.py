@@ -9,7 +9,7 @@ from functools import cache, lru_cache
 from typing import Any, Final
 
 from django.core.paginator import Paginator
-from django.db.models import Q, QuerySet
+from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils import timezone
@@ -62,16 +62,22 @@ def voters(request: HttpRequest) -> HttpResponse:
     found = _search(wanted) if wanted else []
     if len(found) == 1:
         return voter_page.show(request, found[0])
-    totals, unfinished = reach.totals(), unfinished_notice()
+    (totals, providers), unfinished = reach.totals_and_providers(), unfinished_notice()
     if wanted:
         accounts, heading = _by_name().filter(pk__in=found[: PAGE_SIZE + 1]), _("Search results")
+        count = len(found[: PAGE_SIZE + 1])
     elif status in reach.LABELS:
         accounts, heading = _by_name().filter(status=status), str(reach.LABELS[status])
+        count = totals[status]
     elif totals.to_fix and status != "all":
         accounts, heading = _by_name().filter(status__in=reach.TO_FIX), _("Voters who have not been reached")
+        count = totals.to_fix
     else:
-        accounts, heading = _by_name(), _("All voters")
-    page = Paginator(accounts, PAGE_SIZE).get_page(values.get("page"))
+        accounts, heading, count = _by_name(), _("All voters"), totals.total()
+    page = Paginator(range(count), PAGE_SIZE).get_page(
+        values.get("page")
+    )  # counting again would read the roll again
+    shown = accounts[page.start_index() - 1 : page.end_index()] if count else []
     context = {
         "upload_report": upload_report,
         "upload_error": upload_error,
@@ -79,9 +85,9 @@ def voters(request: HttpRequest) -> HttpResponse:
         "status": status,
         "heading": heading,
         "page": page,
-        "voters": [voter_page.describe(account, in_full=is_organiser) for account in page],
+        "voters": [voter_page.describe(account, in_full=is_organiser) for account in shown],
         "totals": totals,
-        "providers": reach.by_provider(),
+        "providers": providers,
         "counts": reach.channel_counts(),
         "code_reports": _code_reports(),
         "reads_bounces": reads_bounces(),
@@ -117,16 +123,24 @@ def _by_name() -> QuerySet[Any]:
 
 def _search(typed: str) -> list[int]:
     """Return the accounts with this number or email address, or else whose names have words that begin so."""
-    exact = active_accounts().filter(Q(user__username=username_of(typed)) | Q(user__email__iexact=typed))
+    # Separate queries, so that each can use its index.
+    exact = [active_accounts().filter(user__username=username_of(typed))]
+    if "@" in typed:
+        exact.append(active_accounts().filter(user__email__iexact=typed))
     with suppress(ValueError):
-        exact |= accounts_with(read_number(typed))
-    if (found := list(exact.values_list("pk", flat=True))) or not (beginnings := name_key(typed)):
+        exact.append(accounts_with(read_number(typed)).exclude(identifier=None))
+    found = sorted({key for accounts in exact for key in accounts.values_list("pk", flat=True)})
+    if found or not (beginnings := set(name_key(typed))):
         return found
-    words_of = cache(name_key)  # names repeat; SQLite cannot ignore accents
+
+    @cache  # names repeat; SQLite cannot ignore accents
+    def matched_by(name: str) -> set[str]:
+        return {part for word in name_key(name) for part in beginnings if word.startswith(part)}
+
     return [
         key
         for key, first, last in active_accounts().values_list("pk", "user__first_name", "user__last_name")
-        if all(any(word.startswith(part) for word in words_of(first) + words_of(last)) for part in beginnings)
+        if matched_by(first) | matched_by(last) == beginnings
     ]
 
 
