@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from http import HTTPStatus
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -18,6 +19,9 @@ from voting_site.languages import offered_languages, preferred_language, staff_l
 ANONYMOUS_PATHS = ("/proof/", "/proof/offline.html", "/proof/units.json", "/r", "/attendance/")
 """Pages on which session cookies are ignored, so that the site cannot know who checks a ballot."""
 _STAFF_PATHS = ("/office/", "/bureau/", "/help-desk/")
+
+_DOWNLOAD_COOKIE = "awaiting-download"
+"""Set by `working.js` in an officer's browser, which learns from its deletion that a download has come or failed."""
 
 
 def select_language(
@@ -66,6 +70,11 @@ def headers_and_preferences(
         response = get_response(request)
         for name, value in default_headers.items():
             response.setdefault(name, value)
+        is_download = response.get("Content-Disposition", "").startswith("attachment")
+        if _DOWNLOAD_COOKIE in request.COOKIES and (
+            is_download or response.status_code >= HTTPStatus.BAD_REQUEST
+        ):
+            response.delete_cookie(_DOWNLOAD_COOKIE, samesite="Lax")
         return response
 
     return middleware

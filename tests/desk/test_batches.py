@@ -210,6 +210,7 @@ def test_half_closed_file_is_not_called_closed_and_any_worker_finishes_it(sealed
     status = HostedStatus(election)
     with stopped_between_batches(lambda: len(identifiers()) == 3):
         file_closing.close(status, closure_of(status), by="organiser")
+    assert sealed.desk.step("close/progress/").response.json() == 4 / 7
     text = sealed.desk.step().text + sealed.desk.step("close/").text
     assert (text.count(NOT_CLOSED), "unfinished: 4 of 7" in text, "erased from this site" in text) == (
         2,
@@ -252,6 +253,29 @@ def test_invitation_that_is_started_again_during_its_recall_reaches_everybody(vo
             control.recall(control.invitation())
         scheduling.start_due_mailings()
     assert Message.objects.filter(account__isnull=False).count() == 7
+
+
+def test_command_shows_its_progress_only_on_a_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
+    from voting_site.management.terminal_progress import showing_progress
+
+    monkeypatch.setenv("TERM", "xterm")
+    for is_terminal in (True, False):
+        monkeypatch.setattr(sys, "stderr", said := StringIO())
+        said.isatty = lambda answer=is_terminal: answer
+        with showing_progress("Loading") as progress:
+            progress(1, 4)
+        assert "25%" in said.getvalue() if is_terminal else not said.getvalue()
+
+
+def test_sqlite_finds_an_account_by_its_index_and_visits_a_roll_in_order(vote) -> None:
+    from voting_site.accounts.models import active_accounts
+    from voting_site.batches import rows_in_batches
+
+    for name in ("professional_number", "rpps", "openid_subject", "link_digest", "identifier"):
+        assert f"(vote=? AND {name}=?)" in active_accounts().filter(**{name: "1"}).explain()
+    assert "(vote=?)" not in active_accounts().filter(user__username="1").explain()
+    assert "accounts_of_a_vote" in active_accounts().explain()
+    assert "(vote=?)" not in next(rows_in_batches(active_accounts())).explain()
 
 
 SITE = """

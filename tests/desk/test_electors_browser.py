@@ -57,8 +57,9 @@ def test_questions_about_an_export_are_accessible_and_reading_shows_progress(
         monkeypatch.setattr(voter_upload, "write_json", wait_halfway)
         # A page that is being left cannot be asked anything, so it reports by a request.
         page.on("request", lambda request: request.url.endswith("?shown=0.5") and seen.set())
-        page.evaluate("""() => { const reading = document.querySelector("#reading"), bar = reading.querySelector("progress");
-            new MutationObserver(() => reading.hidden || fetch(`${reading.dataset.from}?shown=${bar.value}`)).observe(bar, { attributes: true }); }""")
+        page.evaluate("""() => { const from = document.querySelector("[data-progress-from]").dataset.progressFrom;
+            new MutationObserver(([{ target }]) => fetch(`${from}?shown=${target.value}`))
+                .observe(document.body, { attributeFilter: ["value"], subtree: true }); }""")
         page.get_by_label("Mail pro").select_option("email")
         page.get_by_role("button", name="Use these columns").click()
         examine("seems to give the same person again")

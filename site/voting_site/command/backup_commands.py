@@ -36,6 +36,7 @@ from voting_site.backup.unpacking import change_settings, is_unfinished, unpacke
 from voting_site.command.sharing.creation import as_first_server, shared_site
 from voting_site.command.sharing.databases import verify_empty_databases
 from voting_site.configuration import FILE
+from voting_site.management.terminal_progress import showing_progress
 from voting_site.standby.supervisor_lock import is_served
 
 if TYPE_CHECKING:
@@ -82,7 +83,8 @@ def write_backup(site: Path, file: Path, *, restoring: bool = False) -> None:
 
     _verify_user(site)
     problems = attach_spares()  # first, since the backup must name each election's subfolder
-    made = back_up(file)
+    with showing_progress("Backing up"):
+        made = back_up(file)
     click.echo(
         f"Wrote {made.file} ({made.size / 1e6:.1f} MB). Elections: {made.elections}. Ballots: {made.ballots}."
     )

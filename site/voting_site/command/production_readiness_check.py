@@ -26,6 +26,7 @@ from voting_site.command.provider_readiness_check import provider_advice, provid
 from voting_site.command.sharing.readiness import server_advice, server_problems
 from voting_site.elections.registry import SiteElection
 from voting_site.mailings import reach
+from voting_site.management.terminal_progress import showing_progress
 from voting_site.management.vote_option import chosen_vote
 from voting_site.office.site_settings_forms import MAX_ORGANISER_LENGTH
 from voting_site.officer_permissions import BUREAU, has_permission
@@ -55,9 +56,11 @@ def report(email: str = "", phone: str = "", vote: str = "") -> bool:
     online = [chosen_vote(vote)] if vote else [one for one in all_votes() if not one.rehearsal]
     votes = [one for one in online if not _has_ended(one)]
     probe = _probe_postgresql(votes)
+    with showing_progress("Comparing the accounts with the roll"):
+        vote_problems = [sentence for one in votes for sentence in _vote_problems(one)]
     missing = [
         *_unfinished_problems(online),
-        *(sentence for one in votes for sentence in _vote_problems(one)),
+        *vote_problems,
         *_setting_problems(),
         *backup_problems(),
         *probe.problems,

@@ -3,13 +3,10 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
-
-from rich.console import Console
-from rich.progress import BarColumn, TaskProgressColumn, TextColumn, TimeElapsedColumn
-from rich.progress import Progress as Display
 
 if TYPE_CHECKING:
     from voting_site.batches import Progress
@@ -18,10 +15,18 @@ if TYPE_CHECKING:
 @contextmanager
 def showing_progress(title: str) -> Iterator[Progress]:
     """Show a bar on standard error if that is a terminal. It only moves to and fro until it is given a total."""
-    console = Console(stderr=True)
-    columns = (TextColumn(title), BarColumn(), TaskProgressColumn(), TimeElapsedColumn())
-    with Display(
-        *columns, console=console, transient=True, redirect_stdout=False, disable=not console.is_terminal
-    ) as display:
+    if not sys.stderr.isatty():
+        yield lambda _done, _total: None
+        return
+    from rich import console, progress  # slow to import
+
+    columns = (
+        progress.TextColumn(title),
+        progress.BarColumn(),
+        progress.TaskProgressColumn(),
+        progress.TimeElapsedColumn(),
+    )
+    terminal = console.Console(stderr=True)
+    with progress.Progress(*columns, console=terminal, transient=True, redirect_stdout=False) as display:
         task = display.add_task("", total=None)
         yield lambda done, total: display.update(task, completed=done, total=total)

@@ -6,9 +6,10 @@ from __future__ import annotations
 import time
 
 from django.conf import settings
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
+from django.views.decorators.http import require_GET
 
 from evote import BallotBox
 from evote.frontend.files import ElectionFolder, FileClosure, has_own_databases
@@ -22,7 +23,7 @@ from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_p
 from voting_site.desk.status import ElectionStatus
 from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error, parse_text
-from voting_site.unfinished_work import unfinished_notice
+from voting_site.unfinished_work import unfinished_notice, unfinished_work
 
 
 def closure_of(status: ElectionStatus) -> FileClosure | None:
@@ -75,6 +76,14 @@ def close_file_page(request: HttpRequest, status: ElectionStatus) -> HttpRespons
         has_standby=bool(settings.SHARED),
         has_database_server=has_own_databases(ElectionFolder(desk_election.folder).private),
     )
+
+
+@require_GET
+@election_view
+def closing_progress(request: HttpRequest, status: ElectionStatus) -> HttpResponse:
+    """Tell the page which share of the accounts has been erased; 0 if none are being erased."""
+    work = status.vote and unfinished_work(status.vote)
+    return JsonResponse(work.done / work.total if work and work.total else 0, safe=False)
 
 
 def _offers_attendance(status: ElectionStatus, closure: FileClosure) -> bool:

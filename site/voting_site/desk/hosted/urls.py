@@ -16,7 +16,7 @@ from voting_site.desk.hosted import (
     submission,
     trustee_replacement,
 )
-from voting_site.desk.hosted.close_file import close_file_page
+from voting_site.desk.hosted.close_file import close_file_page, closing_progress
 from voting_site.desk.hosted.organisers_page import organisers_page
 from voting_site.desk.hosted.upload_handlers import organiser_upload_handlers
 from voting_site.desk.rendering import View, get_or_post
@@ -50,6 +50,7 @@ _SERVER_ROUTES = [
     ("elections/<slug:name>/missing-voter/", complaints.missing_voter, "missing-voter"),
     ("elections/<slug:name>/second-round/", overview.begin_second_round, "second-round"),
     ("elections/<slug:name>/close/", close_file_page, "close"),
+    ("elections/<slug:name>/close/progress/", closing_progress, "close-progress"),
     ("elections/<slug:name>/revision", overview.revision, "revision"),
     ("elections/<slug:name>/do/<slug:action>/", overview.run_action, "do"),
     ("elections/<slug:name>/replace/<str:trustee>/", trustee_replacement.replace_trustee, "replace-trustee"),

@@ -72,7 +72,6 @@ for (const control of all(":is(a, button)[data-at-once]")) {
   history.replaceState(null, "", location.pathname);
   control.click();
 }
-for (const bar of all("[data-while-sending]")) bar.closest("form").addEventListener("submit", () => (bar.hidden = false));
 for (const then of all("[data-then]")) {
   then.disabled = true;
   one("[data-first]").addEventListener("click", () => (then.disabled = false));
@@ -134,19 +133,6 @@ async function follow(work) {
 }
 if (one("#work")) follow(one("#work")).catch(() => pause(2000)).then(() => location.reload());
 
-// A large table takes a while. The page stays until the answer comes, and meanwhile asks how far the reading is.
-if (one("#reading")) {
-  const [reading, bar] = [one("#reading"), one("#reading progress")];
-  addEventListener("submit", async () => {
-    for (;;) {
-      await pause(1000);
-      reading.hidden = false;
-      const done = await fetch(reading.dataset.from).then((answer) => answer.json()).catch(() => null);
-      if (done) bar.value = done;
-      else bar.removeAttribute("value");
-    }
-  }, { once: true });
-}
 if (one(".in-doubt")) one(".table-preview").scrollLeft = one(".in-doubt").offsetLeft - 40;
 
 /** Show the trial site's messages as they come. */
@@ -172,7 +158,7 @@ for (const button of navigator.clipboard ? all("[data-copies]") : []) {
 async function keepUpToDate(notice) {
   // Each rendering masks the form token anew, which is no change.
   const content = (part) => part.outerHTML.replaceAll(/name="csrfmiddlewaretoken" value="\w*"/g, "");
-  const isBeingFilled = (part) => part.matches("[data-filled], :has([aria-invalid])");
+  const isBeingFilled = (part) => part.matches("[data-filled], :has([aria-invalid], [data-working])");
   const shown = new Map(all("[data-live]").map((part) => [part.id, content(part)]));
   let [revision, lastUsed, failures] = [notice.dataset.revision, Date.now(), 0];
   addEventListener("input", ({ target }) => target.closest("[data-live]")?.setAttribute("data-filled", ""));

@@ -7,6 +7,7 @@ from django.core.management.base import CommandError
 
 from evote.web._hosting.result_publishing import publish
 from voting_site.elections.registry import served_elections
+from voting_site.management.terminal_progress import showing_progress
 from voting_site.management.vote_option import VoteCommand, chosen_vote
 from voting_site.page_context import overall_phase, overall_status
 from voting_site.votes import using_vote
@@ -27,6 +28,8 @@ class Command(VoteCommand):
             for served in served_elections():
                 if served.ending:
                     continue
-                if not publish(served.folder):
+                with showing_progress("Verifying the record"):
+                    is_verified = publish(served.folder)
+                if not is_verified:
                     raise CommandError("The record is not verified. See: evote verify")
                 self.stdout.write(f"{served.published}")
