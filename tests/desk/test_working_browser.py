@@ -45,9 +45,10 @@ def test_slow_form_and_slow_download_say_so_and_recover(
         with page.expect_navigation():
             table = b"Licence;Nom;Mail\n1;Roy;roy@example.org\n2;Duc;duc@example.org\n"
             page.locator("#table").set_input_files({"name": "a.csv", "mimeType": "text/csv", "buffer": table})
+        page.goto(electors)
         with monkeypatch.context() as patch:
             patch.setattr(setup_step_decorator, "redirect", slowly(setup_step_decorator.redirect))
-            (button := page.locator("main form button.button:not(.second)").first).evaluate(WATCH)
+            (button := page.get_by_role("button", name="Continue")).evaluate(WATCH)
             with page.expect_navigation():
                 button.click()
         assert calls == ["redirect"]
