@@ -94,16 +94,19 @@ def _chapter(
 ) -> Chapter:
     is_weighted, names = any(line.weight > 1 for line in lines), {line.voter: line.name for line in lines}
 
+    absent = Phrase("Did not vote online") if manifest.paper else Phrase("Did not vote")
+    present = Phrase("Present") if manifest.proxy_limit else Phrase("Voted")
+
     def cells(line: AttendanceLine) -> Iterator[Cell]:
         yield from (line.voter, listed_name(line))
         yield from [line.weight] * is_weighted
         if not line.voted:
-            yield from (Phrase("Did not vote online") if manifest.paper else Phrase("Did not vote"), "")
+            yield from (absent, "")
             return
         if holder := holder_of(line):
             yield Phrase("Represented by {holder}", holder=f"{names[holder]} ({holder})")
         else:
-            yield Phrase("Present") if manifest.proxy_limit else Phrase("Voted")
+            yield present
         yield DateTime(line.minute)
 
     columns = (

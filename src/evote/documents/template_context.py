@@ -120,6 +120,9 @@ class _Composer:
                 return {"type": "signatures", "places": places}
 
     def table(self, table: building_blocks.Table) -> LayoutData:
+        # A cell that stands in many rows, as in an attendance list, is worded and stored once.
+        cells = {id(cell): cell for row in table.rows for cell in row}
+        composed = {key: self.cell(cell) for key, cell in cells.items()}
         return {
             "type": "table",
             "caption": self.write(table.caption),
@@ -128,7 +131,7 @@ class _Composer:
                 {"title": self.write(column.title), "number": column.number, "width": column.width}
                 for column in table.columns
             ],
-            "rows": [[self.cell(cell) for cell in row] for row in table.rows],
+            "rows": [[composed[id(cell)] for cell in row] for row in table.rows],
             "total": table.total,
             "wide": table.wide,
         }
