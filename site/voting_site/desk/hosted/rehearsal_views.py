@@ -36,7 +36,7 @@ def rehearsal_page(request: HttpRequest, status: ElectionStatus) -> HttpResponse
     if vote is None or request.method == "POST":
         return redirect(real.page("rehearsal") if vote else real.url)
     (served,) = served_elections(vote)
-    voters = list(voter_import.accounts_of(DeskElection(served.folder)).values())[:MANUAL_VOTERS]
+    voters = list(voter_import.accounts_of(DeskElection(served.folder), MANUAL_VOTERS).values())
     with using_vote(vote):
         for voter in voters if signs_in_by_link() else ():
             account = active_accounts().filter(identifier=voter["identifier"]).first()

@@ -51,10 +51,10 @@ def _trial_site_context(status: LaptopStatus) -> dict[str, Any]:
     desk_election = status.desk_election
     if not (site := local_test_site.site_of(desk_election)):
         return {}
-    voters = list(voter_import.accounts_of(desk_election).values())
+    shown = MANUAL_VOTERS if status.notes.rehearsal else _VOTERS_SHOWN
     return {
         "site": site,
-        "voters": voters[: MANUAL_VOTERS if status.notes.rehearsal else _VOTERS_SHOWN],
+        "voters": list(voter_import.accounts_of(desk_election, shown).values()),
         "number_name": in_language(voter_import.number_name(desk_election) or "RPPS / Ordre"),
     }
 

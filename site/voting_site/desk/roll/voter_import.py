@@ -10,7 +10,7 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import lru_cache
+from itertools import islice
 from typing import Final
 
 from django.utils.translation import gettext as _
@@ -183,28 +183,20 @@ def describe_without_account(without: int, voters: int) -> str:
     return words % {"count": without} + f" {advice}"
 
 
-def accounts_of(desk_election: DeskElection) -> dict[str, dict[str, str]]:
+def accounts_of(desk_election: DeskElection, first: int | None = None) -> dict[str, dict[str, str]]:
     """Return the fields of each voter's sign-in account, by voter id, from the imported spreadsheet of voters.
 
-    The sign-in identifier is derived from a secret of the election and the voter's number, email and phone.
+    The sign-in identifier is derived from a secret of the election and the voter's number, email and phone. A page that
+    shows only the `first` few should say so, since 100,000 accounts take seconds.
     """
-    if not is_file(desk_election.desk_path(IMPORTED_FILE)):
-        return {}
-    accounts = _derive_accounts(
-        desk_election, desk_election.secret("identifiers"), *stored_digest(desk_election)
-    )
-    return {voter: dict(fields) for voter, fields in accounts.items()}
+    table = imported_table(desk_election)
+    return accounts_in(table, desk_election.secret("identifiers"), first) if table else {}
 
 
-@lru_cache(maxsize=2)  # the overview asks at every change, and 100,000 accounts take seconds
-def _derive_accounts(desk_election: DeskElection, key: bytes, *_digests: bytes) -> dict[str, dict[str, str]]:
-    return accounts_in(imported_table(desk_election) or VoterTable(""), key)
-
-
-def accounts_in(table: VoterTable, key: bytes) -> dict[str, dict[str, str]]:
-    """Return the accounts of a valid table, with identifiers that are derived from this key."""
+def accounts_in(table: VoterTable, key: bytes, first: int | None = None) -> dict[str, dict[str, str]]:
+    """Return the accounts of a valid table, or the `first` of them, with identifiers that are derived from this key."""
     doctors, found = table.are_doctors, {}
-    for cells_by_column in table.rows.values():
+    for cells_by_column in islice(table.rows.values(), first):
         row = defaultdict(str, cells_by_column)
         number = sign_in_number(row["voter_id"], doctors=doctors)
         numbers = {"rpps": "", "professional_number": number}
