@@ -6,7 +6,7 @@
 
 The site runs with two workers and a toy key. The organiser and the trustees use its routes, while the voters of another
 election vote. Two things take a shorter way: ballots are cast through the library's ballot box, with no sign-in, and
-after a sample of 200 invitations the others are marked as sent in the database.
+after a sample of 200 invitations the others are marked as sent in the database. The hourly integrity check is off.
 
 The exit status is 1 if a step takes over twelve times as long as at a tenth of the size, a process passes 1 GB, or a
 voter of the other election gets an error. `--against` compares with another checkout's site at the same size instead.

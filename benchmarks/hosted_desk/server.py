@@ -58,6 +58,7 @@ class Server:
             PARAMETERS="toy-512",
             EMAIL_BACKEND="benchmarks.hosted_desk.mailbox.Backend",
             EMAIL_PER_MINUTE="0",
+            CHECK_MINUTES="0",  # the date of a file times them, so on a moved clock they would never pause
             SEND_TEXT="benchmarks.hosted_desk.mailbox.send_text",
             MAILBOX=str(folder / "mailbox"),
             CLOCK_FILE=str(folder / "clock"),
