@@ -4,8 +4,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 
+import httpx
 import pytest
 
 from desk.test_hosted_election import site  # noqa: F401
@@ -15,9 +18,11 @@ from evote.office.setup.eligibility_rules import EligibilityRules
 from support import hospital_desk
 from support.desk_client import NOW, Laptop
 from support.desk_data import text_of_pdf
-from support.form_client import Tab, text_of
+from support.django_in_process import site_environment
+from support.form_client import Tab
 from support.hospital_desk import FILES, TRUSTEES, name_bureau, read_candidates, read_electors
-from support.hosted_desk import CLOSES, HOUR, HOURS, OPENS, Bureau, Site
+from support.hosted_desk import CLOSES, HOUR, HOURS, OPENS, Bureau, Site, hosting
+from support.openid_provider import ISSUER, Crooked, onward
 from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.roll.voter_import import accounts_of
 
@@ -131,10 +136,20 @@ def test_civil_service_election_starts_from_its_own_table(site: Site) -> None:
     assert desk.fill(ballot_audit="on").press("Update the preview").office.draft.ballot_audit is None
 
 
+@pytest.fixture
+def site_with_provider(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Site]:
+    given = {"OPENID": ISSUER, "OPENID_SECRET": "of this test", "OPENID_PROFILE": "pro-sante-connect"}
+    given["OPENID_DISCOVERY"] = f"{ISSUER}/.well-known/openid-configuration"
+    monkeypatch.setattr("support.desk_client.site_environment", partial(site_environment, **given))
+    with hosting(tmp_path / "site") as running:
+        yield running
+
+
 @pytest.mark.e2e
 def test_hospital_election_goes_from_the_example_files_to_destroyed_shares(
-    site: Site, tmp_path: Path
+    site_with_provider: Site, provider: Crooked, at_provider: httpx.Client, tmp_path: Path
 ) -> None:
+    site = site_with_provider
     desk = read_candidates(site.desk.begin("hospital", "Praticiens"))
     assert "24 ballots, 69 lists, 810 candidates" in desk.text
     imported = desk.office.draft
@@ -148,7 +163,10 @@ def test_hospital_election_goes_from_the_example_files_to_destroyed_shares(
     bureau.join()
     bureau.sign_all(*TRUSTEES)
     address = site.look().page.find(id="address").text
-    assert "ordinal" in text_of(Tab(desk.application, language="fr").visit(f"{address}sign-in/").page.main)
+    provider.changes = {"SubjectNameID": "899900001613", "acr": "eidas1"}
+    doctor = Tab(desk.application).visit(f"{address}sign-in/").press("Use Pro Santé Connect")
+    doctor.visit(at_provider.get(f"{onward(doctor)}&subject=opaque").headers["Location"])
+    assert "Hello David" in doctor.fill(number="20870").press("Sign in").text
 
     site.move_to(OPENS)
     with BallotBox.open(desk.office.folder) as box:
