@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_http_methods
@@ -54,11 +53,11 @@ def _doctors_with(rpps: str, ordre_number: str) -> tuple[list[Account], str]:
 
     Those are the account's own, so that varying a number that it lacks cannot pass the limit.
     """
-    own_rpps = Q(rpps=rpps, rpps__gt="", professional_number__in=(ordre_number, ""))
-    no_rpps = Q(rpps="", professional_number=ordre_number, professional_number__gt="")
-    found = list(active_accounts().filter(own_rpps | no_rpps))
+    by_rpps = list(accounts_with(rpps)) if rpps else []
+    by_ordre_number = list(accounts_with(ordre_number)) if ordre_number else []
+    found = [account for account in by_rpps if account.professional_number in (ordre_number, "")]
     # Doctors of different departments share Ordre numbers, so whoever has this RPPS number is the one who asks.
-    if found := [account for account in found if account.rpps] or found:
+    if found := found or [account for account in by_ordre_number if not account.rpps]:
         rpps, ordre_number = found[0].rpps, found[0].professional_number
     return found, f"{rpps} {ordre_number}"
 
