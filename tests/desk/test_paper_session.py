@@ -35,7 +35,7 @@ def test_laptop_session_takes_a_correction_and_ends_with_a_qualified_verdict(at:
     for _contest in range(3):
         at.save({"envelopes": 0})
     at.press("Record the figures").press("Start the count")
-    answer_until(CORRECT).press(CORRECT)
+    answer_until("Raise any objection now").press("Back").press(CORRECT)
     assert "/paper/" in at.path
     at.step(f"paper/count/{at.office.paper_status().latest.contests[0].contest}/")
     at.save({"q0.void": 1, "q0.votes.0": 0})

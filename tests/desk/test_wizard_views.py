@@ -53,7 +53,8 @@ def test_desk_ceremony_opens_vote_and_gives_each_trustee_a_key_share(stage) -> N
 def test_desk_tally_produces_results_and_minutes_without_absent_trustee(stage) -> None:
     heard = ((machine := stage("counted")) / "heard.txt").read_text()
     assert f"Your turn, {FORGETFUL}" in heard
-    assert f"Your turn, {ABSENT}" not in heard
+    assert f"Signed by {ABSENT}" not in heard
+    assert "Nobody else signs" in heard
     assert "KEY-9" in heard
     verify_nothing_in_clear(machine)
     with laptop(machine) as at:

@@ -184,6 +184,7 @@ class ResultSteps:
                 self.signed = True
                 return
             tell("Raise any objection now: once a quorum has signed, the minutes are final.")
+            tell("Until then, observations and corrections are among the other choices of each turn.")
             again = Phrase("Add or correct observations; anyone who has signed must sign again")
             ties = tie_subjects(self.office.folder, self.election).values()
             changes = [
