@@ -13,7 +13,7 @@ import click
 from evote.board.record_folder import ElectionFolder
 from evote.cli.terminal import options
 from evote.cli.terminal.console import format_time, progress_bar, say, say_digest, say_json
-from evote.cli.terminal.i18n import format_error, translated, usage_error
+from evote.cli.terminal.i18n import format_error, usage_error
 from evote.cli.terminal.prompts import ask_new_code, confirm
 from evote.cli.terminal.secret_input import ask_code, ask_without_echo, read_codes
 from evote.errors import ParameterError
@@ -35,6 +35,7 @@ from evote.phrases import Phrase, printable
 from evote.record.archive import Purge
 from evote.storage.files import is_file, is_folder
 from evote.storage.folder import create_file
+from evote.wizard.prompts import ask
 
 _MIN_CUSTODIANS = 2
 _MAX_LISTED = 10
@@ -101,11 +102,11 @@ def _ask_custodians() -> dict[str, str]:
     say("Two people can open the sealed roll later, each with their own code.")
     names: list[str] = []
     while len(names) < _MIN_CUSTODIANS:
-        name = click.prompt(translated("Name of person {number}", number=len(names) + 1), err=True).strip()
-        if name and name not in names:
+        name = ask(Phrase("Name of person {number}:", number=len(names) + 1))
+        if name not in names:
             names.append(name)
-    ask = partial(ask_without_echo, option="--codes")
-    return {name: ask_new_code(name, partial(verify_new_code, holder=names), ask) for name in names}
+    ask_hidden = partial(ask_without_echo, option="--codes")
+    return {name: ask_new_code(name, partial(verify_new_code, holder=names), ask_hidden) for name in names}
 
 
 @archive.command()
