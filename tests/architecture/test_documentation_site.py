@@ -119,9 +119,17 @@ def test_indexes_put_every_page_into_the_navigation_once() -> None:
     )
 
 
-def test_navigation_opens_with_the_five_paths() -> None:
+def test_navigation_opens_with_the_six_paths() -> None:
     top = contents()["README"]
-    assert list(top)[:6] == ["Start", "Organiser", "Trustee", "Operator", "Integrator", "Researcher"]
+    assert list(top)[:7] == [
+        "Start",
+        "Commissioner",
+        "Organiser",
+        "Trustee",
+        "Operator",
+        "Integrator",
+        "Researcher",
+    ]
     assert top["Trustee"] == ["docs/how-to/trustee-page", "docs/how-to/lost-shares"]
     assert "docs/fr/page-du-detenteur" in top["En français"]
 

@@ -141,7 +141,8 @@ def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list
 
 
 def _users_of(voters: Sequence[str]) -> dict[str, User]:
-    vote, found = current_vote(), {}
+    vote = current_vote()
+    found: dict[str, User] = {}
     for part in in_batches([username_of(voter, vote) for voter in voters]):
         users = User.objects.filter(username__in=part, is_staff=False).select_related("account")
         found |= {voter_id(user, vote): user for user in users}

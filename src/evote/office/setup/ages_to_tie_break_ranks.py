@@ -97,7 +97,7 @@ class AgeColumn:
             )
             self._faults.add(min(lines), fault)
         # The lines at fault are those that differ from most.
-        kinds = Counter(type(age) for age in ages.values() if age)
+        kinds = Counter[type](type(age) for age in ages.values() if age)
         usual = next(
             (line for line, age in ages.items() if kinds[type(age)] == max(kinds.values(), default=0)), 0
         )

@@ -72,8 +72,9 @@ class ProfessionFiles:
                 continue
             first = first or (line, profession)
             if profession.digest != first[1].digest:
-                fault = BadLine("its list has another profession de foi on line {line}", line=first[0])
-                faults.add(line, fault)
+                faults.add(
+                    line, BadLine("its list has another profession de foi on line {line}", line=first[0])
+                )
         return first[1] if first else None
 
     @property
