@@ -187,12 +187,10 @@ def test_page_leads_from_example_files_to_published_minutes(commissioner, tmp_pa
         bureau.sit(terminal, DESTROY_SHARES)
     assert not list(tmp_path.glob("sticks/*/*.share"))
     with commissioner.evote("archive") as terminal:
-        keepers = [
-            answer
-            for name, code in (("Ada", "walnut harbour fiddle crayon"), ("Bo", "amber tunnel violin parsley"))
-            for answer in (("Name of person", name), ("(hidden):", code), ("again:", code))
-        ]
-        commissioner.answer(terminal, *keepers)
+        dialogue = [("Name of person 1:", "Ada"), ("Name of person 2:", "Bo")]
+        for code in ("walnut harbour fiddle crayon", "amber tunnel violin parsley"):
+            dialogue += [("(hidden):", code), ("again:", code)]
+        commissioner.answer(terminal, *dialogue)
     with tarfile.open("archive.tar") as archive:
         assert any(name.endswith("record/minutes.json") for name in archive.getnames())
 
