@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from typing import Final
 
 from django.contrib.auth import SESSION_KEY
@@ -75,25 +75,28 @@ def _mark(vote: Vote, kind: UnfinishedWork.Kind) -> None:
 def _delete_vote_data(vote: Vote, progress: Progress | None = None) -> None:
     """Delete a vote's accounts with their passkeys, sign-in codes, sessions and messages, and its office's logs."""
     with using_vote(vote):
-        # Before the mailings, each of which would take all its messages along in one transaction.
-        delete_in_batches(Message.objects.filter(vote=vote.key).exclude(priority=Priority.BUREAU))
-        _delete_sessions(set(map(str, voter_users().values_list("pk", flat=True))).__contains__)
-        logs = (HelpDeskAction, AttendanceLookup, IntegrityReport, Mailing, CodeReports)
-        for model in logs:
-            delete_in_batches(model.objects.filter(vote=vote.key))
+        keys = set(map(str, voter_users().values_list("pk", flat=True)))
+        _delete_traces(vote, keys)
         for users in rows_in_batches(voter_users()):
             with transaction.atomic():
-                HelpDeskAction.objects.filter(
-                    account__user__in=users
-                ).delete()  # one made meanwhile would protect
+                # One that was made meanwhile would protect its account.
+                HelpDeskAction.objects.filter(account__user__in=users).delete()
                 deleted = users.delete()[1].get("auth.User", 0)
                 if work := unfinished_work():
                     work.done = min(work.done + deleted, work.total)
                     UnfinishedWork.objects.filter(vote=vote.key).update(done=work.done)
             if progress and work:
                 progress(work.done, work.total)
-        for model in logs:  # what officers have caused meanwhile
-            model.objects.filter(vote=vote.key).delete()
+        _delete_traces(vote, keys)  # what voters and officers have caused meanwhile
+
+
+def _delete_traces(vote: Vote, users: Container[str]) -> None:
+    """Delete a vote's messages and logs, and the sessions of the users with these primary keys."""
+    # Before the mailings, each of which would take all its messages along in one transaction.
+    delete_in_batches(Message.objects.filter(vote=vote.key).exclude(priority=Priority.BUREAU))
+    _delete_sessions(lambda user: user in users)
+    for model in (HelpDeskAction, AttendanceLookup, IntegrityReport, Mailing, CodeReports):
+        delete_in_batches(model.objects.filter(vote=vote.key))
 
 
 def _delete_sessions(is_erased: Callable[[str], bool]) -> None:

@@ -255,6 +255,38 @@ def test_invitation_that_is_started_again_during_its_recall_reaches_everybody(vo
     assert Message.objects.filter(account__isnull=False).count() == 7
 
 
+def test_first_mailing_spares_a_voter_whom_the_help_desk_has_invited(vote) -> None:
+    from voting_site.accounts.models import active_accounts
+    from voting_site.mailings import control, individual, scheduling
+    from voting_site.outbox.models import Message
+
+    with patch("voting_site.outbox.queue.wake_sender"):
+        individual.invite_again(account := active_accounts().first())
+        invited = Message.objects.get(account=account).reference
+        control.change_invitation(stage="scheduled")
+        scheduling.start_due_mailings()
+    assert Message.objects.filter(account__isnull=False).count() == 7
+    assert Message.objects.get(account=account).reference == invited
+
+
+def test_erasure_takes_what_a_voter_causes_while_it_runs(vote) -> None:
+    from django.contrib.sessions.models import Session
+    from django.test import Client
+
+    from voting_site.accounts.models import active_accounts
+    from voting_site.outbox.models import Message, Priority
+    from voting_site.vote_removal import forget_voters
+
+    def sign_in(_done: int, _total: int) -> None:
+        if account := active_accounts().last():
+            Client().force_login(account.user)
+            Message.objects.create(vote=vote.key, channel="email", priority=Priority.CODE)
+
+    officers = Session.objects.count()
+    forget_voters(vote, keep_officers=True, progress=sign_in)
+    assert (Message.objects.filter(priority=Priority.CODE).count(), Session.objects.count()) == (0, officers)
+
+
 def test_command_shows_its_progress_only_on_a_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
     from voting_site.management.terminal_progress import showing_progress
 

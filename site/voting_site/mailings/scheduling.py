@@ -124,9 +124,9 @@ def _queue_invitations(mailing: Mailing) -> None:
         hours = hashlib.sha256(f"{hours} {sealed.paper.model_dump_json()}".encode()).hexdigest()[:32]
     if hours != mailing.hours:
         outdated = Message.objects.filter(account__vote=mailing.vote).exclude(state=State.BOUNCED)
-        if mailing.hours and outdated.exists():
+        if mailing.hours and outdated.exists():  # those sent before the first mailing stay
             control.change_invitation(is_update=True)
-        control.delete_messages(mailing, outdated)
+            control.delete_messages(mailing, outdated)
         control.change_invitation(hours=hours)  # last, so that an interruption leaves no outdated one
     uninvited = active_accounts().filter(
         Q(user__email__gt="") | getting_texts(), invitation=None, user__is_active=True

@@ -76,9 +76,8 @@ def sync_accounts(
             or OpenID subject, or is partial while another is half loaded. Nothing was written.
         ImportOvertaken: Another import or an erasure is at work.
     """
-    mark = (
-        unfinished_work()
-    )  # before the accounts are read, so that any later batch of another import is noticed
+    # Before the accounts are read, so that any later batch of another import is noticed.
+    mark = unfinished_work()
     voters = hashlib.sha256("\n".join(sorted(table)).encode()).hexdigest()
     if partial and mark and mark.voters != voters:
         raise ImportRefused(

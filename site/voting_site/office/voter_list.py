@@ -74,9 +74,8 @@ def voters(request: HttpRequest) -> HttpResponse:
         count = totals.to_fix
     else:
         accounts, heading, count = _by_name(), _("All voters"), totals.total()
-    page = Paginator(range(count), PAGE_SIZE).get_page(
-        values.get("page")
-    )  # counting again would read the roll again
+    # A paginator of the accounts would read the roll again to count them.
+    page = Paginator(range(count), PAGE_SIZE).get_page(values.get("page"))
     shown = accounts[page.start_index() - 1 : page.end_index()] if count else []
     context = {
         "upload_report": upload_report,

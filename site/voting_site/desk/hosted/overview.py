@@ -144,9 +144,8 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
             "station": notes.key_holder != TRUSTEES and Exchange.STATION,
             "station_has_link": station and station.link,
         }
-    if (
-        "invite" in offered and status.vote and not context["unfinished"]
-    ):  # totals of half a roll would mislead
+    # Totals of half a roll would mislead.
+    if "invite" in offered and status.vote and not context["unfinished"]:
         context |= voter_invitations.summary(status.vote)
     if "languages" in offered:
         context |= language_form.page_context(status, request.POST)
