@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
@@ -127,6 +128,7 @@ def test_civil_service_election_starts_from_its_own_table(site: Site) -> None:
     assert [(group.threshold, group.size) for group in policy.groups] == [(1, 2), (2, 4)]
     assert "delegates-two-thirds" in policy.shape_rules
 
+    assert not desk.page.find(string=re.compile("Witnesses are advised")).parent.a  # no page adds them
     assert desk.office.draft.ballot_audit is False
     assert not desk.page.select("[name=ballot_audit][checked]")
     assert "cannot test that their device encrypts" in desk.text
@@ -181,6 +183,7 @@ def test_hospital_election_goes_from_the_example_files_to_destroyed_shares(
     bureau.sign_all(*TRUSTEES)
     site.return_at(CLOSES + 2 * HOUR)
     assert "Results of the 24 ballots" in desk.text
+    assert "Prepare the second round" not in desk.text  # although seats are vacant
     assert contest.lists[0].candidates[0].name in text_of_pdf(desk.download("Download the minutes"))
 
     desk.follow("Close the file").fill(confirm=True).press("Close the file")

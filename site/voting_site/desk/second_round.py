@@ -11,6 +11,7 @@ from evote.errors import EvoteError
 from evote.frontend.drafts import SECOND_ROUND_SUFFIX
 from evote.frontend.files import ElectionFolder, hold_lock, make_folder
 from evote.frontend.text import read_contest_result, run_off_options
+from evote.manifest import regime_of
 from evote.web._hosting.result_publishing import is_published
 from voting_site.desk import birth_dates
 from voting_site.desk.election_folders import CARRIED_NOTES, DeskElection, free_folder, list_elections
@@ -20,11 +21,12 @@ from voting_site.desk.roll import voter_import
 def vacant_seats(desk_election: DeskElection) -> int:
     """Return how many seats a counted first round left vacant; 0 for a rehearsal.
 
-    After a second round it is 0 too, unless the sealed rule calls for a run-off.
+    After a second round, and under a regime that offers none, it is 0 too, unless the sealed rule calls for a run-off.
     """
     record = ElectionFolder(desk_election.folder).record
     public = record.election()
-    if desk_election.notes.rehearsal or (desk_election.is_second_round and not needs_run_off(desk_election)):
+    is_last = desk_election.is_second_round or not regime_of(public.manifest).offers_second_round
+    if desk_election.notes.rehearsal or (is_last and not needs_run_off(desk_election)):
         return 0
     contests = (read_contest_result(record, public, contest) for contest in public.manifest.contests)
     return sum(question.outcome.vacant for contest in contests for question in contest.questions)

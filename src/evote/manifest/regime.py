@@ -41,6 +41,7 @@ class Regime:
         keeps_voter_data: The voters' data is kept for two years.
         has_council_forms: The Cerfa forms, the rule on women and men (L2314-30) and the unions' audience apply.
         offers_proxies: A front end offers proxies. Nothing refuses them.
+        offers_second_round: A front end offers a second round for vacant seats. Nothing refuses one.
         advises_own_copy: The trustees of a new real election should use their own copy of their page.
         stores_shares: The server should keep the encrypted shares of a new real election's trustees.
         advises_witnesses: A real election's log should have witnesses.
@@ -55,6 +56,7 @@ class Regime:
     keeps_voter_data: bool
     has_council_forms: bool
     offers_proxies: bool
+    offers_second_round: bool
     advises_own_copy: bool
     stores_shares: bool
     advises_witnesses: bool
@@ -71,6 +73,7 @@ REGIMES: Final[Mapping[RegimeId, Regime]] = {
         keeps_voter_data=False,
         has_council_forms=False,
         offers_proxies=True,
+        offers_second_round=True,
         advises_own_copy=False,
         stores_shares=True,
         advises_witnesses=False,
@@ -85,6 +88,7 @@ REGIMES: Final[Mapping[RegimeId, Regime]] = {
         keeps_voter_data=False,
         has_council_forms=True,
         offers_proxies=False,
+        offers_second_round=True,
         advises_own_copy=True,  # the server is usually the employer's
         stores_shares=True,
         advises_witnesses=False,
@@ -99,6 +103,7 @@ REGIMES: Final[Mapping[RegimeId, Regime]] = {
         keeps_voter_data=True,
         has_council_forms=False,
         offers_proxies=True,
+        offers_second_round=False,
         advises_own_copy=True,
         stores_shares=False,
         advises_witnesses=True,
@@ -126,6 +131,7 @@ def regime_of(election: Election) -> Regime:
         keeps_voter_data=civil,
         has_council_forms=strikes,
         offers_proxies=True,
+        offers_second_round=True,
         advises_own_copy=council,
         stores_shares=True,
         advises_witnesses=civil,

@@ -39,7 +39,7 @@ def show_results(manifest: Manifest, outcome: Outcome, directory: Path) -> None:
     )
     if vacant and follows_first_round(directory, manifest):
         tell_in_terminal(NO_FURTHER_ROUND)
-    elif vacant:
+    elif vacant and regime_of(manifest).offers_second_round:
         tell_in_terminal(
             "For the vacant seats, a second round can be prepared: evote new {folder} --second-round {directory}",
             folder=f"{directory if directory.name not in ('', '..') else directory.resolve()}-2",

@@ -32,6 +32,8 @@ from voting_site.form_validation import FormError, translated
 
 _OF_SMALL_COUNTS: Final = ("rare-weights", "small-roll")
 """Findings that refuse an answer to the page's question on very small counts, and are shown only then."""
+_WITHOUT_PAGE: Final = ("no-witnesses",)
+"""Findings that no page of the desk can correct."""
 _CORRECT_FIRST: Final = {
     "ballots": gettext_lazy("Correct the candidates first."),
     "hours": gettext_lazy("Change the hours first."),
@@ -61,7 +63,7 @@ def review(request: HttpRequest, status: ElectionStatus, context: dict[str, Any]
         "asks_audit": voter_options.is_audit_undecided(status, request.POST),
         "regimes": REGIMES if any(finding.kind == "guessed-regime" for finding in findings) else {},
         "findings": [
-            (finding, _is_refused(finding), TITLES[finding.step])
+            (finding, _is_refused(finding), "" if finding.kind in _WITHOUT_PAGE else TITLES[finding.step])
             for finding in sorted(findings, key=_is_refused, reverse=True)
             if finding.kind
             not in (*_OF_SMALL_COUNTS, "list-balance")  # `balance` has those, and the right lists
