@@ -4,13 +4,16 @@ from __future__ import annotations
 import csv
 import io
 import tracemalloc
+from dataclasses import replace
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from evote.errors import ParameterError
+from evote.manifest import RollCommitment
 from evote.office.setup.roll_import import parse_roll
+from evote.record.attendance import unit_trees
 from evote.record.ballot import Slot
 from evote.record.roll import Roll
 from evote.tables import FIRST_NAME, row_errors
@@ -26,6 +29,18 @@ def test_roll_import_reads_sections_and_weights() -> None:
     slots = {voter.id: voter.slots for voter in roll.entries}
     assert (roll.voters, roll.entitlements) == (5, 7)
     assert slots["bea"] == (Slot("council", "north", "council-north", 3), Slot("board", "france", "board", 1))
+
+
+@pytest.mark.parametrize("key", ["", "A" * 43])
+def test_commitments_are_the_roots_of_the_attendance_lists_trees(key: str) -> None:
+    """The roll is sealed by one computation, and its attendance list is checked by the other."""
+    voters = parse_roll(ROLL.encode(), DRAFT).entries
+    roll = Roll(tuple(replace(one, slots=tuple(replace(s, key=key) for s in one.slots)) for one in voters))
+    salt = bytes(range(32))
+    assert roll.commitments(DRAFT, salt) == tuple(
+        RollCommitment.of(unit, trees.weights, trees.roll_root, sealed=DRAFT.seals_weights)
+        for unit, trees in unit_trees(DRAFT, roll.lines(salt)).items()
+    )
 
 
 @pytest.mark.parametrize("data", [b"\xef\xbb\xbf" + ROLL.encode(), ROLL.replace("\n", "\r\n").encode()])
