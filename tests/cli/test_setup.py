@@ -14,6 +14,7 @@ from evote import Office
 from evote.cli import main
 from evote.errors import ParameterError
 from evote.manifest.civil_service_policy import civil_service_policy
+from evote.manifest.templates import small_list_election
 from evote.office.setup.bureau_table import read_bureau
 
 JUNE_8_AT_NINE = 1_812_438_000
@@ -100,6 +101,13 @@ def test_setup_names_bad_lines_of_all_files_at_once_and_succeeds_when_run_again(
     assert len(Office("e").voters()) == 2
 
 
+def test_setup_names_all_bad_lines_of_the_rules_at_once() -> None:
+    Path("rules.csv").write_text("Matricule;Scrutins\n11;\n12;CCP\n")
+    refusal = setup(f"{ANSWERED} --rules rules.csv", status=1).stderr
+    assert "line 2: it names no ballot" in refusal
+    assert "line 3: there is no contest" in refusal
+
+
 def test_setup_leaves_roll_unread_while_its_contests_are_unknown() -> None:
     Path("nord.pdf").unlink()
     result = setup(ANSWERED, status=1)
@@ -148,6 +156,12 @@ def test_setup_refuses_options_that_do_not_fit(first, second, words) -> None:
         setup(first)
     assert words in setup(second, status=2).stderr
     assert Path("e").exists() == bool(first)
+
+
+def test_setup_gives_no_other_election_the_civil_services_quorum() -> None:
+    before = Office.create("e", small_list_election(JUNE_8_AT_NINE)).draft
+    assert "edit the trustees in" in setup("--bureau bureau.csv", status=2).stderr
+    assert Office("e").draft == before
 
 
 def test_substitute_shares_index_of_person_above() -> None:

@@ -144,6 +144,11 @@ def _revise(directory: Path, given: _Given) -> Office[Path]:
         )
     if given.template and (given.template == drafts.HOSPITAL) != drafts.is_hospital(draft):
         raise usage_error("This folder was made from another template. Choose a new folder.")
+    if given.bureau and not drafts.has_civil_service_bureau(draft):
+        raise usage_error(
+            "--bureau makes the bureau of a civil service election. For this one, edit the trustees in {path}.",
+            path=directory / DRAFT_FILE,
+        )
     if given.title:
         draft = drafts.with_title(draft, given.title)
     draft = drafts.with_hours(draft, given.opens, given.closes)
@@ -245,8 +250,7 @@ def _import_lists(office: Office[Path], file: Path, folder: Path | None) -> None
 
 
 def _import_rules(office: Office[Path], file: Path) -> None:
-    rules = EligibilityRules.read(file)
-    rules.verify_contests(office.draft)
+    rules = EligibilityRules.read(file, office.draft)
     write_durably(office.folder / RULES_FILE, rules.to_csv())
 
 

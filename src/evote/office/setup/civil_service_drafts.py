@@ -54,6 +54,11 @@ def with_small_counts(draft: Draft, *, accepted: bool) -> Draft:
     return draft.replace(contests=[contest.replace(accept_small=accepted) for contest in draft.contests])
 
 
+def has_civil_service_bureau(draft: Draft) -> bool:
+    """Tell whether a draft declares the civil service's rules, or already has its rule on delegates."""
+    return draft.regime == "fr-civil-service" or "delegates-two-thirds" in draft.policy.shape_rules
+
+
 def is_hospital(draft: Draft) -> bool:
     """Tell whether a draft has the doctors' contests."""
     return {contest.id for contest in draft.contests} >= {
