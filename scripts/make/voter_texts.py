@@ -40,6 +40,8 @@ STAFF_ONLY = (
     "outbox/status.py",
     "templates/desk/*",
     "templates/office/*",
+    "templates/parts/working.html",
+    "unfinished_work.py",
 )
 _SHARED_WITH_STAFF = ("templates/office/parts/bureau-title.html",)
 _LANGUAGE_NAME = "Name of this language"
