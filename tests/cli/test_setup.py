@@ -110,8 +110,9 @@ def test_setup_names_all_bad_lines_of_the_rules_at_once() -> None:
 
 def test_setup_leaves_roll_unread_while_its_contests_are_unknown() -> None:
     Path("nord.pdf").unlink()
+    Path("nord.pdf").symlink_to("nord.pdf")
     result = setup(ANSWERED, status=1)
-    assert "there is no file 'nord.pdf'" in result.stderr
+    assert "'nord.pdf' is empty, or is not a file" in result.stderr
     assert "roll.csv was not read" in result.stdout
 
 

@@ -138,10 +138,10 @@ class ProfessionFiles:
     def _bytes(self, file: _File, cell: str) -> bytes:
         if isinstance(file, bytes):
             size = len(file)
-        elif not is_within(file, self._folders[0]):
-            raise BadLine("{cell!r} leads out of the folder; write only the file's name", cell=cell)
         else:
             size = info.size if is_file(file) and (info := file_info(file)) else 0
+            if size and not is_within(file, self._folders[0]):
+                raise BadLine("{cell!r} leads out of the folder; write only the file's name", cell=cell)
         if size > MAX_PROFESSION_BYTES:
             raise BadLine(
                 "{cell!r} exceeds the limit of {size} MiB", cell=cell, size=MAX_PROFESSION_BYTES >> 20
