@@ -131,6 +131,11 @@ class Joined(Phrase):
         """Return a copy of the joined phrase in which `change` has rewritten each string part or placeholder value."""
         return Joined(self._separator, (_reworded("", part, change) for part in self._parts))
 
+    @property
+    def parts(self) -> tuple[object, ...]:
+        """What is joined, for a page that lists it."""
+        return self._parts
+
     def map_parts(self, change: Callable[[object], object]) -> Phrase:
         """Return a copy in which `change` has replaced each part."""
         return Joined(self._separator, map(change, self._parts))

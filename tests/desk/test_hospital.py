@@ -98,6 +98,48 @@ def test_hospital_candidates_are_imported_and_corrected_one_ballot_at_a_time(at:
     assert accounts_of(DeskElection(at.office.folder))["99900001613"]["professional_number"] == "20870"
 
 
+def test_table_of_candidates_is_answered_in_the_desks_words_and_summed_up_without_candidates(
+    at: Laptop,
+) -> None:
+    wrong = MEDICINE.replace("Bo Duc", "").replace("03/04/1980", "31/02/1980")
+    read_candidates(at.begin("hospital"), wrong.encode())
+    faults = [fault.text for fault in at.page.select("[role=alert] p")]
+    assert [fault[:26] for fault in faults if fault.startswith("Line")] == [
+        "Line 3: Last name is empty",
+        "Line 4: '31/02/1980' is ne",
+    ]
+    assert "evote lists" not in read_candidates(at, MEDICINE.encode()).text
+
+    at.follow("Check or correct – CSN, Psychiatrie (Praticiens hospitaliers)")
+    at.fill({"b0-0-nobody": "on"}).press("Save this ballot")
+    assert "24 ballots, 3 lists, 3 candidates" in at.text
+    assert "Nobody stands: the seats stay vacant" in at.text
+    late = MEDICINE.replace("hospitaliers;Médecine", "hospitaliers;Psychiatrie").encode()
+    assert "24 ballots, 5 lists, 5 candidates" in read_candidates(at, late, statements=False).text
+    assert "24 ballots, 5 lists, 5 candidates" in at.step("ballots/").text
+
+
+def test_doctors_keep_their_two_numbers_beside_a_staff_number(at: Laptop) -> None:
+    export = """Matricule;Identifiant RPPS;N° d'inscription à l'Ordre;Nom;Mail;Statut;Position;Spécialité
+M1;99900001613;13/20870;Ada Roy;ada@example.org;PH;Activité;Médecine
+M2;99900002809;;Bo Duc;bo@example.org;PH;Activité;Biologie
+"""
+    read_electors(at.begin("hospital").step("electors/"), export.encode())
+    assert "No column is read as “Section”" in at.alert
+    assert "complete the rules" not in at.alert
+
+    at.fill({"column-7": "section"}).press("Use these columns")
+    accounts = accounts_of(DeskElection(at.office.folder))
+    assert {rpps: account.get("professional_number", "") for rpps, account in accounts.items()} == {
+        "99900001613": "20870",
+        "99900002809": "",
+    }
+    assert "so they sign in with their RPPS number: Bo Duc." in at.text
+
+    at.fill({"column-0": "voter_id", "column-1": "", "column-2": ""}).press("Use these columns")
+    assert "These electors have no RPPS numbers" in at.text
+
+
 def test_civil_service_election_starts_from_its_own_table(site: Site) -> None:
     desk = site.desk.begin("civil-service", trial=False)
     model = desk.follow("Several bodies, colleges or sections?").download("Download a model")

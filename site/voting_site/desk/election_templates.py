@@ -50,7 +50,7 @@ class ElectionTemplate:
         regime: The rules that its elections declare.
         keeps_contests: Whether its contests are the election's own, which only await their candidates.
         rules: Returns the eligibility rules that its elections start with.
-        number_headings: The headings of the voters' numbers in its spreadsheet template, if they are special.
+        for_doctors: Whether its voters are known by their RPPS and Ordre numbers, even if they have a staff number.
     """
 
     title: Words
@@ -63,7 +63,7 @@ class ElectionTemplate:
     regime: RegimeId = "own-rules"
     keeps_contests: bool = False
     rules: Callable[[], EligibilityRules] | None = None
-    number_headings: tuple[str, ...] = ()
+    for_doctors: bool = False
 
     @property
     def limits(self) -> list[str]:
@@ -117,7 +117,7 @@ TEMPLATES: Final = {
         regime="fr-civil-service",
         keeps_contests=True,
         rules=EligibilityRules.of_cspm_2024,
-        number_headings=("N° RPPS", "N° ordinal"),
+        for_doctors=True,
     ),
     "lists": ElectionTemplate(
         _("Whole lists"),

@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from evote.frontend.drafts import PLACEHOLDER_OPTION_ID
 from evote.frontend.tables import ContestName, write_table
 from evote.manifest import AnyContest, Contest, Election, Option
+from voting_site.desk.prepare.ballot_form import question_kind
 from voting_site.desk.prepare.ballot_saving import has_template_ballots
 from voting_site.desk.prepare.candidates_table import sample_name
 from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS
@@ -21,9 +22,17 @@ def takes_table(status: ElectionStatus) -> bool:
     election = status.election
     return (
         election.regime == "fr-civil-service"
-        and all(isinstance(contest, Contest) for contest in election.contests)
+        and all(map(_is_for_lists, election.contests))
         and not status.desk_election.is_second_round
     )
+
+
+def _is_for_lists(contest: AnyContest) -> bool:
+    """A contest in which nobody stands is stored as a question, and remains one if lists are entered later."""
+    if isinstance(contest, Contest):
+        return True
+    question, *others = contest.questions
+    return not others and (not contest.has_candidates or question_kind(question) == "lists")
 
 
 def is_summarised(status: ElectionStatus) -> bool:

@@ -18,7 +18,7 @@ from evote.errors import ParameterError
 from evote.frontend.drafts import MAX_PROFESSION_BYTES, awaiting_candidates
 from evote.frontend.files import ElectionFolder, is_file, read_bounded, write_durably
 from evote.frontend.tables import MAX_LISTS_BYTES, CandidateTarget, Faults, TableReader, read_candidates
-from evote.frontend.text import collect_notices
+from evote.frontend.text import Phrase, collect_notices
 from evote.manifest import Draft
 from evote.storage import Location, MemoryStorage, StoragePath
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
@@ -30,8 +30,9 @@ from voting_site.desk.prepare.candidates_table import sample_names
 from voting_site.desk.prepare.candidates_upload import CandidatesUpload, earlier_menus
 from voting_site.desk.prepare.draft_pdf_attachments import is_stored, save_pdf
 from voting_site.desk.prepare.optimistic_locking import digest_of, revision_of, verify_current
+from voting_site.desk.spreadsheet_headings import CANDIDATE_HEADINGS
 from voting_site.desk.status import ElectionStatus
-from voting_site.form_validation import FormError, read_upload, translated
+from voting_site.form_validation import FormError, as_sentence, read_upload, translated
 
 _STATEMENTS: Final = "statements.json"
 
@@ -126,9 +127,14 @@ def _read_table(request: HttpRequest, status: ElectionStatus, context: dict[str,
     desk_election.mark_step("ballots", done=True)
     context |= {
         "is_imported": True,
-        "remarks": with_names(list(noticed.sentences.values()), changed),
+        "remarks": with_names([one for one in noticed.sentences.values() if _is_news(one)], changed),
         "revision": revision_of(desk_election, "ballots"),
     }
+
+
+def _is_news(remark: Phrase) -> bool:
+    """The summary marks the contests that await candidates, and the library's remark on them names a command."""
+    return "evote lists none" not in str(remark)
 
 
 def _imported_copy(desk_election: DeskElection, reader: TableReader) -> Office[Location] | None:
@@ -150,8 +156,23 @@ def _imported_copy(desk_election: DeskElection, reader: TableReader) -> Office[L
         )
     except ParameterError as error:
         if not (_has_questions(reader) and reader.header.headings):
-            raise FormError(translated(with_names(error, draft))) from None
+            raise _refusal(error, draft) from None
     return None if _has_questions(reader) else trial
+
+
+def _refusal(error: ParameterError, draft: Draft) -> FormError:
+    """Return why a table was refused: each cause in a paragraph of its own, with the desk's names for the columns."""
+
+    def heading(key: str, text: str) -> str:
+        return str(CANDIDATE_HEADINGS.get(text, text)) if key == "column" else text
+
+    phrase = with_names(error, draft).reworded(heading)
+    causes = getattr(phrase.values.get("reason"), "parts", ())
+    if len(causes) < 2:
+        return FormError(translated(phrase))
+    return FormError.combine(
+        [FormError(_("The lists were not imported.")), *(FormError(as_sentence(cause)) for cause in causes)]
+    )
 
 
 def _has_questions(reader: TableReader) -> bool:

@@ -289,8 +289,8 @@ def statement(request: HttpRequest, status: ElectionStatus, file: str) -> HttpRe
 def spreadsheet_template(request: HttpRequest, status: ElectionStatus, table: str) -> HttpResponse:
     """Download the CSV template for voters, for candidates, or for candidates with their contests."""
     if table == "electors":
-        template, rules = TEMPLATES.get(status.notes.example), voter_upload.rules(status.desk_election)
-        numbers = template.number_headings if template else ()
+        rules = voter_upload.rules(status.desk_election)
+        numbers = ("N° RPPS", "N° ordinal") if voter_upload.is_for_doctors(status.desk_election) else ()
         data = voter_spreadsheet_parsing.template_csv(status.election, rules, numbers)
         return download(data, "electors.csv", "text/csv")
     if table == "contests":

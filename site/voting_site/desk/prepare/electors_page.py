@@ -35,6 +35,7 @@ from voting_site.desk.roll.voter_spreadsheet_parsing import (
     apply_corrections,
     assign_colleges,
     check_rows,
+    doctor_warnings,
     table_warnings,
 )
 from voting_site.desk.status import ElectionStatus
@@ -184,6 +185,10 @@ def _pending_context(desk_election: DeskElection, table: VoterTable) -> dict[str
         labels = table.labels
         return {
             "uncovered": Counter(error.text for error in unknown).most_common(_MAX_ERRORS_SHOWN),
+            "lacks_section": any(
+                error.column == "section" and "section" not in error.row for error in errors
+            ),
+            "rules_may_help": any(error.column not in ("section", "contests") for error in unknown),
             "faults": [(error, _fields(error, labels)) for error in errors[:_MAX_ERRORS_SHOWN]],
             "count": len(errors),
             "right": len(table.rows) - len(errors),
@@ -211,6 +216,9 @@ def _imported(desk_election: DeskElection, table: VoterTable | None) -> Prepared
 def _roll_context(desk_election: DeskElection, table: VoterTable | None) -> dict[str, Any]:
     imported = _imported(desk_election, table)
     voters = Counter(slot.contest for voter in imported.roll.entries for slot in voter.slots)
+    remarks = [*table_warnings(table), *provider_warnings(table)] if table else []
+    if table and voter_upload.is_for_doctors(desk_election):
+        remarks = [*doctor_warnings(table), *remarks]
     return {
         "voters": imported.roll.voters,
         "by_ballot": [(title, voters[name]) for name, title in titles_of(desk_election.election).items()],
@@ -219,7 +227,7 @@ def _roll_context(desk_election: DeskElection, table: VoterTable | None) -> dict
         "excluded": imported.excluded[:_MAX_VOTERS_SHOWN],
         "first": list(islice(table.rows.values(), _MAX_VOTERS_SHOWN)) if table else [],
         "no_account": voter_import.sign_in_warning(desk_election, imported.roll.entries),
-        "remarks": [*table_warnings(table), *provider_warnings(table)] if table else [],
+        "remarks": remarks,
     }
 
 

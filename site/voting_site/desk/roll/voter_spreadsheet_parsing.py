@@ -6,7 +6,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 from django.utils.translation import gettext as _
@@ -39,7 +39,7 @@ from evote.frontend.tables import (
 )
 from evote.frontend.text import plain_words
 from evote.manifest import Election
-from voting_site.accounts.account_numbers import ORDRE_HEADING, RPPS
+from voting_site.accounts.account_numbers import ORDRE_HEADING, RPPS, RPPS_HEADING
 from voting_site.accounts.contact_validation import (
     without_decimals,
 )
@@ -145,7 +145,9 @@ class RowError:
         return is_total_row(self.row)
 
 
-def read_table(name: str, reader: TableReader, election: Election, rules: str = "") -> VoterTable:
+def read_table(
+    name: str, reader: TableReader, election: Election, rules: str = "", *, for_doctors: bool = False
+) -> VoterTable:
     """Parse a spreadsheet of voters, keeping invalid rows for correction.
 
     It has no rows while the organiser has to choose a column, or to say whether a line is a person.
@@ -157,6 +159,8 @@ def read_table(name: str, reader: TableReader, election: Election, rules: str = 
     more = [EMAIL, PHONE, *(column for column in ROLL_COLUMNS if column.name == "college" and not rules)]
     columns = {column.name: column for column in builder.columns}
     columns |= {column.name: column for column in more if column.name not in columns}
+    if for_doctors:
+        columns["voter_id"] = _preferring_rpps(columns["voter_id"])
     postal_choices = {column: choice for column, choice in reader.choices.items() if column in POSTAL_NAMES}
     ordre_choice = reader.choices.get(_ORDRE.name)
     reader.choices = {column: choice for column, choice in reader.choices.items() if column in columns}
@@ -184,6 +188,12 @@ def read_table(name: str, reader: TableReader, election: Election, rules: str = 
         if ordre:
             header.positions[_ORDRE.name] = ordre[0]
     return table
+
+
+def _preferring_rpps(column: Column) -> Column:
+    """Return the column of voters' numbers, for which a heading of RPPS numbers now wins over «Matricule»."""
+    usual = (" ".join(plain_words(heading)) for heading in (*column.also[-1:], *column.also))
+    return replace(column, also=(), similar=(RPPS_HEADING, *usual, *column.similar))
 
 
 def _ordre_places(header: Header, choice: str | int | None) -> list[int]:
@@ -355,6 +365,18 @@ def table_warnings(table: VoterTable) -> Iterator[str]:
     if sharing := [name for names in by_address.values() if len(names) > 1 for name in names]:
         words = _("These people share an email address, so one could vote for another: %s.")
         yield words % abbreviated(sharing)
+
+
+def doctor_warnings(table: VoterTable) -> Iterator[str]:
+    """Yield a warning if, in an election for doctors, the electors lack either of their two numbers."""
+    if not table.are_doctors:
+        yield _(
+            "These electors have no RPPS numbers, so they can sign in neither with an Ordre registration number "
+            "nor with Pro Santé Connect. Read the column of RPPS numbers as “Number”."
+        )
+    elif without := [full_name(row) for row in table.rows.values() if not row.get("ordre_number")]:
+        words = _("No Ordre registration number, so they sign in with their RPPS number: %s.")
+        yield words % abbreviated(without)
 
 
 def abbreviated(names: list[str]) -> str:

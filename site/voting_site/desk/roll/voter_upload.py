@@ -12,6 +12,7 @@ from evote.frontend.files import is_file, read_bounded, remove_file, write_durab
 from evote.frontend.tables import MAX_ROLL_BYTES, EligibilityRules, TableReader
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
+from voting_site.desk.election_templates import TEMPLATES
 from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable, read_table
 
 _FILE: Final = "electors-upload"
@@ -27,13 +28,25 @@ def read(desk_election: DeskElection, name: str, data: bytes, **options: Any) ->
         data, progress=lambda _what, done, total: write_json(progress_file, done / total), **options
     )
     try:
-        table = read_table(name, reader, desk_election.election, rules(desk_election))
+        table = read_table(
+            name,
+            reader,
+            desk_election.election,
+            rules(desk_election),
+            for_doctors=is_for_doctors(desk_election),
+        )
     finally:
         remove_file(progress_file)
     discard(desk_election)  # so that no crash leaves a preview beside another file
     write_durably(desk_election.desk_path(_FILE), data, mode=0o600)
     write_json(desk_election.desk_path(_PREVIEW), {"file": name, "preview": vars(TablePreview.of(reader))})
     return table
+
+
+def is_for_doctors(desk_election: DeskElection) -> bool:
+    """Tell whether the election, or the one that it copies, came from the template for doctors."""
+    template = TEMPLATES.get(desk_election.notes.example)
+    return bool(template and template.for_doctors)
 
 
 def read_again(desk_election: DeskElection, options: dict[str, Any]) -> VoterTable:
