@@ -44,6 +44,12 @@ def test_sign_in_asks_for_ordre_number_and_says_when_rpps_does_not_do(site):
     assert page.visit("/sign-in/code/").page.select_one("[autofocus]")["name"] == "code"
 
 
+def test_import_says_when_no_doctor_has_an_ordre_number(site):
+    assert "No column was read as Ordre numbers" not in load(site)
+    said = load(site, VOTERS.replace(",number,", ",Numéro Ordre,"))
+    assert "No column was read as Ordre numbers" in said
+
+
 def test_recovery_needs_every_number_of_an_account_and_answers_alike(site):
     load(site)
     answers = {True: set(), False: set()}

@@ -128,6 +128,12 @@ def read_table(reader: TableReader, roll: RollIndex, *, electors_only: bool = Fa
         )
         named = first_lines + "; …" * (len(others) > _NAMED)
         notice("{remark}", remark=f"People who are on no roll were left out: {len(others)} ({named}).")
+    if "number" not in reader.header.positions and _have_only_rpps(found):
+        notice(
+            "{remark}",
+            remark="No column was read as Ordre numbers, so every doctor signs in with their RPPS number, which is "
+            "public. If the table has Ordre numbers, head their column «N° ordinal» and load it again.",
+        )
     for sentence in (*describe_phones(phones), *_describe_shared_numbers(found)):
         notice("{remark}", remark=sentence)
     return found
@@ -226,6 +232,11 @@ def _with_kept_identifier(fields: Fields, account: Account | None) -> Fields:
         if old.get("identifier") and all(old[name] == fields[name] for name in ("email", "phone")):
             fields = {**fields, "identifier": old["identifier"]}
     return fields
+
+
+def _have_only_rpps(accounts: Mapping[str, Fields]) -> bool:
+    """Tell whether the voters are doctors of whom none has an Ordre number."""
+    return bool(accounts) and not any(fields["professional_number"] for fields in accounts.values())
 
 
 def _describe_shared_numbers(accounts: Mapping[str, Fields]) -> Iterator[str]:
