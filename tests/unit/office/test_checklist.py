@@ -81,6 +81,8 @@ def test_checklist_names_contests_to_be_decrypted_despite_too_few_voters(
     assert "fewer than 10 ballots will be opened anyway" in said
     assert f"anyway: {board.title}, 2 on the roll" in said
     assert council.title not in said
+    alike = plan(council.replace(title=board.title, college="Other"), board)
+    assert f"anyway: {board.title}, Other, " in alike
     never = plan(council.replace(accept_small=False), board.replace(accept_small=False))
     assert never.startswith("3 units, results of at least 10 ballots.")
 

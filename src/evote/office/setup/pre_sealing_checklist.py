@@ -16,6 +16,7 @@ from evote.board.manifest_draft_file import read_draft
 from evote.board.unsealed_key_record_reader import DRILL_FILE, KEYS_FILE
 from evote.box import locks
 from evote.box.shared_box_resources import BoxContext
+from evote.documents.question_text import contest_name
 from evote.errors import REFUSALS, EvoteError, ParameterError, StateError
 from evote.languages import hour_in_words
 from evote.manifest import Draft, SeatsRule, complete_draft, roll_digest, verify_drawn
@@ -277,7 +278,11 @@ def _describe_counting_plan(stored: StoredRoll) -> Phrase:
         return Phrase("{units}, results of at least {least}{few}", units=units, least=least, few=few)
     voters = Counter(slot.contest for voter in stored.voters for slot in voter.slots)
     sizes = (
-        Phrase("{contest}, {number} on the roll", contest=contest.title, number=voters[contest.id])
+        Phrase(
+            "{contest}, {number} on the roll",
+            contest=contest_name(draft, contest.id),
+            number=voters[contest.id],
+        )
         for contest in small
     )
     return Phrase(
