@@ -5,17 +5,20 @@ from __future__ import annotations
 
 import shlex
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 import time_machine
 from click.testing import CliRunner, Result
 
 from evote import Office
+from evote.board.record_folder import ElectionFolder
 from evote.cli import main
 from evote.errors import ParameterError
 from evote.manifest.civil_service_policy import civil_service_policy
 from evote.manifest.templates import small_list_election
 from evote.office.setup.bureau_table import read_bureau
+from evote.record import paths
 
 JUNE_8_AT_NINE = 1_812_438_000
 HOURS = "--opens '2027-06-08 09:00' --closes '2027-06-15 17:00'"
@@ -130,11 +133,10 @@ def test_setup_changes_only_what_is_given() -> None:
 
 
 def test_setup_fails_while_a_contest_of_the_template_has_no_candidates() -> None:
-    Path("lists.csv").write_text(
-        "Instance;Collège;Liste;Nom;Date de naissance\nCSPM;3;Nord;Gil Faure;13/01/1970\n"
-    )
-    Path("roll.csv").write_text("N° RPPS;Nom;Catégorie;Position\n99900000001;Ada Un;PADHUE;En activité\n")
-    said = setup(f"{FILES} {HOURS} --no-ballot-audit --accept-small", status=1).stdout
+    roll = "N° RPPS;Nom;Catégorie;Position\n99900000001;Ada Un;PADHUE;En activité\n"
+    said = setup(hospital_files(roll), status=1).stdout
+    assert "\n    evote lists none e cd-biologie\n" in said
+    assert "evote lists none e cspm-3" not in said
     assert said.count("has no candidates yet") == 23
     assert Office("e").draft.event == "Élections des praticiens hospitaliers 2027"
     assert [slot.contest for slot in Office("e").voters()[0].slots] == ["cspm-3"]
@@ -189,3 +191,29 @@ def test_substitute_shares_index_of_person_above() -> None:
 def test_bureau_that_the_civil_service_does_not_allow_is_refused(old, new, words) -> None:
     with pytest.raises(ParameterError, match=words):
         civil_service_policy(read_bureau(BUREAU.replace(old, new).encode()))
+
+
+def hospital_files(roll: str) -> str:
+    Path("lists.csv").write_text(
+        "Instance;Collège;Liste;Nom;Date de naissance\nCSPM;3;Nord;Gil Faure;13/01/1970\n"
+    )
+    Path("roll.csv").write_text(roll)
+    return f"{FILES} {HOURS} --no-ballot-audit --accept-small"
+
+
+def test_setup_names_the_column_that_gives_a_doctors_section() -> None:
+    roll = "N° RPPS;Nom;Catégorie;Position;Spécialité\n99900000001;Ada Un;PH;En activité;Biologie\n"
+    refusal = setup(hospital_files(roll), status=1).stderr
+    assert "csn-ph has several sections; name one in a column 'Section' or 'Discipline'" in refusal
+
+
+def test_setup_shows_each_note_under_its_file() -> None:
+    Path("bureau.csv").write_text(BUREAU, encoding="cp1252")
+    said = setup(ANSWERED).output
+    assert said.index("Reading bureau.csv") < said.index("read as Windows") < said.index("Reading lists.csv")
+
+
+def test_setup_of_an_open_vote_names_the_command_that_postpones_the_closing() -> None:
+    setup(ANSWERED)
+    with patch.object(type(ElectionFolder(Path("e")).record), "has", lambda _, path: path == paths.OPEN):
+        assert "evote amend hours e" in setup("--closes '2027-06-16 17:00'", status=1).stderr

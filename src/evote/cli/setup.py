@@ -15,13 +15,16 @@ from evote.board.manifest_draft_file import DRAFT_FILE
 from evote.board.record_folder import ElectionFolder
 from evote.cli.amend import TimeParameter
 from evote.cli.terminal.console import format_time, say, say_each, spinner
+from evote.cli.terminal.error_to_exit_status import print_notices
 from evote.cli.terminal.i18n import Refusal, usage_error
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, folder_argument
 from evote.documents.bureau_members_text import describe_member, describe_quorum
 from evote.errors import REFUSALS, ParameterError
 from evote.manifest import Draft, verify_election
+from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID
 from evote.manifest.civil_service_policy import civil_service_policy
 from evote.manifest.voter_anonymity_check import ballots_to_cast
+from evote.notices import collect_notices
 from evote.office.organiser_api import Office
 from evote.office.setup import civil_service_drafts as drafts
 from evote.office.setup.bureau_table import read_bureau
@@ -31,6 +34,7 @@ from evote.office.setup.eligibility_rules import RULES_FILE, EligibilityRules
 from evote.office.setup.profession_files import ProfessionFiles
 from evote.office.setup.table_input import table_reader
 from evote.phrases import Phrase
+from evote.record import paths
 from evote.storage.files import exists, write_durably
 from evote.wizard.prompts import confirm, tell
 from evote.wizard.roll_reading import read_roll_asking
@@ -110,10 +114,24 @@ def setup(directory: Path, **options: Any) -> None:
     findings = office.review()
     show_review(findings)
     if any(finding.blocks for finding in findings):
+        _show_commands_for_empty_contests(office)
         raise Refusal("The election cannot be sealed until what is marked above is corrected.")
     if ElectionFolder(directory).is_sealed:
         say("The election was sealed before: any change needs a new seal.")
     say("Next: evote ceremony {directory}", directory=directory)
+
+
+def _show_commands_for_empty_contests(office: Office[Path]) -> None:
+    """Give the ids that `evote lists none` needs, since the review names contests by their titles."""
+    empty = [
+        contest.id
+        for contest in office.draft.contests
+        if any(PLACEHOLDER_OPTION_ID in question.ids for question in contest.questions)
+    ]
+    if empty:
+        say("Only where nobody stands, record it with:")
+    for contest in empty:
+        say("    evote lists none {directory} {contest}", directory=office.folder, contest=contest)
 
 
 def _create(directory: Path, given: _Given) -> Office[Path]:
@@ -136,6 +154,12 @@ def _create(directory: Path, given: _Given) -> Office[Path]:
 def _revise(directory: Path, given: _Given) -> Office[Path]:
     office = Office(directory)
     draft = office.draft
+    if given.closes and ElectionFolder(directory).record.has(paths.OPEN):
+        raise Refusal(
+            "The vote has been opened, so its set-up can no longer change. The bureau can postpone the closing with: "
+            "evote amend hours {directory}",
+            directory=directory,
+        )
     if given.test and draft.mode != "TEST":
         raise usage_error("This folder holds a real election. Make the test in another folder.")
     if given.is_complete and not given.test and draft.mode == "TEST":
@@ -192,12 +216,15 @@ def _read_files(office: Office[Path], given: _Given) -> list[Path]:
             return True
         say("")
         say("Reading {file}", file=file)
-        try:
-            step(office, file)
-        except REFUSALS as error:
-            Refusal(error).show()
-            refused.append(file)
-            return False
+        with collect_notices(alone=True) as noticed:  # a note does not name its file
+            try:
+                step(office, file)
+            except REFUSALS as error:
+                Refusal(error).show()
+                refused.append(file)
+                return False
+            finally:
+                print_notices(noticed)
         return True
 
     read(given.bureau, _import_bureau)

@@ -82,7 +82,7 @@ def running_command(context: click.Context) -> Iterator[None]:
                     click.echo(json.dumps(_failure_as_json(answer), ensure_ascii=False))
             raise
         finally:
-            _print_notices(noticed)
+            print_notices(noticed)
 
 
 def _failure_as_json(answer: click.ClickException) -> dict[str, object]:
@@ -99,7 +99,8 @@ def _failure_as_json(answer: click.ClickException) -> dict[str, object]:
     }
 
 
-def _print_notices(noticed: Notices) -> None:
+def print_notices(noticed: Notices) -> None:
+    """Print the collected notices to standard error."""
     lines = [translated("Note: {note}", note=note) for note in noticed.sentences.values()]
     if names := sorted(noticed.left_alone):
         lines.append(translated("Ignored and not checked (system or editor leftovers, or copies):"))

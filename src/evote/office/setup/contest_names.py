@@ -139,7 +139,9 @@ def find_in_family(name: str, section: str, family: Sequence[AnyContest]) -> Any
     if is_found:
         return found[0]
     if not section:
-        raise BadLine("{contest} has several sections; specify one", contest=name).at("section", unknown="")
+        raise BadLine(
+            "{contest} has several sections; name one in a column 'Section' or 'Discipline'", contest=name
+        ).at("section", unknown="")
     known = [
         each.section or contest.id.removeprefix(prefix) for each, contest in zip(names, family, strict=True)
     ]
