@@ -101,6 +101,8 @@ def _read_winners(directory: Location) -> tuple[FirstRoundWinner, ...]:
 
 def standing_again(seated: Iterable[FirstRoundWinner], election: Election) -> Iterator[Phrase]:
     """Yield a warning for each first-round winner in `seated` who is a candidate in this election."""
+    if not (seated := list(seated)):  # as in any first round, where hundreds of names need no comparing
+        return
     standing = {
         # By contest where it has one question: a contest of lists without candidates changes its question's name.
         (name if len(contest.questions) > 1 else contest.id, name_key(candidate.name))
