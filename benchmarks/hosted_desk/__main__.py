@@ -66,7 +66,8 @@ def hold(options: argparse.Namespace, checkout: Path = ROOT, divisor: int = 1) -
                 server, tab, meter, electors=electors, ballots=ballots, one_contest=options.one_contest
             )
             for part in PARTS[: PARTS.index(options.until) + 1]:
-                getattr(journey, part)()
+                if part not in options.skip:
+                    getattr(journey, part)()
     return Run({step.name: step for step in meter.steps}, meter.peaks, others.answers, others.ballots)
 
 
@@ -133,6 +134,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--postgresql", action="store_true", help="for the site, the register and the box")
     parser.add_argument("--one-contest", action="store_true", help="two lists, no rules and three trustees")
     parser.add_argument("--until", choices=PARTS, default=PARTS[-1], help="the last part to take")
+    parser.add_argument("--skip", choices=PARTS[1:5], nargs="+", default=(), help="parts to leave out")
     parser.add_argument(
         "--keep", action="store_true", help="leave the site's folder among the temporary files"
     )

@@ -22,8 +22,8 @@ DOMAIN = "hopital.example"
 _SYLLABLES = [consonant + vowel for consonant in "BCDFGLMNRV" for vowel in "AEIOU"]
 
 
-def make_export(electors: int, *, one_contest: bool) -> tuple[bytes, Person]:
-    """Return an export that lacks one of so many electors, and that one.
+def make_export(electors: int, *, one_contest: bool) -> tuple[bytes, Person, Person]:
+    """Return an export that lacks one of so many electors, its first elector, and the one whom it lacks.
 
     With one contest everybody is an elector. Otherwise it also has those whom the rules exclude.
     """
@@ -35,13 +35,14 @@ def make_export(electors: int, *, one_contest: bool) -> tuple[bytes, Person]:
         with collect_notices():
             prepared = read_roll(data, replay_2024(0, "toy-512"), EligibilityRules.of_cspm_2024())
         columns, excluded = list(models[0]), {person.voter for person in prepared.excluded}
+    first = next(_person(model, place) for place, model in enumerate(models) if model[NUMBER] not in excluded)
     table = io.StringIO()
     writer = csv.DictWriter(table, columns, delimiter=";", extrasaction="ignore")
     writer.writeheader()
     for place, model in enumerate(cycle(models)):
         electors -= model[NUMBER] not in excluded
         if not electors:
-            return table.getvalue().encode("utf-8-sig"), _person(model, place)
+            return table.getvalue().encode("utf-8-sig"), first, _person(model, place)
         writer.writerow(_person(model, place))
     raise AssertionError
 

@@ -27,7 +27,7 @@ from support.hosted import HostedElection
 
 INVITATIONS, PAGE_LOADS = 200, 4
 """The size of the samples."""
-PARTS = ("prepare", "add_elector", "invite", "help_desk", "vote", "count", "close_file")
+PARTS = ("prepare", "add_elector", "invite", "overview", "help_desk", "vote", "count", "close_file")
 _HOUR, _POLL_SECONDS, _PATIENCE_SECONDS = 3600, 0.5, 3600
 _SAVE, _SUBMIT = "Save and continue", "Submit the election"
 _TRUSTEES = ("Anne", "Paul", "Claire", "Samir", "Lucie", "Hugo")
@@ -126,7 +126,7 @@ class Journey:
     ) -> None:
         self._server, self._tab, self._meter, self._step = server, tab, meter, meter.step
         self._electors, self._ballots, self._one_contest = electors, ballots, one_contest
-        self._export, self._latecomer = export.make_export(electors, one_contest=one_contest)
+        self._export, self._known, self._latecomer = export.make_export(electors, one_contest=one_contest)
         self._opens = int(server.now()) // 60 * 60 + 3 * _HOUR
         self._name = _begin(tab, "Hospital", "lists" if one_contest else "hospital")
         self._folder = server.desk / self._name
@@ -252,11 +252,13 @@ class Journey:
         sent = "UPDATE outbox_message SET state = 'sent', content = ''"
         server.sql(f"{sent} WHERE id IN (SELECT id {queued})")
         self._meter.wait_until_idle()
+
+    def overview(self) -> None:
         self._load("the overview, before the opening", self._visit)
         self._load("its question for changes", lambda: self._visit("revision"))
 
     def help_desk(self) -> None:
-        tab, person = self._tab, self._latecomer
+        tab, person = self._tab, self._known
         address = f"/e/{self._name}/help-desk/identifiers/"
         self._load("help desk: the list", partial(tab.visit, address))
         tab.response.raise_for_status()
@@ -275,7 +277,7 @@ class Journey:
             self._server.move_clock_to(self._opens)
             self._trustees.work_until("voting")
         chance, voters = random.Random(0), office.voters()
-        if len(voters) != self._electors:
+        if len(voters) != self._electors - (self._latecomer[export.NUMBER] not in {one.id for one in voters}):
             raise SystemExit(f"The roll has {len(voters)} electors.")
         chance.shuffle(voters)
         rights = [(voter.id, slot.contest) for voter in voters for slot in voter.slots][: self._ballots]
