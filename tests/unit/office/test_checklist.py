@@ -17,6 +17,7 @@ from evote.board.unsealed_key_record_reader import read_keys
 from evote.box.stores.sql_voter_register import SqlRegister
 from evote.errors import StateError, VerificationError
 from evote.manifest import Contest, small_list_election
+from evote.office import Exchange
 from evote.office.setup import election_folder_creation as setup
 from evote.office.setup.election_folder_creation import create_from_rehearsal
 from evote.office.setup.pre_sealing_checklist import check_set_up
@@ -155,13 +156,16 @@ def test_create_from_rehearsal_rejects_real_election_as_source(tmp_path: Path, d
     assert not (tmp_path / "other").exists()
 
 
-def test_checklist_reads_and_hashes_the_roll_once(drafted: Path, world_of: Callable[[Path], World]) -> None:
+@pytest.mark.parametrize("step", [check_set_up, lambda directory: Exchange(directory).submit()])
+def test_checklist_and_submission_read_and_hash_the_roll_once(
+    drafted: Path, world_of: Callable[[Path], World], step: Callable[[Path], object]
+) -> None:
     directory = world_of(drafted).directory
     with (
         patch.object(SqlRegister, "voters", autospec=True, side_effect=SqlRegister.voters) as read,
         patch.object(Roll, "commitments", autospec=True, side_effect=Roll.commitments) as hashed,
     ):
-        assert check_set_up(directory)
+        step(directory)
     assert (read.call_count, hashed.call_count) == (1, 1)
 
 

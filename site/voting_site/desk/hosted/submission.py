@@ -123,7 +123,8 @@ def review_page(request: HttpRequest, status: ElectionStatus, context: dict[str,
     if is_confirmed:
         if not status.is_test:
             legal_facts_form.require_facts(request.POST)
-        _submit(status, request.POST)
+        # The review has just compared the roll with the table.
+        _submit(status, request.POST, None if context["no_account"] else [0, context["voters"]])
     return is_confirmed
 
 
@@ -143,7 +144,7 @@ def _review_context(status: ElectionStatus, form: Mapping[str, Any]) -> dict[str
     }
 
 
-def _submit(status: ElectionStatus, form: Mapping[str, Any]) -> None:
+def _submit(status: ElectionStatus, form: Mapping[str, Any], without_account: list[int] | None) -> None:
     """Record the order of the lists and the organiser's choices on the review, and submit the draft for sealing."""
     desk_election, reason = status.desk_election, clean_line(form.get("reason", ""))
     reason = reason and parse_text(reason, "reason", missing="")
@@ -155,7 +156,7 @@ def _submit(status: ElectionStatus, form: Mapping[str, Any]) -> None:
     if status.vote:
         voter_invitations.set_inviting(status.vote, wanted="invite" in form)
     try:
-        HostedElection(desk_election).submit(reason)
+        HostedElection(desk_election).submit(reason, without_account)
     except StateError as error:
         if error.check == "ACT-1" and not reason and not desk_election.was_opened:
             raise FormError(_("Give a reason. It will be published."), "reason") from None

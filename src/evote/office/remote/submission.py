@@ -24,7 +24,8 @@ from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_state import Difference, set_state
 from evote.office.remote.used_keys import UsedKeys
 from evote.office.setup.election_folder_creation import roll_commitments
-from evote.office.setup.pre_sealing_checklist import KEY_CHECKS
+from evote.office.setup.pre_sealing_checklist import KEY_CHECKS, check_and_review
+from evote.office.setup.review import ReviewFinding
 from evote.phrases import Phrase
 from evote.protocol.manifest_and_seal_building import commit_to_roll, make_manifest
 from evote.record import paths
@@ -46,7 +47,7 @@ def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> N
     """Check and freeze the draft, and have it sealed; see `Exchange.submit`."""
     verify_not_opened(snapshot)
     snapshot.state.replace(reason=reason)  # refuses a reason that cannot be published
-    _verify_set_up(office, snapshot.draft)
+    findings = _verify_set_up(office, snapshot.draft)
     if not reason and snapshot.is_submitted:  # submitted twice
         reason = snapshot.state.reason
     if not reason and snapshot.record.has(paths.SEAL) and find_difference(snapshot) not in ("", "key"):
@@ -56,7 +57,7 @@ def submit_draft(office: Office[Location], snapshot: Snapshot, reason: str) -> N
     digest, now = snapshot.draft.digest().hex(), int(snapshot.now)
     set_state(office.folder, submission="pending", submitted_at=now, draft=digest, reason=reason, failures=())
     set_frozen(office.folder, frozen=True)
-    for finding in office.review():
+    for finding in findings:
         notice("{remark}", remark=finding.text)
 
 
@@ -68,11 +69,14 @@ def verify_with_roll(office: Office[Location], snapshot: Snapshot, roll: Roll) -
     make_manifest(complete_draft(planned), commitments, software())
 
 
-def _verify_set_up(office: Office[Location], draft: Draft) -> None:
+def _verify_set_up(office: Office[Location], draft: Draft) -> list[ReviewFinding]:
+    """Raise the first failure of the check list that does not concern the key; return the review's findings."""
     verify_key_holder(draft)
-    for item in office.check_list():
+    checks, findings = check_and_review(office.folder, office.clock)
+    for item in checks:
         if item.failure and item.name not in KEY_CHECKS:
             raise item.failure
+    return findings
 
 
 def withdraw_submission(office: Office[Location], snapshot: Snapshot) -> None:

@@ -33,7 +33,7 @@ from evote.manifest.voter_anonymity_check import (
 from evote.manifest.voting_options import describe_voting_options, verify_voting_options
 from evote.office.ceremony.dealer_key_generation import read_circle, verify_same_trustees
 from evote.office.setup.first_round_winners import verify_none_barred
-from evote.office.setup.review import SetUp, Step, review_set_up
+from evote.office.setup.review import ReviewFinding, SetUp, Step, review_set_up
 from evote.office.setup.validation import (
     StoredRoll,
     are_in_one_database,
@@ -101,24 +101,34 @@ def check_set_up(directory: Location, *, clock: Clock = system_clock) -> CheckLi
 
     Spec: BOX-17
     """
+    return check_and_review(directory, clock)[0]
+
+
+def check_and_review(directory: Location, clock: Clock) -> tuple[CheckList, list[ReviewFinding]]:
+    """Return the check list, and the findings of the review that it has made on the way, step by step."""
+    findings: list[ReviewFinding] = []
     try:
         draft = read_draft(directory)
     except StateError:
         raise
     except REFUSALS as error:
-        return CheckList([CheckItem(Phrase("Manifest"), failure=error)])
+        return CheckList([CheckItem(Phrase("Manifest"), failure=error)]), findings
     with BoxContext.open(directory, clock=clock) as context, locks.all_locks(context.private):
-        return CheckList(_run_checks(context, draft))
+        return CheckList(_run_checks(context, draft, findings)), findings
 
 
-def _run_checks(context: BoxContext, draft: Draft) -> Iterator[CheckItem]:
-    """Run each check of an election's set-up, and yield its summary and warnings, or the error that it raised."""
+def _run_checks(context: BoxContext, draft: Draft, findings: list[ReviewFinding]) -> Iterator[CheckItem]:
+    """Run each check of an election's set-up, and yield its summary and warnings, or the error that it raised.
+
+    The review's findings are added to `findings`.
+    """
     stored = StoredRoll(context, draft)
     set_up = SetUp(context.directory, draft, lambda: stored.voters, context.clock())
 
     def warnings_of(step: Step) -> Iterator[Phrase]:
+        findings.extend(found := review_set_up(set_up, step))
         # What blocks is the failure of a check, in the sealing's own words and with its rule.
-        yield from (finding.text for finding in review_set_up(set_up, step) if not finding.blocks)
+        yield from (finding.text for finding in found if not finding.blocks)
 
     checks: list[tuple[Phrase, Callable[[BoxContext, Draft], Phrase], Iterable[Phrase]]] = [
         (Phrase("Lists and candidates"), _check_lists, warnings_of("ballots")),
