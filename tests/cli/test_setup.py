@@ -77,6 +77,14 @@ def test_setup_makes_real_draft_from_files_and_two_answers() -> None:
     assert said.endswith("Next: evote ceremony e\n")
 
 
+def test_setup_names_a_single_contest_after_the_election() -> None:
+    Path("lists.csv").write_text(LISTS.partition("CAP")[0])
+    Path("roll.csv").write_text("Matricule;Nom\n11;Ada Un\n")
+    setup(ANSWERED)
+    (contest,) = Office("e").draft.contests
+    assert (contest.title, contest.seats, len(contest.lists)) == ("Élections 2027", 1, 2)
+
+
 def test_setup_keeps_audit_and_withholds_small_counts_when_so_answered() -> None:
     said = setup(f"{WHOLE} --test", "yes\nno\n").stdout
     draft = Office("e").draft
@@ -133,13 +141,17 @@ def test_setup_changes_only_what_is_given() -> None:
 
 
 def test_setup_fails_while_a_contest_of_the_template_has_no_candidates() -> None:
-    roll = "N° RPPS;Nom;Catégorie;Position\n99900000001;Ada Un;PADHUE;En activité\n"
+    roll = "N° RPPS;Nom;Statut;Position;Quotité MAD;Discipline\n99900000001;Ada Un;PH;Mise à disposition;20 %;Biologie\n"
     said = setup(hospital_files(roll), status=1).stdout
     assert "\n    evote lists none e cd-biologie\n" in said
     assert "evote lists none e cspm-3" not in said
     assert said.count("has no candidates yet") == 23
     assert Office("e").draft.event == "Élections des praticiens hospitaliers 2027"
-    assert [slot.contest for slot in Office("e").voters()[0].slots] == ["cspm-3"]
+    assert [slot.contest for slot in Office("e").voters()[0].slots] == [
+        "cd-biologie",
+        "csn-ph-biologie",
+        "cspm-2",
+    ]
 
 
 @pytest.mark.parametrize(

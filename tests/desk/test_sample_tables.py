@@ -144,7 +144,7 @@ def test_desk_asks_for_columns_and_colleges_and_then_deletes_the_export(at: Lapt
     assert ballots(at.office) == {"1": ["deux"], "2": ["un"]}
     assert "1 person is not an elector: Stagiaire" in at.text
     assert b"2;Duc;un:france:1" in at.download("Download the roll")
-    assert at.http.get(at.page.find(id="reading")["data-from"]).json() == 0
+    assert at.http.get(at.page.select_one("[data-progress-from]")["data-progress-from"]).json() == 0
     kept = DeskElection(at.press("Continue").office.folder).desk_path("").iterdir()
     assert not any(b"98765" in file.read_bytes() for file in kept if file.name.startswith("electors"))
 

@@ -12,7 +12,8 @@ RPPS: Final = re.compile("[0-9]{11}")
 RPPS_HEADING: Final = "((n|no|num|numero|identifiant) )?rpps( number)?"
 """The words of a heading above RPPS numbers."""
 ORDRE_HEADING: Final = (
-    r"((n|no|num|numero) (d )?)?((inscription )?ordinale?|cnom|inscription( \w+){0,2} ordre)( number)?"
+    "((n|no|num|numero) (d )?)?"
+    r"((inscription )?ordinale?|cnom|ordre des medecins|inscription( \w+){0,2} ordre( des medecins)?)( number)?"
 )
 """The words of a heading above Ordre numbers. A bare «N° d'ordre» mostly numbers the rows."""
 

@@ -28,6 +28,8 @@ def first_draft(template: str, opens: int, closes: int, title: str, *, is_test: 
         draft = draft.replace(event=title or f"Élections des praticiens hospitaliers {year}")
     else:
         draft = small_list_election(opens).replace(event=title, title=title, policy=sample_key_policy())
+        # A table that names a single contest fills this one, and does not rename it.
+        draft = draft.replace(contests=[draft.contests[0].replace(title=title, body=title)])
     # The origin names the public log, so no two elections may share one.
     origin = f"evote.local/{id_of(draft.event) or 'election'}-{secrets.token_hex(3)}"
     draft = draft.replace(

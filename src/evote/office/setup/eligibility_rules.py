@@ -50,6 +50,8 @@ _ALL: Final = frozenset({"tous", "oui", "all", "yes"})
 _SYNONYMS: Final = (
     "category|status|categorie( professionnelle| socio ?professionnelle)?|statut|csp",
     "position( administrative| statutaire)?|situation( administrative)?",
+    "(quotite|taux)( de)? (mise a disposition|mad)",
+    "(organisme|employeur|structure)( d)? accueil",
 )
 _PERSONAL: Final = re.compile(
     "voter_id|(first_)?name|email|phone|nom-(marital|de-jeune-fille)"
