@@ -111,7 +111,7 @@ def sync_accounts(
 def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list[list[str]]:
     """Check the whole table against the accounts, and return in batches the voters whose account must be written."""
     vote = current_vote()
-    known = {voter_id(user, vote): user for user in voter_users().select_related("account")}
+    known, up_to_date = _read_accounts(table, partial=partial)
     staff = set(User.objects.filter(is_staff=True).values_list("username", flat=True))
     if officers := [voter for voter in table if username_of(voter, vote) in staff]:
         raise ImportRefused(f"{officers[0]} is an officer, and needs another name there.")
@@ -120,10 +120,11 @@ def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list
         _refuse_taken(
             table, {voter: stored_fields(user) for voter, user in old.items() if voter not in table}
         )
-    changes = _Changes.of(table, known, partial=partial)
-    if len(changes.removed) > len(old) / 2 and not complete:
+    rest = {voter: fields for voter, fields in table.items() if voter not in up_to_date}
+    changes, existing = _Changes.of(rest, known, partial=partial), len(old) + len(up_to_date)
+    if len(changes.removed) > existing / 2 and not complete:
         raise ImportRefused(
-            f"The table lacks {len(changes.removed)} of {len(old)} voters who have accounts. "
+            f"The table lacks {len(changes.removed)} of {existing} voters who have accounts. "
             "Say --add if they keep them, or --all if they shall not vote."
         )
     claims: dict[str, set[tuple[str, str]]] = {}
@@ -137,6 +138,27 @@ def _plan(table: Mapping[str, Fields], *, partial: bool, complete: bool) -> list
             if (value := fields.get(name))
         }
     return plan_batches(claims, known)
+
+
+def _read_accounts(table: Mapping[str, Fields], *, partial: bool) -> tuple[dict[str, User], set[str]]:
+    """Return the vote's users by voter, except those who are as the table has them; and those voters.
+
+    After a late addition that is nearly everybody, and 100,000 users with their accounts take hundreds of megabytes.
+    """
+    vote, others, up_to_date = current_vote(), dict[str, User](), set[str]()
+    for keys in in_batches(list(voter_users().values_list("pk", flat=True))):
+        users = {
+            voter_id(user, vote): user for user in User.objects.filter(pk__in=keys).select_related("account")
+        }
+        listed = {voter: table[voter] for voter in users if voter in table}
+        changes = _Changes.of(listed, users, partial=partial)
+        for voter, user in users.items():
+            is_same = voter in listed and voter not in changes.changed and voter not in changes.imported
+            if is_same and account_of(user).identifier:
+                up_to_date.add(voter)
+            else:
+                others[voter] = user
+    return others, up_to_date
 
 
 def _users_of(voters: Sequence[str]) -> dict[str, User]:
