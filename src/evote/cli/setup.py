@@ -20,8 +20,7 @@ from evote.cli.terminal.i18n import Refusal, usage_error
 from evote.cli.terminal.options import FILE_PATH, FOLDER_PATH, folder_argument
 from evote.documents.bureau_members_text import describe_member, describe_quorum
 from evote.errors import REFUSALS, ParameterError
-from evote.manifest import Draft, verify_election
-from evote.manifest.candidate_checks import PLACEHOLDER_OPTION_ID
+from evote.manifest import PLACEHOLDER_OPTION_ID, Draft, verify_election
 from evote.manifest.civil_service_policy import civil_service_policy
 from evote.manifest.voter_anonymity_check import ballots_to_cast
 from evote.notices import collect_notices
