@@ -136,8 +136,6 @@ def _write_draft_and_inputs(_: StepResult) -> None:
         "proxies.csv": "giver,holder\nada,bea\n",
         "lists.csv": "contest,list,name,affiliation,unions,candidate,age\none,a,A,,,Anne A,1\none,b,B,,,Bob B,2\n",
         "codes": "".join(f"{one}\thidden words number {n}\n" for n, one in enumerate(TRUSTEES)),
-        "bureau.csv": "name,role\nAda A,president\nBea B,secretary\n"
-        + "".join(f"{name},delegate\n" for name in ("Cyd C", "Dan D", "Eve E", "Fay F")),
         "b.pdf": "%PDF-1.4\n%%EOF\n",
         "words": "some words of my own\n",
         **{f"{one}.code": f"hidden words number {n}\n" for n, one in enumerate(TRUSTEES)},
@@ -264,7 +262,7 @@ STEPS = [
     Step("lists none rehearsal one"),
     Step("lists text rehearsal one b.pdf"),
     Step("lists import e lists.csv"),
-    Step("setup rehearsal --bureau bureau.csv --candidates lists.csv --roll roll.csv --accept-small"),
+    Step("setup rehearsal --candidates lists.csv --roll roll.csv --accept-small"),
     Step("lists rules e one"),
     Step("options e"),
     Step("lists profession e one b b.pdf"),
