@@ -87,7 +87,10 @@ class Trustees(HostedElection):
     def client(self, participant: str = "") -> httpx.Client:
         address, _, token = self._links[participant].partition("#")
         headers = {"Authorization": f"Bearer {token}"}
-        return httpx.Client(base_url=f"{address}v1/", headers=headers, timeout=_PATIENCE_SECONDS)
+        unkept = httpx.Limits(max_keepalive_connections=0)  # nobody closes these clients
+        return httpx.Client(
+            base_url=f"{address}v1/", headers=headers, timeout=_PATIENCE_SECONDS, limits=unkept
+        )
 
     def bring_key(self) -> None:
         """Deal a key as the committee's laptop does."""
