@@ -175,7 +175,9 @@ def test_account_import_explains_cells_damaged_by_spreadsheet(site: LocalSite) -
         ({"number": "1E+10"}, "shortened"),
     ]
     said = load(site, [ANNA | change for change, _ in faults])
-    for (_, cause), line in zip(faults, re.split(r"line \d+:", said)[1:], strict=True):
+    assert "lines 5-6:" in said  # one cause
+    del faults[4]
+    for (_, cause), line in zip(faults, re.split(r"lines? [\d-]+:", said)[1:], strict=True):
         assert cause in line
     assert ANNA["identifier"] not in said
 

@@ -134,7 +134,7 @@ def test_backup_leaves_out_keys_sign_ins_and_queue_and_reschedules_mailings(site
         first, second = Account.objects.all()[:2]
         SignInCode.objects.create(account=first)
         for kind in ("reminder", "results", "invitation"):
-            mailing = Mailing.objects.create(kind=kind, stage="started")
+            mailing = Mailing.objects.update_or_create(kind=kind, defaults={"stage": "started"})[0]
             Message.objects.create(
                 mailing=mailing, priority=4, account=first if kind == "invitation" else None
             )
@@ -149,7 +149,8 @@ def test_backup_leaves_out_keys_sign_ins_and_queue_and_reschedules_mailings(site
     }
     assert "accounts.SignInCode" not in rows
     assert [row["account_id"] for row in rows["outbox.Message"]] == [second.pk]
-    assert [row["stage"] for row in rows["outbox.Mailing"]] == ["stopped", "scheduled", "scheduled"]
+    stages = {row["kind"]: row["stage"] for row in rows["outbox.Mailing"]}
+    assert stages == {"reminder": "stopped", "results": "scheduled", "invitation": "scheduled"}
 
 
 def test_failed_or_incomplete_backup_replaces_nothing(site, tmp_path) -> None:
