@@ -12,13 +12,13 @@ from dataclasses import dataclass
 from typing import Final
 
 from evote.crypto.signed_notes import NoteSigner
-from evote.manifest.explicit_rule_defaults import format_version
+from evote.manifest.explicit_rule_defaults import complete_draft, format_version
 from evote.manifest.model import Draft, Manifest, Software
 from evote.manifest.roll_commitment import RollCommitment
 from evote.manifest.small_unit_merging import join_small_rolls
 from evote.manifest.validation import verify_manifest
 from evote.manifest.voting_options import verify_voting_options
-from evote.record.roll import Roll
+from evote.record.roll import Roll, roll_weights
 from evote.record.signed_acts import Seal
 
 UNSPECIFIED_SOFTWARE: Final = Software.make(name="unspecified", release="unspecified", digest=bytes(32))
@@ -52,9 +52,26 @@ def commit_to_roll(draft: Draft, roll: Roll, salt: bytes) -> tuple[Draft, tuple[
 
     Spec: ATT-2, WGT-7
     """
-    voters = Counter(slot.unit for voter in roll.entries for slot in voter.slots)
-    planned = draft.replace(counting=join_small_rolls(draft, voters))
+    planned = _with_joined_units(draft, roll)
     return planned, roll.commitments(planned, salt)
+
+
+def verify_sealable_with(draft: Draft, roll: Roll, software: Software) -> None:
+    """Raise what `make_manifest` would for a draft with this roll, without the cost of hashing the roll.
+
+    The rules of a manifest concern each unit's voters and weights, and never its root.
+    """
+    planned = _with_joined_units(draft, roll)
+    commitments = tuple(
+        RollCommitment.of(unit, weights, bytes(32), sealed=planned.seals_weights)
+        for unit, weights in roll_weights(planned, roll).items()
+    )
+    make_manifest(complete_draft(planned), commitments, software)
+
+
+def _with_joined_units(draft: Draft, roll: Roll) -> Draft:
+    voters = Counter(slot.unit for voter in roll.entries for slot in voter.slots)
+    return draft.replace(counting=join_small_rolls(draft, voters))
 
 
 def make_manifest(draft: Draft, roll: tuple[RollCommitment, ...], software: Software) -> Manifest:

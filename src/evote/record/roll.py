@@ -146,22 +146,33 @@ class Roll:
         Spec: ATT-2, MAN-12
         """
         # These are the roots of `unit_trees`, whose lines would double the time and take far more memory.
-        unit_of = units_by_section(election)
-        entries: dict[str, list[bytes]] = {unit.id: [] for unit in election.counting.units}
-        weights = {unit: Counter[int]() for unit in entries}
+        weights, unit_of = roll_weights(election, self), units_by_section(election)
+        entries: dict[str, list[bytes]] = {unit: [] for unit in weights}
         for voter in self.entries:
             for slot in voter.slots:
-                if (unit := unit_of.get((slot.contest, slot.section))) is None:
-                    raise unknown_section_error(slot.contest, slot.section)
+                unit = unit_of[slot.contest, slot.section]
                 own_salt = voter_salt(salt, slot.contest, voter.id)
                 key = decode_base64url(slot.key) if slot.key else b""
                 entries[unit].append(roll_entry(unit, voter.id, slot.section, slot.weight, own_salt, key))
-                weights[unit][slot.weight] += 1
         roots = {unit: root_of([*map(leaf_hash, sorted(found))]) for unit, found in entries.items()}
         sealed = election.seals_weights
         return tuple(
             RollCommitment.of(unit, weights[unit], root, sealed=sealed) for unit, root in roots.items()
         )
+
+
+def roll_weights(election: Election, roll: Roll) -> dict[str, Counter[int]]:
+    """Return for each counting unit, in the plan's order, how many of its voters have each weight (ATT-8)."""
+    unit_of = units_by_section(election)
+    weights = {unit.id: Counter[int]() for unit in election.counting.units}
+    rights = Counter(
+        (slot.contest, slot.section, slot.weight) for voter in roll.entries for slot in voter.slots
+    )
+    for (contest, section, weight), voters in rights.items():
+        if (unit := unit_of.get((contest, section))) is None:
+            raise unknown_section_error(contest, section)
+        weights[unit][weight] += voters
+    return weights
 
 
 def verify_roll_keys(election: Election, roll: Roll) -> None:

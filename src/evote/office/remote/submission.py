@@ -16,7 +16,7 @@ from evote.board.unsealed_key_record_reader import is_dealt_anew
 from evote.box.store_consistency import verify_unchanged_since_sealing
 from evote.errors import REFUSALS, StateError
 from evote.languages import translate
-from evote.manifest import Draft, complete_draft
+from evote.manifest import Draft
 from evote.manifest.voting_options import verify_key_holder
 from evote.notices import notice
 from evote.office.organiser_api import Office
@@ -27,7 +27,7 @@ from evote.office.setup.election_folder_creation import roll_commitments
 from evote.office.setup.pre_sealing_checklist import KEY_CHECKS, check_and_review
 from evote.office.setup.review import ReviewFinding
 from evote.phrases import Phrase
-from evote.protocol.manifest_and_seal_building import commit_to_roll, make_manifest
+from evote.protocol.manifest_and_seal_building import verify_sealable_with
 from evote.record import paths
 from evote.record.roll import Roll
 from evote.software import software
@@ -65,8 +65,7 @@ def verify_with_roll(office: Office[Location], snapshot: Snapshot, roll: Roll) -
     """Check that the draft could be sealed with another roll; see `Exchange.verify_submission`."""
     verify_not_opened(snapshot)
     _verify_set_up(office, snapshot.draft)
-    planned, commitments = commit_to_roll(snapshot.draft, roll, bytes(32))  # no rule depends on the salt
-    make_manifest(complete_draft(planned), commitments, software())
+    verify_sealable_with(snapshot.draft, roll, software())
 
 
 def _verify_set_up(office: Office[Location], draft: Draft) -> list[ReviewFinding]:
