@@ -45,5 +45,5 @@ def remember_share_locations(directory: Path, keys: KeyRecord, files: Mapping[st
         fields += [trustee, str(file)]
     try:
         write_durably(ceremony_folder(directory) / _FILE, b"\0".join(map(os.fsencode, fields)))
-    except EvoteError as error:
+    except EvoteError as error:  # the note is only a convenience, and a turn must not fail for it
         notice("Could not note where the share files are, so they will be asked for: {reason}", reason=error)
