@@ -201,7 +201,7 @@ def test_interrupted_closing_is_finished_and_leaves_another_vote_alone(site: Sit
 
     with patch("evote.office.archive.purge.remove_file", remove_until_the_register):
         assert ERASED not in desk.fill(confirm=True).press(CLOSE).text
-    assert ERASED in site.look().follow("Close the file").fill(confirm=True).press(CLOSE).text
+    assert ERASED in site.look().follow("See the closed file").text  # the site has resumed by itself
     assert holding(tmp_path, [cell for voter in VOTERS for cell in voter]) == set()
     assert list(Account.objects.values()) == others
     desk.go("elections/club/")
