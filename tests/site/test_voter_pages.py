@@ -68,7 +68,7 @@ def test_empty_required_fields_get_site_errors_instead_of_browser_validation(sit
     visitor = Stranger(site)
     visitor.ask(ANNA["identifier"], ANNA["number"])
     for person, paths in {
-        visitor: ("/sign-in/", "/sign-in/code/", "/recover/", "/proof/", "/attendance/", "/office/sign-in/"),
+        visitor: ("/sign-in/", "/sign-in/code/", "/proof/", "/attendance/", "/office/sign-in/"),
         officer(site, "helper"): ("/help-desk/", "/help-desk/identifiers/?account=1"),
         officer(site, "member"): ("/bureau/attendance/",),
     }.items():
@@ -82,6 +82,9 @@ def test_empty_required_fields_get_site_errors_instead_of_browser_validation(sit
     assert errors(visitor.visit("/sign-in/code/").press("Sign in")) == [
         "Enter the sign-in code that you were sent."
     ]
+    assert (
+        len(errors(visitor.visit("/recover/").press("Send"))) == 1
+    )  # either of a doctor's numbers may be missing
     without_a_file = visitor.http.post("/attendance/", data={"file": ""}).text
     assert "Choose the file to check." in without_a_file
     assert "could not be checked" not in without_a_file
