@@ -199,5 +199,4 @@ def test_page_leads_from_example_files_to_published_minutes(commissioner, tmp_pa
     assert sorted(one.seats for one in seats.lists) == [0, 2, 3]
     assert len(record.read("minutes.json", MinutesAct).signers) == 6
     assert next(commissioner.commands, None) is None
-    print(bureau.prompts.total() + commissioner.other_prompts, "prompts")
     assert bureau.prompts.total() + commissioner.other_prompts <= 100
