@@ -210,7 +210,9 @@ def test_backup_of_earlier_release_is_migrated_and_of_later_release_refused(site
         earlier = [*(dict(site_rows.last_migrations()) | {"outbox": "0001_initial"}).items()]
         (executor := MigrationExecutor(connection)).migrate(earlier)
         models = executor.loader.project_state(earlier).apps
-        models.get_model("outbox.Mailing").objects.create(kind="invitation", subject="Ours")
+        models.get_model("outbox.Mailing").objects.update_or_create(
+            kind="invitation", defaults={"subject": "Ours"}
+        )
         for name, migrations in {"file": earlier, "later": [("outbox", "9999_later")]}.items():
             with patch.multiple(site_rows, apps=models, last_migrations=migrations.copy):
                 writing.back_up(tmp_path / name)
