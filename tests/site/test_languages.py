@@ -37,7 +37,7 @@ from voting_site.languages import read_language
 
 ANNA = PEOPLE["anna"]
 CYRILLIC = {ord(letter): 0x410 + place for place, letter in enumerate(ascii_letters)}
-NAMES = "HTML PDF Paris Test evote"
+NAMES = "CPS HTML PDF Paris Test evote"
 
 
 @pytest.fixture
