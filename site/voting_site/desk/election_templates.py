@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import os
-import secrets
 import time
 from collections import Counter
 from collections.abc import Callable, Mapping
@@ -20,13 +19,13 @@ from evote.frontend.drafts import (
     hospital_draft,
     is_own_copy_advised,
     small_list_election,
+    unique_origin,
 )
 from evote.frontend.tables import EligibilityRules
 from evote.manifest import DEFAULT_PARAMETERS, Draft, Election, RegimeId
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.backend import backend
 from voting_site.desk.preference_limits import describe_limits
-from voting_site.desk_names import slug
 
 if TYPE_CHECKING:
     from django.utils.functional import _StrOrPromise as Words
@@ -181,9 +180,8 @@ def parameters_for_tests() -> str:
 
 
 def new_origin(title: str) -> str:
-    """Return a unique name for a new election's public ballot log (its "origin"): host, title and a random suffix."""
-    host = backend().host.partition(":")[0] or "evote.local"
-    return f"{host}/{slug(title) or 'election'}-{secrets.token_hex(3)}"
+    """Return a name for a new election's public ballot log, under this desk's host."""
+    return unique_origin(title, backend().host.partition(":")[0])
 
 
 def first_draft(example: ElectionTemplate, title: str, *, real: bool) -> Draft:

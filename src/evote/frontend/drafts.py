@@ -41,6 +41,7 @@ if TYPE_CHECKING:
     from evote.office.setup.candidates_on_roll import ineligibility_warnings
     from evote.office.setup.ballot_box_size import large_box_warnings
     from evote.office.setup.first_round_winners import FIRST_ROUND_FILE, with_regime
+    from evote.office.setup.origins import unique_origin
 
 __all__ = [
     "FEW_RANKING_VOTERS",
@@ -100,6 +101,7 @@ __all__ = [
     "small_publication_warnings",
     "small_ranking_warnings",
     "spelling_variants",
+    "unique_origin",
     "weighted_contests",
     "with_regime",
     "with_reserved_seats",

@@ -6,15 +6,14 @@ Spec: BOX-12
 
 from __future__ import annotations
 
-import secrets
 from datetime import datetime
 from typing import Final
 
 from evote.languages import display_zone
 from evote.manifest import Draft
 from evote.manifest.hospital_election_drafts import hospital_draft
-from evote.manifest.questions import id_of
 from evote.manifest.templates import sample_key_policy, small_list_election
+from evote.office.setup.origins import unique_origin
 
 HOSPITAL: Final = "cspm-2024"
 OTHER_BODY: Final = "civil-service"
@@ -30,10 +29,11 @@ def first_draft(template: str, opens: int, closes: int, title: str, *, is_test: 
         draft = small_list_election(opens).replace(event=title, title=title, policy=sample_key_policy())
         # A table that names a single contest fills this one, and does not rename it.
         draft = draft.replace(contests=[draft.contests[0].replace(title=title, body=title)])
-    # The origin names the public log, so no two elections may share one.
-    origin = f"evote.local/{id_of(draft.event) or 'election'}-{secrets.token_hex(3)}"
     draft = draft.replace(
-        origin=origin, mode="TEST" if is_test else "REAL", regime="fr-civil-service", round=1
+        origin=unique_origin(draft.event),
+        mode="TEST" if is_test else "REAL",
+        regime="fr-civil-service",
+        round=1,
     )
     return with_hours(draft, opens, closes)
 
