@@ -30,7 +30,8 @@ from evote.params import ParameterSet, parameter_set
 MAX_GRACE = 30 * 60
 """The longest grace period after the closing time, in seconds."""
 MAX_WITNESSES = 50
-VOTING_OPTIONS = ("checking_minutes", "early_closing", "sign_in", "ballot_audit", "paper")
+_OPTIONS_OF_VERSION_4 = ("checking_minutes", "early_closing", "sign_in", "ballot_audit", "paper")
+VOTING_OPTIONS = (*_OPTIONS_OF_VERSION_4, "shuffled_names")
 _Contest = Annotated[
     Annotated[Contest, tagged("list")] | Annotated[QuestionContest, tagged("questions")],
     discriminated_by("ballot", "list", "questions"),
@@ -152,7 +153,7 @@ class Election(Document):
     The voting options (MAN-20) are None unless chosen: `checking_minutes` is the wait between closing and count;
     `early_closing` lets the bureau bring the closing forward; `sign_in` of `link` lets a personal link alone sign a
     voter in; `ballot_audit` of False means that voting pages offer no ballot audit; `paper` adds a polling station or
-    postal votes.
+    postal votes; `shuffled_names` shows each voter the candidates in a random order, though not the lists (MAN-23).
     `regime` names the rules under which the election is held (MAN-21), and `round` counts from 1 (MAN-22). Read them
     through `regime_of` and `round_of`, which also answer for an election that declares neither.
     """
@@ -184,6 +185,7 @@ class Election(Document):
     sign_in: Literal["link"] | None = None
     ballot_audit: Literal[False] | None = None
     paper: PaperVoting | None = None
+    shuffled_names: Literal[True] | None = None
     regime: RegimeId | None = None
     round: Annotated[Count, Field(ge=1, le=100)] | None = None
 
@@ -247,8 +249,8 @@ class Election(Document):
 
     @property
     def needs_version_5(self) -> bool:
-        """Whether the election declares its regime or its round, which format version 5 introduced."""
-        return bool(self.regime or self.round)
+        """Whether the election uses a field that was introduced in format version 5."""
+        return bool(self.regime or self.round or self.shuffled_names)
 
     @property
     def _has_version_4_defaults(self) -> bool:
@@ -258,7 +260,7 @@ class Election(Document):
     @property
     def _opts_into_version_4(self) -> bool:
         """Whether it has any other field of version 4."""
-        if any(getattr(self, name) is not None for name in VOTING_OPTIONS):
+        if any(getattr(self, name) is not None for name in _OPTIONS_OF_VERSION_4):
             return True
         return any(
             question.quorum_counts_people or "run-off" in question.tie_rule
@@ -270,11 +272,15 @@ class Election(Document):
         """The public keys of the witnesses that cosign the election's log, in order."""
         return tuple(witness.witness_key for witness in self.witnesses)
 
-    def permits(self, option: Literal["checking_minutes", "early_closing", "sign_in", "paper"]) -> bool:
+    def permits(
+        self, option: Literal["checking_minutes", "early_closing", "sign_in", "paper", "shuffled_names"]
+    ) -> bool:
         """Tell whether the election could be sealed with this voting option, so that a front end may offer it.
 
         Spec: MAN-20
         """
+        if option == "shuffled_names":
+            return any(question.elects_people for question in self.questions.values())
         if option == "paper":
             return not any(question.preferential for question in self.questions.values())
         if option == "checking_minutes":
@@ -393,6 +399,7 @@ class _DraftFields(TypedDict, total=False):
     sign_in: Literal["link"] | None
     ballot_audit: Literal[False] | None
     paper: PaperVoting | None
+    shuffled_names: Literal[True] | None
     regime: RegimeId | None
     round: int | None
 

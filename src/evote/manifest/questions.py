@@ -360,6 +360,12 @@ class Question(Part):
         return tuple(option for option in self.options if option.id != self.none_of_the_above)
 
     @property
+    def elects_people(self) -> bool:
+        """Whether voters tick, rank or grade candidates, and not lists, answers or proposals (MAN-23)."""
+        has_candidates = any(option.candidates for option in self.contenders)
+        return isinstance(self.result, _OrderingRule) and has_candidates
+
+    @property
     def quorum_counts_people(self) -> bool:
         """Whether each voter counts once towards the quorum, whatever the weight of their vote."""
         return isinstance(self.result, AnswerRule) and self.result.quorum_of == "people"
