@@ -21,6 +21,7 @@ from evote.documents.identifier_display_names import (
 from evote.encoding import plain_words
 from evote.manifest import (
     AnswerRule,
+    AnyContest,
     Candidate,
     Election,
     MostVotesRule,
@@ -311,6 +312,28 @@ def _quorum(rule: SeatsRule | AnswerRule, *, weighted: bool) -> Phrase:
             part=part,
         )
     return Phrase("Quorum: turnout, including blank votes, must reach {part} {base}.", part=part, base=base)
+
+
+def describe_contest_quorum(contest: AnyContest, *, weighted: bool = False) -> Iterator[Phrase]:
+    """Yield one sentence on the quorum that holds for all of a contest's questions; nothing if there is none (SEA-26).
+
+    `weighted` says that some voters have several votes, so that votes and people must be told apart.
+    """
+    if not (contest.quorum and contest.has_candidates):
+        return
+    part = fraction_in_words(contest.quorum.fraction)
+    if contest.quorum.fraction == 1:
+        yield Phrase("Quorum: nothing is decided unless all the electors vote, even blank.")
+    elif weighted and not contest.quorum_of:
+        yield Phrase(
+            "Quorum: nothing is decided unless those who vote, even blank, hold at least {part} of the electorate's "
+            "votes.",
+            part=part,
+        )
+    else:
+        yield Phrase(
+            "Quorum: nothing is decided unless at least {part} of the electors vote, even blank.", part=part
+        )
 
 
 def _method(question: Question, *, weighted: bool) -> Iterator[Phrase]:

@@ -15,7 +15,8 @@ if TYPE_CHECKING:
         describe_paper_basis,
         describe_paper_remarks,
     )
-    from evote.documents.question_text import awards_prize, fills_seats
+    from evote.documents.question_text import awards_prize, describe_contest_quorum, fills_seats
+    from evote.manifest.contest_quorum import voters_for_quorum
     from evote.documents import (
         COLLEGE_FIELDS, EMPLOYER_FIELDS, MAX_CHART_SEATS, ContestResult, CouncilDetails, DetailField,
         ProfileSegment, QuestionResult, SeatLayout, Standing, audience_title, chooses_proposals, contest_name,
@@ -69,6 +70,7 @@ __all__ = [
     "describe_affiliation",
     "describe_audience_basis",
     "describe_candidate_tie",
+    "describe_contest_quorum",
     "describe_early_station",
     "describe_error",
     "describe_list_ties",
@@ -116,6 +118,7 @@ __all__ = [
     "translate_event_detail",
     "using_zone",
     "valid_votes_label",
+    "voters_for_quorum",
     "winning_options",
     "zone_by_name",
     "zone_in_words",

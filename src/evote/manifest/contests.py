@@ -25,7 +25,7 @@ from evote.encoding import Field, Identifier, Part, Text
 from evote.errors import ParameterError
 from evote.manifest.ballot_options import CandidateList, Option
 from evote.manifest.lot_drawing_model import Drawing, DrawingSubject
-from evote.manifest.questions import Method, Question, Seats, SeatsRule, TieRule, id_of, option_ids
+from evote.manifest.questions import Method, Question, Seats, SeatsRule, Threshold, TieRule, id_of, option_ids
 from evote.params import MAX_OPTIONS
 
 LONGEST_NAME: Final = 95
@@ -142,6 +142,16 @@ class Contest(Part):
         return True
 
     @property
+    def quorum(self) -> None:
+        """None: only a question contest can have a quorum."""
+        return None
+
+    @property
+    def quorum_of(self) -> None:
+        """None, as there is no quorum."""
+        return None
+
+    @property
     def options(self) -> int:
         """The number of choices on this contest's ballot: the candidate lists, plus one for the blank vote."""
         return len(self.lists) + 1
@@ -195,15 +205,20 @@ class Contest(Part):
 class _QuestionContestFields(_SharedFields, total=False):
     ballot: Literal["questions"]
     questions: Sequence[Question]
+    quorum: Threshold | None
+    quorum_of: Literal["people"] | None
 
 
 class QuestionContest(Part):
     """A contest whose ballot asks one or more questions.
 
     `substitutes_of` says that it elects substitutes, and names the contest of the same college's full members.
+
+    `quorum` is the fraction of the roll that must vote, even blank, for any question to be decided. It counts votes,
+    with their weights, unless `quorum_of` is `people` (SEA-26).
     """
 
-    optional: ClassVar[frozenset[str]] = frozenset({"substitutes_of"})
+    optional: ClassVar[frozenset[str]] = frozenset({"substitutes_of", "quorum", "quorum_of"})
 
     id: Identifier
     title: Text
@@ -214,6 +229,8 @@ class QuestionContest(Part):
     sections: Annotated[tuple[Section, ...], Field(min_length=1, max_length=1000)]
     accept_small: bool
     substitutes_of: Identifier | None = None
+    quorum: Threshold | None = None
+    quorum_of: Literal["people"] | None = None
 
     if TYPE_CHECKING:
 

@@ -250,6 +250,8 @@ class Election(Document):
     @property
     def needs_version_5(self) -> bool:
         """Whether the election uses a field that was introduced in format version 5."""
+        if any(contest.quorum or contest.quorum_of for contest in self.contests):
+            return True
         return bool(self.regime or self.round or self.shuffled_names)
 
     @property

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Validation of a `QuestionContest`: limits on marks, result rules and ballot size.
 
-Spec: QST-1 to QST-7, QST-9, QST-10, QST-12, RNK-1
+Spec: QST-1 to QST-7, QST-9, QST-10, QST-12, QST-14, RNK-1
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ def _raise_first(name: str, errors: _Errors) -> None:
 def verify_questions(election: Election, contest: QuestionContest) -> None:
     """Validate a contest's ballot questions against the rules that do not depend on the voter roll.
 
-    Raises `ParameterError` (QST-1 to QST-5, QST-7, QST-9, QST-10, QST-12, RNK-1).
+    Raises `ParameterError` (QST-1 to QST-5, QST-7, QST-9, QST-10, QST-12, QST-14, RNK-1).
     """
     _raise_first(contest.id, _contest_errors(election, contest))
     for name, question in contest.by_name.items():
@@ -110,7 +110,7 @@ def verify_unweighted(contest: QuestionContest, voters: int, weight: int) -> Non
 
 
 def _contest_errors(election: Election, contest: QuestionContest) -> _Errors:
-    """Yield the errors of a contest as a whole: duplicate or overlong ids, and strike-outs with several units.
+    """Yield the errors of a contest as a whole: duplicate or overlong ids, its quorum, and its counting units.
 
     Strike-outs and rankings need a single counting unit.
     """
@@ -123,6 +123,10 @@ def _contest_errors(election: Election, contest: QuestionContest) -> _Errors:
         yield "QST-5", Phrase("where names can be struck out, all sections must be counted in one unit")
     if any(question.ranked for question in contest.questions) and len(election.units_of(contest.id)) > 1:
         yield "QST-5", Phrase("where options are ranked, all sections must be counted in one unit")
+    if contest.quorum and not 0 < contest.quorum.fraction <= 1:
+        yield "QST-14", Phrase("its quorum must be above 0 and at most 1; for none, leave out 'quorum'")
+    if contest.quorum_of and not contest.quorum:
+        yield "QST-14", Phrase("'quorum_of' needs a 'quorum'")
 
 
 def _preference_errors(election: Election, question: Question) -> _Errors:

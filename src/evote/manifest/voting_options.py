@@ -10,8 +10,9 @@ from collections.abc import Iterator
 from typing import Final
 
 from evote.errors import ParameterError
+from evote.manifest.contests import refuse_contest
 from evote.manifest.model import Election
-from evote.manifest.regime import regime_of
+from evote.manifest.regime import elects_council, regime_of
 from evote.manifest.trustee_threshold_policy import refuse
 from evote.manifest.validation import verify_paper_voting
 from evote.phrases import Phrase
@@ -25,6 +26,7 @@ SMALL_CHANNEL: Final = Phrase(
 def verify_voting_options(election: Election) -> None:
     """Raise `ParameterError` if the election has a voting option that it cannot be sealed with."""
     verify_paper_voting(election)
+    _verify_council_quorums(election)
     if election.regime:  # otherwise only a server refuses, when the draft is submitted
         verify_key_holder(election)
     if election.checking_minutes and not election.permits("checking_minutes"):
@@ -41,6 +43,18 @@ def verify_voting_options(election: Election) -> None:
             "sign_in",
             "In a works council or civil service election, a link alone cannot sign a voter in.",
         )
+
+
+def _verify_council_quorums(election: Election) -> None:
+    """Refuse a quorum of turnout on a works council's ballot: the law sets its own, of valid votes (MAN-21)."""
+    for contest in election.contests:
+        if contest.quorum and any(elects_council(election, question) for question in contest.questions):
+            raise refuse_contest(
+                "MAN-21",
+                contest.id,
+                "{contest}: a works council election has only the quorum that the law sets; remove the quorum for "
+                "the whole ballot.",
+            )
 
 
 def verify_key_holder(election: Election) -> None:

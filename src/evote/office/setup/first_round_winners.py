@@ -64,7 +64,8 @@ def with_regime(directory: Location, draft: Draft, regime: RegimeId) -> Draft:
 
 def round_errors(directory: Location, draft: Draft) -> Iterator[Phrase]:
     """Yield an error if the folder was made as a second round, and its draft declares a first (MAN-22)."""
-    if draft.needs_version_5 and not is_second_round(draft) and is_file(directory / FIRST_ROUND_FILE):
+    is_declared = draft.regime or draft.round
+    if is_declared and not is_second_round(draft) and is_file(directory / FIRST_ROUND_FILE):
         yield Phrase('This election was made as a second round, but does not say so: set "round" to 2.')
 
 

@@ -219,7 +219,7 @@ def second_draft(
         ),
     }
     if (
-        sealed.needs_version_5
+        sealed.regime or sealed.round
     ):  # otherwise the second round declares nothing either, and keeps its format version
         changes["round"] = round_of(sealed) + 1
     if paper := paper or sealed.paper:

@@ -1,0 +1,37 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One quorum for all the questions of a contest, such as a general meeting: what it requires of the roll.
+
+Spec: SEA-26
+"""
+
+from __future__ import annotations
+
+from math import ceil
+
+from evote.manifest.model import Manifest
+from evote.manifest.questions import AnswerRule
+
+
+def voters_for_quorum(manifest: Manifest, contest_id: str) -> int | None:
+    """Return how many people must vote, online or on paper, to reach a contest's quorum.
+
+    A contest without a quorum of its own is answered for too, if all its motions have the same one. The answer is None
+    if there is no such quorum, or if the number of voters does not settle it: where it counts weighted votes, or valid
+    votes.
+
+    Raises:
+        ParameterError: Unknown contest (MAN-1).
+
+    Spec: SEA-15, SEA-26
+    """
+    contest, electors = manifest.contest(contest_id), manifest.voters_of(contest_id)
+    if contest.quorum:
+        quorums = {(contest.quorum.fraction, contest.quorum_of)}
+    else:
+        rules = (question.result for question in contest.questions)
+        quorums = {(rule.quorum.fraction, rule.quorum_of) for rule in rules if isinstance(rule, AnswerRule)}
+    is_weighted = manifest.weight_of(contest_id) > electors
+    if not contest.has_candidates or (is_weighted and any(base is None for _, base in quorums)):
+        return None
+    needed = {ceil(fraction * electors) for fraction, _ in quorums}
+    return (needed.pop() or None) if len(needed) == 1 else None
