@@ -16,7 +16,7 @@ from evote.frontend.tables import BadLine, Faults
 from evote.frontend.text import Phrase, describe_error, is_visible, strip_invisible_marks, translate
 from evote.web._hosting.screens.page_locale import language
 
-_MAX_TEXT_LENGTH: Final = 200
+MAX_TEXT_LENGTH: Final = 200
 _LETTERS_FILE: Final = re.compile(rb"\W*voter_id\W+name\W+code\b.*\b\w{4}-\w{4}-\w{4}\b", re.DOTALL)
 
 
@@ -76,7 +76,7 @@ def parse_text(typed: str, field_id: str, *, missing: str) -> str:
     """Clean and validate a typed name or title; raise a FormError, with the message `missing` if it is empty."""
     if not (text := clean_line(typed)):
         raise FormError(missing, field_id)
-    if len(text) > _MAX_TEXT_LENGTH or not is_visible(text):
+    if len(text) > MAX_TEXT_LENGTH or not is_visible(text):
         raise FormError(_("This is longer than 200 characters, or contains an invisible one."), field_id)
     return text
 
