@@ -13,7 +13,7 @@ from evote.manifest.templates import QUESTION_TEMPLATES, invent_candidates, smal
 from evote.tables import TableReader
 from support.desk_client import NOW
 from voting_site.desk.election_templates import TEMPLATES
-from voting_site.desk.prepare import ballot_form
+from voting_site.desk.prepare import ballot_buttons, ballot_form
 from voting_site.desk.prepare.ballot_form import BallotForm, OptionForm, QuestionForm
 from voting_site.desk.prepare.ballot_form_to_draft import with_ballots
 from voting_site.desk.prepare.candidates_table import fill_from_table
@@ -111,10 +111,10 @@ def test_candidate_line_is_parsed_into_names_and_ages(line: str, people: list[tu
 
 def test_ballot_form_never_removes_last_contest_question_or_list() -> None:
     page = page_of(QUESTION_TEMPLATES["works-council"](NOW))
-    assert ballot_form.rearrange(page, "remove b1-0-1") == "b1-0"
+    assert ballot_buttons.rearrange(page, "remove b1-0-1") == "b1-0"
     assert [len(lists_of(one)) for one in page] == [3, 2]
     for key in ("b0", "b1", "b1-0", "b1-0-0", "b1-0-2"):
-        ballot_form.rearrange(page, f"remove {key}")
+        ballot_buttons.rearrange(page, f"remove {key}")
     assert [(one.was, [name for name, _ in lists_of(one)]) for one in page] == [
         ("suppleants", ["Syndicat C"])
     ]
@@ -122,7 +122,7 @@ def test_ballot_form_never_removes_last_contest_question_or_list() -> None:
 
 def test_new_motion_requires_majority_by_default_and_new_candidate_question_does_not() -> None:
     page = page_of(QUESTION_TEMPLATES["board"](NOW))
-    assert [ballot_form.rearrange(page, f"{one} b0") for one in ("answers", "names")] == ["b0-1", "b0-2"]
+    assert [ballot_buttons.rearrange(page, f"{one} b0") for one in ("answers", "names")] == ["b0-1", "b0-2"]
     assert [(one.majority, one.quorum) for one in page[0].parts[1:]] == [("1/2", "0/1"), ("0/1", "0/1")]
 
 

@@ -20,6 +20,7 @@ from voting_site.desk.election_folders import DeskElection
 from voting_site.desk.election_templates import TEMPLATES
 from voting_site.desk.preference_limits import describe_limits
 from voting_site.desk.prepare import (
+    ballot_buttons,
     ballot_form,
     contest_summary,
     contests_page,
@@ -87,7 +88,7 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
                     unsaved = with_ballots(desk_election.folder, draft, ballots, names)
                     context["balance"] = council.balance(unsaved, _with_sexes(council, unsaved, ballots))
         elif form.get("do"):
-            context["focus"] = ballot_form.rearrange(ballots, form["do"])
+            context["focus"] = ballot_buttons.rearrange(ballots, form["do"])
             preference_form.verify_single_unit(draft, ballot_form.assign_keys(ballots))
         elif form:
             *_files, changed = collect_errors(
