@@ -201,3 +201,29 @@ def test_new_list_statement_replaces_previous_statement(tmp_path: Path) -> None:
         draft = with_ballots(tmp_path, draft, page)
         (statement,) = draft.options[0].professions
         assert (tmp_path / "professions" / statement.file).read_bytes() == data
+
+
+@pytest.mark.parametrize(
+    ("typed", "saved"),
+    [(("1/4", "", "votes"), ("1/4", None)), (("0/1", "30 %", "people"), ("3/10", "people"))],
+)
+def test_quorum_is_saved_once_for_the_ballot(tmp_path: Path, typed: tuple[str, ...], saved: tuple) -> None:
+    page = page_of(draft := QUESTION_TEMPLATES["association"](NOW))
+    page[0].quorum, page[0].other_quorum, page[0].quorum_of = typed
+    (contest,) = (changed := with_ballots(tmp_path, draft, page)).contests
+    assert (str(contest.quorum.fraction), contest.quorum_of) == saved
+    assert contest.questions == draft.contests[0].questions
+    assert with_ballots(tmp_path, changed, page := page_of(changed)) == changed
+    page[0].quorum, page[0].other_quorum = "0/1", ""
+    assert with_ballots(tmp_path, changed, page) == draft
+
+
+def test_motion_offers_abstention_or_a_blank_vote_unless_stored_with_both(tmp_path: Path) -> None:
+    page = page_of(draft := QUESTION_TEMPLATES["referendum"](NOW))
+    page[0].parts = [QuestionForm(title="Fees", lines="Yes\nNo", abstention="on", majority="1/2")]
+    ((name, motion),) = (draft := with_ballots(tmp_path, draft, page)).questions.items()
+    assert (motion.abstentions, motion.blank) == (("abstention",), False)
+    (page := page_of(draft))[0].parts[0].abstention = ""
+    assert with_ballots(tmp_path, draft, page).questions[name].blank
+    both = draft.with_question(name, motion.replace(blank=True))
+    assert with_ballots(tmp_path, both, page_of(both)) == both

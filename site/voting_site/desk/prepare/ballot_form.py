@@ -163,7 +163,7 @@ class BallotForm:
 
     `was` is its id in the election draft. Settings that the form does not show come from the contest `like`.
 
-    `role` is `FULL` or `SUBSTITUTES` in a works council, and otherwise empty.
+    `role` is `FULL` or `SUBSTITUTES` in a works council, and otherwise empty. `quorum` is that of the whole ballot.
     """
 
     key: str = ""
@@ -172,6 +172,9 @@ class BallotForm:
     title: str = ""
     college: str = ""
     role: str = ""
+    quorum: str = "0/1"
+    other_quorum: str = ""
+    quorum_of: str = "votes"
     parts: list[QuestionForm] = field(default_factory=list)
 
 
@@ -297,6 +300,8 @@ def _ballot_form(draft: Draft, contest: AnyContest, questions: list[QuestionForm
     ballot = BallotForm(
         was=contest.id, like=contest.id, title=contest.title, college=contest.college, parts=questions
     )
+    ballot.quorum, ballot.other_quorum = majority_quorum_fields.to_fields(contest.quorum)
+    ballot.quorum_of = contest.quorum_of or "votes"
     if len(questions) == 1 and questions[0].is_preferential and questions[0].title == contest.title:
         questions[0].title = ""  # so that it follows the ballot's
     if len(questions) == 1 and questions[0].struck:

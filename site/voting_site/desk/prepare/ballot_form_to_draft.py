@@ -153,9 +153,10 @@ class _ContestParser:
         before = {question.id: question for question in old.questions}
         olds = [before.get(part.was) or _default_question(part) for part in ballot.parts]
         pairs, key = zip(olds, ballot.parts, strict=True), ballot.key
-        title, college, *read = collect_errors(
+        title, college, quorum, *read = collect_errors(
             partial(parse_text, ballot.title, f"{key}-title", missing=_("Give this ballot a title.")),
             partial(parse_text, ballot.college, f"{key}-college", missing=_("Say who votes on this ballot.")),
+            partial(majority_quorum_fields.parse, ballot.quorum, ballot.other_quorum, f"{key}-other_quorum"),
             *(partial(self._title_and_question, old, ballot, was, part) for was, part in pairs),
         )
         named = {"title": title, "college": college, "body": title if old.body == old.title else old.body}
@@ -167,7 +168,12 @@ class _ContestParser:
                 name = claim_unique_name(slug(heading or title, 30) or "question", taken)
             questions.append(question.replace(id=name, title=heading or title))
         if not isinstance(old, Contest):
-            changed = old.replace(**named, questions=questions)
+            changed = old.replace(
+                **named,
+                questions=questions,
+                quorum=quorum if quorum.numerator else None,
+                quorum_of="people" if quorum.numerator and ballot.quorum_of == "people" else None,
+            )
             preference_form.verify_capacity(self.draft, changed, ballot)
             return changed
         rules = {name: getattr(questions[0].result, name) for name in ("seats", "method", "tie_rule")}
@@ -218,6 +224,9 @@ class _ContestParser:
             question = _with_abstention(
                 question.replace(details=details, attachment=attachment), question_form
             )
+        if bool(question.abstentions) != bool(abstention_options(old)):
+            # Either lets a voter take no side. A stored motion that offers both keeps them.
+            question = question.replace(blank=not question.abstentions)
         if question_form.kind == "names":
             most = most or min(question.seats, len(options) or 1)
             question = question.replace(most=most, least=min(old.least, most))
