@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The desk's page of electors: uploading their table, choosing its columns and rules, and correcting its rows."""
+"""The desk's page of electors: pasting or uploading their table, choosing its columns and rules, and correcting its rows."""
 
 from __future__ import annotations
 
@@ -26,7 +26,8 @@ from voting_site.desk.election_templates import titles_of
 from voting_site.desk.prepare.optimistic_locking import verify_current
 from voting_site.desk.prepare.setup_step_decorator import setup_step
 from voting_site.desk.rendering import election_view
-from voting_site.desk.roll import voter_import, voter_upload
+from voting_site.desk.roll import pasted_voters, voter_import, voter_upload
+from voting_site.desk.roll.import_obstacles import line_errors
 from voting_site.desk.roll.provider_warning import provider_warnings
 from voting_site.desk.roll.voter_spreadsheet_parsing import (
     MAX_TABLE_BYTES,
@@ -58,7 +59,10 @@ def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[st
                 is_done = _handle(request, desk_election)
     finally:
         context |= {} if is_done else _context(desk_election)
-    if is_done := is_done or (is_first and "table" in request.FILES and _announce_roll(request, context)):
+        if pasted_voters.FIELD in request.POST:  # also if it was refused
+            context["pasted"] = request.POST[pasted_voters.FIELD]
+    is_new = "table" in request.FILES or pasted_voters.FIELD in request.POST
+    if is_done := is_done or (is_first and is_new and _announce_roll(request, context)):
         voter_upload.discard(desk_election)
     return is_done
 
@@ -72,6 +76,8 @@ def _handle(request: HttpRequest, desk_election: DeskElection) -> bool:
     if "table" in request.FILES or "read" in form:
         data = read_upload(file := request.FILES.get("table"), MAX_TABLE_BYTES, "table")
         table = voter_upload.read(desk_election, getattr(file, "name", ""), data)
+    elif pasted_voters.FIELD in form:
+        table = voter_upload.read_pasted(desk_election, form.get(pasted_voters.FIELD, ""))
     elif "rules" in request.FILES or "read-rules" in form or "no-rules" in form:
         rules = (
             None if "no-rules" in form else read_upload(request.FILES.get("rules"), MAX_RULES_BYTES, "rules")
@@ -128,10 +134,10 @@ def _chosen_colleges(form: QueryDict, election: Election) -> dict[str, str | Non
 
 def _announce_roll(request: HttpRequest, context: dict[str, Any]) -> bool:
     """On a server, report a roll with nothing to check on the next page, to spare one; return whether it does."""
-    preview, table = context["preview"], context["table"]
+    preview, table = context.get("preview"), context["table"]
     if not context.get("voters") or table.rules or len(context["colleges"]) > 1:
         return False
-    is_partly_read = preview.unread or preview.hidden_rows or preview.sheets[1:]
+    is_partly_read = preview and (preview.unread or preview.hidden_rows or preview.sheets[1:])
     if is_partly_read or any(map(context.get, ("remarks", "no_account", "weights"))):
         return False
     words = ngettext(
@@ -139,8 +145,9 @@ def _announce_roll(request: HttpRequest, context: dict[str, Any]) -> bool:
         "%(count)s electors were read from “%(file)s”. You can check the names in the review.",
         context["voters"],
     )
-    read = words % {"count": context["voters"], "file": table.file}
-    return backend().announce(request, " ".join([read, context["columns_read"], *context["lines_left_out"]]))
+    read = words % {"count": context["voters"], "file": table.source}
+    details = [context["columns_read"], *context["lines_left_out"]] if preview else []
+    return backend().announce(request, " ".join([read, *details]))
 
 
 def _context(desk_election: DeskElection) -> dict[str, Any]:
@@ -149,6 +156,7 @@ def _context(desk_election: DeskElection) -> dict[str, Any]:
     context = {
         "colleges": _colleges(desk_election.election),
         "table": table,
+        "pasted": voter_import.as_pasted(desk_election),
         "has_rules": bool(rules),
         "rule_columns": list(EligibilityRules.read(rules).headings.values()) if rules else [],
         "rules_differ": table and table.rules != rules,
@@ -181,6 +189,8 @@ def _pending_context(desk_election: DeskElection, table: VoterTable) -> dict[str
         if error.column == "college" and error.unknown == error.row.get("college", "")
     ):
         return {"unknown_colleges": values.most_common(_MAX_ERRORS_SHOWN)}
+    if errors and table.pasted and not unknown:  # these are corrected in the box
+        return {"form_error": FormError.combine(line_errors(table, errors, pasted_voters.FIELD))}
     if errors:
         labels = table.labels
         return {

@@ -6,11 +6,12 @@ from __future__ import annotations
 import base64
 import hashlib
 import hmac
-from collections import Counter, defaultdict
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
+from operator import itemgetter
 from typing import Final
 
 from django.utils.translation import gettext as _
@@ -28,11 +29,13 @@ from voting_site.accounts.contact_validation import mail_address
 from voting_site.accounts.countries import country_in
 from voting_site.accounts.national_phones import read_phone
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.desk.roll import issued_numbers, voter_upload
+from voting_site.desk.roll import issued_numbers, pasted_voters, voter_upload
 from voting_site.desk.roll.account_validation import sign_in_number
 from voting_site.desk.roll.vote_weight_privacy_check import weights_of, withdraw_consent
 from voting_site.desk.roll.voter_spreadsheet_parsing import (
+    Row,
     VoterTable,
+    address_of,
     check_rows,
     full_name,
     roll_cells,
@@ -51,6 +54,18 @@ def pending_table(desk_election: DeskElection) -> VoterTable | None:
 def imported_table(desk_election: DeskElection) -> VoterTable | None:
     """Return the voters' spreadsheet from which the electoral roll was made; None if the admin app imported none."""
     return (found := read_json(desk_election.desk_path(IMPORTED_FILE))) and VoterTable.from_json(found)
+
+
+def as_pasted(desk_election: DeskElection) -> str | None:
+    """Return the text for the box of voters: what was pasted and awaits correction, or else the present roll.
+
+    It is "" while there are no electors, and None if the box cannot show them without loss.
+    """
+    if pending := pending_table(desk_election):
+        return pending.pasted or None
+    if table := imported_table(desk_election):
+        return pasted_voters.as_text(table, desk_election.election)
+    return None if Office(desk_election.folder).voters() else ""
 
 
 def rules_differ(desk_election: DeskElection) -> bool:
@@ -75,6 +90,9 @@ def import_table(desk_election: DeskElection, table: VoterTable, *, agreed: bool
         return False
     # The date that proves the order may be on a row that is dropped now.
     table = replace(without_excluded(table, prepared), month_first=bool(table.month_first))
+    table = replace(
+        table, pasted="", box_lines={}
+    )  # the text may have columns that the election does not need
     if not agreed and removed_voters(desk_election, table):
         return False
     before = weights_of(Office(desk_election.folder).voters())
@@ -102,19 +120,42 @@ def stored_digest(desk_election: DeskElection) -> list[bytes]:
 def removed_voters(desk_election: DeskElection, table: VoterTable) -> list[str]:
     """Return the names of previously imported voters who are missing from a new spreadsheet of voters.
 
-    Voters are matched by number or by name.
+    Voters are matched by number, by name or by email address. Each new row stands for one voter at most.
     """
     if (before := imported_table(desk_election)) is None:
         return []
-    has_numbers = not (table.numbered or before.numbered)
-    numbers = {row["voter_id"] for row in table.rows.values()} if has_numbers else set()
-    known = {row["voter_id"] for row in before.rows.values()} if has_numbers else set()
-    names = Counter(name_key(full_name(row)) for row in table.rows.values() if row["voter_id"] not in known)
+    gone, new = list(before.rows.values()), list(table.rows.values())
+    if not (table.numbered or before.numbered):
+        gone, new = _unmatched(gone, new, itemgetter("voter_id"))
+    for identify in (_name_and_address, _name, address_of):
+        gone, new = _unmatched(gone, new, identify)
+    return list(map(full_name, gone))
+
+
+def _unmatched(
+    old: list[Row], new: list[Row], identify: Callable[[Row], object]
+) -> tuple[list[Row], list[Row]]:
+    """Pair old and new rows that have the same identity, unless it is empty; return the others of each."""
+    if not (old and new):
+        return old, new
+    waiting = defaultdict(list)
+    for row in new:
+        waiting[identify(row)].append(row)
     gone = []
-    for row in (row for row in before.rows.values() if row["voter_id"] not in numbers):
-        names[key := name_key(full_name(row))] -= 1
-        gone += [full_name(row)] * (names[key] < 0)
-    return gone
+    for row in old:
+        if (identity := identify(row)) and waiting.get(identity):
+            waiting[identity].pop()
+        else:
+            gone.append(row)
+    return gone, [row for rows in waiting.values() for row in rows]
+
+
+def _name(row: Row) -> object:
+    return name_key(full_name(row))
+
+
+def _name_and_address(row: Row) -> object:
+    return _name(row), address_of(row)
 
 
 def discard_pending(desk_election: DeskElection) -> None:

@@ -52,7 +52,13 @@ from voting_site.form_validation import FormError, as_sentence
 from voting_site.languages import language_column, read_language
 
 MAX_TABLE_BYTES: Final = 64 << 20
-_NUMBER_NAMES: Final = {"licence": LICENCES, "matricule": STAFF, "staff": STAFF, "adherent": MEMBERS}
+_NUMBER_NAMES: Final = {
+    "licence": LICENCES,
+    "matricule": STAFF,
+    "staff": STAFF,
+    "adherent": MEMBERS,
+    "membership": MEMBERS,
+}
 _FOR_MESSAGES: Final = frozenset({*POSTAL_NAMES, "voter_language"})
 _ORDRE: Final = Column("ordre_number", optional=True)
 Row = dict[str, str]
@@ -72,6 +78,8 @@ class VoterTable:
         month_first: Whether its dates have the month first; None while the organiser may have to be asked.
         kept: The lines of which the organiser has said that they are people.
         has_own_numbers: Whether its numbers are no doctors', however many of them have eleven digits.
+        pasted: The text of the box that it was read from, until it is imported. Its `file` is then empty.
+        box_lines: For a pasted list, the line of the box that each row comes from: one line may name many people.
     """
 
     file: str
@@ -84,6 +92,8 @@ class VoterTable:
     month_first: bool | None = False
     kept: list[int] = field(default_factory=list)
     has_own_numbers: bool = False
+    pasted: str = ""
+    box_lines: dict[str, int] = field(default_factory=dict)
 
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> VoterTable:
@@ -104,6 +114,15 @@ class VoterTable:
         """Return what `from_json` loads. An id that was marked as text, such as `'1.000`, stays so."""
         lines = [line for line, row in self.rows.items() if isinstance(row["voter_id"], Verbatim)]
         return vars(self) | {"verbatim_ids": lines}
+
+    @property
+    def source(self) -> str:
+        """What to call the table: the name of its file, or the label of the box."""
+        return self.file or _("List of electors")
+
+    def line_shown(self, line: str) -> str:
+        """Return the line of the file or of the box on which the organiser finds a row."""
+        return str(self.box_lines.get(line, line))
 
     @property
     def eligibility_rules(self) -> EligibilityRules | None:
@@ -280,6 +299,11 @@ def full_name(row: Row) -> str:
     return whole_name(row.get("first_name", ""), row["name"])
 
 
+def address_of(row: Row) -> str:
+    """Return a voter's email address for comparison: in lower case, without a name or `mailto:` around it."""
+    return row.get("email", "").lower().rpartition("<")[2].removesuffix(">").removeprefix("mailto:")
+
+
 def name_and_contacts(row: Row) -> object:
     """Return what tells people apart in a table without numbers; a missing cell counts as an empty one."""
     return person_key(full_name(row), row.get("email", "")), row.get("phone", "")
@@ -292,7 +316,7 @@ def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, lis
     """
     builder, errors = RollBuilder(election, table.eligibility_rules, month_first=table.month_first), []
     doctors, lines = table.are_doctors, dict[object, str]()
-    texts, kept = dict[object, str](), set(map(str, table.kept))
+    texts, kept, addresses = dict[object, str](), set(map(str, table.kept)), dict[str, str]()
     for line, row in table.rows.items():
         cells = roll_cells(row)
         try:
@@ -306,7 +330,9 @@ def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, lis
                 and (first := lines.setdefault(name_and_contacts(row), line)) != line
                 and line not in kept
             ):
-                raise FormError(_("This person is already on line %(line)s.") % {"line": first}, "name")
+                raise _repeated(table, first)
+            if table.pasted and line not in kept:
+                _verify_pasted(table, line, addresses)
             if (first := lines.setdefault(number, line)) != line:
                 words = _(
                     "%(number)s signs in like %(other)s on line %(line)s: capitals, spaces, hyphens and leading "
@@ -321,6 +347,30 @@ def check_rows(table: VoterTable, election: Election) -> tuple[PreparedRoll, lis
         except FormError as form_error:
             errors.append(RowError(line, cells, form_error.field_id, str(form_error)))
     return builder.result(), errors
+
+
+def _repeated(table: VoterTable, first: str) -> FormError:
+    return FormError(
+        _("This person is already on line %(line)s.") % {"line": table.line_shown(first)}, "name"
+    )
+
+
+def _verify_pasted(table: VoterTable, line: str, addresses: dict[str, str]) -> None:
+    """Refuse the mistakes of adding a line by hand. `addresses` collects the first line of each address."""
+    row = table.rows[line]
+    if not (address := address_of(row)):
+        if is_nameless(row):
+            raise FormError(_("The email address is not in the same column as the others."), "name")
+        return
+    first = addresses.setdefault(address, line)
+    # Relatives may share an address, but only their names tell them from one person given twice.
+    if table.numbered and first != line and (is_nameless(row) or is_nameless(table.rows[first])):
+        raise _repeated(table, first)
+
+
+def is_nameless(row: Row) -> bool:
+    """Tell whether a voter is shown under their email address."""
+    return "@" in full_name(row)
 
 
 def _verify_cells(row: Row) -> None:

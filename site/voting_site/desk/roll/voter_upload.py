@@ -6,14 +6,18 @@ An export has columns that the election does not need, so it is deleted once the
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any, Final
 
+from evote.errors import ParameterError
 from evote.frontend.files import is_file, read_bounded, remove_file, write_durably
 from evote.frontend.tables import MAX_ROLL_BYTES, EligibilityRules, TableReader
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
 from voting_site.desk.election_templates import TEMPLATES
+from voting_site.desk.roll import address_list, pasted_voters
 from voting_site.desk.roll.voter_spreadsheet_parsing import VoterTable, read_table
+from voting_site.form_validation import FormError, as_form_error, verify_no_codes
 
 _FILE: Final = "electors-upload"
 _PREVIEW: Final = "electors-preview.json"
@@ -43,6 +47,33 @@ def read(desk_election: DeskElection, name: str, data: bytes, **options: Any) ->
     return table
 
 
+def read_pasted(desk_election: DeskElection, text: str, field_id: str = pasted_voters.FIELD) -> VoterTable:
+    """Read the box of voters: a list of names and addresses, or cells, which are kept and read like a file.
+
+    Raises a `FormError` for the field `field_id` if the text is too long or names nobody.
+    """
+    try:
+        if len(text.replace("\r\n", "\n")) > pasted_voters.MAX_CHARACTERS:
+            raise FormError(pasted_voters.too_long())
+        data = pasted_voters.cells_as_file(lines := address_list.clean_lines(text))
+        verify_no_codes(data)
+        if address_list.is_table(lines):
+            table = _read_cells(desk_election, data)
+        else:
+            table = pasted_voters.read_list(lines, desk_election.election, rules(desk_election))
+            discard(desk_election)
+    except (FormError, ParameterError) as error:
+        raise FormError(str(as_form_error(error)), field_id) from None
+    return replace(table, pasted=text)
+
+
+def _read_cells(desk_election: DeskElection, data: bytes) -> VoterTable:
+    table, shown = read(desk_election, "", data), preview(desk_election)
+    if shown and not shown.has_headings and (letters := pasted_voters.name_columns(shown.doubts, shown.rows)):
+        return read(desk_election, "", data, choices={"name": letters})
+    return table
+
+
 def is_for_doctors(desk_election: DeskElection) -> bool:
     """Tell whether the election, or the one that it copies, came from the template for doctors."""
     template = TEMPLATES.get(desk_election.notes.example)
@@ -52,7 +83,9 @@ def is_for_doctors(desk_election: DeskElection) -> bool:
 def read_again(desk_election: DeskElection, options: dict[str, Any]) -> VoterTable:
     """Read the file that was kept; it must have a `preview`."""
     name = read_json(desk_election.desk_path(_PREVIEW))["file"]
-    return read(desk_election, name, read_bounded(desk_election.desk_path(_FILE), MAX_ROLL_BYTES), **options)
+    data = read_bounded(desk_election.desk_path(_FILE), MAX_ROLL_BYTES)
+    table = read(desk_election, name, data, **options)
+    return table if name else replace(table, pasted=data.decode("utf-8-sig", errors="replace"))
 
 
 def preview(desk_election: DeskElection) -> TablePreview | None:

@@ -77,6 +77,12 @@ for (const then of all("[data-then]")) {
   one("[data-first]").addEventListener("click", () => (then.disabled = false));
 }
 
+// The server refuses a very long form before any page can say why, and `maxlength` would cut a pasted list silently.
+for (const box of all("[data-longest]")) {
+  const { longest, tooLong } = box.dataset;
+  box.addEventListener("input", ({ target }) => target.setCustomValidity(target.value.length > Number(longest) ? tooLong : ""));
+}
+
 // What was typed is not left unsaved without a question.
 for (const form of all("[data-guarded]")) {
   form.addEventListener("input", () => (form.dataset.guarded = "changed"));
