@@ -44,7 +44,11 @@ def test_review_requires_a_contact_and_previews_the_invitation_that_is_sent(site
         in desk.fill(support_email="help@club.example", text="x" * 2001).press(SUBMIT).alert
     )
     preview = desk.fill(text="Dear <b>member").press("Update the preview").page.pre.text
-    assert "Dear <b>member\n\nWhat is voted on:\n- Comptes ?\n- Comité\n" in preview.replace("\u00a0", " ")
+    greeting, sentence, link, own, sign_in, topics = preview.replace("\u00a0", " ").split("\n\n")[1:7]
+    assert (greeting, own, topics) == ("For …", "Dear <b>member", "What is voted on:\n- Comptes ?\n- Comité")
+    assert sentence.startswith("You are invited to vote in “Club”, from Sunday 24 March 2030")
+    assert link.startswith("Your personal link: https://")
+    assert sign_in.startswith("Your voter ID is")
     assert received(site, "[Test] Vote: Club") == {}
     desk.step("review/").press(SUBMIT)
     site.look()
@@ -53,14 +57,14 @@ def test_review_requires_a_contact_and_previews_the_invitation_that_is_sent(site
     identifier = sent.partition("#id=")[2].split()[0]
     assert sent == preview.replace("XXXXXXXXXX", identifier).replace("For …", "For M1")
     desk.fill(support_email="new@club.example").press("Save the address")
-    assert desk.visit("/e/club/bureau/messages/reminder/").page.pre.text.endswith(
-        "Need help? new@club.example"
-    )
+    reminder = desk.visit("/e/club/bureau/messages/reminder/").page.pre.text
+    assert reminder.endswith("Need help? new@club.example")
+    assert ["“Club”" in part for part in reminder.partition("\n\nTo vote: ")] == [True, False, False]
 
 
 def test_real_election_is_not_called_a_test(site: Site) -> None:
     desk = prepare_meeting(site.desk, trial=False).press("Update the preview")
-    assert "Preview Vote: Club Club For" in desk.text
+    assert "Preview Vote: Club For" in desk.text
     assert "Choose what happens" not in desk.text  # a preview does not ask for the review's other answers
 
 

@@ -41,7 +41,7 @@ def test_invitation_is_previewed_tested_and_sent_once_at_its_date(start_site) ->
     site = start_site("sealed")
     page = officer(site, "member").follow("Invitation, reminders").follow("Write the invitation")
     page.fill(text="Dear colleague,", start="2026-03-16T10:05").press("Update the preview")
-    assert "Dear colleague,\n\nWhat is voted on:" in page.visit(f"{page.path}?lang=en").page.pre.text
+    assert "Dear colleague,\n\nYour voter ID is" in page.visit(f"{page.path}?lang=en").page.pre.text
     assert "Nothing was sent" in page.fill(recipient="me").press("Send me a test").text
     assert (
         "The test was sent to me@example.org"

@@ -20,14 +20,22 @@ _PaperDetail = Literal["all", "hours-and-secrecy", "hours"]
 
 
 def current_hours(*, closing_only: bool = False, paper: _PaperDetail | None = "all") -> str:
-    """Return the current vote's hours, by election if they differ, suspended ballots, and how it may end."""
-    hours = [
-        (served.manifest.title, _hours_of(vote_status_of(served), closing_only=closing_only))
-        for served in served_elections()
-    ]
-    lines = [hours[0][1]]
+    """Return `online_hours` followed by `further_notices`."""
+    return "\n".join([online_hours(closing_only=closing_only), *further_notices(paper)])
+
+
+def online_hours(*, closing_only: bool = False, event: str = "") -> str:
+    """Return the current vote's hours in a sentence, or by election if they differ. With `event`, name the vote."""
+    statuses = [(served.manifest.title, vote_status_of(served)) for served in served_elections()]
+    hours = [(title, _hours_of(status, closing_only=closing_only)) for title, status in statuses]
     if len({text for _title, text in hours}) > 1:
-        lines = [f"{title} – {text}" for title, text in hours]
+        return "\n".join(filter(None, [event, *(f"{title} – {text}" for title, text in hours)]))
+    return _hours_of(statuses[0][1], closing_only=closing_only, event=event)
+
+
+def further_notices(paper: _PaperDetail | None = "all") -> list[str]:
+    """Return the current vote's suspended ballots, how it may end, and how to vote on paper."""
+    lines = []
     if not overall_status().suspended:
         titles = dict.fromkeys(title for title, _reason in event_suspensions())
         lines += [_("Suspended for now: %(ballot)s") % {"ballot": title} for title in titles]
@@ -35,7 +43,7 @@ def current_hours(*, closing_only: bool = False, paper: _PaperDetail | None = "a
         lines += counting_notices(
             (served.manifest for served in served_elections()), is_closed=bool(overall_status().closed_early)
         )
-    return "\n".join(lines + paper_lines(paper) if paper else lines)
+    return lines + paper_lines(paper) if paper else lines
 
 
 def paper_lines(detail: _PaperDetail = "all") -> list[str]:
@@ -71,8 +79,20 @@ def has_stopped_election() -> bool:
     return any(vote_status_of(served).restore == "stopped" for served in served_elections())
 
 
-def _hours_of(status: VoteStatus, *, closing_only: bool = False) -> str:
+def _hours_of(status: VoteStatus, *, closing_only: bool = False, event: str = "") -> str:
     """Return one election's hours; with `closing_only`, leave out an opening that has passed."""
+    if irregular := _irregular_hours(status):
+        return f"{event} – {irregular}" if event else irregular
+    if not (closing_only and status.phase == "open"):
+        return planned_hours(status.opens, status.closes, event)
+    values = {"time": time_with_zone(status.closes), "event": event}
+    if event:
+        return _("Voting in “%(event)s” closes on %(time)s.") % values
+    return _("Voting closes on %(time)s.") % values
+
+
+def _irregular_hours(status: VoteStatus) -> str:
+    """Say why an election does not take ballots at its planned hours; "" if it does."""
     closing = {"time": time_with_zone(status.closes)}
     if status.interrupted:
         return status.restore_notice
@@ -84,12 +104,13 @@ def _hours_of(status: VoteStatus, *, closing_only: bool = False) -> str:
         return _("Voting did not open as planned.")
     if status.held or status.late:
         return _("Voting has not opened yet. It is due to close on %(time)s.") % closing
-    if closing_only and status.phase == "open":
-        return _("Voting closes on %(time)s.") % closing
-    return planned_hours(status.opens, status.closes)
+    return ""
 
 
-def planned_hours(opens: datetime, closes: datetime) -> str:
-    """Return the hours of an election that nothing delays."""
+def planned_hours(opens: datetime, closes: datetime, event: str = "") -> str:
+    """Return the hours of an election that nothing delays. With `event`, name the vote."""
     values = {"opens": day_and_time(opens), "closes": day_and_time(closes), "zone": zone_words()}
+    if event:
+        text = _("You are invited to vote in “%(event)s”, from %(opens)s to %(closes)s (%(zone)s).")
+        return text % (values | {"event": event})
     return _("Voting runs from %(opens)s to %(closes)s (%(zone)s).") % values

@@ -30,6 +30,8 @@ from voting_site.mailings.voting_hours import (
     closed_notice,
     continued_phases,
     current_hours,
+    further_notices,
+    online_hours,
     paper_lines,
     planned_hours,
 )
@@ -68,12 +70,10 @@ def routes_for(mailing: Mailing, account: Account, *, is_personal: bool = True) 
     letterhead, elections = Letterhead.current(), [served.manifest for served in served_elections()]
     with in_its_language(mailing, account):
         if mailing.kind == Mailing.Kind.INVITATION:
-            given = _proxies_given(account)
-            hours = _Hours(
-                _lines(current_hours(), given), _lines(current_hours(paper="hours-and-secrecy"), given)
-            )
+            hours = _ByChannel(online_hours(event=elections[0].event), online_hours())
+            notices = _ByChannel(_lines(*further_notices()), _lines(*further_notices("hours-and-secrecy")))
             wording = _invitation(
-                mailing, account, elections, hours, issue_link(account), by_link=signs_in_by_link()
+                mailing, account, elections, hours, notices, issue_link(account), by_link=signs_in_by_link()
             )
         elif mailing.kind == Mailing.Kind.NO_RESULT and (ending := overall_status().ending):
             again = _("If the vote is held again, you will need to vote again.")
@@ -99,13 +99,21 @@ def invitation_preview(invitation: Mailing, draft: Election) -> Route:
     """Return the email that will invite the voters of a draft, as the current vote would sign it."""
     account, timetable = example_account(), draft.timetable
     with in_its_language(invitation, account):
-        hours = planned_hours(from_timestamp(timetable.opens), from_timestamp(timetable.closes))
-        hours = _lines(
-            hours, *counting_notices([draft]), *(PaperNotices(draft.paper).lines if draft.paper else ())
+        hours = planned_hours(from_timestamp(timetable.opens), from_timestamp(timetable.closes), draft.event)
+        notices = _lines(
+            *counting_notices([draft]), *(PaperNotices(draft.paper).lines if draft.paper else ())
         )
         by_link = draft.sign_in == "link"
         link = example_link(account, signs_in=by_link)
-        wording = _invitation(invitation, account, [draft], _Hours(hours, ""), link, by_link=by_link)
+        wording = _invitation(
+            invitation,
+            account,
+            [draft],
+            _ByChannel(hours, ""),
+            _ByChannel(notices, ""),
+            link,
+            by_link=by_link,
+        )
         return _routes(invitation, account, Letterhead.of(draft), wording)[0]
 
 
@@ -128,24 +136,26 @@ class _Wording(NamedTuple):
     subject: str
     paragraphs: list[str]
     text_message: str
+    lead: Sequence[str] = ()
+    """The paragraphs before the organiser's text, which name the vote and give the link."""
 
 
-class _Hours(NamedTuple):
+class _ByChannel(NamedTuple):
     email: str
     text_message: str
 
 
-def _closing_hours(*, before: str = "", after: str = "") -> _Hours:
-    return _Hours(
-        _lines(before, current_hours(closing_only=True), after),
-        _lines(before, current_hours(closing_only=True, paper="hours"), after),
+def _closing_hours(*, after: str = "") -> _ByChannel:
+    return _ByChannel(
+        _lines(current_hours(closing_only=True), after),
+        _lines(current_hours(closing_only=True, paper="hours"), after),
     )
 
 
 def _routes(mailing: Mailing, account: Account, letterhead: Letterhead, wording: _Wording) -> list[Route]:
     name = account.user.get_full_name()  # two voters may share a mailbox
-    heading = _lines(letterhead.event, name and _("For %(name)s") % {"name": name})
-    body = "\n\n".join(filter(None, (heading, mailing.text, *wording.paragraphs)))
+    heading = _lines("" if wording.lead else letterhead.event, name and _("For %(name)s") % {"name": name})
+    body = "\n\n".join(filter(None, (heading, *wording.lead, mailing.text, *wording.paragraphs)))
     subject = mailing.subject or wording.subject
     return letterhead.by_mail(account, subject, body) + letterhead.by_text(account, wording.text_message)
 
@@ -165,7 +175,7 @@ def _after_restore(event: str, account: Account, link: str) -> _Wording:
     is_open = "open" in continued_phases()
     if signs_in_by_link() and link != current_vote().url:
         link = _lines(link, link_warning())
-    hours = _closing_hours(after=_proxies_given(account)) if is_open else _Hours("", "")
+    hours = _closing_hours(after=_proxies_given(account)) if is_open else _ByChannel("", "")
     notice = restore_notice("continued", is_open=is_open)
     subject = _("Check that your vote is recorded: %(event)s") % {"event": event}
     return _Wording(subject, [notice, hours.email, link], _lines(notice, hours.text_message, link))
@@ -177,12 +187,16 @@ def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election],
     if mailing.kind == Mailing.Kind.RESUMPTION:
         subject = _("Voting has resumed: %(event)s")
         news = _("Voting has resumed after a suspension.")
-    hours = _closing_hours(before=news)
-    subject %= {"event": elections[0].event}
+    event = elections[0].event
+    subject %= {"event": event}
     if signs_in_by_link() and link != current_vote().url:
         link = _lines(link, link_warning())
+    opening = _lines(news, online_hours(closing_only=True, event=event))
+    text_message = _lines(news, online_hours(closing_only=True), link)
+    notices = _ByChannel(_lines(*further_notices()), _lines(*further_notices("hours")))
     if given := _proxies_given(account):
-        return _Wording(subject, [hours.email, given, link], _lines(hours.text_message, given, link))
+        text_message = _lines(text_message, given, notices.text_message)
+        return _Wording(subject, [given, notices.email], text_message, [opening, link])
     held = _lines(
         *(
             _("You also vote in place of %(name)s, who gave you a proxy.")
@@ -194,15 +208,20 @@ def _reminder(mailing: Mailing, account: Account, elections: Sequence[Election],
         _voting_code_notice(elections),
         _("If you have cast all your ballots, ignore this message."),
     )
-    paragraphs = [hours.email, held, _("To vote: %(link)s") % {"link": link}, code, ignore]
-    return _Wording(subject, paragraphs, _lines(hours.text_message, held, code, link))
+    return _Wording(
+        subject,
+        [held, code, notices.email, ignore],
+        _lines(text_message, held, code, notices.text_message),
+        [opening, _("To vote: %(link)s") % {"link": link}],
+    )
 
 
 def _invitation(
     mailing: Mailing,
     account: Account,
     elections: Sequence[Election],
-    hours: _Hours,
+    hours: _ByChannel,
+    notices: _ByChannel,
     link: str,
     *,
     by_link: bool,
@@ -213,20 +232,21 @@ def _invitation(
     }
     if account.rpps and not account.professional_number:  # the field may be named after the Ordre number
         number = _("To sign in, you will also need your RPPS number.")
-    warning = link_warning() if by_link else ""
     update = _("The election has changed: check its hours. This message replaces any earlier one.")
-    link, code = _("Your personal link: %(link)s") % {"link": link}, _voting_code_notice(elections)
+    link = _lines(_("Your personal link: %(link)s") % {"link": link}, link_warning() if by_link else "")
+    given, code = _proxies_given(account), _voting_code_notice(elections)
     paragraphs = [
-        update if mailing.is_update else "",
+        given,
+        _lines("" if by_link else identifier, "" if by_link or mailing.gives_number else number, code),
         _topics(_own_contests(account, elections)),
-        hours.email,
-        link,
-        warning or identifier,
-        "" if by_link or mailing.gives_number else number,
-        code,
+        notices.email,
     ]
-    subject = _("Vote: %(event)s") % {"event": elections[0].event}
-    return _Wording(subject, paragraphs, _lines(hours.text_message, link, warning, code))
+    return _Wording(
+        _("Vote: %(event)s") % {"event": elections[0].event},
+        paragraphs,
+        _lines(hours.text_message, link, given, code, notices.text_message),
+        [_lines(update if mailing.is_update else "", hours.email), link],
+    )
 
 
 def letters_for(invitation: Mailing, accounts: Sequence[Account]) -> bytes:
