@@ -122,6 +122,9 @@ def test_vote_closed_early_is_counted_only_after_its_checking_period(
     listed = download(alice, "save-list", tmp_path)
     text = listed.read_text(encoding="utf-8")
     assert code in text.splitlines()[-6:]
+    manifest, message = real.office.election.manifest, alice.tab.page.inner_text("#covering-message")
+    named = [manifest.title, *(member.name for _group, member in manifest.policy.members)]
+    assert all(name in message and name not in text for name in named)
     assert "Choose the list" in alice.attempt("decrypt-checked")
 
     def offer(content: bytes) -> str:

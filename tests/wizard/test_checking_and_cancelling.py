@@ -92,7 +92,11 @@ def test_receipt_of_a_dropped_ballot_stops_the_count_and_no_share_is_made(
         receipt = box.cast("6", ballot.to_bytes())
     hosted.run_until("decryption", players=("alice", "bruno"), votes=["together"] * 5)
 
-    evote("tally", "list", sync(hosted), "--workers", 1)
+    said = " ".join(evote("tally", "list", sync(hosted), "--workers", 1).split())
+    manifest = hosted.office.election.manifest
+    names = ", ".join(member.name for _group, member in manifest.policy.members)
+    assert f"{manifest.title}: the attached file" in said
+    assert f"The trustees are: {names}." in said
     (sent,) = Path().glob("tracking-codes-*.txt")
     assert len(sent.read_text().split("\n\n")[-1].split()) == 5
     assert receipt.code not in sent.read_text()

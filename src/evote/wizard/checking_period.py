@@ -8,16 +8,18 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from evote.languages import translate
+from evote.manifest import Election
 from evote.office.trustee.checking_list import MAX_LIST_BYTES, list_file_name
 from evote.office.trustee.task import Task
-from evote.phrases import Phrase, printable
+from evote.phrases import Joined, Phrase, printable
 from evote.storage.files import is_folder, read_bounded, write_durably
 from evote.wizard.prompts import tell
 from evote.wizard.ui import current_ui
 
 
 def save_list(task: Task, folder: Path) -> None:
-    """Write the list into a folder, and say how to send it."""
+    """Write the list into a folder, say how to send it, and draft the message that goes with it."""
     path = folder / list_file_name(task.election)
     write_durably(path, task.checking_list().encode())
     tell(
@@ -25,6 +27,20 @@ def save_list(task: Task, folder: Path) -> None:
         "trustees read, and not through the voting site.",
         path=printable(path),
     )
+    tell("Attach the file unchanged, to a message such as this one:")
+    tell("{text}", text=_covering_message(task.election.manifest))
+
+
+def _covering_message(election: Election) -> str:
+    """Name the election and its trustees, which the list cannot (CKP-5), in the list's language."""
+    event, title = election.event, election.title
+    message = Phrase(
+        "{election}: the attached file lists the tracking codes of the ballots in the closed box. Look for yours in "
+        "that file. If it is missing, tell two trustees before the deadline in the file. The trustees are: {names}.",
+        election=title if title.startswith(event) else f"{event} – {title}",
+        names=Joined(", ", (member.name for _group, member in election.policy.members)),
+    )
+    return translate(election.languages[0], message)
 
 
 def ask_list(task: Task) -> bytes:

@@ -5,10 +5,10 @@ import { utf8 } from "../../src/bytes.js";
 import { MAX_LIST_BYTES, deadlineOfList, decodeList } from "../verify/index.js";
 import { lackingNotices, testNotice } from "./acts.js";
 import { describeTurnout, electionName } from "./describe_election.js";
-import { download, element, fill, h2, lead, notice, p, paper, small } from "./dom.js";
+import { copyButton, download, element, fill, flow, h2, lead, notice, p, paper, small } from "./dom.js";
 import { NOT_DUE, actionButton, sending } from "./problems.js";
 import { Mistake, add, ask, field, pause, requireTicked, show, submit, tick } from "./screen.js";
-import { moment, period, t } from "./words.js";
+import { moment, period, say, t } from "./words.js";
 
 /** @typedef {import("../verify/index.js").Duty<any>} Duty */
 
@@ -16,7 +16,24 @@ import { moment, period, t } from "./words.js";
 async function saveList(duty) {
   const { name, text, deadline } = await duty.newList();
   download(name, utf8(text));
-  return notice("plain", t("Look for {name} in your downloads, and send it now. Its deadline is {time}. You can close this page until then.", { name, time: moment(deadline) }));
+  const message = coveringMessage(duty.subject.election.manifest);
+  return flow(
+    notice("plain", t("Look for {name} in your downloads, and send it now. Its deadline is {time}. You can close this page until then.", { name, time: moment(deadline) })),
+    p(t("Attach the file unchanged, to a message such as this one:")),
+    element("p", { class: "quoted", id: "covering-message", lang: duty.subject.election.manifest.languages[0] }, message),
+    copyButton(message, t("Copy the message")),
+  );
+}
+
+/**
+ * Name the election and its trustees, which the list cannot (CKP-5), in the list's language.
+ *
+ * @param {{ event: string, title: string, languages: string[], policy: { groups: { members: { name: string }[] }[] } }} manifest
+ */
+function coveringMessage(manifest) {
+  const names = manifest.policy.groups.flatMap(({ members }) => members.map(({ name }) => name)).join(", ");
+  const message = t("{election}: the attached file lists the tracking codes of the ballots in the closed box. Look for yours in that file. If it is missing, tell two trustees before the deadline in the file. The trustees are: {names}.", { election: electionName(manifest), names });
+  return say(message, manifest.languages[0]);
 }
 
 /** @param {HTMLInputElement} input */
