@@ -11,7 +11,8 @@ from unittest.mock import patch
 import pytest
 
 from desk.test_hosted_election import SUBMIT, deal_key, next_step, prepare_meeting, sealed, site  # noqa: F401
-from support.form_client import Tab
+from evote.manifest import Threshold
+from support.form_client import Tab, text_of
 from support.hosted_desk import BUREAU, CLOSES, HOUR, OPENS, Bureau, Site, hosting, mails_to
 from support.shared import built_once
 
@@ -25,6 +26,9 @@ def scheduled(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Itera
     def build(folder: Path) -> None:
         with hosting(folder / "site") as site:
             desk = prepare_meeting(site.desk, BUREAU | {"key_holder": "laptop"})
+            draft = desk.office.draft
+            half = draft.contests[0].replace(quorum=Threshold.make(numerator=1, denominator=2))
+            desk.office.revise(draft.replace(contests=[half]))
             desk.step("hours/").save({"checking": "15", "early_closing": True})
             assert "You then have 15 minutes" in desk.text  # the invitation's preview
             desk.press(SUBMIT)
@@ -51,7 +55,9 @@ def mails_with(words: str, address: str) -> int:
 def test_cancelled_vote_is_announced_once_and_can_be_held_again(sealed: Site) -> None:
     desk, reason = sealed.return_at(OPENS), "A <b>name</b> is 100% wrong"
     assert "Close now" not in desk.text
+    assert not desk.page.find(id="more").has_attr("open")
     assert "Give a reason" in desk.press("Cancel this vote").alert
+    assert desk.page.find(id="more").has_attr("open")
     desk.fill({"cancel-reason": reason}).press("Cancel this vote")
     assert reason in next_step(sealed.look())
     for page in ("club/", "club/results/", "club/proof/"):
@@ -60,14 +66,22 @@ def test_cancelled_vote_is_announced_once_and_can_be_held_again(sealed: Site) ->
     sealed.scheduler = type(sealed.scheduler)()  # a restart
     assert reason in sealed.look().follow("Checks of the ballot box").text
     assert mails_with(reason, "m1@example.org") == 1
+    past = text_of(desk.go().page.select_one(".past"))
+    assert ("Club Vote cancelled" in past, "2030" in past) == (True, False)
     assert desk.go("elections/club/").follow("Hold it again").path.endswith("/copy/")
 
 
 def test_early_closing_checking_period_abandonment_and_a_late_count(scheduled: tuple[Site, Bureau]) -> None:
     site, bureau = scheduled
     desk = site.return_at(OPENS)
-    site.cast(dict.fromkeys("12345", "comptes=yes comite=ada-roy"))
+    site.cast(dict.fromkeys("12", "comptes=yes comite=ada-roy"))
+    lead = text_of(site.look().page.find(id="open-vote"))
+    assert lead.startswith("Turnout Club 2 of 7, 4 needed for the quorum The quorum is not reached.")
+    assert "may show how they voted. Close now" in lead
+    site.cast(dict.fromkeys("345", "comptes=yes comite=ada-roy"))
     assert "no longer possible" in desk.post("do/abandon/", **{"abandon-reason": "Too soon"}).alert
+    assert "5 of 7, 4 needed for the quorum" in desk.text
+    assert "The quorum is not reached" not in desk.text
     assert "the count waits for them, for up to 20 minutes" in desk.text
     assert "Unless this is signed" in next_step(desk.press("Propose the closing"))
     bureau.sign_all("anne", "paul")

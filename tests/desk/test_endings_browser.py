@@ -188,6 +188,7 @@ def test_cancelled_vote_is_held_again_and_closed_early_with_no_ballot(
     address = return_at(site, OPENS + HOUR, "voting")
     reference = cast_ballot(site)
     page.click("#change-close summary")
+    page.click("#more-summary")
     page.click("#change-cancel summary")
     page.fill("#cancel-reason", "Un candidat a été oublié.")
     examine(page, axe, "cancel")

@@ -82,6 +82,7 @@ def test_organiser_without_password_or_authenticator_ends_a_real_vote(
         link, credentials = page.url, {"password": NEW_PASSWORD, "password_again": NEW_PASSWORD}
         press(page, "main button", recovery_code=code, code=server.scan_authenticator(page), **credentials)
         wait_for_stage(page, "voting")
+        page.locator("#more-summary").click()
         page.locator("#change-cancel summary").click()
         page.locator("#cancel-reason").fill(REASON)
         page.locator("#change-cancel button").click()

@@ -69,8 +69,10 @@ def test_link_opens_the_only_ballot_until_it_is_replaced(
     manifest = site.look().office.election.manifest
     assert (manifest.sign_in, manifest.ballot_audit) == ("link", False)
     assert "The personal link alone" in desk.text
+    assert "Download the voter IDs" not in desk.text
     link = last_link("m1")
     address, secret = link.split("#key=")
+    assert f"{link}\nWhoever has this link" in mails_to("m1@example.org")[0]
     assert mails_to("m1@example.org") == [preview.replace("X" * 32, secret).replace("For …", "For M1")]
     assert "Hello M1" in redeem(site, link).text  # not open yet
     site.return_at(OPENS)

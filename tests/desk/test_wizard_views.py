@@ -58,7 +58,7 @@ def test_desk_tally_produces_results_and_minutes_without_absent_trustee(stage) -
     assert "KEY-9" in heard
     verify_nothing_in_clear(machine)
     with laptop(machine) as at:
-        assert "Finished" in at.text
+        assert "Past elections" in at.text
         assert general_meeting.votes_in(at.follow(general_meeting.TITLE).office) == general_meeting.VOTES
         printed = text_of_pdf(at.download("Download the minutes (PDF)"))
         assert all(one in printed for one in (general_meeting.TITLE, OBSERVATION, "Trésorier", "Di Val"))

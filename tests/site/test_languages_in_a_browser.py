@@ -130,6 +130,7 @@ def test_link_and_ending_in_german(
             voter.click("Continue to the vote")
             voter.page.get_by_role("radio", name="Oui Ja").check()
             faults += faults_of(voter.page, axe, "questions")
+            desk.click("#more-summary")
         else:
             site.clock.move_to(CLOSES + HOUR)
             site.sign_in()

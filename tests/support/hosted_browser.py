@@ -105,6 +105,7 @@ def hold_works_council(site: BrowserSite) -> bytes:
     expect(page.locator("#not-live")).to_be_visible(**_SOON)  # the session has expired
     site.sign_in()
     wait_for_stage(page, "voting")
+    page.locator("#more-summary").click()
     page.locator("#change-hours summary").click()
     page.locator("#extend-reason").fill("Panne de réseau")
     with BallotBox.open(site.election) as box:
@@ -122,6 +123,7 @@ def hold_works_council(site: BrowserSite) -> bytes:
     site.clock.move_to(CLOSES + HOUR)
     site.sign_in()
     wait_for_stage(page, "closing")
+    expect(page.locator("#links")).to_be_visible()
     bureau.sign_all(*trustees[:2])
     expect(page.locator("#publish")).to_be_visible(**_SOON)
     organiser.look("signatures")

@@ -12,7 +12,6 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_GET
 
-from evote.box import BallotBox
 from evote.frontend.files import DRAFT_FILE, ElectionFolder, is_file, open_plain
 from evote.web._hosting.result_publishing import is_published, results_folder
 from evote.web._hosting.screens.page_locale import language
@@ -21,7 +20,6 @@ from evote.web._hosting.security_headers import CSP_HEADER, PUBLISHED_POLICY
 from voting_site.desk import encrypted_election_transfer, second_round
 from voting_site.desk.backend import backend
 from voting_site.desk.election_folders import DeskElection, list_elections
-from voting_site.desk.election_templates import titles_of
 from voting_site.desk.rendering import election_view, get_or_post, render_page
 from voting_site.desk.stage import DeskStage
 from voting_site.desk.status import ElectionStatus
@@ -100,20 +98,6 @@ def contest_results(desk_election: DeskElection) -> list[Any]:
     record = ElectionFolder(desk_election.folder).record
     public = record.election()
     return [contest_context(record, public, contest) for contest in public.manifest.contests]
-
-
-def turnout(desk_election: DeskElection) -> list[tuple[str, int, int]]:
-    """Return each contest's title, how many have voted in it, and how many may."""
-    if desk_election.is_purged:
-        return []
-    with BallotBox.open(desk_election.folder) as box:
-        voted, manifest = box.turnout(), box.public.manifest
-    titles = titles_of(manifest)
-    return [
-        (titles[contest.id], voted[contest.id], manifest.voters_of(contest.id))
-        for contest in manifest.contests
-        if contest.has_candidates
-    ]
 
 
 @require_GET

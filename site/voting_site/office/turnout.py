@@ -10,6 +10,7 @@ from typing import Any
 
 from django.utils.timezone import localtime
 
+from evote.frontend.text import voters_for_quorum
 from evote.manifest import AnyContest
 from evote.record import Closing, Opening, paths
 from evote.web._hosting.screens.time_formatting import from_timestamp
@@ -20,18 +21,25 @@ HOUR = 3600
 
 @dataclass(frozen=True)
 class Turnout:
-    """How many of a contest's registered voters have voted."""
+    """How many of a contest's registered voters have voted, and how many its quorum needs if that is known."""
 
     contest: AnyContest
     voted: int
     registered: int
+    needed: int | None
 
 
 def by_contest(served: SiteElection) -> list[Turnout]:
     """Return the turnout of each contest."""
     manifest, voted = served.public.manifest, served.box.turnout()
     return [
-        Turnout(contest, voted[contest.id], manifest.voters_of(contest.id)) for contest in manifest.contests
+        Turnout(
+            contest,
+            voted[contest.id],
+            manifest.voters_of(contest.id),
+            voters_for_quorum(manifest, contest.id),
+        )
+        for contest in manifest.contests
     ]
 
 

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 from evote._internal.lazy_imports import lazy_exports
 
 if TYPE_CHECKING:
+    from evote.manifest.voter_anonymity_check import FEW
     from evote.documents.paper_form import CountGroup, CountRow, count_as_text, count_sheet, read_count
     from evote.protocol.paper_count import PaperProblem, paper_problems
     from evote.record.roll import weighted_contests
@@ -44,6 +45,7 @@ if TYPE_CHECKING:
     from evote.office.setup.origins import unique_origin
 
 __all__ = [
+    "FEW",
     "FEW_RANKING_VOTERS",
     "FIRST_ROUND_FILE",
     "MAX_GRADES",

@@ -46,6 +46,7 @@ from voting_site.desk.prepare.optimistic_locking import digest_of
 from voting_site.desk.rendering import DISPLAYED_ERRORS, election_view, render_page
 from voting_site.desk.roll import voter_import
 from voting_site.desk.status import ElectionStatus
+from voting_site.desk.turnout import closing_warnings, turnout
 from voting_site.downloads import download
 from voting_site.form_validation import FormError, as_form_error
 from voting_site.models import HelpDeskAction
@@ -124,7 +125,7 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         context["password"] = encrypted_election_transfer.password_of(desk_election)
     elif desk_election.was_opened and not status.ending and "results" not in context:
         with suppress(*DISPLAYED_ERRORS):  # a vote whose database is lost must still be cancellable
-            context["turnout"] = views.turnout(desk_election)
+            context["turnout"] = turnout(desk_election)
     if offered & {"end", "confirm", "provisional"}:
         context["results"] = views.contest_results(desk_election)
         context["unsigned"] = [
@@ -152,6 +153,8 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
     if "contact" in offered:
         context["support_email"] = contact_form.shown_address(request, status)
         context["lacks_contact"] = progress.stage != "ended" and not support_for(status.vote)
+    if "close-early" in offered:
+        context["closing_warnings"] = closing_warnings(status.election, context.get("turnout", ()))
     if "close-early" in offered and status.vote:
         with using_vote(status.vote):  # with those who have voted, so that the number tells nothing of that
             context["signed_in"] = len(signed_in_voters(until=time.time()))
@@ -162,7 +165,27 @@ def _render(request: HttpRequest, status: ElectionStatus, **more: Any) -> HttpRe
         context["recorded_draws"] = lots_form.correctable(desk_election)
     if progress.stage == "voting":
         context |= _voting_context(status)
+        context |= {} if status.ending else _folding(status, context, more.get("failed_action"))
     return render_page(request, "hosted-election", status=status, **context, **more)
+
+
+def _folding(status: ElectionStatus, context: dict[str, Any], failed_action: str | None) -> dict[str, bool]:
+    """Return what an open vote's page folds away, which is never something that needs the organiser."""
+    needs_action = (
+        status.progress.restriction
+        or context["offered"] & {"resume", "software"}
+        or context.get("lacks_contact")
+        or failed_action not in (None, "close-early")
+    )
+    has_lost_mail = any(
+        {row.contact.link_state, row.contact.notice_state} & {"failed", "bounced", "unknown"}
+        for row in context.get("trustees", ())
+    )
+    return {
+        "is_open": True,
+        "folds_actions": not needs_action,
+        "folds_trustees": not (context["awaited"] or has_lost_mail),
+    }
 
 
 def _trustee_rows(status: ElectionStatus) -> list[TrusteeRow]:

@@ -17,7 +17,8 @@ from voting_site.desk.paper.entry import PaperEntry
 from voting_site.desk.rehearsal import MANUAL_VOTERS
 from voting_site.desk.rendering import election_view, render_page
 from voting_site.desk.roll import voter_import
-from voting_site.desk.views import results_context, turnout
+from voting_site.desk.turnout import turnout
+from voting_site.desk.views import results_context
 from voting_site.desk_names import slug
 
 _VOTERS_SHOWN: Final = 200

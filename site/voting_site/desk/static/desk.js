@@ -39,6 +39,7 @@ if (focused) {
 addEventListener("click", ({ target }) => {
   const linked = document.getElementById(target.closest("a[href^='#']")?.hash.slice(1));
   linked?.closest(".changes > *")?.querySelector("details")?.toggleAttribute("open", true);
+  linked?.closest("#more")?.toggleAttribute("open", true);
 });
 
 // Choosing a usual fraction clears the one that was typed instead.
@@ -166,6 +167,7 @@ async function keepUpToDate(notice) {
   const content = (part) => part.outerHTML.replaceAll(/name="csrfmiddlewaretoken" value="\w*"/g, "");
   const isBeingFilled = (part) => part.matches("[data-filled], :has([aria-invalid], [data-working])");
   const shown = new Map(all("[data-live]").map((part) => [part.id, content(part)]));
+  let wasSentOpen = one("#more").open;
   let [revision, lastUsed, failures] = [notice.dataset.revision, Date.now(), 0];
   addEventListener("input", ({ target }) => target.closest("[data-live]")?.setAttribute("data-filled", ""));
   for (const event of ["pointerdown", "keydown", "visibilitychange"]) addEventListener(event, () => (lastUsed = Date.now()));
@@ -175,13 +177,17 @@ async function keepUpToDate(notice) {
     if (now === revision) return;
     const answer = await fetch(notice.querySelector("a").href, { redirect: "error" });
     if (!answer.ok) throw new Error(answer.statusText);
-    for (const part of new DOMParser().parseFromString(await answer.text(), "text/html").querySelectorAll("[data-live]")) {
+    const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+    for (const part of page.querySelectorAll("[data-live]")) {
       const old = document.getElementById(part.id);
       if (content(part) === shown.get(part.id) || (isBeingFilled(old) && part.querySelector("form"))) continue;
       shown.set(part.id, content(part));
       old.replaceWith(part);
     }
-    revision = now;
+    // The other actions are folded when the vote opens, and unfolded when it ends. In between, the organiser decides.
+    const isSentOpen = page.getElementById("more").open;
+    if (isSentOpen !== wasSentOpen || one("#more-summary").hidden) one("#more").open = isSentOpen || Boolean(one("#more :is([data-filled], [aria-invalid])"));
+    [revision, wasSentOpen] = [now, isSentOpen];
   }
 
   // A form that a meeting waits for is sent without leaving the page. A refusal is asked for again, to be shown.
