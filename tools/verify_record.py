@@ -255,7 +255,8 @@ evote/manifest  =REAL|TEST mode; text parameters event title; origin origin; =fr
     timetable; publication publication; =register|letters eligibility; contest*1-1000 contests; policy policy;
     counting counting; witness*0-50 witnesses; 0-50 witness_quorum; roll*0-1000 roll; software software;
     1-100 proxy_limit; text issuer; 5-10080 checking_minutes; true early_closing; =link sign_in;
-    false ballot_audit; channels paper; =own-rules|fr-works-council|fr-civil-service regime; 1-100 round
+    false ballot_audit; true shuffled_names;
+    channels paper; =own-rules|fr-works-council|fr-civil-service regime; 1-100 round
 evote/manifest:2  roll:2*0-1000 roll
 evote/manifest:3  3-3 version
 evote/manifest:4  4-4 version
@@ -415,7 +416,7 @@ OPTIONAL = {
 }  # ENC-5: only from version 3 of a manifest
 OPTIONAL_4 = {"reserved_to", "quorum_of", "none_of_the_above"}  # only from version 4
 OPTIONAL_4 |= {"checking_minutes", "early_closing", "sign_in", "ballot_audit", "paper"}
-OPTIONAL_5 = {"regime", "round"}  # only from version 5
+OPTIONAL_5 = {"regime", "round", "shuffled_names"}  # only from version 5
 LIMITS = {
     "manifest": 2**22,
     "drill": 2**26,

@@ -38,7 +38,7 @@ def test_js_client_passes_vector_and_client_unit_tests(monkeypatch) -> None:
     monkeypatch.setenv("EVOTE_SKIP_LONG_LOGS", "1")
     files = [
         CLIENT / "test" / f"{name}.test.js"
-        for name in ("vectors", "client", "audit", "credentials", "rankings")
+        for name in ("vectors", "client", "audit", "credentials", "rankings", "order")
     ]
     counts = run_tests(files, *FRUGAL)
     assert counts.pop("pass") > 250

@@ -8,9 +8,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
+from evote import Office
 from support.accessibility import axe, axe_faults  # noqa: F401 - a fixture
 from support.desk import upload
 from support.hosted_browser import browser_site
+from support.preference_election import shuffled_draft
 
 pytestmark = pytest.mark.e2e
 
@@ -36,6 +38,16 @@ def test_back_leaves_one_draft_and_a_table_gets_the_whole_width(browser: Browser
         with page.expect_navigation():
             page.locator("#table").set_input_files(upload("a.csv", b"Qui;Quoi;Mail\nRoy;x;roy@example.org\n"))
         assert page.locator(".table-preview").bounding_box()["width"] > 1000
+
+
+def test_preview_shuffles_the_names(browser: Browser, tmp_path: Path) -> None:
+    with browser_site(browser, tmp_path) as site:
+        Office.create(tmp_path / "elections" / "club", shuffled_draft(0))
+        page = site.prepare().page
+        page.add_init_script("crypto.getRandomValues = (array) => array.fill(0)")
+        page.goto(f"{site.address}/office/desk/elections/club/preview/")
+        expect(page.locator("#choice")).to_be_visible()
+        expect(page.locator(".ranked strong")).to_have_text([f"Option {number}" for number in (2, 3, 4, 1)])
 
 
 def test_copy_roll_and_revocation_are_accessible(browser: Browser, axe: Path, tmp_path: Path) -> None:  # noqa: F811

@@ -109,6 +109,14 @@ def test_rehearsal_copies_contests_and_bureau_and_lasts_a_week(at: Laptop) -> No
     assert made.origin != real.origin
 
 
+def test_rehearsal_and_preview_shuffle_the_names_if_the_election_does(at: Laptop) -> None:
+    office = at.open("board", QUESTION_TEMPLATES["board"](NOW))
+    assert not at.step("preview/").page.select("[data-shuffled], #choice[hidden]")
+    office.revise(office.draft.replace(shuffled_names=True))
+    assert _rehearsal_draft(office.draft).shuffled_names
+    assert at.step("preview/").page.select("#choice[hidden] [data-shuffled]")
+
+
 def test_deleting_draft_keeps_unrelated_election_named_like_its_rehearsal(at: Laptop) -> None:
     for name in ("club-rehearsal", "club"):
         at.open(name, QUESTION_TEMPLATES["board"](NOW))

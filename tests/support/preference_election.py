@@ -3,9 +3,9 @@
 
 from __future__ import annotations
 
-from evote.manifest import Draft, JudgmentRule, Option, Question, RankingRule
+from evote.manifest import Draft, JudgmentRule, MostVotesRule, Option, Question, RankingRule
 from evote.manifest.templates import sample_key_policy, template_draft
-from support.questions import contest, judgment, named, ranking
+from support.questions import contest, judgment, named, question, ranking
 
 GRADES = (
     "Exceptionnel", "Excellent", "Très bien", "Bien", "Assez bien", "Passable", "Médiocre", "Insuffisant",
@@ -43,3 +43,17 @@ def draft(opens: int, parameters: str = "toy-512", contests: int = len(CONTESTS)
         )
     asked = (mixed, ranked, graded)[:contests]
     return template_draft("Budget participatif", parameters, opens, 1, asked, sample_key_policy())
+
+
+def shuffled_draft(opens: int) -> Draft:
+    """Return a draft whose one ballot has people to tick, rank and grade in a random order, and a motion.
+
+    On the board, o2 is "None of the above".
+    """
+    board = question([1] * 9, "board", most=2, result=MostVotesRule.make(seats=2)).with_none_of_the_above(
+        "o2"
+    )
+    asked = contest(board, ranking(4, "order"), named("Yes", "No"), judgment(3, "merit"), id="mixed")
+    return template_draft("Club", "toy-512", opens, 1, [asked], sample_key_policy()).replace(
+        shuffled_names=True
+    )

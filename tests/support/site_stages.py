@@ -210,6 +210,11 @@ def _with_preferences(folder: Path, parameters: str = "toy-512") -> None:
     _make_accounts(folder)
 
 
+def _with_shuffled_names(folder: Path) -> None:
+    make_from_draft(folder, preference_election.shuffled_draft(OPENS), NO_SYNTHETIC_VOTERS)
+    _make_accounts(folder)
+
+
 def preferences_issuer() -> Issuer:
     """Return the issuer of the stage `preferences-letters`, in which Anna holds Hugo's proxy."""
     return Issuer(preference_election.draft(OPENS).origin, ["1001", "1002", "1003", "1004"], typed=["1001"])
@@ -253,6 +258,7 @@ _STEPS: dict[str, tuple[str, Callable[[Path], object]]] = {  # the stage before,
     "preferences": ("", _with_preferences),
     "preferences-full-size": ("", lambda folder: _with_preferences(folder, "evote-3072")),
     "preferences-letters": ("", _with_preferences_and_letters),
+    "shuffled": ("", _with_shuffled_names),
     "verdicts": ("", _with_verdicts),
     "verdicts-counted": ("verdicts", count),
 }

@@ -9,6 +9,7 @@ export { CouldNotCheck, DeviceError, Refused, ServiceError } from "./errors.js";
 export { verifyModulus } from "./key.js";
 export { findBallot, verifyInclusion } from "./log.js";
 export { explainError, explainVerdict } from "./messages.js";
+export { optionsToShow } from "./order.js";
 export { questionsOf } from "./questions.js";
 export { qrText, readCode, readReference, verifyReceipt } from "./reference.js";
 

@@ -155,7 +155,8 @@ const UNIT = object({
  * @property {string} title
  * @property {string[]} [details] The paragraphs of the text that is voted on.
  * @property {{ file: string, digest: string }} [attachment] A file with that text, beside the professions de foi.
- * @property {BallotList[]} options In the order to show them. Without any, nobody stands and nobody votes.
+ * @property {BallotList[]} options In the sealed order; see `optionsToShow`. Without any, nobody stands and nobody votes.
+ * @property {unknown[]} [drawing] Not empty if that order was drawn by lot.
  * @property {number} least A voter marks from `least` to `most` options.
  * @property {number} most
  * @property {boolean} blank Marking none is an answer of its own.
@@ -195,6 +196,7 @@ const UNIT = object({
  * @property {true} [early_closing] The bureau may bring the closing forward.
  * @property {"link"} [sign_in] A personal link alone signs a voter in.
  * @property {false} [ballot_audit] Voting pages offer no ballot audit.
+ * @property {true} [shuffled_names] Each voter sees people in a random order: see `optionsToShow`.
  * @property {PaperVoting} [paper] Whoever has not voted online may vote on paper.
  * @property {number} [proxy_limit] The most proxies that one elector may hold.
  * @property {"register" | "letters"} eligibility
@@ -240,6 +242,7 @@ const VOTING_OPTIONS = {
   sign_in: oneOf("link"),
   ballot_audit: (/** @type {unknown} */ value) => value === false,
 };
+const SHUFFLING = { shuffled_names: (/** @type {unknown} */ value) => value === true };
 const DECLARED = { regime: oneOf("own-rules", "fr-works-council", "fr-civil-service"), round: integer(1, 100) };
 
 /** @type {Kind<Manifest>} */
@@ -253,7 +256,7 @@ export const MANIFEST = new Kind(
     4: { ...ELECTION, contests: contests(4), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
     5: { ...ELECTION, contests: contests(5), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
   },
-  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED } },
+  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED, ...SHUFFLING } },
 );
 
 /** @typedef {{ index: number, id: string, name: string, role: string, key: string }} Trustee */

@@ -2,6 +2,7 @@ export { BackgroundClient } from "./background.js";
 export { Client } from "./client.js";
 export { Election } from "./election.js";
 export { verifyModulus } from "./key.js";
+export { optionsToShow } from "./order.js";
 export { questionsOf } from "./questions.js";
 export type Audited = import("./audit.js").Audited;
 export type Credential = import("./credential.js").Credential;

@@ -137,9 +137,13 @@ export type Question = {
         digest: string;
     } | undefined;
     /**
-     * In the order to show them. Without any, nobody stands and nobody votes.
+     * In the sealed order; see `optionsToShow`. Without any, nobody stands and nobody votes.
      */
     options: BallotList[];
+    /**
+     * Not empty if that order was drawn by lot.
+     */
+    drawing?: unknown[] | undefined;
     /**
      * A voter marks from `least` to `most` options.
      */
@@ -236,6 +240,10 @@ export type Manifest = {
      * Voting pages offer no ballot audit.
      */
     ballot_audit?: false | undefined;
+    /**
+     * Each voter sees people in a random order: see `optionsToShow`.
+     */
+    shuffled_names?: true | undefined;
     /**
      * Whoever has not voted online may vote on paper.
      */

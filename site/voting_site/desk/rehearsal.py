@@ -113,6 +113,7 @@ def _rehearsal_draft(draft: Draft, parameters: str = "") -> Draft:
     return copy.replace(
         sign_in=draft.sign_in if draft.permits("sign_in") else None,
         ballot_audit=draft.ballot_audit,
+        shuffled_names=draft.shuffled_names if draft.permits("shuffled_names") else None,
         contests=[_shortened(copy, contest) for contest in copy.contests],
     )
 

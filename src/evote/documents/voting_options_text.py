@@ -22,6 +22,11 @@ def describe_options_used(election: Election) -> Iterator[Phrase]:
         yield Phrase("Voters signed in by their personal link alone: whoever had the link could vote.")
     if election.ballot_audit is False:
         yield Phrase("Voters were not offered a ballot audit on a second device.")
+    if election.shuffled_names:
+        yield Phrase(
+            "Each voter saw individual candidates in a random order, unless their order was drawn by lot. In these "
+            "minutes, the order of the ballot is the sealed one."
+        )
     if election.checking_minutes:
         yield Phrase(
             "The rules gave electors {period} to check the closed box before the count. The public record cannot "

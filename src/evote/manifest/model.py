@@ -282,7 +282,7 @@ class Election(Document):
         Spec: MAN-20
         """
         if option == "shuffled_names":
-            return any(question.elects_people for question in self.questions.values())
+            return any(question.names_to_shuffle for question in self.questions.values())
         if option == "paper":
             return not any(question.preferential for question in self.questions.values())
         if option == "checking_minutes":

@@ -360,10 +360,15 @@ class Question(Part):
         return tuple(option for option in self.options if option.id != self.none_of_the_above)
 
     @property
-    def elects_people(self) -> bool:
-        """Whether voters tick, rank or grade candidates, and not lists, answers or proposals (MAN-23)."""
-        has_candidates = any(option.candidates for option in self.contenders)
-        return isinstance(self.result, _OrderingRule) and has_candidates
+    def names_to_shuffle(self) -> tuple[str, ...]:
+        """The ids of the options that `shuffled_names` puts in a random order: people or pairs, unless lots were drawn.
+
+        Spec: MAN-23
+        """
+        has_lists = any(len(option.candidates) > 2 for option in self.options)
+        if has_lists or self.drawing or not isinstance(self.result, _OrderingRule):
+            return ()
+        return tuple(option.id for option in self.options if option.candidates)
 
     @property
     def quorum_counts_people(self) -> bool:

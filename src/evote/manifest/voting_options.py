@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checking and describing an election's voting options and regime.
 
-Spec: MAN-20, MAN-21
+Spec: MAN-20, MAN-21, MAN-23
 """
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 from typing import Final
 
@@ -43,6 +44,29 @@ def verify_voting_options(election: Election) -> None:
             "sign_in",
             "In a works council or civil service election, a link alone cannot sign a voter in.",
         )
+    if election.shuffled_names:
+        _verify_shuffled_names(election)
+
+
+def _verify_shuffled_names(election: Election) -> None:
+    """Refuse a random order that would change nothing, or in which voters could not tell two candidates apart."""
+    if not election.permits("shuffled_names"):
+        raise refuse(
+            "MAN-23",
+            "shuffled_names",
+            "A random order needs an election of individual candidates whose order was not drawn by lot.",
+        )
+    for question in election.questions.values():
+        names = Counter(option.name for option in question.options if option.id in question.names_to_shuffle)
+        for name, times in names.items():
+            if times > 1:
+                raise refuse(
+                    "MAN-23",
+                    "shuffled_names",
+                    "Several candidates are called {name}. Voters could not tell them apart in a random order: add "
+                    "something to their names, such as a second first name.",
+                    name=name,
+                )
 
 
 def _verify_council_quorums(election: Election) -> None:
@@ -90,6 +114,10 @@ def describe_voting_options(election: Election) -> Iterator[Phrase]:
         yield Phrase("Voters sign in by their personal link alone: whoever gets the link can vote.")
     if election.ballot_audit is False:
         yield Phrase("Voters are not offered a ballot audit on a second device.")
+    if election.shuffled_names:
+        yield Phrase(
+            "Each voter sees individual candidates in a random order, unless their order was drawn by lot."
+        )
     if election.paper:
         if "station" in election.paper.channels:
             yield Phrase("Electors may also vote at a polling station.")

@@ -30,7 +30,7 @@ def pages(reading: RecordContents, language: str) -> list[str]:
 def eventful() -> RecordContents:
     """Every option is chosen; the vote closes early, is declared abandoned, and is counted all the same."""
     options = {"sign_in": "link", "ballot_audit": False, "checking_minutes": 15, "early_closing": True}
-    hosted = meeting("voting", [ACCOUNTS, RUN_OFF], **options)
+    hosted = meeting("voting", [ACCOUNTS, RUN_OFF], shuffled_names=True, **options)
     hosted.cast([Choice.from_text(text, hosted.office.draft.contests[0]) for text in TIED_VOTES])
     hosted.exchange.close_early(reason="Everybody has voted.")
     hosted.play("alice", "bruno")
@@ -48,6 +48,7 @@ def test_signed_page_states_results_options_and_ending(eventful: RecordContents)
         "Ada Roy: 3 votes",
         "brought forward from 15 January 2027 at 17:00 to 15 January 2027 at 9:05.",
         "The annex lists the incidents",
+        "Each voter saw individual candidates in a random order",
     ):
         assert sentence in first
     for text in (first, minutes(eventful).partition("Minutes of the count")[2]):

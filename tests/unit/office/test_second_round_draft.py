@@ -7,6 +7,7 @@ import pytest
 
 from evote.manifest import Draft, Question
 from evote.office.setup.second_round import second_draft
+from support.questions import question
 from support.sample_question_results import meeting, read, votes
 
 BOARD = Question.of_candidates("Board", ["Ada", "Bo"], seats=2), votes(5, 0)
@@ -41,3 +42,10 @@ def test_motion_without_quorum_goes_with_the_vacant_seats_and_a_decided_one_does
     asked = second((decided, votes(2, 3)), (motion, votes(5, 0)), BOARD).contests[0].questions
     assert ([one.title for one in asked], asked[0].result) == (["Statutes", "Board"], motion.result)
     assert second((motion, votes(5, 0))) is None
+
+
+def test_shuffled_names_are_kept_only_if_people_are_still_to_be_elected() -> None:
+    slates = question([3, 3], most=2, result=BOARD[0].result), votes(5, 0)
+    filled = BOARD[0], votes(5, 4)
+    assert second(slates, BOARD, version=5, shuffled_names=True).shuffled_names
+    assert second(slates, filled, version=5, shuffled_names=True).shuffled_names is None

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Vectors of format version 5: the regime and the round, and the unions' audience that follows from them."""
+"""Vectors of format version 5: shuffled names, the regime and the round, and the unions' audience that follows from them."""
 
 from __future__ import annotations
 
@@ -34,6 +34,10 @@ def _elections(file: VectorFile) -> None:
     file.reject("ENC-5", "it claims version 4", VERSION, 4)
     for other in (0, 101, "2"):
         file.reject("ENC-5", f"round is {other!r}", ["manifest", "round"], other)
+    accept("shuffled names", shuffled_names=True)
+    file.reject("ENC-5", "it claims version 4", VERSION, 4)
+    for other in (False, 1, "true"):
+        file.reject("ENC-5", f"shuffled_names is {other!r}", ["manifest", "shuffled_names"], other)
     accept("nothing that it adds")
 
 

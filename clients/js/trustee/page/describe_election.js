@@ -116,6 +116,7 @@ export function describeSettings(manifest) {
       [t("Votes are counted"), manifest.checking_minutes ? t("After voters have had {period} to check that their ballots are in the box", { period: period(manifest.checking_minutes) }) : manifest.paper ? t("After the paper vote") : t("At once, after the closing")],
       manifest.sign_in === "link" && [t("Signing in"), t("By the personal link alone: whoever gets a voter's link can sign in as that voter.")],
       manifest.ballot_audit === false && [t("Ballot audit"), t("Not offered: voters cannot test that their device encrypts what they chose.")],
+      manifest.shuffled_names && [t("Order of the names"), t("Each voter sees individual candidates in a random order, unless their order was drawn by lot.")],
       [t("Needed to count"), describePolicy(manifest.policy)],
       [t("Voting codes"), describeCodes(manifest)],
       manifest.proxy_limit !== undefined && [t("Most proxies that one elector may hold"), number(manifest.proxy_limit)],

@@ -229,7 +229,9 @@ if (one("#not-live")) keepUpToDate(one("#not-live"));
 
 // The preview behaves as the ballot does.
 if (one("#choice")) {
+  if (one("[data-shuffled]")) (await import("/static/site/choice-shuffle.js")).shuffleNames(one("#choice"));
   const choice = (await import("/static/site/choice.js")).choiceIn(one("#choice"));
+  one("#choice").hidden = false; // names must not move once they are seen
   one("#choice").addEventListener("submit", (event) => {
     event.preventDefault();
     if (!choice.check()) return;

@@ -226,7 +226,9 @@ def second_draft(
         changes["paper"] = paper.replace(
             opens=_two_weeks_later(paper.opens), ends=_two_weeks_later(paper.ends)
         )
-    return Draft.make(**{name: getattr(sealed, name) for name in Election.model_fields} | changes)
+    draft = Draft.make(**{name: getattr(sealed, name) for name in Election.model_fields} | changes)
+    # Only motions or lists may be left, and the sealing would then refuse the option (MAN-23).
+    return draft if draft.permits("shuffled_names") else draft.replace(shuffled_names=None)
 
 
 def _round_title(title: str, *, further: bool) -> Phrase:

@@ -84,6 +84,7 @@ def ballot_context(
         "voter_contest": ballot,
         "next": next((one for one in others if one.open), None),
         "weighted": served.manifest.is_weighted(ballot.contest.id),
+        "shuffled_names": served.manifest.shuffled_names,
         "last": is_last,
         "settings": settings,
     }

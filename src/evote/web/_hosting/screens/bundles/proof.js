@@ -1471,6 +1471,7 @@ var VOTING_OPTIONS = {
   sign_in: oneOf("link"),
   ballot_audit: (value) => value === false
 };
+var SHUFFLING = { shuffled_names: (value) => value === true };
 var DECLARED = { regime: oneOf("own-rules", "fr-works-council", "fr-civil-service"), round: integer(1, 100) };
 var MANIFEST = new Kind(
   "evote/manifest",
@@ -1482,7 +1483,7 @@ var MANIFEST = new Kind(
     4: { ...ELECTION, contests: contests(4), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") },
     5: { ...ELECTION, contests: contests(5), roll: WEIGHED_ROLL, eligibility: oneOf("register", "letters") }
   },
-  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED } }
+  { 3: OPTIONAL, 4: { ...OPTIONAL, ...VOTING_OPTIONS }, 5: { ...OPTIONAL, ...VOTING_OPTIONS, ...DECLARED, ...SHUFFLING } }
 );
 var KEYS = new Kind("evote/keys", {
   mode: MODE,

@@ -318,6 +318,25 @@ function revived({ name, message, check, subject, kind, status, passing }) {
   return name === "TypeError" ? new TypeError(message) : Object.assign(new Error(message), { name });
 }
 
+// clients/js/src/order.js
+var WORDS = 2 ** 32;
+function randomBelow(limit) {
+  for (; ; ) {
+    const [word] = crypto.getRandomValues(new Uint32Array(1));
+    if (word < WORDS - WORDS % limit) return word % limit;
+  }
+}
+function randomOrder(ids, kept2) {
+  const earlier = [...new Set(Array.isArray(kept2) ? kept2 : [])].filter((id) => ids.includes(id));
+  if (earlier.length === ids.length) return earlier;
+  const order2 = [...ids];
+  for (let last2 = order2.length - 1; last2 > 0; last2--) {
+    const other = randomBelow(last2 + 1);
+    [order2[last2], order2[other]] = [order2[other], order2[last2]];
+  }
+  return order2;
+}
+
 // src/evote/web/_hosting/screens/static/choice-text.js
 var find = (selector, within) => within.querySelector(selector);
 var all = (selector, within) => [...within.querySelectorAll(selector)];
@@ -341,10 +360,14 @@ function sentence(name, gaps = {}) {
 // src/evote/web/_hosting/screens/static/choice-order.js
 var [DRAG_THRESHOLD, SCROLL_MARGIN, SCROLL_STEP] = [6, 60, 8];
 var OrderEditor = class {
-  /** @param {(option: number, rank: number) => void} move See `Ranking.move`. */
-  constructor(panel, move) {
+  /**
+   * @param {string[]} ids Of the options, as the form shows them. An option's number is its index here.
+   * @param {(option: number, rank: number) => void} move See `Ranking.move`.
+   */
+  constructor(panel, ids, move) {
     Object.assign(this, { panel, move, list: find("dl", panel) });
-    this.items = [...document.importNode(find("template", panel).content, true).children];
+    const items = [...document.importNode(find("template", panel).content, true).children];
+    this.items = ids.map((id) => items.find((item) => item.dataset.item === id));
     for (const [option, item] of this.items.entries()) {
       for (const button of all("button", item)) button.addEventListener("click", () => this.#step(option, button));
       item.addEventListener("pointerdown", (event) => {
@@ -505,7 +528,8 @@ var Preferences = class {
 var Ranking = class extends Preferences {
   constructor(fieldset) {
     super(fieldset);
-    this.editor = new OrderEditor(find(".your-order", fieldset), (option, rank) => this.move(option, rank));
+    const ids = this.rows.map((row) => row.dataset.option);
+    this.editor = new OrderEditor(find(".your-order", fieldset), ids, (option, rank) => this.move(option, rank));
     this.update(this.numbers);
   }
   get numbers() {
@@ -603,10 +627,10 @@ var withoutGaps = (numbers) => numbers.map((one) => ranksIn(numbers).indexOf(one
 // src/evote/web/_hosting/screens/static/choice.js
 var choiceIn = (form2) => find(".question", form2) ? new Answers(form2) : new OneList(form2);
 var stateOf = (field) => field.matches("select") ? "selectedIndex" : "checked";
-var fieldsOf = (form2) => all("input, select", form2).map((field) => Number(field[stateOf(field)]));
-function restoreFields(form2, bytes) {
-  for (const [place, field] of all("input, select", form2).entries()) field[stateOf(field)] = bytes[place];
-  for (const box of all("input:checked", form2)) box.dispatchEvent(new Event("change", { bubbles: true }));
+var statesOf = (fields2) => fields2.map((field) => Number(field[stateOf(field)]));
+function restoreFields(fields2, bytes) {
+  for (const [place, field] of fields2.entries()) field[stateOf(field)] = bytes[place];
+  for (const box of fields2.filter((field) => field.checked)) box.dispatchEvent(new Event("change", { bubbles: true }));
 }
 var OneList = class {
   constructor(form2) {
@@ -722,6 +746,44 @@ var Question = class {
       if (box.checked) item.replaceChildren(element("s", item.textContent), " ", ...sentence("struck").childNodes);
     }
     return [sentence(struck.length ? "list-without" : this.says, { chosen, struck }), ...details];
+  }
+};
+
+// src/evote/web/_hosting/screens/static/choice-shuffle.js
+function shuffleNames(form2, kept2) {
+  const orders = {};
+  for (const fieldset of all("[data-shuffled]", form2)) {
+    const { id, shuffled } = fieldset.dataset;
+    const order2 = orders[id] = randomOrder(shuffled.split(" "), kept2?.[id]);
+    const rows = all("[data-option]", fieldset);
+    const people = order2.map((option) => rows.find((row) => row.dataset.option === option));
+    rows[0].parentElement.prepend(...people);
+    form2.reset();
+  }
+  return orders;
+}
+var KeptOrder = class {
+  /** @param {Storage} [storage] @param {string} place The site makes it of the voter and the contest; it names neither. */
+  constructor(storage2, place) {
+    this.storage = storage2;
+    this.name = `evote:order:${place}`;
+  }
+  read() {
+    try {
+      return JSON.parse(this.storage.getItem(this.name));
+    } catch {
+      return void 0;
+    }
+  }
+  /** @param {Record<string, string[]>} orders From `shuffleNames`. */
+  keep(orders) {
+    try {
+      if (Object.keys(orders).length) this.storage.setItem(this.name, JSON.stringify(orders));
+    } catch {
+    }
+  }
+  forget() {
+    this.storage?.removeItem(this.name);
   }
 };
 
@@ -1405,6 +1467,10 @@ var find5 = (selector, within = document) => within.querySelector(selector);
 var all2 = (selector) => document.querySelectorAll(selector);
 var settings = JSON.parse(find5("#settings").textContent);
 var form = find5("#choice");
+var fields = form && [...form.querySelectorAll("input, select")];
+var order = new KeptOrder(storage("sessionStorage"), settings.place);
+if (form) order.keep(shuffleNames(form, order.read()));
+if (settings.voted) order.forget();
 var choice = form && choiceIn(form);
 var revealing = [...all2("#choice, #recap, #opened")];
 var kiosk = document.body.classList.contains("kiosk");
@@ -1468,7 +1534,7 @@ async function listenToChoice() {
     find5(button)?.addEventListener("click", ({ detail }) => detail < 2 && controller[action]());
   const [carried] = await carriedOver;
   if (!carried) return;
-  restoreFields(form, carried.subarray(1));
+  restoreFields(fields, carried.subarray(1));
   resumeAtRecap = Boolean(carried[0]);
 }
 function review() {
@@ -1499,7 +1565,7 @@ async function changeLanguage(event) {
     delete document.body.dataset.keep;
   } else {
     draft.forget();
-    await draft.add(Uint8Array.of(part !== "choice", ...fieldsOf(form)));
+    await draft.add(Uint8Array.of(part !== "choice", ...statesOf(fields)));
   }
   location.assign(href);
 }
@@ -1527,6 +1593,7 @@ async function render() {
   find5("#evidence").hidden = !view2.offersFile;
   if (view2.part === "recap") drawRecap(stage, controller.place);
   show(view2.part);
+  if (view2.part === "receipt") order.forget();
   if (view2.part === "receipt" && kiosk) controller.taken();
   if (stage === "choosing" && resumeAtRecap) {
     resumeAtRecap = false;

@@ -7,10 +7,14 @@ import { all, element, find } from "./choice-text.js";
 const [DRAG_THRESHOLD, SCROLL_MARGIN, SCROLL_STEP] = [6, 60, 8];
 
 export class OrderEditor {
-  /** @param {(option: number, rank: number) => void} move See `Ranking.move`. */
-  constructor(panel, move) {
+  /**
+   * @param {string[]} ids Of the options, as the form shows them. An option's number is its index here.
+   * @param {(option: number, rank: number) => void} move See `Ranking.move`.
+   */
+  constructor(panel, ids, move) {
     Object.assign(this, { panel, move, list: find("dl", panel) });
-    this.items = [...document.importNode(find("template", panel).content, true).children];
+    const items = [...document.importNode(find("template", panel).content, true).children];
+    this.items = ids.map((id) => items.find((item) => item.dataset.item === id));
     for (const [option, item] of this.items.entries()) {
       for (const button of all("button", item)) button.addEventListener("click", () => this.#step(option, button));
       item.addEventListener("pointerdown", (event) => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
-// Rankings and judgments on the ballot's form (RNK-2). The fields hold the answer, and stay in the order of the ballot.
+// Rankings and judgments on the ballot's form (RNK-2). The fields hold the answer, and stay where they are first shown.
 
 import { OrderEditor } from "./choice-order.js";
 import { all, copy, element, find, sentence } from "./choice-text.js";
@@ -85,7 +85,8 @@ class Preferences {
 export class Ranking extends Preferences {
   constructor(fieldset) {
     super(fieldset);
-    this.editor = new OrderEditor(find(".your-order", fieldset), (option, rank) => this.move(option, rank));
+    const ids = this.rows.map((row) => row.dataset.option);
+    this.editor = new OrderEditor(find(".your-order", fieldset), ids, (option, rank) => this.move(option, rank));
     this.update(this.numbers);
   }
 

@@ -10,11 +10,11 @@ export const choiceIn = (form) => (find(".question", form) ? new Answers(form) :
 const stateOf = (field) => (field.matches("select") ? "selectedIndex" : "checked");
 
 /** Return a byte for each field of a form: as many whatever is chosen. */
-export const fieldsOf = (form) => all("input, select", form).map((field) => Number(field[stateOf(field)]));
+export const statesOf = (fields) => fields.map((field) => Number(field[stateOf(field)]));
 
-export function restoreFields(form, bytes) {
-  for (const [place, field] of all("input, select", form).entries()) field[stateOf(field)] = bytes[place];
-  for (const box of all("input:checked", form)) box.dispatchEvent(new Event("change", { bubbles: true }));
+export function restoreFields(fields, bytes) {
+  for (const [place, field] of fields.entries()) field[stateOf(field)] = bytes[place];
+  for (const box of fields.filter((field) => field.checked)) box.dispatchEvent(new Event("change", { bubbles: true }));
 }
 
 class OneList {

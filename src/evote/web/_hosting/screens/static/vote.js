@@ -3,7 +3,8 @@
 // The choice is encrypted here, and leaves this device in no other form.
 
 import { BackgroundClient } from "../client/index.js";
-import { choiceIn, fieldsOf, restoreFields } from "./choice.js";
+import { choiceIn, restoreFields, statesOf } from "./choice.js";
+import { KeptOrder, shuffleNames } from "./choice-shuffle.js";
 import { Controller } from "./controller.js";
 import { Kept, KeptCredential } from "./kept.js";
 import { auditCode, drawAuditCode, drawRecap } from "./recap.js";
@@ -18,6 +19,11 @@ const find = (selector, within = document) => within.querySelector(selector);
 const all = (selector) => document.querySelectorAll(selector);
 const settings = JSON.parse(find("#settings").textContent);
 const form = find("#choice"); // while ballots are taken
+/** In the sealed order, so that a choice that is carried over falls on the same names, in whatever order they are shown. */
+const fields = form && [...form.querySelectorAll("input, select")];
+const order = new KeptOrder(storage("sessionStorage"), settings.place);
+if (form) order.keep(shuffleNames(form, order.read()));
+if (settings.voted) order.forget();
 const choice = form && choiceIn(form);
 /** The parts that tell the choice. They leave the page when the ballot does, so that nobody who comes by sees it. */
 const revealing = [...all("#choice, #recap, #opened")];
@@ -96,7 +102,7 @@ async function listenToChoice() {
     find(button)?.addEventListener("click", ({ detail }) => detail < 2 && controller[action]());
   const [carried] = await carriedOver;
   if (!carried) return;
-  restoreFields(form, carried.subarray(1));
+  restoreFields(fields, carried.subarray(1));
   resumeAtRecap = Boolean(carried[0]);
 }
 
@@ -131,7 +137,7 @@ async function changeLanguage(event) {
     delete document.body.dataset.keep;
   } else {
     draft.forget();
-    await draft.add(Uint8Array.of(part !== "choice", ...fieldsOf(form)));
+    await draft.add(Uint8Array.of(part !== "choice", ...statesOf(fields)));
   }
   location.assign(href);
 }
@@ -160,6 +166,7 @@ async function render() {
   find("#evidence").hidden = !view.offersFile;
   if (view.part === "recap") drawRecap(stage, controller.place);
   show(view.part);
+  if (view.part === "receipt") order.forget();
   if (view.part === "receipt" && kiosk) controller.taken();
   if (stage === "choosing" && resumeAtRecap) {
     resumeAtRecap = false;
