@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The desk's page of electors: pasting or uploading their table, choosing its columns and rules, and correcting its rows."""
+"""The desk's page of electors: pasting or uploading them, choosing columns and rules, and correcting rows."""
 
 from __future__ import annotations
 
