@@ -32,6 +32,7 @@ from voting_site.pages.candidate_and_motion_downloads import printed_lists, prof
 
 _BALLOT = "scrutins/<slug:election>/<slug:contest>"
 
+handler400 = "voting_site.desk.oversized_form.bad_request"
 handler500 = "voting_site.pages.views.server_error"
 urlpatterns = [
     path("", views.home, name="home"),

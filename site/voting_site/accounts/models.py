@@ -114,6 +114,12 @@ def active_accounts() -> QuerySet[Account]:
     return vote_accounts().exclude(identifier=None).select_related("user")
 
 
+def name_of_addressee(account: Account) -> str:
+    """Return the name that tells who a message is for, since two voters may share a mailbox; "" if there is none."""
+    name = account.user.get_full_name()
+    return "" if name.lower() == account.user.email.lower() else name
+
+
 def by_last_name(accounts: QuerySet[Account]) -> QuerySet[Account]:
     """Sort accounts. A whole name goes by its last word, unless it begins with one in capitals, as «ROY Ada» does."""
     name = "user__last_name"

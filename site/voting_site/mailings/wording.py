@@ -19,7 +19,7 @@ from evote.web._hosting.screens.paper_notices import PaperNotices
 from evote.web._hosting.screens.restore_notices import restore_notice
 from evote.web._hosting.screens.time_formatting import from_timestamp
 from evote.web._hosting.served_election import ELECTION_FAILURES
-from voting_site.accounts.models import Account
+from voting_site.accounts.models import Account, name_of_addressee
 from voting_site.accounts.number_labels import number_label_of
 from voting_site.accounts.voter_usernames import full_name_of, username_of, voter_id
 from voting_site.bilingual_settings import in_language
@@ -153,7 +153,7 @@ def _closing_hours(*, after: str = "") -> _ByChannel:
 
 
 def _routes(mailing: Mailing, account: Account, letterhead: Letterhead, wording: _Wording) -> list[Route]:
-    name = account.user.get_full_name()  # two voters may share a mailbox
+    name = name_of_addressee(account)
     heading = _lines("" if wording.lead else letterhead.event, name and _("For %(name)s") % {"name": name})
     body = "\n\n".join(filter(None, (heading, *wording.lead, mailing.text, *wording.paragraphs)))
     subject = mailing.subject or wording.subject

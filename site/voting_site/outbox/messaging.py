@@ -13,7 +13,7 @@ from django.db import DatabaseError
 from django.utils.translation import gettext as _
 
 from voting_site import sql
-from voting_site.accounts.models import Account, SignInCode
+from voting_site.accounts.models import Account, SignInCode, name_of_addressee
 from voting_site.outbox import queue
 from voting_site.outbox.content import Route
 from voting_site.outbox.letterhead import Letterhead
@@ -78,7 +78,7 @@ def send_identifier(account: Account | None, limit_key: str, link: str = "") -> 
         )
         if link:
             topic, text = _("Your personal link"), f"{link}\n\n{link_warning()}"
-        if account.user.email and (name := account.user.get_full_name()):  # two voters may share a mailbox
+        if account.user.email and (name := name_of_addressee(account)):
             text = _("For %(name)s") % {"name": name} + f"\n\n{text}"
         routes = letterhead.routes(account, topic, text)[:1]
     queue.enqueue(routes, Priority.REQUESTED, limit_key=limit_key)

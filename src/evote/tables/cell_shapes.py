@@ -15,6 +15,7 @@ Sample = Sequence[Sequence[str]]
 _LONGEST: Final = 300
 _PLAIN_ADDRESS: Final = r"[^\s@,;<>]+@[^\s@,;<>.]+\.[^\s@,;<>]+"
 _ADDRESS: Final = re.compile(f"{_PLAIN_ADDRESS}|[^<>@]*<{_PLAIN_ADDRESS}>")
+_MISTYPED_ADDRESS: Final = re.compile(r"[^\s@]+@[^@]*|[^:]*[^\s:]@\S+|[^:]*\w\.[a-z]{2,}")
 _DATE: Final = re.compile(r"[0-9]{1,4}([-/.])[0-9]{1,2}\1[0-9]{2,4}([ T].*)?")
 _PHONE: Final = re.compile(r"[+0]([ ./()-]*[0-9]){9,15}")
 _NUMBER: Final = re.compile("[0-9]+([.,][0-9]+)?")
@@ -53,6 +54,11 @@ DATA: Final = frozenset({Shape.ADDRESS, Shape.DATE, Shape.PHONE, Shape.NUMBER, S
 def is_address(cell: str) -> bool:
     """Tell whether a cell is one email address, perhaps after a name."""
     return "@" in cell and len(cell) <= _LONGEST and bool(_ADDRESS.fullmatch(cell.strip()))
+
+
+def resembles_address(cell: str) -> bool:
+    """Tell whether a cell is an email address with a typing mistake, rather than a heading or a title."""
+    return len(cell) <= _LONGEST and bool(_MISTYPED_ADDRESS.fullmatch(cell.strip()))
 
 
 def shape_of(cell: str) -> Shape:

@@ -17,6 +17,7 @@ from evote.tables.cell_shapes import (
     column_samples,
     is_address,
     is_summary,
+    resembles_address,
     shape_of,
 )
 from evote.tables.column_evidence import judge_columns
@@ -165,15 +166,18 @@ def _start_by_shapes(top: Sequence[_Row], fullest: _Start) -> _Start:
     person = next((index for index in indices if is_certain(index) and (is_full(index) or fits(index))), None)
     if person is not None and (person <= fullest.first or any(shape.shape in DATA for shape in shapes)):
         # Above the first certain person may be others without an address, and then a heading or a title.
+        is_unclear = False
         for index in reversed(indices[: indices.index(person)]):
             is_next = top[index][0] + 1 == top[person][0]
             if is_next and fits(index) and 2 * _filled(top[index][1]) >= usual:
                 person = index
+            elif is_next and is_full(index) and _has_mistyped_address(top[index][1], shapes):
+                person, is_unclear = index, True
             elif is_full(index) and (is_next or usual > 1) and not any(map(is_address, top[index][1])):
                 return _Start(index, 1, top[index][1], is_unclear=True)
             else:
                 break
-        return _Start(person, 0, [])
+        return _Start(person, 0, [], is_unclear=is_unclear)
     full = [
         index
         for index in indices
@@ -201,6 +205,13 @@ def _has_whole_name(cells: Sequence[str], shapes: Sequence[ColumnSample]) -> boo
     )
 
 
+def _has_mistyped_address(cells: Sequence[str], shapes: Sequence[ColumnSample]) -> bool:
+    return any(
+        shape.shape is Shape.ADDRESS and resembles_address(cell)
+        for shape, cell in zip(shapes, cells, strict=False)
+    )
+
+
 def _has_data(cells: Sequence[str], shapes: Sequence[ColumnSample]) -> bool:
     return any(
         shape.shape in DATA and shape_of(cell) in DATA for shape, cell in zip(shapes, cells, strict=False)
@@ -209,6 +220,8 @@ def _has_data(cells: Sequence[str], shapes: Sequence[ColumnSample]) -> bool:
 
 def _is_like_people(cells: Sequence[str], shapes: Sequence[ColumnSample], header: Header) -> bool:
     """Tell whether a row above the table is written like its people, as when the headings were sorted in with them."""
+    if not header.has_headings and _filled(cells) == 1 and any(map(is_address, cells)):
+        return True  # the first of a list in which only some have a name
     is_named = cell_at(cells, header.place_of("name"))
     fits = _width(cells) <= len(shapes) and all(map(ColumnSample.fits, shapes, cells))
     has_more = _has_data(cells, shapes) or cell_at(cells, header.place_of("first_name"))

@@ -65,6 +65,25 @@ def test_voter_file_of_another_program_is_read_as_it_is(content, voters):
     assert (found, reader.is_unclear, reader.lines.doubts) == (voters, False, [])
 
 
+@pytest.mark.parametrize(
+    ("content", "expected"),
+    [
+        ("mailto:a@x.org\nmailto:b@x.org\n", ["a@x.org", "b@x.org"]),
+        ("Ada Roy a@x.org\nBo Rey b@x.org\nc@x.org\n", ["Ada Roy", "Bo Rey", "c@x.org"]),
+        ("Ada Roy, a@x.org\nb@x.org\nc@x.org\n", ["Ada Roy", "b@x.org", "c@x.org"]),
+        ("Contact: s@x.org\nb@x.org\nc@x.org\n", ["b@x.org", "c@x.org"]),
+    ],
+)
+def test_list_of_addresses_may_give_some_names(content, expected):
+    assert names(content) == expected
+
+
+def test_first_member_of_a_list_is_no_heading_or_title():
+    with pytest.raises(ParameterError, match=r"line 1: 'a\.x\.org' is not one email address"):
+        read("a.x.org\nb@x.org\nc@x.org\n")
+    assert doubts("a@x.org\nBo Rey,b@x.org\nCy Li,c@x.org\n") == [(1, "person_above")]
+
+
 def test_weight_far_down_a_list_of_addresses_is_read():
     voters, _ = read("".join(f"v{number}@x.org\n" for number in range(150)) + "z@x.org,,4\n")
     assert (len(voters), voters[-1][2]) == (151, 4)

@@ -23,6 +23,7 @@ _LAPTOP_ROUTES = [
 ]
 _PATTERNS = [path(route, view, name=name) for route, view, name in (*COMMON_ROUTES, *_LAPTOP_ROUTES)]
 urlpatterns = [path("", include((_PATTERNS, "desk")))]
+handler400 = "voting_site.desk.oversized_form.bad_request"
 
 
 def handler404(request: HttpRequest, exception: Exception) -> HttpResponse:

@@ -52,15 +52,17 @@ def electors_page(request: HttpRequest, status: ElectionStatus, context: dict[st
     """Handle the page for uploading and correcting the voters' spreadsheet; return whether this setup step is done."""
     desk_election, is_done = status.desk_election, False
     is_first = not is_file(desk_election.desk_path(voter_import.IMPORTED_FILE))
+    typed = request.POST.get(pasted_voters.FIELD)
     try:
         if request.POST:
             make_folder(desk_election.desk_path(""), mode=0o700)
             with hold_lock(desk_election.desk_path("electors.lock")):  # a long reading invites a second click
                 is_done = _handle(request, desk_election)
+        typed = None
     finally:
         context |= {} if is_done else _context(desk_election)
-        if pasted_voters.FIELD in request.POST:  # also if it was refused
-            context["pasted"] = request.POST[pasted_voters.FIELD]
+        if typed is not None:  # it was refused before it could be stored
+            context["pasted"] = typed
     is_new = "table" in request.FILES or pasted_voters.FIELD in request.POST
     if is_done := is_done or (is_first and is_new and _announce_roll(request, context)):
         voter_upload.discard(desk_election)
@@ -156,7 +158,7 @@ def _context(desk_election: DeskElection) -> dict[str, Any]:
     context = {
         "colleges": _colleges(desk_election.election),
         "table": table,
-        "pasted": voter_import.as_pasted(desk_election),
+        "pasted": voter_import.box_text(desk_election, table, is_pending=pending is not None),
         "has_rules": bool(rules),
         "rule_columns": list(EligibilityRules.read(rules).headings.values()) if rules else [],
         "rules_differ": table and table.rules != rules,

@@ -24,7 +24,8 @@ _MAILTO: Final = re.compile(r"(?i)\bmailto:")
 _LABEL: Final = re.compile(r"(?i)^ *+(?:(?:to|cc|bcc|cci|à|a|pour) ?:|[-–*•·] |[0-9]{1,4}[.)] )")
 _TOKEN: Final = re.compile(r'"(?:[^"\\]|\\.){0,200}+"|<[^<>,;]{0,300}+>|[,;\t]| +|[^ ,;\t<>"]+|.')
 _SEPARATOR: Final = re.compile("[,;\t]")
-_BRACKETS: Final = ("<>", "()", "[]", '""', "''")
+_BRACKETS: Final = ("<>", "()", "[]", '""', "''", "“”")
+_OUTLOOK_LINK: Final = re.compile(r"<([^<> ]{1,254}+)<\1>>")
 _PUNCTUATION: Final = " ,;\t:-–—"
 _LIKE_DOMAIN: Final = re.compile(r"\w\.[a-z]{2,}\b")
 
@@ -48,7 +49,7 @@ def is_table(lines: Sequence[str]) -> bool:
     for line in sample[:5]:  # a title may stand above the headings
         if "@" not in line and not _is_list_heading(line):
             header = Header(1, _cells(line), [*ROLL_COLUMNS, EMAIL, PHONE])
-            if len(header.positions) + len(header.substituted) > 1 and len(header.headings) > 1:
+            if len(header.headings) > 1 and len(header.positions) >= (1 if "\t" in line else 2):
                 return True
     return 2 * sum(map(_has_more_columns, sample)) >= len(sample) > 0
 
@@ -92,14 +93,20 @@ def read_list(lines: Sequence[str]) -> Iterator[Entry]:
 def _tokens(line: str) -> list[str]:
     """Split a line into quoted names, addresses, words and separators."""
     tokens: list[str] = []
-    for token in _TOKEN.findall(line):
+    for token in _TOKEN.findall(_OUTLOOK_LINK.sub(r"<\1>", line)):
         # For somebody without a name, mail programs write «ada@example.org <ada@example.org>».
         if token[0] == "<" and "@" in token:
             last = len(tokens) - 1 - (bool(tokens) and tokens[-1][0] == " ")
-            if last >= 0 and _unwrapped(tokens[last]).lower() == _unwrapped(token).lower():
+            if last >= 0 and _is_placeholder(tokens[last], token):
                 del tokens[last:]
         tokens.append(token)
     return tokens
+
+
+def _is_placeholder(name: str, address: str) -> bool:
+    """Tell whether what stands before an address in angle brackets is an address in the place of a name."""
+    is_quoted_address = name[0] == '"' and name.count("@") == 1 and not re.search("[ ,;\t]", name)
+    return (is_quoted_address and "<" not in name) or _unwrapped(name).lower() == _unwrapped(address).lower()
 
 
 def _unwrapped(token: str) -> str:
@@ -112,7 +119,7 @@ def _unwrapped(token: str) -> str:
 def _is_address(token: str) -> bool:
     """Tell whether a token stands for an address, even a mistyped one."""
     if token[0] == '"':
-        return "@" in token and " " not in token
+        return "@" in token and not re.search("[ ,;\t<]", token)
     return "@" in token or (token[0] == "<" and len(token) > 1)
 
 
@@ -139,7 +146,7 @@ def _name_and_address(tokens: list[str]) -> tuple[str, str]:
     place = next((place for place, token in enumerate(tokens) if _is_address(token)), None)
     if place is None:
         return "", whole
-    address = _unwrapped(tokens[place])
+    address = _unwrapped(tokens[place]) or tokens[place]
     before, after = "".join(tokens[:place]), "".join(tokens[place + 1 :])
     names = [name for side in (before, after) if (name := side.strip(_PUNCTUATION))]
     if not names:
@@ -149,7 +156,7 @@ def _name_and_address(tokens: list[str]) -> tuple[str, str]:
         return "", whole
     if not is_delimited and _may_be_cut(before, address, after):
         return "", whole
-    return _plain_name(names[0][:_LONGEST]), address
+    return _plain_name(names[0][:_LONGEST].replace(f"({address})", "") or address), address
 
 
 def _hides_address(tokens: list[str], place: int, *, is_delimited: bool) -> bool:
@@ -157,6 +164,8 @@ def _hides_address(tokens: list[str], place: int, *, is_delimited: bool) -> bool
     start = place
     while is_delimited and start and not _SEPARATOR.fullmatch(tokens[start - 1]):
         start -= 1  # as in «ada.roy <ada@example.org>»
+    if "@" in "".join(tokens[start:place]).replace(f"({_unwrapped(tokens[place])})", ""):
+        return True
     return any(_LIKE_DOMAIN.search(token) or "@" in token for token in tokens[:start] + tokens[place + 1 :])
 
 
@@ -165,7 +174,7 @@ def _may_be_cut(before: str, address: str, after: str) -> bool:
     neighbours = (re.search(r"([^ ,;\t]+)[ ,;]$", before[-60:]), re.match(r"[ ,;]([^ ,;\t]+)", after[:60]))
     own = plain_words(address[:_LONGEST].partition("@")[0])
     return any(
-        found and found[1][0].islower() and not set(plain_words(found[1])) <= set(own) for found in neighbours
+        found and found[1].islower() and not set(plain_words(found[1])) <= set(own) for found in neighbours
     )
 
 

@@ -10,7 +10,7 @@ from django.utils.translation import ngettext
 
 from evote.errors import ParameterError
 from voting_site.desk.election_folders import DeskElection
-from voting_site.desk.roll import voter_import
+from voting_site.desk.roll import voter_import, voter_upload
 from voting_site.desk.roll.voter_spreadsheet_parsing import RowError, VoterTable, check_rows, full_name
 from voting_site.form_validation import FormError
 
@@ -23,7 +23,7 @@ class Obstacles(NamedTuple):
     Attributes:
         errors: The invalid lines, which the organiser corrects in the box or the file.
         needs_page: Whether there is a question that only the page of electors asks: on columns, doubtful lines,
-            colleges, weights, dates or rules.
+            colleges, weights, dates or rules. That page also names the lines that were left out.
         leaving: The present electors whom the table lacks; `import_table` needs `agreed` to remove them.
     """
 
@@ -43,7 +43,8 @@ def obstacles(desk_election: DeskElection, table: VoterTable, field_id: str) -> 
         return question
     if errors:
         return Obstacles(line_errors(table, errors, field_id), needs_page=False, leaving=[])
-    if not prepared.roll.entries:
+    preview = voter_upload.preview(desk_election)
+    if not prepared.roll.entries or (preview and preview.report.left_out):
         return question
     leaving = voter_import.removed_voters(desk_election, voter_import.without_excluded(table, prepared))
     return Obstacles([], needs_page=False, leaving=leaving)

@@ -13,9 +13,14 @@ from itertools import count
 from typing import Final
 
 from evote.frontend.tables import FIRST_VOTER_NUMBER
-from evote.frontend.text import name_key
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
-from voting_site.desk.roll.voter_spreadsheet_parsing import Row, VoterTable, full_name, name_and_contacts
+from voting_site.desk.roll.voter_spreadsheet_parsing import (
+    Row,
+    VoterTable,
+    comparable_name,
+    full_name,
+    name_and_contacts,
+)
 
 _FILE: Final = "issued-numbers.json"
 _FIELDS: Final = ("voter_id", "name", "first_name", "email", "phone")
@@ -42,7 +47,7 @@ def renumbered(desk_election: DeskElection, table: VoterTable) -> VoterTable:
 def with_numbers(desk_election: DeskElection, rows: dict[str, Row], taken: set[str]) -> dict[str, Row]:
     """Number rows: with a person's issued number unless it is `taken`, and otherwise with one that nobody has had."""
     known, numbers = issued(desk_election), dict[str, str]()
-    for identify in (name_and_contacts, _name):
+    for identify in (name_and_contacts, comparable_name):
         used = taken | set(numbers.values())
         free = _unique({number: row for number, row in known.items() if number not in used}, identify)
         waiting = _unique({line: row for line, row in rows.items() if line not in numbers}, identify)
@@ -58,12 +63,8 @@ def renamed(desk_election: DeskElection, rows: Iterable[Row]) -> list[str]:
     return [
         f"{row['voter_id']} ({full_name(first)} → {full_name(row)})"
         for row in rows
-        if (first := known.get(row["voter_id"])) and _name(first) != _name(row)
+        if (first := known.get(row["voter_id"])) and comparable_name(first) != comparable_name(row)
     ]
-
-
-def _name(row: Row) -> object:
-    return name_key(full_name(row))
 
 
 def _unique(rows: dict[str, Row], identify: Callable[[Row], object]) -> dict[object, str]:

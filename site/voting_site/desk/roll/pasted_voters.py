@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 
 from evote.errors import ParameterError
 from evote.frontend.tables import TableReader, column_letter, write_table
+from evote.frontend.text import collect_notices
 from evote.manifest import Election
 from evote.web._hosting.screens.page_locale import language
 from voting_site.desk.roll import address_list
@@ -76,10 +77,11 @@ def as_text(table: VoterTable, election: Election) -> str | None:
         else:
             text = _as_cells(table, rows, columns)
         lines = address_list.clean_lines(text)
-        if address_list.is_table(lines):
-            again = read_table("", TableReader(cells_as_file(lines)), election, table.rules)
-        else:
-            again = read_list(lines, election, table.rules)
+        with collect_notices():  # they were shown at the import
+            if address_list.is_table(lines):
+                again = read_table("", TableReader(cells_as_file(lines)), election, table.rules)
+            else:
+                again = read_list(lines, election, table.rules)
     except (FormError, ParameterError):
         return None
     is_same = _filled_cells(again) == rows and _numbering(again) == _numbering(table)
@@ -92,7 +94,10 @@ def _as_cells(table: VoterTable, rows: Sequence[Row], columns: set[str]) -> str:
         french, _bar, english = table.number_name.partition(" | ")
         labels["voter_id"] = french if language() == "fr" else english
     shown = [column for column in labels if column in columns]
-    lines = [[str(labels[column]) for column in shown], *([row.get(c, "") for c in shown] for row in rows)]
+    lines = [
+        [str(labels[column]) for column in shown],
+        *([row.get(column, "") for column in shown] for row in rows),
+    ]
     return "\n".join(map("\t".join, lines))
 
 

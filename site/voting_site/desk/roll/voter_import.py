@@ -22,7 +22,6 @@ from evote.box.stores import RegisteredVoter
 from evote.errors import ParameterError
 from evote.frontend.files import is_file, remove_file
 from evote.frontend.tables import BadLine, PreparedRoll, RollBuilder, name_parts, postal_address, read_id
-from evote.frontend.text import name_key
 from evote.record import MAX_VOTER_ID_LENGTH
 from voting_site.accounts.account_numbers import doctor_numbers
 from voting_site.accounts.contact_validation import mail_address
@@ -37,6 +36,7 @@ from voting_site.desk.roll.voter_spreadsheet_parsing import (
     VoterTable,
     address_of,
     check_rows,
+    comparable_name,
     full_name,
     roll_cells,
 )
@@ -61,9 +61,15 @@ def as_pasted(desk_election: DeskElection) -> str | None:
 
     It is "" while there are no electors, and None if the box cannot show them without loss.
     """
-    if pending := pending_table(desk_election):
-        return pending.pasted or None
-    if table := imported_table(desk_election):
+    pending = pending_table(desk_election)
+    return box_text(desk_election, pending or imported_table(desk_election), is_pending=pending is not None)
+
+
+def box_text(desk_election: DeskElection, table: VoterTable | None, *, is_pending: bool) -> str | None:
+    """Return `as_pasted` for the pending or the imported table, which a page has loaded already."""
+    if table and is_pending:
+        return table.pasted or None
+    if table:
         return pasted_voters.as_text(table, desk_election.election)
     return None if Office(desk_election.folder).voters() else ""
 
@@ -127,7 +133,7 @@ def removed_voters(desk_election: DeskElection, table: VoterTable) -> list[str]:
     gone, new = list(before.rows.values()), list(table.rows.values())
     if not (table.numbered or before.numbered):
         gone, new = _unmatched(gone, new, itemgetter("voter_id"))
-    for identify in (_name_and_address, _name, address_of):
+    for identify in (_name_and_address, comparable_name, address_of):
         gone, new = _unmatched(gone, new, identify)
     return list(map(full_name, gone))
 
@@ -150,12 +156,8 @@ def _unmatched(
     return gone, [row for rows in waiting.values() for row in rows]
 
 
-def _name(row: Row) -> object:
-    return name_key(full_name(row))
-
-
 def _name_and_address(row: Row) -> object:
-    return _name(row), address_of(row)
+    return comparable_name(row), address_of(row)
 
 
 def discard_pending(desk_election: DeskElection) -> None:

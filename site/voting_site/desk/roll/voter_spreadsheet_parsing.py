@@ -37,7 +37,7 @@ from evote.frontend.tables import (
     whole_name,
     write_table,
 )
-from evote.frontend.text import plain_words
+from evote.frontend.text import name_key, plain_words
 from evote.manifest import Election
 from voting_site.accounts.account_numbers import ORDRE_HEADING, RPPS, RPPS_HEADING
 from voting_site.accounts.contact_validation import (
@@ -302,6 +302,12 @@ def full_name(row: Row) -> str:
 def address_of(row: Row) -> str:
     """Return a voter's email address for comparison: in lower case, without a name or `mailto:` around it."""
     return row.get("email", "").lower().rpartition("<")[2].removesuffix(">").removeprefix("mailto:")
+
+
+def comparable_name(row: Row) -> object:
+    """Return a voter's name in any spelling. An address in its place is kept whole, since its order and punctuation count."""
+    name = full_name(row)
+    return name.lower() if is_nameless(row) else name_key(name)
 
 
 def name_and_contacts(row: Row) -> object:

@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import Any, Final
 
 from evote.errors import ParameterError
-from evote.frontend.files import is_file, read_bounded, remove_file, write_durably
+from evote.frontend.files import is_file, make_folder, read_bounded, remove_file, write_durably
 from evote.frontend.tables import MAX_ROLL_BYTES, EligibilityRules, TableReader
 from voting_site.desk.column_menus import TablePreview
 from voting_site.desk.election_folders import DeskElection, read_json, write_json
@@ -27,6 +27,7 @@ _RULES: Final = "electors-rules.json"
 
 def read(desk_election: DeskElection, name: str, data: bytes, **options: Any) -> VoterTable:
     """Read a file with the present rules, and keep it. `options` are those of `TableReader`."""
+    make_folder(desk_election.desk_path(""), mode=0o700)
     progress_file = desk_election.desk_path(_PROGRESS)
     reader = TableReader(
         data, progress=lambda _what, done, total: write_json(progress_file, done / total), **options

@@ -29,6 +29,7 @@ _NO_SEPARATOR: Final = "\x1f"
 _NO_PUNCTUATION: Final = re.compile(r";(?=\S)|(?<=\D),(?=\d)|[,;](?= ?[^\s,;@]+@)")
 # Where semicolons separate recipients, a comma may be part of a name, as in «Roy, Ada <ada@example.org>».
 _RECIPIENTS: Final = (re.compile(r'(?:"[^"]*"|[^,;])++'), re.compile(r'(?:"[^"]*"|[^;])++'))
+_NAMED_ADDRESS: Final = re.compile(r'([^\W\d_][^\d@,;|\t<>":]{0,150}?)(,? |,)([^\s@,;|<>"]+@[^\s@,;|<>"]+)')
 _QUOTED_RECIPIENT: Final = re.compile(r'(?m)^"[^"\n]{1,200}" <[^\s"<>]{3,254}>$')
 
 
@@ -85,9 +86,36 @@ def _with_one_voter_to_a_line(text: str) -> str:
             addresses = [item.strip() for item in recipient.findall(text) if item.strip()]
             if all(map(is_address, addresses)):
                 return "\n".join(map(_recipient_as_cell, addresses))
+    if _is_mixed_list(text):
+        return "".join(map(_with_bracketed_address, io.StringIO(text)))
     if '" <' in text:
         return _QUOTED_RECIPIENT.sub(lambda line: _recipient_as_cell(line[0]), text)
     return text
+
+
+def _is_mixed_list(text: str) -> bool:
+    """Tell whether each line is one address, some after a name, in a way that makes no columns."""
+    has_names = is_irregular = False
+    for number, line in enumerate(filter(None, map(str.strip, io.StringIO(text)))):
+        named = _named_address(line)
+        if not (named or (is_address(line) and not re.search('[,;|\t"]', line))):
+            return False
+        has_comma = named is not None and "," in named[2]
+        # The first line alone proves nothing: a title may give the secretary's address.
+        has_names |= has_comma or (named is not None and number > 0)
+        is_irregular |= number > 0 and not has_comma
+    return has_names and is_irregular
+
+
+def _named_address(line: str) -> re.Match[str] | None:
+    """Match «Ada Roy ada@example.org», but not «ada roy@example.org», which may be one mistyped address."""
+    found = _NAMED_ADDRESS.fullmatch(line) if line[:1].isupper() else None
+    return found if found and is_address(found[3]) else None
+
+
+def _with_bracketed_address(line: str) -> str:
+    named = _named_address(line.strip())
+    return f"{named[1].strip()} <{named[3]}>\n" if named else line
 
 
 def _recipient_as_cell(recipient: str) -> str:

@@ -86,7 +86,7 @@ class Doubles:
         return [
             entries[0].name
             for entries in self._namesakes(ignored)
-            if len({entry.address for entry in entries} - {""}) > 1
+            if len({entry.address for entry in entries} - {""}) > 1 and "@" not in entries[0].name
         ]
 
     def _namesakes(self, ignored: Collection[int]) -> Iterator[list[Entry]]:

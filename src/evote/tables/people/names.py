@@ -25,6 +25,7 @@ def name_parts(first_name: str, name: str) -> tuple[str, str]:
     """Return a person's first and last name. `name` may begin with the first name, or be `Name <address>`."""
     if name.endswith(">") and (found := _NAME_AND_ADDRESS.fullmatch(name)):
         name = found[1] or found[2]
+    name = name.removeprefix("mailto:")
     return first_name, name.removeprefix(f"{first_name} ") if first_name else name
 
 
