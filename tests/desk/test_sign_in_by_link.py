@@ -197,7 +197,7 @@ def test_rehearsal_and_letter_have_links_that_work_only_in_their_vote(site: Site
     made_up = desk.page.select_one("#trial a")["href"]
     assert "Confirm my vote" in redeem(site, made_up).text
     desk.step("review/").press(SUBMIT)
-    site.tick()
+    assert "Download the voter IDs" in site.look().text  # M7 has no address
     with pypdfium2.PdfDocument(
         voter_page(site, "M7").press("Download the letter").response.content
     ) as letter:
