@@ -35,12 +35,12 @@ def hours_from_now() -> dict[str, str]:
 
 def prepare(at: Desk) -> None:
     at.begin("association", TITLE)
-    for button in ("Add a yes-or-no question", "Add an election of people", "Add something to grade"):
+    for button in ("Add an election of people", "Add something to grade"):
         at.press(button)
-    titles = ("Comptes ?", "Comité", "Statuts ?", "Trésorier", "Courts")
-    at.fill({f"b0-{number}-title": title for number, title in enumerate(titles)})
+    at.fill({"b0-motions": "Comptes ?\nStatuts ?", "b0-1-after": 1})
+    at.fill({"b0-1-title": "Comité", "b0-2-title": "Trésorier", "b0-3-title": "Courts"})
     at.save(
-        {"b0-1-lines": "Ada Roy\nBo Duc", "b0-1-seats": 1, "b0-3-lines": "Cy Lys\nDi Val", "b0-3-seats": 1}
+        {"b0-1-lines": "Ada Roy\nBo Duc", "b0-1-seats": 1, "b0-2-lines": "Cy Lys\nDi Val", "b0-2-seats": 1}
     )
     at.save(hours_from_now()).read(electors_table("lists"))
     at.fill({"8-email": "e1005@example.org", "14-voter_id": "1010"}).press("Save the corrections")

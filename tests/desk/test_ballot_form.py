@@ -122,8 +122,11 @@ def test_ballot_form_never_removes_last_contest_question_or_list() -> None:
 
 def test_new_motion_requires_majority_by_default_and_new_candidate_question_does_not() -> None:
     page = page_of(QUESTION_TEMPLATES["board"](NOW))
-    assert [ballot_buttons.rearrange(page, f"{one} b0") for one in ("answers", "names")] == ["b0-1", "b0-2"]
-    assert [(one.majority, one.quorum) for one in page[0].parts[1:]] == [("1/2", "0/1"), ("0/1", "0/1")]
+    assert [ballot_buttons.rearrange(page, f"{one} b0") for one in ("answers", "names")] == [
+        "b0-motions",
+        "b0-2",
+    ]
+    assert [(one.majority, one.quorum) for one in page[0].parts[::2]] == [("1/2", "0/1"), ("0/1", "0/1")]
 
 
 def test_default_tie_rule_is_age_only_for_works_council() -> None:
@@ -213,7 +216,8 @@ def test_quorum_is_saved_once_for_the_ballot(tmp_path: Path, typed: tuple[str, .
     (contest,) = (changed := with_ballots(tmp_path, draft, page)).contests
     assert (str(contest.quorum.fraction), contest.quorum_of) == saved
     assert contest.questions == draft.contests[0].questions
-    assert with_ballots(tmp_path, changed, page := page_of(changed)) == changed
+    page = page_of(changed)
+    assert with_ballots(tmp_path, changed, page) == changed
     page[0].quorum, page[0].other_quorum = "0/1", ""
     assert with_ballots(tmp_path, changed, page) == draft
 

@@ -68,7 +68,7 @@ def complete(at: Laptop) -> None:
             "people": people[0],
             "lines": "\n".join(people),
         }
-        if kind in OPTIONAL:
+        if kind in OPTIONAL or field.find_parent(class_="motion"):
             continue
         if not field.text.strip() or kind == "people":  # another list needs everybody's date of birth again
             at.fill({field["name"]: texts.get(kind, f"Text {key}")})
@@ -79,10 +79,16 @@ def after(shape: Shape, order: str, copies: int) -> Shape:
     deed, key = order.split()
     ballot, *inner = map(int, key[1:].split("-"))
     shape, options = [list(one) for one in shape], {"counts": 4}
-    if deed in ADDED:
+    if deed == "motions":
+        return shape
+    if deed == "answers":
+        shape[ballot].insert(0, ("answer", 2))
+    elif deed in ADDED:
         shape[ballot].append((ADDED[deed], options.get(ADDED[deed], 2)))
     elif deed == "copy":
-        shape += copies * [[(rule, options.get(rule, 2)) for rule, _ in shape[ballot]]]
+        rules = [rule for rule, _ in shape[ballot]]
+        rules = ["answer"] * ("answer" in rules) + [rule for rule in rules if rule != "answer"]
+        shape += copies * [[(rule, options.get(rule, 2)) for rule in rules]]
     elif deed in ("up", "down"):
         shape[ballot].insert(inner[0] + (1 if deed == "down" else -1), shape[ballot].pop(inner[0]))
     elif deed == "add" or len(inner) == 2:
@@ -122,10 +128,15 @@ def test_every_ballot_form_button_leads_to_a_savable_draft(
     files = {one: one.read_bytes() for one in office.folder.rglob("*.json")}
     orders = [one["value"] for one in at.page.select("[name=do]:not([value=read])")]
     deeds = {one.split()[0] for one in orders}
+    if "motions" in deeds:  # the box stands for the button that adds it
+        deeds.add("answers")
     assert deeds >= ({"copy", "add", "remove"} if kind in ("works-council", "lists") else {"copy", *ADDED})
     last = {re.sub(r"\d", "", one): one for one in orders}
     for order in orders if parts == "all" else last.values():
-        complete(do(at._show(form), order))
+        at._show(form)
+        if order.startswith("motions"):
+            complete(at)
+        complete(do(at, order))
         assert not saved(at).alert, order
         assert shape_of(office.draft) == after(before, order, 1 + (kind == "works-council")), order
         for path, data in files.items():
@@ -135,8 +146,8 @@ def test_every_ballot_form_button_leads_to_a_savable_draft(
 @pytest.mark.e2e
 def test_added_questions_are_saved_and_existing_questions_unchanged(at: Laptop) -> None:
     office = at.open("added", draft := QUESTION_TEMPLATES["referendum"](NOW))
-    at.step("ballots/").press("Add a yes-or-no question")
-    at.fill({"b0-3-title": "Horaires", "b0-3-majority": "2/3", "b0-3-quorum": "1/2"})
+    box = at.step("ballots/").field("b0-motions").text
+    at.fill({"b0-motions": f"{box}\nHoraires"}).press("Update this list").fill({"b0-3-majority": "2/3"})
     at.press("Add an election of people")
     at.fill({"b0-4-title": "Comité", "b0-4-seats": 2, "b0-4-most": 3, "b0-4-tie": "oldest-candidate"})
     at.fill({"b0-4-lines": "Ada Roy ; 1/1/1980\nBo Duc ; 1/1/1960\nCy Lys ; 1/1/1970"})
@@ -146,10 +157,10 @@ def test_added_questions_are_saved_and_existing_questions_unchanged(at: Laptop) 
     assert (answer.id, answer.title, answer.ids, answer.blank) == (
         "horaires-2",
         "Horaires",
-        ("yes", "no"),
+        ("oui", "non"),
         True,
     )
-    assert (str(answer.result.majority.fraction), str(answer.result.quorum.fraction)) == ("2/3", "1/2")
+    assert (str(answer.result.majority.fraction), str(answer.result.quorum.fraction)) == ("2/3", "0")
     assert (people.seats, people.least, people.most, people.tie_rule) == (2, 1, 3, ("oldest-candidate",))
     assert [one.candidates[0].age_rank for one in people.options] == [3, 1, 2]
     assert (grades.result.grades, grades.ids) == (True, ("very-good", "good", "fair", "poor"))
@@ -177,7 +188,7 @@ REFUSED = {
     "association": [
         ("b0-title", "", "Give this ballot a title."),
         ("b0-college", " ", "Say who votes on this ballot."),
-        ("b0-0-title", "x" * 201, "longer than 200 characters"),
+        ("b0-motions", "x" * 201, "Line 1 has 201 characters"),
         ("b0-1-title", "", "Say what is elected."),
         ("b0-1-seats", "0", "Enter a number from 1 to 1000."),
         ("b0-1-most", "3", "Enter a number from 1 to 2."),
@@ -199,9 +210,10 @@ REFUSED = {
 def test_rejected_ballot_form_marks_field_and_keeps_input(at: Laptop, kind: str) -> None:
     draft = at.begin(kind).office.draft
     if kind == "association":
-        at.press("Add something to grade")
+        at.fill({"b0-motions": "Accounts"}).press("Give a motion other rules").press("Add something to grade")
     complete(at)
-    at.fill({one["name"]: one.select("option")[-1]["value"] for one in at.page.select("select")})
+    menus = at.page.select("select:not([name$=-after])")  # a question's place decides its fields' names
+    at.fill({one["name"]: one.select("option")[-1]["value"] for one in menus})
     right = typed_on(at.page)
     for name, value, words in REFUSED[kind]:
         assert words in at.save({name: value}).alert
@@ -227,8 +239,8 @@ def test_ballot_form_saves_seat_allocation_rules(at: Laptop) -> None:
 @pytest.mark.e2e
 def test_stale_ballot_form_is_rejected_after_rename(at: Laptop) -> None:
     form = at.begin("referendum").response
-    draft = at.save({"b0-0-title": "Un ?"}).office.draft
-    assert "changed elsewhere" in at._show(form).save({"b0-0-title": "Deux ?"}).alert
+    draft = at.save({"b0-motions": "Un ?"}).office.draft
+    assert "changed elsewhere" in at._show(form).save({"b0-motions": "Deux ?"}).alert
     assert at.office.draft == draft
 
 

@@ -80,7 +80,7 @@ def test_copy_keeps_options_and_trustees_but_no_proxies_or_lots(site: Site) -> N
 def test_copy_of_a_test_can_be_real_and_leads_through_what_has_changed(site: Site) -> None:
     desk = prepare_meeting(site.desk).step("ballots/").save({"b0-0-file": ("comptes.pdf", b"%PDF-1.4")})
     copy(desk, new_ballots=True, new_electors=True, trial=False)
-    assert desk.field("b0-0-title")["value"] == "Comptes ?"
+    assert desk.field("b0-motions").text.strip() == "Comptes ?"
     assert list(desk.office.attachments().values()) == [b"%PDF-1.4"]
     assert (desk.office.draft.parameters, accounts(desk)) == ("evote-3072", {})
     assert desk.save({"b0-1-lines": "Cy Lys"}).read(MEMBERS.encode()).path.endswith("/review/")

@@ -12,14 +12,6 @@ from support.form_client import text_of
 from support.hosted_desk import BUREAU, CLOSES, HOUR, OPENS, Site
 
 
-def test_questions_move_with_what_was_typed(at: Laptop) -> None:
-    typed = {"b0-0-title": "Comptes ?", "b0-1-title": "Comité", "b0-1-lines": "Ada Roy", "b0-1-seats": 1}
-    at.begin("association").fill(typed).press("Move down").save()
-    board, motion = at.office.draft.contests[0].questions
-    assert (board.title, motion.title) == ("Comité", "Comptes ?")
-    assert at.step("ballots/").press("Move up").save().office.draft.contests[0].questions == (motion, board)
-
-
 def test_only_a_test_gets_a_quick_key_and_only_on_request(at: Laptop, monkeypatch) -> None:
     with monkeypatch.context() as unset:
         unset.delenv("PARAMETERS")
@@ -31,7 +23,7 @@ def test_only_a_test_gets_a_quick_key_and_only_on_request(at: Laptop, monkeypatc
 
 def test_posted_roll_is_alphabetical_and_has_no_numbers_or_addresses(at: Laptop) -> None:
     table = "Matricule;Nom;Prénom;Mail\nX71;Roy;Ada;a@example.org\nX72;Émery;Zoé;z@example.org\n"
-    at.begin("referendum").save({"b0-0-title": "Oui ?"}).step("electors/").read(table.encode())
+    at.begin("referendum").save({"b0-motions": "Oui ?"}).step("electors/").read(table.encode())
     at.follow("Print the roll")
     assert list(map(text_of, at.page.select(".posted-roll li"))) == ["Émery Zoé", "Roy Ada"]
     assert not any(private in at.text for private in ("X71", "@"))

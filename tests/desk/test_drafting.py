@@ -47,7 +47,7 @@ def test_recreating_untouched_draft_with_same_name_replaces_the_draft(at: Laptop
 
 @pytest.mark.e2e
 def test_new_election_does_not_replace_edited_draft_with_same_name(at: Laptop) -> None:
-    at.begin("referendum").save({"b0-0-title": "Oui ?"}).begin("board")
+    at.begin("referendum").save({"b0-motions": "Oui ?"}).begin("board")
     assert at.elections == ["essai", "essai-2"]
 
 
@@ -213,7 +213,7 @@ def test_open_election_cannot_be_edited_on_desk(stage) -> None:
 @time_machine.travel(datetime(2098, 6, 1, tzinfo=UTC))
 def test_saving_a_form_redirects_to_first_unfinished_step(at: Laptop) -> None:
     assert at.begin("referendum").step("bureau/").name_the_bureau().path.endswith("/ballots/")
-    assert at.save({"b0-0-title": "Oui ?"}).path.endswith("/hours/")
+    assert at.save({"b0-motions": "Oui ?"}).path.endswith("/hours/")
     assert [at.field(name).get("value", "") for name in ("opens_day", "opens_hour", "closes_hour")] == [
         "",
         "09:00",

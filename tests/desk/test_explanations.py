@@ -36,13 +36,13 @@ def test_review_page_warns_when_joint_list_split_is_not_100_percent(
 def test_review_page_warns_when_motion_answers_are_not_for_and_against(
     at: Laptop, answers: str, warned: bool
 ) -> None:
-    at.begin("referendum").save({"b0-0-title": "Oui ?", "b0-0-lines": answers, "b0-0-abstention": True})
+    at.begin("referendum").save({"b0-motions": "Oui ?", "b0-lines": answers, "b0-abstention": True})
     assert ("not recognised as for and against" in at.step("review/").text) == warned
 
 
 @pytest.mark.e2e
 def test_bare_number_as_majority_is_rejected_with_percentage_hint(at: Laptop) -> None:
-    at.begin("referendum").save({"b0-0-title": "Oui ?", "b0-0-other_majority": "66"})
+    at.begin("referendum").save({"b0-motions": "Oui ?", "b0-other_majority": "66"})
     assert "such as 66 %" in " ".join(at.alert.split())
 
 
@@ -81,7 +81,7 @@ def test_late_candidate_gets_age_rank_without_reentering_birth_dates(at: Laptop)
 def test_real_election_review_requires_choosing_whether_to_publish_low_turnout_results(
     at: Laptop, begun_as_trial: bool
 ) -> None:
-    at.begin("referendum", trial=begun_as_trial).save({"b0-0-title": "Oui ?"})
+    at.begin("referendum", trial=begun_as_trial).save({"b0-motions": "Oui ?"})
     at.save({"opens_day": "2099-01-04", "closes_day": "2099-01-04"})
     at.read(b"Nom;Mail\nA;a@example.org\n").press("Continue").name_the_bureau()
     if begun_as_trial:

@@ -70,7 +70,7 @@ def prepare_meeting(desk: Desk, bureau: dict[str, object] | None = None, **first
     """Fill in a general meeting, as far as its review."""
     desk.begin("association", "Club", **first)
     desk.save(
-        {"b0-0-title": "Comptes ?", "b0-1-title": "Comité", "b0-1-lines": "Ada Roy\nBo Duc", "b0-1-seats": 1}
+        {"b0-motions": "Comptes ?", "b0-1-title": "Comité", "b0-1-lines": "Ada Roy\nBo Duc", "b0-1-seats": 1}
     )
     return desk.save(HOURS).read(MEMBERS.encode()).save(bureau or {"key_holder": "server"})
 

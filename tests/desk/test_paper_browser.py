@@ -259,7 +259,7 @@ def test_server_held_key_takes_three_screens_from_the_closing_to_the_minutes(
     with browser_site(browser, tmp_path, "fr") as site:
         form, organiser, page = site.prepare(), site.organiser, site.organiser.page
         form._name("referendum", "Accord")
-        form._fill({"b0-0-title": "Accord ?", "b0-0-lines": "Oui\nNon"})
+        form._fill({"b0-motions": "Accord ?", "b0-lines": "Oui\nNon"})
         form._save("ballots")
         allow_paper(page)
         page.check("[name=early_closing]")

@@ -226,7 +226,7 @@ def test_real_postal_figures_wait_as_a_draft_until_voting_ends(
 ) -> None:
     monkeypatch.setattr("voting_site.desk.election_templates.DEFAULT_PARAMETERS", "evote-2048")
     desk = site.desk.begin("referendum", "Accord", trial=False).save(
-        {"b0-0-title": "Accord ?", "b0-0-lines": "Oui\nNon"}
+        {"b0-motions": "Accord ?", "b0-lines": "Oui\nNon"}
     )
     desk.save(HOURS | PAPER | {"paper_station": False, "paper_post": True}).read(MEMBERS.encode())
     desk.save({"key_holder": "server"}).press(SUBMIT)

@@ -19,7 +19,7 @@ def desk(tmp_path_factory):
     with hosting(tmp_path_factory.mktemp("proxies") / "site") as site:
         desk = site.desk
         desk.begin("association", "Club")
-        desk.save({"b0-0-title": "Comptes ?", "b0-1-title": "Comité", "b0-1-lines": "A\nB", "b0-1-seats": 1})
+        desk.save({"b0-motions": "Comptes ?", "b0-1-title": "Comité", "b0-1-lines": "A\nB", "b0-1-seats": 1})
         desk.save(HOURS).read((TABLES / "proxies-roll.csv").read_bytes())
         yield desk.step("proxies/").fill(limit=2).press("Save the limit")
 

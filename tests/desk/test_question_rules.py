@@ -17,10 +17,8 @@ ABSENT = "Ne prend pas part au vote"
 
 
 def motion(at: Laptop, **fields: object):
-    """Save a new referendum with some fields of its question, and return the question."""
-    at.begin("referendum").save(
-        {"b0-0-title": "Oui ?"} | {f"b0-0-{name}": one for name, one in fields.items()}
-    )
+    """Save a new referendum with some fields of its ballot, and return the question."""
+    at.begin("referendum").save({"b0-motions": "Oui ?"} | {f"b0-{name}": one for name, one in fields.items()})
     assert not at.alert
     draft = at.office.draft
     assert at.step("ballots/").save().office.draft == draft
@@ -28,7 +26,9 @@ def motion(at: Laptop, **fields: object):
 
 
 def test_motion_text_and_attachment_can_be_saved_and_removed(at: Laptop) -> None:
-    question = motion(at, details="Article 1\n\n Article 2", file=("statuts.pdf", PDF))
+    at.begin("referendum").fill({"b0-motions": "Oui ?"}).press("Give a motion other rules")
+    at.save({"b0-0-details": "Article 1\n\n Article 2", "b0-0-file": ("statuts.pdf", PDF)})
+    (question,) = at.office.draft.questions.values()
     assert question.details == ("Article 1", "Article 2")
     assert question.attachment.digest == hashlib.sha256(PDF).digest()
     assert at.step(f"preview/{question.attachment.file}").response.content == PDF
@@ -50,7 +50,9 @@ def test_motion_form_saves_any_majority_fraction_base_and_quorum(
     at: Laptop, fields: dict[str, str], rule: tuple[str, ...]
 ) -> None:
     saved = motion(at, **fields).result
-    assert (str(saved.majority.fraction), saved.of, str(saved.quorum.fraction)) == rule
+    quorum = at.office.draft.contests[0].quorum or saved.quorum
+    assert (str(saved.majority.fraction), saved.of, str(quorum.fraction)) == rule
+    assert not saved.quorum.numerator
 
 
 @pytest.mark.parametrize("typed", ["3/2", "1/0", "101%", "half", "1/2000"])
@@ -73,12 +75,12 @@ def test_motion_form_saves_abstention_option(at: Laptop, fields: dict[str, objec
 def test_abstention_checkbox_adds_and_removes_extra_abstention_option(at: Laptop) -> None:
     motion(at, abstention=True)
     (question,) = (
-        at.step("ballots/").save({"b0-0-lines": "Yes\nNo\nNo opinion"}).office.draft.questions.values()
+        at.step("ballots/").save({"b0-lines": "Yes\nNo\nNo opinion"}).office.draft.questions.values()
     )
     assert question.abstentions == ("no-opinion", "abstention")
     (question,) = (
         at.step("ballots/")
-        .save({"b0-0-lines": "Yes\nNo", "b0-0-abstention": False})
+        .save({"b0-lines": "Yes\nNo", "b0-abstention": False})
         .office.draft.questions.values()
     )
     assert (question.abstentions, question.ids) == ((), ("yes", "no"))
@@ -88,7 +90,7 @@ def test_abstention_checkbox_adds_and_removes_extra_abstention_option(at: Laptop
 def test_motion_with_two_abstention_options_is_saved_and_counted(at: Laptop) -> None:
     question = motion(at, lines=f"Pour\nContre\nAbstention\n{ABSENT}")
     assert sorted(question.abstentions) == ["abstention", "ne-prend-pas-part-au-vote"]
-    assert ABSENT in at.step("ballots/").page.select_one("[name=b0-0-lines]").text
+    assert ABSENT in at.step("ballots/").page.select_one("[name=b0-lines]").text
     at.open("motion", at.office.draft)
     at.step("electors/").read(b"Matricule;Nom;Mail\n1;Ada;a@example.org\n")
     rehearsal = at.step().press("Start a rehearsal").press("Close and count").office
@@ -101,7 +103,7 @@ def test_motion_with_two_abstention_options_is_saved_and_counted(at: Laptop) -> 
 
 
 def test_answer_named_blank_is_rejected(at: Laptop) -> None:
-    at.begin("referendum").save({"b0-0-title": "Oui ?", "b0-0-lines": "Oui\nNon\nBlank"})
+    at.begin("referendum").save({"b0-motions": "Oui ?", "b0-lines": "Oui\nNon\nBlank"})
     assert "The blank vote is added for you, and counted apart." in at.alert
 
 
@@ -115,7 +117,7 @@ def test_majority_election_replaces_empty_selection_with_blank_option(at: Laptop
     else:
         committee = {"title": "Comité", "seats": 1, "lines": "Ada Roy\nBo Duc", "majority": "1/2"}
         at.begin("association").save(
-            {"b0-0-title": "Oui ?"} | {f"b0-1-{k}": one for k, one in committee.items()}
+            {"b0-motions": "Oui ?"} | {f"b0-1-{k}": one for k, one in committee.items()}
         )
     question = at.office.draft.contests[0].questions[-1]
     assert (question.least, question.blank) == (1, True)
@@ -151,8 +153,8 @@ def test_contest_can_be_saved_without_candidates(at: Laptop, kind: str, emptied:
 
 
 def test_question_without_candidates_requires_separate_contest(at: Laptop) -> None:
-    at.begin("board").fill({"b0-0-nobody": True}).press("Add a yes-or-no question")
-    assert "a ballot of their own" in at.save().alert
+    at.begin("board").fill({"b0-0-nobody": True}).press("Add motions")
+    assert "a ballot of their own" in at.save({"b0-motions": "Oui ?"}).alert
 
 
 @pytest.mark.e2e

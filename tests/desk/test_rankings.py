@@ -59,7 +59,7 @@ def test_ranking_of_people_keeps_method_seats_ages_and_text(at: Laptop) -> None:
 
 
 def test_judgment_of_proposals_is_added_and_keeps_texts_grades_and_files(at: Laptop) -> None:
-    at.begin("referendum").fill(fields(title="Oui ?")).press("Add a majority judgment")
+    at.begin("referendum").fill({"b0-motions": "Oui ?"}).press("Add a majority judgment")
     at.save(fields(1, title="Quoi ?", options="proposals", lines="\n".join(PROPOSALS), grades="A+\nA\n\nB"))
     question = saved(at.step("ballots/").save({"b0-1-1-file": ("c.pdf", PDF)}))
     assert question.result == JudgmentRule.make(grades=["A+", "A", "B"])

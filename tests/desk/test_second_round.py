@@ -16,8 +16,8 @@ MEMBERS = "Licence;Nom;Mail\n" + "".join(
     f"{number};M{number};m{number}@example.org\n" for number in range(1, 31)
 )
 BALLOT = {
-    "b0-0-title": "Comptes ?",
-    "b0-0-majority": "2/3",
+    "b0-motions": "Comptes ?",
+    "b0-majority": "2/3",
     "b0-1-title": "Comité",
     "b0-1-lines": "Ada Roy ; 1/1/1960\nBo Duc ; 1/1/1980",
     "b0-1-tie": "oldest-candidate",

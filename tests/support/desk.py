@@ -182,8 +182,8 @@ class Organiser(Person):
 
     def ballots(self, kind: str) -> None:
         if kind == "referendum":
-            self.write("Question", "Approuvez-vous l’accord sur le télétravail ?")
-            self.page.locator("#b0-0-lines").fill("Oui\nNon")
+            self.write("Motions, one to a line", "Approuvez-vous l’accord sur le télétravail ?")
+            self.page.locator("#b0-lines").fill("Oui\nNon")
         else:
             for at, title in enumerate(("Titulaires", "Suppléants") if kind == "works-council" else ()):
                 self.page.locator(f"#b{at}-title").fill(title)

@@ -50,7 +50,7 @@ class Preparation:
         self._name("association", MEETING_TITLE)
         self._fill(
             {
-                "b0-0-title": "Comptes ?",
+                "b0-motions": "Comptes ?",
                 "b0-1-title": "Comité",
                 "b0-1-lines": "Ada Roy\nBo Duc",
                 "b0-1-seats": "1",

@@ -70,6 +70,12 @@ def field_errors(form_error: object, field_id: str) -> str:
 
 
 @register.filter
+def has_errors_under(form_error: object, prefixes: str | tuple[str, ...]) -> bool:
+    """Tell whether a FormError concerns a field whose id begins so: its folded part must then be shown open."""
+    return any(error.field_id.startswith(prefixes) for error in getattr(form_error, "all", ()))
+
+
+@register.filter
 def entry_of(mapping: Mapping[str, object] | None, key: str) -> object:
     """Template filter: return `mapping[key]`, or None if it is missing, so that a template can use a variable key."""
     return mapping.get(key) if mapping else None

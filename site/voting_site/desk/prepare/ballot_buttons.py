@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import Any
 
 from voting_site.desk.prepare.ballot_form import (
@@ -10,13 +11,13 @@ from voting_site.desk.prepare.ballot_form import (
     SUBSTITUTES,
     BallotForm,
     OptionForm,
-    QuestionForm,
     assign_keys,
     attachable_parts,
     ballot_like,
-    emptied,
+    new_question,
     questions_of,
 )
+from voting_site.desk.prepare.motion_box import read_boxes
 
 
 def rearrange(ballots: list[BallotForm], command: str) -> str:
@@ -25,6 +26,9 @@ def rearrange(ballots: list[BallotForm], command: str) -> str:
     `command` is such as «add b0-1» or «remove b0-1-2». Return the field-name prefix of the item to focus.
     """
     action, _space, key = command.partition(" ")
+    if action == "motions":
+        read_boxes(ballots)
+        return f"{key}-exceptions"
     if action in ("up", "down"):
         return _move_question(ballots, key, -1 if action == "up" else 1)
     for ballot in ballots:
@@ -34,11 +38,10 @@ def rearrange(ballots: list[BallotForm], command: str) -> str:
             ballots += copies
             return copies[0].key
         if action in ("answers", "names", "grades", "ranking", "judgment") and key == ballot.key:
-            ballot.parts.append(
-                emptied(QuestionForm(kind=action, majority="1/2" if action == "answers" else "0/1"))
-            )
+            added = new_question(action)
+            ballot.parts.insert(0 if added.is_motion else len(ballot.parts), added)
             assign_keys(ballots)
-            return ballot.parts[-1].key
+            return f"{key}-motions" if added.is_motion else added.key
     for question_form in questions_of(ballots):
         if action == "add" and key == question_form.key:
             question_form.parts.append(OptionForm())
@@ -58,13 +61,16 @@ def rearrange(ballots: list[BallotForm], command: str) -> str:
 
 
 def _move_question(ballots: list[BallotForm], key: str, step: int) -> str:
-    """Move a question up or down its ballot, and return its new key."""
+    """Swap a question with the one before or after it, motions aside, and return its new key."""
     for ballot in ballots:
-        for place, question_form in enumerate(ballot.parts):
-            if question_form.key == key:
-                ballot.parts.insert(max(0, place + step), ballot.parts.pop(place))
+        places = [place for place, part in enumerate(ballot.parts) if not part.is_motion]
+        for here, there in pairwise(places[::step]):
+            moved, other = ballot.parts[here], ballot.parts[there]
+            if moved.key == key:
+                ballot.parts[here], ballot.parts[there] = other, moved
+                moved.after, other.after = other.after, moved.after
                 assign_keys(ballots)
-                return question_form.key
+                return moved.key
     return ""
 
 

@@ -25,6 +25,7 @@ from voting_site.desk.prepare import (
     contest_summary,
     contests_page,
     majority_quorum_fields,
+    motion_box,
     preference_form,
 )
 from voting_site.desk.prepare.ballot_form_to_draft import with_ballots, with_one_ballot
@@ -85,17 +86,15 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
             if _read_table(request, desk_election, ballots, invented, context):
                 _verify_imported(draft, ballot_form.assign_keys(ballots), names)
                 with suppress(FormError):  # until the form is complete, the review does this check
-                    unsaved = with_ballots(desk_election.folder, draft, ballots, names)
+                    unsaved = _changed(desk_election, draft, ballots, names, is_one=False)
                     context["balance"] = council.balance(unsaved, _with_sexes(council, unsaved, ballots))
         elif form.get("do"):
             context["focus"] = ballot_buttons.rearrange(ballots, form["do"])
             preference_form.verify_single_unit(draft, ballot_form.assign_keys(ballots))
         elif form:
-            *_files, changed = collect_errors(
-                *(partial(_verify_file, desk_election, part) for part in parts),
-                partial(
-                    with_one_ballot if only else with_ballots, desk_election.folder, draft, ballots, names
-                ),
+            _none, changed = collect_errors(
+                partial(motion_box.read_boxes, ballots),
+                partial(_changed, desk_election, draft, ballots, names, is_one=bool(only)),
             )
             if changed != draft:
                 verify_current(request, desk_election, "ballots")
@@ -110,7 +109,25 @@ def _edit(request: HttpRequest, status: ElectionStatus, context: dict[str, Any])
             return True
         return False
     finally:
+        motion_box.add_boxes(ballots)
         context |= _context(status, draft, ballot_form.assign_keys(ballots))
+
+
+def _changed(
+    desk_election: DeskElection,
+    draft: Draft,
+    ballots: list[ballot_form.BallotForm],
+    names: SpecialNames,
+    *,
+    is_one: bool,
+) -> Draft:
+    """Return the draft that the form describes, or raise a FormError. With `is_one`, it holds one of its ballots."""
+    with motion_box.without_boxes(ballots) as whole:
+        changed: Draft = collect_errors(
+            *(partial(_verify_file, desk_election, part) for part in ballot_form.attachable_parts(whole)),
+            partial(with_one_ballot if is_one else with_ballots, desk_election.folder, draft, whole, names),
+        )[-1]
+    return changed
 
 
 def _read_table(
@@ -175,6 +192,8 @@ def _context(status: ElectionStatus, draft: Draft, ballots: list[ballot_form.Bal
     )
     return {
         "ballots": ballots,
+        "boxes": {ballot.key: motion_box.box_context(ballot) for ballot in ballots},
+        "has_box": any(ballot.motions is not None for ballot in ballots),
         "has_seats": any(question_form.has_seats for question_form in questions),
         "only_people": all(question_form.kind in ("lists", "names") for question_form in questions),
         "limits": {

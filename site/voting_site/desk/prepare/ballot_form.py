@@ -78,6 +78,8 @@ class QuestionForm:
         none_name: The name of the draft's "None of the above", which may be worded in any way.
         none_wins: Not empty if that line is to count like any other.
         details: The text that is voted on, a paragraph to a line; `statement` is its file.
+        after: How many of the motions in the ballot's box come before this question; empty for all.
+        becomes: What the organiser says became of a motion whose line has left the box.
     """
 
     key: str = ""
@@ -107,7 +109,19 @@ class QuestionForm:
     abstention: str = ""
     details: str = ""
     statement: str = ""
+    after: str = ""
+    becomes: str = ""
     parts: list[OptionForm] = field(default_factory=list)
+
+    @property
+    def is_motion(self) -> bool:
+        """Whether one of its answers wins."""
+        return self.kind == "answers"
+
+    @property
+    def has_quorum(self) -> bool:
+        """Whether it has a quorum of its own."""
+        return self.quorum != "0/1" or bool(self.other_quorum.strip())
 
     @property
     def has_people(self) -> bool:
@@ -164,6 +178,9 @@ class BallotForm:
     `was` is its id in the election draft. Settings that the form does not show come from the contest `like`.
 
     `role` is `FULL` or `SUBSTITUTES` in a works council, and otherwise empty. `quorum` is that of the whole ballot.
+
+    `motions` is the text of its box of motions, if it has one, and the fields after it are the rules that these share:
+    see `motion_box`.
     """
 
     key: str = ""
@@ -175,7 +192,19 @@ class BallotForm:
     quorum: str = "0/1"
     other_quorum: str = ""
     quorum_of: str = "votes"
+    motions: str | None = None
+    lines: str = ""
+    abstention: str = ""
+    majority: str = "1/2"
+    other_majority: str = ""
+    of: str = "valid"
     parts: list[QuestionForm] = field(default_factory=list)
+
+    @property
+    def takes_quorum(self) -> bool:
+        """Whether the page asks for its quorum. Lists have their own, of valid votes, or none."""
+        has_one = self.quorum != "0/1" or bool(self.other_quorum)
+        return has_one or all(part.kind != "lists" for part in self.parts)
 
 
 def assign_keys(ballots: list[BallotForm]) -> list[BallotForm]:
@@ -326,11 +355,18 @@ def emptied(question_form: QuestionForm) -> QuestionForm:
     return replace(question_form, tie=tie, lines=lines, parts=lists, none_name="", none_wins="", **texts)
 
 
+def new_question(kind: str) -> QuestionForm:
+    """Return an empty question with the usual rules: a motion needs more than half, and people the most votes."""
+    return emptied(QuestionForm(kind=kind, majority="1/2" if kind == "answers" else "0/1"))
+
+
 def from_template(draft: Draft, template: ElectionTemplate) -> list[BallotForm]:
     """Return the ballot-editing form for a new election: the election template's rules, without its sample names."""
     ballots = []
     for contest, title in zip(draft.contests, template.contests or (draft.event,), strict=False):
         questions = [emptied(from_question(contest.questions[index])) for index in template.questions]
+        # People are elected by most votes, whatever majority the library's template shows as an example.
+        questions = [new_question("names") if each.kind == "names" else each for each in questions]
         ballot = _ballot_form(draft, contest, questions)
         ballots.append(replace(ballot, was="", title=str(title), college=_("All voters")))
     return ballots
@@ -358,7 +394,10 @@ def to_form(ballots: list[BallotForm]) -> dict[str, str]:
     """Return the POST data that `from_form` would parse into these ballots."""
     parts: list[Any] = [*ballots, *attachable_parts(ballots)]
     return {
-        f"{part.key}-{name}": text for part in parts for name, text in vars(part).items() if name != "parts"
+        f"{part.key}-{name}": text
+        for part in parts
+        for name, text in vars(part).items()
+        if isinstance(text, str)
     }
 
 
@@ -366,7 +405,8 @@ def ballot_like(model: BallotForm, role: str, college: str) -> BallotForm:
     """Return a new ballot with the model's rules. Its seats are empty, so that nobody saves it without giving them."""
     title = {FULL: _("Full members"), SUBSTITUTES: _("Substitutes")}.get(role, "")
     parts = list(map(emptied, model.parts))
-    return replace(model, was="", title=title, college=college, role=role, parts=parts)
+    motions = None if model.motions is None else ""
+    return replace(model, was="", title=title, college=college, role=role, motions=motions, parts=parts)
 
 
 def candidates_in(line: str) -> list[tuple[str, str]]:
